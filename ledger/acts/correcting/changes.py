@@ -1,6 +1,6 @@
-"""What a correction changed, in an official's words: «8 thành 8,5».
+"""Describe in Vietnamese what a correction changed, such as «8 thành 8,5» (8 became 8.5).
 
-These words are stored for ever, so of an erasable text they give only the label.
+The description is stored for ever, so for an erasable text it gives only the field's label.
 """
 
 from collections.abc import Iterator
@@ -20,7 +20,7 @@ from ledger.kernel.events import AnyRecorded, Event, viet_stream
 from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
 from ledger.kernel.values import DocumentRef, viet, viet_day, viet_whole
 
-_FOLLOWING = frozenset(
+_DERIVED_FIELDS = frozenset(
     {
         "before",
         "figure",
@@ -33,34 +33,38 @@ _FOLLOWING = frozenset(
         "noted_papers",
     }
 )
-"""Fields that change with what was typed."""
-_OF_AMOUNT = frozenset({"after", "amount", "included"})
+"""Fields that the ledger derives from the typed ones, so their changes are not reported."""
+_AMOUNT_FIELDS = frozenset({"after", "amount", "included"})
 
 
 def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
-    """Return how an entry differs from the one of its kind that it replaces."""
+    """Return Vietnamese phrases for how a corrected event differs from the one it replaces.
+
+    `wrong` is None if the earlier entry omitted the event.
+    """
     if wrong is None:
         return ("ghi thêm, vì lần ghi trước bỏ sót",)
-    said = []
+    phrases = []
     if wrong.stream != right.stream:
-        said.append(f"trước ghi nhầm vào {viet_stream(wrong.stream)}")
+        phrases.append(f"trước ghi nhầm vào {viet_stream(wrong.stream)}")
     elif wrong.entered_for != right.entered_for:
-        was, now = (
-            f"ghi thay {r.entered_for}" if r.entered_for else "tự ghi" for r in (wrong, right)
+        old_author, new_author = (
+            f"ghi thay {event.entered_for}" if event.entered_for else "tự ghi"
+            for event in (wrong, right)
         )
-        said.append(f"{was} thành {now}")
+        phrases.append(f"{old_author} thành {new_author}")
     names = differing(wrong.facts, right.facts)
-    old, new = _amount(wrong.facts), _amount(right.facts)
-    if old and new and old != new and _OF_AMOUNT.intersection(names):
-        said.append(f"{old} thành {new}")
-        names = [name for name in names if name not in _OF_AMOUNT]
+    old, new = _describe_amount(wrong.facts), _describe_amount(right.facts)
+    if old and new and old != new and _AMOUNT_FIELDS.intersection(names):
+        phrases.append(f"{old} thành {new}")
+        names = [name for name in names if name not in _AMOUNT_FIELDS]
     for name in names:
-        said += _of_field(wrong.facts, right.facts, name)
+        phrases += _field_changes(wrong.facts, right.facts, name)
     days = f"{viet_day(wrong.on)} thành {viet_day(right.on)}"
-    if wrong.on != right.on and not any(says.endswith(days) for says in said):
-        said.append(f"ngày {days}")
-    said += _of_papers(wrong.source, right.source)
-    return tuple(dict.fromkeys(said))
+    if wrong.on != right.on and not any(phrase.endswith(days) for phrase in phrases):
+        phrases.append(f"ngày {days}")
+    phrases += _document_changes(wrong.source, right.source)
+    return tuple(dict.fromkeys(phrases))
 
 
 def without_files[T](value: T) -> T:
@@ -74,7 +78,7 @@ def without_files[T](value: T) -> T:
     return value
 
 
-def _amount(facts: BaseModel) -> str:
+def _describe_amount(facts: BaseModel) -> str:
     """Return the points that a step takes or gives back for a reprimand; empty for other steps."""
     if isinstance(facts, ReprimandReversed):
         return f"trả lại {viet_whole(facts.after - facts.before)}"
@@ -84,52 +88,62 @@ def _amount(facts: BaseModel) -> str:
     return f"đã trừ {size} từ trước" if facts.included else f"trừ {size}"
 
 
-def _of_field(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:
+def _field_changes(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:
+    """Yield Vietnamese phrases for how one field differs between two records."""
     model = type(right)
-    was, now = getattr(wrong, name), getattr(right, name)
-    if was == now or name in _FOLLOWING:
+    before, after = getattr(wrong, name), getattr(right, name)
+    if before == after or name in _DERIVED_FIELDS:
         return
     words = words_of(model.model_fields[name])
     label = words.label[:1].lower() + words.label[1:] if words else "nội dung"
-    rows = [*zip_longest(*(one if isinstance(one, tuple) else (one,) for one in (was, now)))]
+    rows = [
+        *zip_longest(*(side if isinstance(side, tuple) else (side,) for side in (before, after)))
+    ]
     if name == "assumed" and isinstance(wrong, Event) and isinstance(right, Event):
-        yield from (f"nay có ghi {what}" for what in wrong.unstated if what not in right.unstated)
         yield from (
-            f"không còn ghi {what}" for what in right.unstated if what not in wrong.unstated
+            f"nay có ghi {detail}" for detail in wrong.unstated if detail not in right.unstated
+        )
+        yield from (
+            f"không còn ghi {detail}" for detail in right.unstated if detail not in wrong.unstated
         )
     elif name in (*getattr(right, "erasable", ()), *fields_with(model, EVENT)):
         yield label
-    elif any(isinstance(one, BaseModel) for one in rows[0]):
-        for old, new in _by_code(was, now) or rows:
-            yield from _of_rows(old, new, label)
-    elif name == "level" and isinstance(right, EventOnAwards) and was and now:
-        yield f"{right.said.award(was)} thành {right.said.award(now)}"
-    elif isinstance(now, bool):
-        yield f"«{label}»: {_said(was, model, name)} thành {_said(now, model, name)}"
+    elif any(isinstance(cell, BaseModel) for cell in rows[0]):
+        for old, new in _pair_by_code(before, after) or rows:
+            yield from _row_changes(old, new, label)
+    elif name == "level" and isinstance(right, EventOnAwards) and before and after:
+        yield f"{right.said.award(before)} thành {right.said.award(after)}"
+    elif isinstance(after, bool):
+        yield (
+            f"«{label}»: {_format_value(before, model, name)} "
+            f"thành {_format_value(after, model, name)}"
+        )
     else:
-        both = " thành ".join(_said(one, model, name) for one in (was, now))
+        both = " thành ".join(_format_value(side, model, name) for side in (before, after))
         yield both if name in {"after", "points"} else f"{label} {both}"
 
 
-def _by_code(was: Any, now: Any) -> list[tuple[Any, Any]]:  # noqa: ANN401 — any field
+def _pair_by_code(before: Any, after: Any) -> list[tuple[Any, Any]]:  # noqa: ANN401 — any field
     """Return the reprimands of two batches in pairs; nothing for other records."""
-    if not (type(was) is type(now) is tuple and isinstance((*was, *now)[0], ReprimandDocument)):
+    if not (
+        type(before) is type(after) is tuple and isinstance((*before, *after)[0], ReprimandDocument)
+    ):
         return []
-    old, new = ({one.code: one for one in rows} for rows in (was, now))
+    old, new = ({reprimand.code: reprimand for reprimand in rows} for rows in (before, after))
     return [(old.get(code), new.get(code)) for code in old | new]
 
 
-def _of_rows(old: Any, new: Any, label: str) -> Iterator[str]:  # noqa: ANN401 — a record or None
+def _row_changes(old: Any, new: Any, label: str) -> Iterator[str]:  # noqa: ANN401 — a record or None
     if isinstance(old or new, DocumentRef):
-        yield from _of_papers(old, new)
+        yield from _document_changes(old, new)
     elif type(old) is not type(new):
         yield label
     else:
         line = f"tiêu chí {code}: " if (code := vars(new).get("criterion")) else ""
-        yield from (line + says for name in vars(new) for says in _of_field(old, new, name))
+        yield from (line + says for name in vars(new) for says in _field_changes(old, new, name))
 
 
-def _of_papers(old: DocumentRef | None, new: DocumentRef | None) -> Iterator[str]:
+def _document_changes(old: DocumentRef | None, new: DocumentRef | None) -> Iterator[str]:
     if old and new and old != new:
         is_other = old.printed != new.printed
         yield (
@@ -141,14 +155,14 @@ def _of_papers(old: DocumentRef | None, new: DocumentRef | None) -> Iterator[str
         yield f"{'bỏ' if old else 'dẫn thêm'} «{paper.printed}»"
 
 
-def _said(value: object, model: type[BaseModel], name: str) -> str:
+def _format_value(value: object, model: type[BaseModel], name: str) -> str:
     match value:
         case None | () | False:
             return "không"
         case True:
             return "có"
         case tuple():
-            return ", ".join(_said(one, model, name) for one in value)
+            return ", ".join(_format_value(part, model, name) for part in value)
         case Decimal():
             return viet(value).rstrip("0").removesuffix(",")
         case date():

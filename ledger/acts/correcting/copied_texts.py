@@ -1,4 +1,4 @@
-"""Find the events into which acts copied the erasable texts of others."""
+"""Find the events that hold copies of an erasable text, so that an erasure covers them too."""
 
 from collections.abc import Iterator, Sequence
 from functools import cache
@@ -15,19 +15,25 @@ from ledger.questions.inspecting.corrected import copies_from
 
 def with_copies(ledger: Ledger, positions: Sequence[int]) -> list[AnyRecorded]:
     """Return some events, those that share a copied text with them, and so on."""
-    steps = [{r.position, *r.corrects.replaced} for r in copies_from(ledger, 1) if r.corrects]
+    steps = [
+        {event.position, *event.corrects.replaced}
+        for event in copies_from(ledger, 1)
+        if event.corrects
+    ]
     events = dict[int, AnyRecorded]()
     new = ledger.journal.chosen(positions)
     while new:
-        events |= {r.position: r for r in new}
-        pairs = [*_related(ledger, new)]
+        events |= {event.position: event for event in new}
+        pairs = [*_with_related_events(ledger, new)]
         for step in steps:
-            pairs += ((r, ledger.journal.chosen([*step])) for r in new if r.position in step)
+            pairs += (
+                (event, ledger.journal.chosen([*step])) for event in new if event.position in step
+            )
         copies = {
             other.position: other
-            for r, others in pairs
+            for event, others in pairs
             for other in others
-            if other.position not in events and _texts(r) & _texts(other)
+            if other.position not in events and _texts(event) & _texts(other)
         }
         new = [*copies.values()]
     return [*events.values()]
@@ -39,35 +45,55 @@ def missed_copies(ledger: Ledger, going: Sequence[int] = ()) -> Iterator[str]:
     That text is gone, so only a reader can tell. `going` are about to be erased.
     """
     registers = ledger.journal.below(ErasureRegister.stream_prefix())
-    orders = (r.facts for history in registers.values() for r in history)
-    erased = ledger.journal.chosen([at for o in orders if not o.with_copies for at in o.positions])
-    for r, others in _related(ledger, erased):
-        if left := ", ".join(
-            str(o.position) for o in others if _texts(o) and o.position not in going
+    orders = (event.facts for history in registers.values() for event in history)
+    erased_events = ledger.journal.chosen(
+        [position for order in orders if not order.with_copies for position in order.positions]
+    )
+    for event, others in _with_related_events(ledger, erased_events):
+        if positions := ", ".join(
+            str(other.position) for other in others if _texts(other) and other.position not in going
         ):
             yield (
-                f"lời đã xóa ở sự kiện số {r.position} có thể còn ở sự kiện số {left}; "
+                f"lời đã xóa ở sự kiện số {event.position} có thể còn ở sự kiện số {positions}; "
                 "hãy đọc lại, nếu còn thì ra thêm lệnh xóa"
             )
 
 
-def _related(
+def _with_related_events(
     ledger: Ledger, events: Sequence[AnyRecorded]
 ) -> Iterator[tuple[AnyRecorded, list[AnyRecorded]]]:
     """Yield each event with those of its act, and with those in which other acts repeat it."""
     journal = ledger.journal
-    acts = {act: journal.with_its_act(r) for act, r in {r.act: r for r in events}.items()}
-    below = cache(lambda prefix: [r for h in journal.below(prefix).values() for r in h])
-    for r in events:
-        others = [other for other in acts[r.act] if _typed_in(other) == _typed_in(r)]
-        if Conduct.owns(r.stream) or type(r.facts) is CriterionMarkedNotApplicable:
-            near = below(r.stream.rpartition("/")[0] + "/")
-            others += journal.chosen([o.position for o in near if _repeated(o) == _repeated(r)])
-        yield r, [*{o.position: o for o in others if not NameRegister.owns(o.stream)}.values()]
+    acts = {
+        act: journal.with_its_act(event)
+        for act, event in {event.act: event for event in events}.items()
+    }
+    below = cache(
+        lambda prefix: [event for history in journal.below(prefix).values() for event in history]
+    )
+    for event in events:
+        others = [other for other in acts[event.act] if _entry_key(other) == _entry_key(event)]
+        if Conduct.owns(event.stream) or type(event.facts) is CriterionMarkedNotApplicable:
+            near = below(event.stream.rpartition("/")[0] + "/")
+            others += journal.chosen(
+                [
+                    other.position
+                    for other in near
+                    if _repetition_key(other) == _repetition_key(event)
+                ]
+            )
+        yield (
+            event,
+            [
+                *{
+                    other.position: other for other in others if not NameRegister.owns(other.stream)
+                }.values()
+            ],
+        )
 
 
-def _typed_in(event: AnyRecorded) -> object:
-    """Return what keeps texts of one act apart: a unit's sheet, or the act that is replayed."""
+def _entry_key(event: AnyRecorded) -> object:
+    """Return a key that separates the entries of one transaction: by self-score or replayed act."""
     if type(event.facts) is SelfScoreSubmitted:
         return event.stream
     return (
@@ -77,8 +103,11 @@ def _typed_in(event: AnyRecorded) -> object:
     )
 
 
-def _repeated(event: AnyRecorded) -> object:
-    """Return what stays when an exemption goes into new criteria, or a case to another unit."""
+def _repetition_key(event: AnyRecorded) -> object:
+    """Return a key that an event shares with its copies in other streams.
+
+    An exemption is copied into new criteria, and a conduct case to another unit.
+    """
     if type(event.facts) is CriterionMarkedNotApplicable:
         return event.facts.unit, event.facts.document
     return event.topic, {
@@ -88,4 +117,9 @@ def _repeated(event: AnyRecorded) -> object:
 
 def _texts(recorded: AnyRecorded) -> set[object]:
     values = (getattr(recorded.facts, name) for name in recorded.facts.erasable)
-    return {one for v in values if v for one in (v if isinstance(v, tuple) else (v,))}
+    return {
+        text
+        for field in values
+        if field
+        for text in (field if isinstance(field, tuple) else (field,))
+    }

@@ -1,4 +1,4 @@
-"""The notice of a declaration: what still rests on the void event."""
+"""List the valid events that still depend on a voided one, to warn whoever voids it."""
 
 from ledger.acts.act import Desk
 from ledger.acts.correcting.falling import Falling, falling
@@ -7,29 +7,35 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing, viet_stream
 
 
-def depending(desk: Desk, meant: AnyRecorded, fallout: Falling | None = None) -> tuple[str, ...]:
-    """Return in words, stream by stream, the events that stay though they rest on a void one.
+def depending(desk: Desk, target: AnyRecorded, fallout: Falling | None = None) -> tuple[str, ...]:
+    """Describe in Vietnamese, by stream, the events that stay but depend on a voided one.
 
-    `fallout` is all that is voided; by default only `meant` is. Points that a decision set name it too.
-    A later change of the same line is left out: the notice of its remainder says what to do.
+    `fallout` is all that is voided; by default only `target` is. If a council decision set such
+    points, the decision is listed too. A later change of the same criterion is left out: the notice
+    of its remainder says what to do.
     """
-    if isinstance((fallout.meant[0] if fallout else meant).facts, EnteredInError):
+    if isinstance((fallout.meant[0] if fallout else target).facts, EnteredInError):
         return ()
-    gone = {r.position for r in (fallout.declared if fallout else [meant])}
-    fallout = fallout or falling(desk.ledger, meant.position, "DEPENDENT")
-    criteria = {line.criterion for line in lines_set(meant.facts)}
+    void = {event.position for event in (fallout.declared if fallout else [target])}
+    fallout = fallout or falling(desk.ledger, target.position, "DEPENDENT")
+    criteria = {line.criterion for line in lines_set(target.facts)}
     resting = {*fallout.along}
     for position in fallout.staying:
         event = fallout.events[position]
-        is_on_same_line = event.stream == meant.stream and any(
+        is_on_same_line = event.stream == target.stream and any(
             line.criterion in criteria for line in lines_set(event.facts)
         )
         if not is_on_same_line:
             resting.add(event.position)
     acts = {fallout.events[position].act for position in resting}
-    beside = (r for r in standing([*fallout.events.values()]) if r.act in acts)
-    decisions = {r.position for r in beside if isinstance(r.facts, CouncilDecisionIssued)}
-    left = dict[str, list[str]]()
-    for position in sorted((resting | decisions) - gone):
-        left.setdefault(fallout.events[position].stream, []).append(str(position))
-    return tuple(f"{viet_stream(s)} (sự kiện số {', '.join(at)})" for s, at in left.items())
+    act_events = (event for event in standing([*fallout.events.values()]) if event.act in acts)
+    decisions = {
+        event.position for event in act_events if isinstance(event.facts, CouncilDecisionIssued)
+    }
+    by_stream = dict[str, list[str]]()
+    for position in sorted((resting | decisions) - void):
+        by_stream.setdefault(fallout.events[position].stream, []).append(str(position))
+    return tuple(
+        f"{viet_stream(stream)} (sự kiện số {', '.join(positions)})"
+        for stream, positions in by_stream.items()
+    )

@@ -1,4 +1,4 @@
-"""Where at the desk a person's name stands, and what erasing it by law does there.
+"""Find a person's name in the `desk` tables (drafts, letters), and report what erasing it does.
 
 The database itself erases, in the transaction of the act (`desk.name_erased`). It also has the one
 rule for whether a text names somebody (`desk.names_in`).
@@ -98,8 +98,8 @@ def mail_addresses(ledger: Ledger, person: str) -> list[str]:
 
 def names_in(ledger: Ledger, text: str, name: str) -> bool:
     """Return whether a text has a whole name, in any case and with or without its marks."""
-    [(found,)] = ledger.rows("select desk.names_in(%s, %s)", (text, name))
-    return bool(found)
+    [(has_name,)] = ledger.rows("select desk.names_in(%s, %s)", (text, name))
+    return bool(has_name)
 
 
 def marking_fields(council: str, person: str) -> Write:
@@ -119,7 +119,7 @@ def touched(ledger: Ledger, person: str, name: str) -> Iterator[str]:
     """Yield in Vietnamese what erasing a person's name changes at the desk, without the name."""
     rows = ledger.rows(_NAMING, {"person": person, "name": name})
     offices = names_now(ledger)
-    for kind, office, act, n in rows:
-        if n:
+    for kind, office, act, count in rows:
+        if count:
             says = TABLE[act].says if act in TABLE else act
-            yield _SAYS[kind].format(n=n, office=offices.get(office, office), act=says)
+            yield _SAYS[kind].format(n=count, office=offices.get(office, office), act=says)

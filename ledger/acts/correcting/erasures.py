@@ -59,11 +59,13 @@ def order_erasure(
     desk.faults.once(map(str, positions), field="positions")
     ledger, on = desk.ledger, desk.mandate.on
     streams = sorted({r.stream for r in with_copies(ledger, positions)})
-    read = versions(ledger.journal.histories(streams))  # an act may be copying them, so look again
+    read_versions = versions(
+        ledger.journal.histories(streams)
+    )  # an act may be copying them, so look again
     copies = [r for r in with_copies(ledger, positions) if r.position not in positions]
-    own = [r.position for r in copies if scope_of(ledger, r, on).council in {None, council}]
-    positions = (*positions, *own)
-    erasable, units = _meant(desk, council, positions)
+    own_copies = [r.position for r in copies if scope_of(ledger, r, on).council in {None, council}]
+    positions = (*positions, *own_copies)
+    erasable, units = _check_positions(desk, council, positions)
     if approver is not None:
         _must_approve(desk, approver)
     order = Act(
@@ -77,36 +79,42 @@ def order_erasure(
             document=document,
             approver=approver,
             by=desk.mandate.by,
-            with_copies=len(own) == len(copies),
+            with_copies=len(own_copies) == len(copies),
         ),
     )
-    receipt = desk.record([order], relies_on=read, beside=[(_CORRECTING_DRAFTS, ([*positions],))])
-    also = [f"xóa cả ở sự kiện số {', '.join(map(str, own))}, vì có cùng lời đó"] if own else []
-    also += (
+    receipt = desk.record(
+        [order], relies_on=read_versions, beside=[(_CORRECTING_DRAFTS, ([*positions],))]
+    )
+    notices = (
+        [f"xóa cả ở sự kiện số {', '.join(map(str, own_copies))}, vì có cùng lời đó"]
+        if own_copies
+        else []
+    )
+    notices += (
         f"từ nay chỉ thanh tra mở được tệp của «{title}», mã SHA-256 {file}"
         for file, title in files_cited(ledger, ledger.journal.chosen(positions)).items()
     )
-    return receipt._replace(notices=(*receipt.notices, *also, *missed_copies(ledger, positions)))
+    return receipt._replace(notices=(*receipt.notices, *notices, *missed_copies(ledger, positions)))
 
 
-def _meant(
+def _check_positions(
     desk: Desk, council: str, positions: tuple[int, ...]
 ) -> tuple[frozenset[int], tuple[str, ...]]:
     """Return which of the positions have an erasable part, and the units that they concern."""
     erasable: set[int] = set()
     units: set[str] = set()
     for recorded in desk.ledger.journal.chosen(positions):
-        where = ("positions", positions.index(recorded.position))
+        path = ("positions", positions.index(recorded.position))
         scope = scope_of(desk.ledger, recorded, desk.mandate.on)
         if scope.council not in {None, council}:
             says = f"sự kiện số {recorded.position} thuộc Hội đồng {scope.council}"
-            desk.faults.add(Refused(says, path=where))
+            desk.faults.add(Refused(says, path=path))
         if NameRegister.owns(recorded.stream):
             says = (
                 f"sự kiện số {recorded.position} thuộc sổ tên; tên người được xóa bằng việc "
                 f"«{TABLE['person.erase'].says}», còn mã người phải giữ để đối chiếu kho tên"
             )
-            desk.faults.add(Refused(says, path=where))
+            desk.faults.add(Refused(says, path=path))
         if recorded.commitment is not None:
             erasable.add(recorded.position)
         units |= {*recorded.facts.concerns(), *([scope.unit] if scope.unit else [])}

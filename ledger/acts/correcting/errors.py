@@ -99,57 +99,74 @@ def declare_error(
     A body may restore its own event that another voided, with what fell along, but not that event
     alone: nothing else checks that the event can stand again.
     """
-    by, named = desk.mandate.by, desk.ledger.journal.at(position)
-    along = along or usual_along(named)
-    is_recorder = (named.by.body, named.by.role) == (by.body, by.role)
-    if along == "NOTHING" and not (is_recorder or by.role in {*ABOVE_THE_LOCK, Role.ADMIN}):
+    actor, target = desk.mandate.by, desk.ledger.journal.at(position)
+    along = along or usual_along(target)
+    is_recorder = (target.by.body, target.by.role) == (actor.body, actor.role)
+    if along == "NOTHING" and not (is_recorder or actor.role in {*ABOVE_THE_LOCK, Role.ADMIN}):
         raise NotAllowed("muốn khôi phục việc bị nơi khác bỏ, hãy chọn phạm vi cả lần ghi")
-    of = falling(desk.ledger, position, along)
-    rests = depending(desk, named, None if along == "NOTHING" else of)
-    receipt = _declare(desk, of, reason, alone=along == "NOTHING")
-    if not rests:
+    fallout = falling(desk.ledger, position, along)
+    dependents = depending(desk, target, None if along == "NOTHING" else fallout)
+    receipt = _declare(desk, fallout, reason, alone=along == "NOTHING")
+    if not dependents:
         return receipt
     if along != "NOTHING":
-        return receipt._replace(notices=(f"còn dựa vào những việc vừa bỏ: {'; '.join(rests)}",))
-    back = receipt.events[0].position
+        return receipt._replace(
+            notices=(f"còn dựa vào những việc vừa bỏ: {'; '.join(dependents)}",)
+        )
+    declaration = receipt.events[0].position
     says = (
-        f"còn dựa vào sự kiện số {position}: {'; '.join(rests)}. Phải ghi lại việc đúng ngay; nếu "
-        f"sự kiện đó không nhầm thì tuyên bố sự kiện số {back} ghi nhầm để lấy lại"
+        f"còn dựa vào sự kiện số {position}: {'; '.join(dependents)}. "
+        "Phải ghi lại việc đúng ngay; nếu "
+        f"sự kiện đó không nhầm thì tuyên bố sự kiện số {declaration} ghi nhầm để lấy lại"
     )
     return receipt._replace(notices=(says,))
 
 
 def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -> Receipt:
     """Check each event, then record all declarations with the lines and flags that follow."""
-    named, *others = declared = fallout.declared
-    _must_be_declarable(desk, named)
-    authors, read = (
+    target, *others = to_void = fallout.declared
+    _must_be_declarable(desk, target)
+    authors, read_versions = (
         ({}, {}) if alone else (_authors(desk, fallout, others), _versions_read(fallout))
     )
     positions: dict[str, list[int]] = {}
-    for recorded in declared:
+    for recorded in to_void:
         positions.setdefault(recorded.stream, []).append(recorded.position)
-    again = _with_shared_cases(desk, fallout, positions, reason)
+    shared_cases = _with_shared_cases(desk, fallout, positions, reason)
     acts = [
-        Act(Chronicle, s, _declaring(at, reason), caused_by=0 if n else None, by=authors.get(s))
-        for n, (s, at) in enumerate(positions.items())
+        Act(
+            Chronicle,
+            stream,
+            _declaring(in_stream, reason),
+            caused_by=0 if index else None,
+            by=authors.get(stream),
+        )
+        for index, (stream, in_stream) in enumerate(positions.items())
     ]
-    if len(positions[named.stream]) > 1:  # only the first has no cause
-        first, *rest = positions[named.stream]
-        own = Act(Chronicle, named.stream, _declaring(rest, reason), caused_by=0, by=acts[0].by)
-        acts[:1] = [replace(acts[0], decision=_declaring([first], reason)), own]
+    if len(positions[target.stream]) > 1:  # only the first has no cause
+        first, *rest = positions[target.stream]
+        rest_act = Act(
+            Chronicle, target.stream, _declaring(rest, reason), caused_by=0, by=acts[0].by
+        )
+        acts[:1] = [replace(acts[0], decision=_declaring([first], reason)), rest_act]
     relies_on = dict[str, int]()
-    for recorded in declared:
-        relies_on |= _guarded(desk, recorded, positions)
+    for recorded in to_void:
+        relies_on |= _check_voidable(desk, recorded, positions)
     for stream, history in desk.ledger.journal.histories(
         [*filter(Scorecard.owns, positions)]
     ).items():
         if (card := Scorecard.folded(stream, history, positions[stream])).groups:
             card.require_groups_in_range(Scorecard.folded(stream, history))
-    undone = {r.stream for r in declared if isinstance(r.facts, AwardDecided)}
-    relies_on |= again.relies_on | read | ({} if alone else _restorable(desk, fallout, positions))
-    acts += again.acts
-    return desk.record(acts, relies_on=in_one_cluster(desk, acts) | relies_on, unflagged=undone)
+    void_awards = {r.stream for r in to_void if isinstance(r.facts, AwardDecided)}
+    relies_on |= (
+        shared_cases.relies_on
+        | read_versions
+        | ({} if alone else _restorable(desk, fallout, positions))
+    )
+    acts += shared_cases.acts
+    return desk.record(
+        acts, relies_on=in_one_cluster(desk, acts) | relies_on, unflagged=void_awards
+    )
 
 
 @resuming_folds()
@@ -161,65 +178,81 @@ def _restorable(desk: Desk, of: Falling, positions: Mapping[str, Sequence[int]])
     """
     if not of.restored:
         return {}
-    ledger, declared = desk.ledger, {*chain(*positions.values())}
-    since, restored = of.meant[0].position, {r.position for r in of.restored}
-    then, present, past = Past(ledger, upto=since - 1), Past(ledger), Past(ledger, declared)
+    ledger, to_void = desk.ledger, {*chain(*positions.values())}
+    since, restored_positions = of.meant[0].position, {r.position for r in of.restored}
+    before_voiding, present, past = (
+        Past(ledger, upto=since - 1),
+        Past(ledger),
+        Past(ledger, to_void),
+    )
     near = set[str]().union(*(borne_on(ledger, r) for r in of.restored))
-    for step in valid_from(ledger.journal, min(r.stands_at for r in of.restored), declared):
-        is_restored = step.position in restored
+    for step in valid_from(ledger.journal, min(r.stands_at for r in of.restored), to_void):
+        is_restored = step.position in restored_positions
         if not is_restored and (step.position < since or not is_near(step, near)):
             continue
         try:
             past.go_to(step)
             if any(r.position > step.position for r in past.history(step.stream)):
                 raise Refused("việc trước đó đã được sửa; hãy ghi lại việc đã bỏ")
-            facts = decided_again(step, then if is_restored else present, past)
-            why = f"lẽ ra phải là «{facts.words()}»" if differing(step.facts, facts) else ""
+            facts = decided_again(step, before_voiding if is_restored else present, past)
+            obstacle = f"lẽ ra phải là «{facts.words()}»" if differing(step.facts, facts) else ""
         except LedgerError as refusal:
-            why = refusal.says
-        what = f" {_said(step)}" if is_restored else f", vì trái với {_said(step)}, ghi sau đó"
-        desk.faults.check(not why, f"chưa khôi phục được{what}: {why}", field="position")
+            obstacle = refusal.says
+        subject = (
+            f" {_describe_event(step)}"
+            if is_restored
+            else f", vì trái với {_describe_event(step)}, ghi sau đó"
+        )
+        desk.faults.check(
+            not obstacle, f"chưa khôi phục được{subject}: {obstacle}", field="position"
+        )
     return versions(present.read) | past.relied_on(near)
 
 
 def _versions_read(fallout: Falling) -> dict[str, int]:
-    """Return the versions of the streams about what falls; a falling unit's new card is one."""
+    """Return the versions of the streams that concern the events to void.
+
+    If a unit is voided, its scorecards that do not exist yet are included, at version 0.
+    """
     codes = {recorded.stream.rpartition("/")[2] for recorded in fallout.declared}
-    read = {recorded.stream: recorded.version for recorded in fallout.events.values()}
-    seasons = [stream.partition("/")[2] for stream in read if kind_of(stream) == "season"]
+    read_versions = {recorded.stream: recorded.version for recorded in fallout.events.values()}
+    seasons = [stream.partition("/")[2] for stream in read_versions if kind_of(stream) == "season"]
     units = [r.stream.partition("/")[2] for r in fallout.declared if kind_of(r.stream) == "unit"]
     cards = {Scorecard.stream_id(season, unit): 0 for season, unit in product(seasons, units)}
-    return cards | {s: version for s, version in read.items() if codes & {*s.split("/")}}
+    return cards | {
+        stream: version for stream, version in read_versions.items() if codes & {*stream.split("/")}
+    }
 
 
-def _must_be_declarable(desk: Desk, meant: AnyRecorded) -> None:
+def _must_be_declarable(desk: Desk, target: AnyRecorded) -> None:
     """Refuse what the ledger recorded by itself, and what is final."""
-    if isinstance(meant.facts, LineRecomputed | RecomputationFlagged):
+    if isinstance(target.facts, LineRecomputed | RecomputationFlagged):
         raise Refused(
-            f"sự kiện số {meant.position} do phần mềm tính từ sự kiện số {meant.facts.because_of}; "
+            f"sự kiện số {target.position} do phần mềm tính từ "
+            f"sự kiện số {target.facts.because_of}; "
             "nếu sự kiện đó ghi nhầm thì tuyên bố sự kiện đó, điểm được tính lại ngay",
             under=clause_about("criteria.scale"),
             field="position",
         )
-    if (kind := kind_of(meant.stream)) in FINAL:
+    if (kind := kind_of(target.stream)) in FINAL:
         raise Refused(FINAL[kind], field="position")
-    if isinstance(meant.facts, NameErased):
+    if isinstance(target.facts, NameErased):
         raise Refused(
             "tên đã xóa không lấy lại được, nên việc xóa không tuyên bố ghi nhầm; nếu xóa nhầm "
             "người, hãy thêm người đó như người mới",
             field="position",
         )
-    own = Objections.stream_id(desk.mandate.by.body)
-    if Objections.owns(meant.stream) and meant.stream != own:
+    own_objections = Objections.stream_id(desk.mandate.by.body)
+    if Objections.owns(target.stream) and target.stream != own_objections:
         raise NotAllowed("chỉ nơi đã phản đối mới rút được lời phản đối")
-    if isinstance(meant.facts, HearingFileFrozen):
+    if isinstance(target.facts, HearingFileFrozen):
         raise Refused(
-            f"hồ sơ giải quyết do phần mềm chốt cùng báo cáo tại sự kiện số {meant.facts.escalated}"
-            "; nếu báo cáo ghi nhầm thì tuyên bố báo cáo đó",
+            "hồ sơ giải quyết do phần mềm chốt cùng báo cáo tại sự kiện số "
+            f"{target.facts.escalated}; nếu báo cáo ghi nhầm thì tuyên bố báo cáo đó",
             under=clause_about("cluster.quorum"),
             field="position",
         )
-    if isinstance(meant.facts, AwardReviewFlagged) and desk.mandate.by.role not in ABOVE_THE_LOCK:
+    if isinstance(target.facts, AwardReviewFlagged) and desk.mandate.by.role not in ABOVE_THE_LOCK:
         raise NotAllowed(
             "đánh dấu xem xét lại khen thưởng là để cấp trên xem xét, dù do việc của ai mà có; "
             "chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được là ghi nhầm",
@@ -233,7 +266,7 @@ def _authors(desk: Desk, fallout: Falling, others: Sequence[AnyRecorded]) -> dic
     Roles are taken back as administrator, as a list of units gives them. NotAllowed: the author may
     not declare one. Refused: a decision would fall, or what is restored cannot stand.
     """
-    ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
+    ledger, actor, on = desk.ledger, desk.mandate.by, desk.mandate.on
     entry_of = entry_keys(fallout.events.values())
     for recorded in others:
         is_own = recorded.position not in fallout.along or entry_of(recorded) == entry_of(
@@ -241,56 +274,62 @@ def _authors(desk: Desk, fallout: Falling, others: Sequence[AnyRecorded]) -> dic
         )
         desk.faults.check(
             is_own or recorded.facts.nature != "DECISION",
-            f"đã có quyết định dựa vào việc này: {_said(recorded)}; nếu quyết định đó cũng ghi "
-            "nhầm thì sửa quyết định đó trước",
+            f"đã có quyết định dựa vào việc này: {_describe_event(recorded)}; "
+            "nếu quyết định đó cũng ghi nhầm thì sửa quyết định đó trước",
             field="position",
         )
     for position, cause in obstacles(fallout).items():
         says = f"chưa khôi phục được «{fallout.events[position].facts.words()}»: {cause.why}"
         desk.faults.check(False, says, field="position")  # noqa: FBT003
     desk.faults.refuse()
-    held = usable_roles(ledger, by.person, on)
-    place = next((one.body for one in held if one.role is Role.ADMIN), None)
-    admin = Actor(person=by.person, body=place, role=Role.ADMIN) if place else by
-    authors, fell_along = {}, _fell_with_own(ledger, by, fallout)
+    roles = usable_roles(ledger, actor.person, on)
+    admin_body = next((grant.body for grant in roles if grant.role is Role.ADMIN), None)
+    admin = Actor(person=actor.person, body=admin_body, role=Role.ADMIN) if admin_body else actor
+    authors, fell_along = {}, _fell_with_own(ledger, actor, fallout)
     others = [r for r in others if r.position not in fell_along]
     for recorded in {(r.stream, r.by, _voided_author(fallout, r)): r for r in others}.values():
-        author = admin if RoleBinding.owns(recorded.stream) else by
+        author = admin if RoleBinding.owns(recorded.stream) else actor
         try:
             require(ledger, SAYS, None, MAY, author, on, scope_of(ledger, recorded, on))
         except NotAllowed as refusal:
-            says = f"phải bỏ theo cả việc {_said(recorded)}, mà anh/chị không được bỏ việc đó; "
-            who = "người quản trị" if RoleBinding.owns(recorded.stream) else _ABOVE
-            raise NotAllowed(f"{says}hãy nhờ {who} sửa") from refusal
+            says = (
+                f"phải bỏ theo cả việc {_describe_event(recorded)}, "
+                "mà anh/chị không được bỏ việc đó; "
+            )
+            helper = "người quản trị" if RoleBinding.owns(recorded.stream) else _ABOVE
+            raise NotAllowed(f"{says}hãy nhờ {helper} sửa") from refusal
         authors[recorded.stream] = author
     return authors
 
 
 def _voided_author(fallout: Falling, recorded: AnyRecorded) -> object:
-    meant = (
+    """Return who made the event that a declaration voids, and for whom; None for other events."""
+    target = (
         fallout.events[recorded.facts.position] if type(recorded.facts) is EnteredInError else None
     )
-    return meant and (meant.author, meant.entered_for)
+    return target and (target.author, target.entered_for)
 
 
 def _fell_with_own(ledger: Ledger, actor: Actor, fallout: Falling) -> set[int]:
-    """Return the declarations on what only fell along when the author's own event was voided."""
-    first = min(fallout.meant, key=lambda r: r.position)
-    if first.causation or not (own := taken_away(ledger, first)):
+    """Return the declarations that voided other events only along with the author's own."""
+    first = min(fallout.meant, key=lambda event: event.position)
+    if first.causation or not (own_event := taken_away(ledger, first)):
         return set()
-    declared = (r for r in fallout.meant if type(r.facts) is EnteredInError)
-    fallen = {r.position: fallout.events[r.facts.position] for r in declared}
+    declarations = (event for event in fallout.meant if type(event.facts) is EnteredInError)
+    fallen = {event.position: fallout.events[event.facts.position] for event in declarations}
     positions = set[int]()
     for position, event in fallen.items():
-        is_authorised = is_author(actor.body, actor.role, own) and not RoleBinding.owns(
+        is_authorised = is_author(actor.body, actor.role, own_event) and not RoleBinding.owns(
             event.stream
         )
-        if is_authorised and (event.act != own.act or event.entered_for in {None, own.entered_for}):
+        if is_authorised and (
+            event.act != own_event.act or event.entered_for in {None, own_event.entered_for}
+        ):
             positions.add(position)
     return positions
 
 
-def _said(recorded: AnyRecorded) -> str:
+def _describe_event(recorded: AnyRecorded) -> str:
     return f"«{recorded.facts.words()}» (sự kiện số {recorded.position})"
 
 
@@ -306,61 +345,63 @@ def _with_shared_cases(
 ) -> _Cases:
     """Add to `positions` the copies of the meant events on other units' records."""
     cases = _Cases([], {})
-    done: set[tuple[str, str]] = set()
-    for meant in (r for r in fallout.meant if Conduct.owns(r.stream)):
-        _, season, unit = meant.stream.split("/")
-        if (code := case_meant(desk, meant)) is None or (meant.stream, code) in done:
+    handled_cases: set[tuple[str, str]] = set()
+    for target in (r for r in fallout.meant if Conduct.owns(r.stream)):
+        _, season, unit = target.stream.split("/")
+        if (code := case_meant(desk, target)) is None or (target.stream, code) in handled_cases:
             continue
         records = records_of(desk, season, unit, code)
-        for stream, copies in falls_with(meant.position, records).items():
+        for stream, copies in falls_with(target.position, records).items():
             positions[stream] = [*dict.fromkeys([*positions.get(stream, ()), *copies])]
         of_case = {stream: positions[stream] for stream in positions if stream in records}
         cases.acts.extend(missed(desk, code, records, of_case, reason))
         cases.relies_on.update(versions(records))
-        done |= {(stream, code) for stream in records}
+        handled_cases |= {(stream, code) for stream in records}
     return cases
 
 
-def _guarded(
+def _check_voidable(
     desk: Desk,
-    meant: AnyRecorded,
+    target: AnyRecorded,
     positions: Mapping[str, Sequence[int]],
 ) -> dict[str, int]:
-    """Return the versions on which it relies that an event may be declared an error."""
-    _begun_once(desk, meant, positions[meant.stream])
-    stream = meant.stream
-    own = Act(Chronicle, stream, _declaring(positions[stream], "ghi nhầm"))
+    """Check the rules for voiding this kind of event; return the stream versions that were read."""
+    _require_single_registration(desk, target, positions[target.stream])
+    stream = target.stream
+    declaration = Act(Chronicle, stream, _declaring(positions[stream], "ghi nhầm"))
     match kind_of(stream):
         case "regulation":
-            return _not_adopted(desk, stream.partition("/")[2], own, positions)
+            return _require_not_adopted(desk, stream.partition("/")[2], declaration, positions)
         case "role":
             others = [
-                Act(Chronicle, s, _declaring(at, "ghi nhầm"))
-                for s, at in positions.items()
-                if kind_of(s) == "role" and s != stream
+                Act(Chronicle, other, _declaring(in_stream, "ghi nhầm"))
+                for other, in_stream in positions.items()
+                if kind_of(other) == "role" and other != stream
             ]
-            return keep_administrator(desk, own, "position", others)
+            return keep_administrator(desk, declaration, "position", others)
         case "scorecard":
-            return below_the_lock(desk, meant)
-    if isinstance(meant.facts, MeetingHeld):
-        return _locked_nothing(desk, meant)
-    return _nothing_rests_on(desk, meant, positions)
+            return below_the_lock(desk, target)
+    if isinstance(target.facts, MeetingHeld):
+        return _require_no_agreement(desk, target)
+    return _require_no_effects_left(desk, target, positions)
 
 
-def _begun_once(desk: Desk, meant: AnyRecorded, falling_too: Container[int]) -> None:
+def _require_single_registration(
+    desk: Desk, target: AnyRecorded, falling_too: Container[int]
+) -> None:
     """Refuse to restore an erroneous registration if there has been a new one since."""
-    declared = meant
-    while isinstance(declared.facts, EnteredInError):
-        declared = desk.ledger.journal.at(declared.facts.position)
-    if declared is meant or not declared.facts.begins:
+    original = target
+    while isinstance(original.facts, EnteredInError):
+        original = desk.ledger.journal.at(original.facts.position)
+    if original is target or not original.facts.begins:
         return
-    history = desk.ledger.journal.histories([meant.stream])[meant.stream]
+    history = desk.ledger.journal.histories([target.stream])[target.stream]
     others = (r for r in standing(history) if r.facts.begins and r.position not in falling_too)
-    again = next((r.position for r in others if r.position != declared.position), None)
+    newer_position = next((r.position for r in others if r.position != original.position), None)
     desk.faults.check(
-        again is None,
-        f"{viet_stream(meant.stream)}: đã ghi lại ở sự kiện số {again}; nếu lần ghi lại đó nhầm "
-        "thì tuyên bố sự kiện đó ghi nhầm trước",
+        newer_position is None,
+        f"{viet_stream(target.stream)}: đã ghi lại ở sự kiện số {newer_position}; "
+        "nếu lần ghi lại đó nhầm thì tuyên bố sự kiện đó ghi nhầm trước",
         field="position",
     )
 
@@ -369,7 +410,9 @@ def _declaring(
     positions: Sequence[int], reason: str | None
 ) -> Callable[[Chronicle], Sequence[EnteredInError]]:
     """Return the decision that declares the events at several positions of a stream errors."""
-    return lambda c: [c.declare_error(position, reason=reason) for position in positions]
+    return lambda chronicle: [
+        chronicle.declare_error(position, reason=reason) for position in positions
+    ]
 
 
 def in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]:
@@ -377,34 +420,36 @@ def in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]
 
     Refused: after them, a unit would belong to two clusters on one day.
     """
-    if not (acts := [one for one in acts if Cluster.owns(one.stream)]):
+    if not (acts := [command for command in acts if Cluster.owns(command.stream)]):
         return {}
     histories = desk.ledger.journal.below(Cluster.stream_prefix())
-    made = imagined(desk, acts)
-    histories = {one.stream: () for one in acts} | histories
+    new_events = imagined(desk, acts)
+    histories = {command.stream: () for command in acts} | histories
     after = {
-        stream: Cluster.folded(stream, [*history, *(r for r in made if r.stream == stream)])
+        stream: Cluster.folded(stream, [*history, *(r for r in new_events if r.stream == stream)])
         for stream, history in histories.items()
     }
-    for stream in {one.stream for one in acts}:
+    for stream in {command.stream for command in acts}:
         before = {*Cluster.folded(stream, histories[stream]).memberships}
-        for b, there in product({*after[stream].memberships} - before, after.values()):
-            if there.stream != stream and there.memberships.clash(b.what, b.from_day, b.to_day):
+        for membership, cluster in product({*after[stream].memberships} - before, after.values()):
+            if cluster.stream != stream and cluster.memberships.clash(
+                membership.what, membership.from_day, membership.to_day
+            ):
                 raise Refused(
-                    f"đơn vị {b.what} đã là thành viên của {there.names.last}; phải tuyên bố việc "
-                    "đưa vào cụm, khối đó ghi nhầm trước",
+                    f"đơn vị {membership.what} đã là thành viên của {cluster.names.last}; "
+                    "phải tuyên bố việc đưa vào cụm, khối đó ghi nhầm trước",
                     under=clause_about("cluster.members"),
                     field="position",
                 )
     return versions(histories)
 
 
-def _not_adopted(
-    desk: Desk, code: str, declared: Act[Chronicle], positions: Container[str]
+def _require_not_adopted(
+    desk: Desk, code: str, declaration: Act[Chronicle], positions: Container[str]
 ) -> dict[str, int]:
     """Return the versions of all seasons. Refused: one would be left under a void regulation."""
-    stream, seasons = declared.stream, desk.states_below(Season, Season.stream_prefix())
-    history = (*desk.ledger.journal.histories([stream])[stream], *imagined(desk, [declared]))
+    stream, seasons = declaration.stream, desk.states_below(Season, Season.stream_prefix())
+    history = (*desk.ledger.journal.histories([stream])[stream], *imagined(desk, [declaration]))
     adopting = [s.name for s in desk.ledger.regulations.adopting(code) if s.stream not in positions]
     if adopting and not IssuedRegulation.folded(stream, history).issued:
         raise Refused(
@@ -415,49 +460,60 @@ def _not_adopted(
     return {season.stream: season.version for season in seasons}
 
 
-def _locked_nothing(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
+def _require_no_agreement(desk: Desk, target: AnyRecorded) -> dict[str, int]:
     """Return the versions of the season's cards. NotAllowed: one was agreed at the meeting.
 
     A cluster may not change what its own lock is based on.
     """
     if desk.mandate.by.role in ABOVE_THE_LOCK:
         return {}
-    cards, read = agreed_at(desk.ledger, meant.stream)
+    cards, card_versions = agreed_at(desk.ledger, target.stream)
     if cards:
         raise NotAllowed(
             f"{viet_stream(cards[0])}: đã thống nhất tại cuộc họp này; chỉ Hội đồng TĐKT, "
             "Thường trực Hội đồng TĐKT còn tuyên bố được cuộc họp ghi nhầm",
             under=clause_about("score.agree"),
         )
-    return read
+    return card_versions
 
 
 def agreed_at(ledger: Ledger, meeting: str) -> tuple[list[str], dict[str, int]]:
     """Return the cards that were agreed at a meeting, and the versions of all in its season."""
     cards = ledger.journal.below(Scorecard.stream_prefix(meeting.split("/")[1]))
-    agreed = (r for h in cards.values() for r in standing(h) if isinstance(r.facts, ScoresAgreed))
-    return [r.stream for r in agreed if r.facts.meeting == meeting], versions(cards)
+    agreements = (
+        event
+        for history in cards.values()
+        for event in standing(history)
+        if isinstance(event.facts, ScoresAgreed)
+    )
+    return [event.stream for event in agreements if event.facts.meeting == meeting], versions(cards)
 
 
-def _nothing_rests_on(
-    desk: Desk, meant: AnyRecorded, positions: Mapping[str, Sequence[int]]
+def _require_no_effects_left(
+    desk: Desk, target: AnyRecorded, positions: Mapping[str, Sequence[int]]
 ) -> dict[str, int]:
     """Return the versions of what a decision on a disagreement can have changed.
 
     Refused while one of its parts still applies. That must be declared an error first; otherwise
     it would depend on a void decision.
     """
-    if not isinstance(meant.facts, CouncilDecisionIssued):
+    if not isinstance(target.facts, CouncilDecisionIssued):
         return {}
-    cards = [Scorecard.stream_id(meant.stream.split("/")[1], e.unit) for e in meant.facts.effects]
-    parts = (r.stream for r in desk.ledger.journal.with_its_act(meant) if r.stream != meant.stream)
+    cards = [Scorecard.stream_id(target.stream.split("/")[1], e.unit) for e in target.facts.effects]
+    parts = (
+        event.stream
+        for event in desk.ledger.journal.with_its_act(target)
+        if event.stream != target.stream
+    )
     histories = desk.ledger.journal.histories(sorted({*cards, *parts}))
     for stream, history in histories.items():
         for recorded in standing(history, positions.get(stream, ())):
             facts = recorded.facts
-            by_it = isinstance(facts, CouncilScoreDetermined) and facts.dispute == meant.stream
-            by_it |= facts.nature != "DERIVED" and recorded.causation == meant.position
-            if by_it and recorded.position > meant.position:
+            follows_decision = (
+                isinstance(facts, CouncilScoreDetermined) and facts.dispute == target.stream
+            )
+            follows_decision |= facts.nature != "DERIVED" and recorded.causation == target.position
+            if follows_decision and recorded.position > target.position:
                 raise Refused(
                     f"{viet_stream(stream)}: còn theo quyết định này ở sự kiện số "
                     f"{recorded.position}; phải tuyên bố sự kiện đó ghi nhầm trước",
@@ -467,7 +523,7 @@ def _nothing_rests_on(
     return {stream: len(history) for stream, history in histories.items()}
 
 
-def below_the_lock(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
+def below_the_lock(desk: Desk, target: AnyRecorded) -> dict[str, int]:
     """Return the version of the card, on which the act relies.
 
     NotAllowed, except for the council and its standing body: the card is locked, or the event is a
@@ -476,11 +532,11 @@ def below_the_lock(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
     """
     if desk.mandate.by.role in ABOVE_THE_LOCK:
         return {}
-    stream = meant.stream
+    stream = target.stream
     card = desk.state(Scorecard, stream)
-    while isinstance(meant.facts, EnteredInError):
-        meant = desk.ledger.journal.at(meant.facts.position)
-    if isinstance(meant.facts, SelfScoreSubmitted) and card.stage in OPEN_FOR_HEAD:
+    while isinstance(target.facts, EnteredInError):
+        target = desk.ledger.journal.at(target.facts.position)
+    if isinstance(target.facts, SelfScoreSubmitted) and card.stage in OPEN_FOR_HEAD:
         raise NotAllowed(
             "phiếu đã mở rà soát; chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được "
             "điểm tự chấm ghi nhầm, đơn vị thì giải trình",
@@ -488,10 +544,10 @@ def below_the_lock(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
         )
     if card.stage in LOCKED:
         rules = desk.scope.rules
-        locked = stages_under(rules)[CardStage.AGREED if rules.scoring.agreed else card.stage]
+        stage_name = stages_under(rules)[CardStage.AGREED if rules.scoring.agreed else card.stage]
         raise NotAllowed(
-            f"phiếu {locked}; chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được sự "
-            "kiện ghi nhầm",
+            f"phiếu {stage_name}; chỉ Hội đồng TĐKT, Thường trực Hội đồng TĐKT còn tuyên bố được "
+            "sự kiện ghi nhầm",
             under=clause_about("score.agree"),
         )
     return {stream: card.version}

@@ -134,18 +134,22 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
     That is its `whole` entry, or the event and what cannot be recorded without it. Refused: it is
     void, was replaced, or was typed by nobody.
     """
-    journal, named = ledger.journal, ledger.journal.at(position, "corrects")
-    if position not in {r.position for r in standing(journal.history(named.stream))}:
+    journal, target = ledger.journal, ledger.journal.at(position, "corrects")
+    if position not in {other.position for other in standing(journal.history(target.stream))}:
         raise Refused(f"sự kiện số {position} đã được sửa hoặc đã bỏ", field="corrects")
-    if named.facts.nature == "DERIVED":
+    if target.facts.nature == "DERIVED":
         raise Refused(f"sự kiện số {position} do phần mềm tự ghi", field="corrects")
-    first = _first_entry(ledger, named)
+    first = _first_entry(ledger, target)
     act = journal.with_its_act(first)
-    begins, act = act[0].position, [r for r in act if not r.makes_room]
-    act += [r for r in copies_from(ledger, begins) if r.corrects and r.corrects.act_from == begins]
+    begins, act = act[0].position, [other for other in act if not other.makes_room]
+    act += [
+        other
+        for other in copies_from(ledger, begins)
+        if other.corrects and other.corrects.act_from == begins
+    ]
     entry_of = first_acts(act)
-    act = [r for r in act if entry_of(r) == entry_of(first)]
-    void = voided(journal.errors([*{r.stream for r in act}], Cut(LAST_POSITION)))
+    act = [other for other in act if entry_of(other) == entry_of(first)]
+    void = voided(journal.errors([*{other.stream for other in act}], Cut(LAST_POSITION)))
     events = []
     for event in sorted(act, key=attrgetter("order")):
         if event.position in void or event.facts.nature == "DERIVED":
@@ -153,17 +157,23 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
         # No command records `NominationEnded` alone; a decision does.
         if acts_that_record([event]) or type(event.facts) is NominationEnded:
             events.append(event)
-    if PartyRating.owns(named.stream):  # the organisations that its list founded stay
-        events = [r for r in events if not PartyOrganisation.owns(r.stream)]
+    if PartyRating.owns(target.stream):  # the organisations that its list founded stay
+        events = [other for other in events if not PartyOrganisation.owns(other.stream)]
     if whole or not events[1:] or type(events[-1].facts) is DisagreementSettled:  # and its points
-        return events or [named]
+        return events or [target]
     past = Past(ledger)
-    for lead in (events[0], named):  # a decision on a disagreement also sets lines, for one
-        made = {_purpose(r) for r in reproduced(lead, past)[1] if r.subject != lead.subject}
-        together = [r for r in events if r.position == lead.position or _purpose(r) in made]
-        if position in {r.position for r in together}:
+    for lead in (events[0], target):  # a decision on a disagreement also sets lines, for one
+        purposes = {
+            _purpose(other) for other in reproduced(lead, past)[1] if other.subject != lead.subject
+        }
+        together = [
+            other
+            for other in events
+            if other.position == lead.position or _purpose(other) in purposes
+        ]
+        if position in {other.position for other in together}:
             return together
-    return [named]
+    return [target]
 
 
 def _purpose(event: AnyRecorded) -> object:
@@ -173,9 +183,9 @@ def _purpose(event: AnyRecorded) -> object:
 
 def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
     """Return whether a step is an adjustment whose figure no table, minutes or formula gave."""
-    if not isinstance(e := step.facts, CriterionAdjusted) or e.by_meeting or e.computed:
+    if not isinstance(facts := step.facts, CriterionAdjusted) or facts.by_meeting or facts.computed:
         return False
-    if keeps_stated(e):
+    if keeps_stated(facts):
         return False
     return len(typed_with(ledger, step)) == 1
 
@@ -189,8 +199,12 @@ def typed_with(ledger: Ledger, step: AnyRecorded) -> list[AnyRecorded]:
 
 def adjustments_moved(ledger: Ledger, events: Steps) -> Steps:
     """Return the single adjustments whose starting points a correction changes."""
-    corrected = (r for r in events if not r.makes_room)
-    copies = ((ledger.journal.at(at), r) for r in corrected if (at := carried_from(r)))
+    corrections = (event for event in events if not event.makes_room)
+    copies = (
+        (ledger.journal.at(position), event)
+        for event in corrections
+        if (position := carried_from(event))
+    )
     return [
         old
         for old, new in copies
@@ -204,18 +218,26 @@ def agreements_moved(ledger: Ledger, events: Steps) -> list[str]:
 
     A line that minutes left as it was has no event, so it follows the corrected figure.
     """
-    copies = ((ledger.journal.at(at).facts, r) for r in events if (at := carried_from(r)))
-    mended = {r.source.printed for r in events if r.source and r.corrects and not carried_from(r)}
+    copies = (
+        (ledger.journal.at(position).facts, event)
+        for event in events
+        if (position := carried_from(event))
+    )
+    corrected_papers = {
+        event.source.printed
+        for event in events
+        if event.source and event.corrects and not carried_from(event)
+    }
     warnings = []
     for old, new in copies:
         if not isinstance(old, ScoresAgreed) or old.total == new.facts.total:
             continue
-        if new.source and new.source.printed in mended:
+        if new.source and new.source.printed in corrected_papers:
             continue
         unit_name = names_now(ledger)[Scorecard.part(new.stream, "unit")]
         warnings.append(
-            f"tổng điểm của {unit_name} đã thống nhất ngày "
-            f"{viet_day(new.on)} đổi từ {viet(old.total)} thành {viet(new.facts.total)}; nếu biên bản "
+            f"tổng điểm của {unit_name} đã thống nhất ngày {viet_day(new.on)} "
+            f"đổi từ {viet(old.total)} thành {viet(new.facts.total)}; nếu biên bản "
             f"ghi điểm cũ, {_KEEP_AGREED if new.makes_room else _SEND_AGAIN}"
         )
     return warnings
@@ -254,40 +276,53 @@ def correct(
     NotAllowed: another body typed the entry, or its card is locked. Refused: the act or a later
     step would be refused there, or would change what others recorded or decided.
     """
-    ledger, by = desk.ledger, desk.mandate.by
+    ledger, actor = desk.ledger, desk.mandate.by
     present, past = Past(ledger), Past(ledger)
     wrong = entry_at(ledger, corrects.position, whole=corrects.whole)
-    first, today = wrong[0], Mandate(by=by, on=ledger.today(), command=desk.mandate.command)
+    first, today = wrong[0], Mandate(by=actor, on=ledger.today(), command=desk.mandate.command)
     scope = scope_of(ledger, first, today.on)
-    for typed in {r.by: r for r in wrong}.values():
-        if typed.by.body != by.body:
+    for event in {r.by: r for r in wrong}.values():
+        if event.by.body != actor.body:
             raise NotAllowed(
                 both(
-                    f"việc này do {typed.by.body} ghi vào sổ, nên chỉ nơi đó sửa được",
-                    f"{typed.by.body} entered this event, so only that body may correct it.",
+                    f"việc này do {event.by.body} ghi vào sổ, nên chỉ nơi đó sửa được",
+                    f"{event.by.body} entered this event, so only that body may correct it.",
                 )
             )
-        require(ledger, "Sửa sai", None, (RECORDER,), by, today.on, replace(scope, recorded=typed))
+        require(
+            ledger, "Sửa sai", None, (RECORDER,), actor, today.on, replace(scope, recorded=event)
+        )
     faults = Faults()
     if action not in acts_that_record(wrong):
         raise Refused(f"«{action.says}» không ghi việc {said(first)}", field="corrects")
     faults.basis(corrects.reason, "sửa sai phải nêu lý do", path=("corrects", "reason"))
 
-    gone = {r.position for r in wrong}
+    wrong_positions = {r.position for r in wrong}
     later = [r for r in valid_from(ledger.journal, first.stands_at) if r.order >= first.order]
     # Rights are those of the first typist: the corrector may have had no role then.
     typist = first.by.model_copy(update={"person": _first_entry(ledger, first).by.person})
-    then = replace(desk.mandate, by=typist, command=None)
-    then = then if then.dated else replace(then, on=leading(wrong).on, dated=leading(wrong).dated)
-    met = _by_meeting(wrong, whole=corrects.whole)
+    past_mandate = replace(desk.mandate, by=typist, command=None)
+    past_mandate = (
+        past_mandate
+        if past_mandate.dated
+        else replace(past_mandate, on=leading(wrong).on, dated=leading(wrong).dated)
+    )
+    by_meeting = _by_meeting(wrong, whole=corrects.whole)
     agreeing = agreeing_with(first, present)
     with faults.at():
-        after, right, writes = _decided(
+        after, right, writes = _decide_in_place(
             ledger,
             wrong,
             later,
-            lambda there: decide(
-                Desk(there, then, scope, by_meeting=met, agreeing=agreeing, replays=True)
+            lambda past_ledger: decide(
+                Desk(
+                    past_ledger,
+                    past_mandate,
+                    scope,
+                    by_meeting=by_meeting,
+                    agreeing=agreeing,
+                    replays=True,
+                )
             ),
             present,
         )
@@ -301,7 +336,7 @@ def correct(
     rewriting.pair(wrong, right.events, after, keep_files=bool(corrects.keep_files))
     for _, steps in groupby(later, first_acts(later)):
         for step in steps:
-            rewriting.take(step, is_wrong=step.position in gone)
+            rewriting.take(step, is_wrong=step.position in wrong_positions)
         rewriting.recompute()
     _must_keep_the_order(ledger, past)
     rewriting.flag_new_grants()
@@ -317,29 +352,34 @@ def correct(
 
 def _must_keep_the_order(ledger: Ledger, past: Past) -> None:
     """Refuse a correction after which an older event overrules a later one, unless it did so."""
-    for stream, stored in ledger.journal.histories([*past.rewritten]).items():
-        known = {one.older.stands_at for one in inversions(standing(stored))}
-        for one in inversions(past.rewritten[stream]):
-            if one.is_impossible and not one.ended_by and one.older.stands_at not in known:
-                raise overrules(one)
+    for stream, history in ledger.journal.histories([*past.rewritten]).items():
+        existing = {inversion.older.stands_at for inversion in inversions(standing(history))}
+        for inversion in inversions(past.rewritten[stream]):
+            if (
+                inversion.is_impossible
+                and not inversion.ended_by
+                and inversion.older.stands_at not in existing
+            ):
+                raise overrules(inversion)
 
 
 def _by_meeting(wrong: Steps, *, whole: bool) -> bool | None:
     """Return whether an entry's figures stay a meeting's; None if the corrected table is to say."""
-    facts = [r.facts for r in wrong if r.author.role is not Role.MEMBER]
-    marking = [one for one in facts if hasattr(one, "by_meeting")]
-    marks = [one.by_meeting for one in marking if one.by_meeting or not one.settles]
-    has_met = any(type(one) in {MeetingHeld, ScoresAgreed} for one in facts)
+    payloads = [r.facts for r in wrong if r.author.role is not Role.MEMBER]
+    marking = [event for event in payloads if hasattr(event, "by_meeting")]
+    marks = [event.by_meeting for event in marking if event.by_meeting or not event.settles]
+    has_met = any(type(event) in {MeetingHeld, ScoresAgreed} for event in payloads)
     # Older ledgers have minutes without the mark; a correction must not change their author.
     return None if not marks or (whole and any(marks) == has_met) else any(marks)
 
 
-def _decided(
+def _decide_in_place(
     ledger: Ledger, wrong: Steps, later: Steps, decide: Callable[[Ledger], Receipt], present: Past
 ) -> tuple[AnyRecorded | None, Receipt, Any]:
-    """Return the step that the right act waits for, its events, and the rows beside them.
+    """Run the corrected command at the wrong entry's position, recording nothing.
 
-    An entry that moves to a card entered later is tried after each step there, up to its own day.
+    Returns the later event that it has to follow (or None), its receipt, and its other writes. An
+    entry that moves to a scorecard entered later is tried after each event there, up to its own day.
     """
     first, past = wrong[0], Past(ledger, {r.position for r in wrong})
     past.read = present.read
@@ -360,15 +400,17 @@ def _decided(
     raise last
 
 
-def _date_back_the_role(past: Past, typed: AnyRecorded) -> None:
+def _date_back_the_role(past: Past, entry: AnyRecorded) -> None:
     """Backdate the typist's role, since the entries of a loaded season can be older than it."""
-    if not holds_role(past.ledger, typed.by, typed.on):
-        stream = RoleBinding.stream_id(typed.by.person)
+    if not holds_role(past.ledger, entry.by, entry.on):
+        stream = RoleBinding.stream_id(entry.by.person)
         past.rewritten[stream] = tuple(
-            r.model_copy(update={"facts": r.facts.model_copy(update={"from_day": date.min})})
-            if isinstance(r.facts, RoleGranted) and r.facts.role is typed.by.role
-            else r
-            for r in past.history(stream)
+            event.model_copy(
+                update={"facts": event.facts.model_copy(update={"from_day": date.min})}
+            )
+            if isinstance(event.facts, RoleGranted) and event.facts.role is entry.by.role
+            else event
+            for event in past.history(stream)
         )
 
 
@@ -407,47 +449,47 @@ class Rewriting:
     def pair(
         self, wrong: Steps, right: Steps, after: AnyRecorded | None, *, keep_files: bool = False
     ) -> None:
-        """Give each right event the place of the wrong one on the same thing, or of its kind."""
+        """Match each corrected event to a wrong one, by subject or else kind, and queue it there."""
         streams = {r.stream for r in wrong}
         if any(isinstance(r.facts, HearingFileFrozen) and r.stream not in streams for r in right):
             raise Refused("hồ sơ đã chốt không chuyển sang việc khác được; hãy bỏ rồi ghi lại")
         right = [r for r in right if r.facts.nature != "DERIVED"]
-        pairs, left = _paired(wrong, right)
+        pairs, left = _pair_events(wrong, right)
         numbers = {r.position: next(self._unused) for r in right}
         numbers |= {position: old.position for position, old in pairs.items()}
         places = dict[str, AnyRecorded]()
         # A step that the ledger added stays marked so, though a person's act corrects it.
         is_implied = all(vars(r.facts).get("implied") for r in wrong)
-        for made in right:
-            old = pairs.get(made.position)
-            kept = {"implied": True} if old and is_implied else _verdict_kept(old, made)
-            if old and not kept and self._is_unreviewed(old):
+        for event in right:
+            old = pairs.get(event.position)
+            overrides = {"implied": True} if old and is_implied else _verdict_kept(old, event)
+            if old and not overrides and self._is_unreviewed(old):
                 self._rejudged.add(old.position)
-            kept = {**kept, **mark_kept(old, made)}
-            facts = renumbered(made.facts, numbers).model_copy(update=kept)
-            own = {
-                "position": numbers[made.position],
-                "causation": numbers.get(made.causation or 0),
+            overrides = {**overrides, **mark_kept(old, event)}
+            facts = renumbered(event.facts, numbers).model_copy(update=overrides)
+            envelope = {
+                "position": numbers[event.position],
+                "causation": numbers.get(event.causation or 0),
             }
-            new = made.model_copy(update=own | {"facts": facts})
+            new = event.model_copy(update=envelope | {"facts": facts})
             behind = (after, old, wrong[0], places.get(new.stream))
             place = places[new.stream] = max(filter(None, behind), key=attrgetter("order"))
-            changed = (
+            differences = (
                 changes(*map(without_files, (old, new)))
                 if keep_files and old
                 else changes(old, new)
             )
-            if not changed and old and old is place:
+            if not differences and old and old is place:
                 self._unchanged.add(old.position)
                 continue
-            self._mended += [(old or wrong[0], new)] if changed else []
-            by = new.by.model_copy(update={"person": self._desk.mandate.by.person})
+            self._mended += [(old or wrong[0], new)] if differences else []
+            author = new.by.model_copy(update={"person": self._desk.mandate.by.person})
             corrects = self._in_place(old, old or wrong[0]).model_copy(
-                update={"stands_at": place.stands_at, "changes": changed}
+                update={"stands_at": place.stands_at, "changes": differences}
             )
             late = (old or wrong[0]).inserted_at if Scorecard.owns(new.stream) else None
             self._coming[place.position].append(
-                new.model_copy(update={"by": by, "corrects": corrects, "inserted_at": late})
+                new.model_copy(update={"by": author, "corrects": corrects, "inserted_at": late})
             )
         self._mended += [(old, right[0] if right else old) for old in left]
         for recorded in chain(*self._mended):
@@ -461,11 +503,11 @@ class Rewriting:
             _must_be_unused(self._desk.ledger, old, wrong)
 
     def _is_unreviewed(self, decision: AnyRecorded) -> bool:
-        return type(e := decision.facts) is AwardDecided and not any(
-            type(r.facts) is AwardReviewClosed
-            and r.facts.level == e.level
-            and r.order > decision.order
-            for r in self._desk.state(Award, decision.stream).past
+        return type(facts := decision.facts) is AwardDecided and not any(
+            type(event.facts) is AwardReviewClosed
+            and event.facts.level == facts.level
+            and event.order > decision.order
+            for event in self._desk.state(Award, decision.stream).past
         )
 
     def take(self, step: AnyRecorded, *, is_wrong: bool) -> None:
@@ -499,9 +541,9 @@ class Rewriting:
         for facts in restatements(
             step, entry, self._present, self._past, keep=self._keep_stated, may_ask=is_own
         ):
-            added = {"position": next(self._unused), "topic": facts.topic, "causation": None}
-            added |= {"facts": facts, "corrects": self._in_place(None, step)}
-            self._add(step.model_copy(update=added))
+            envelope = {"position": next(self._unused), "topic": facts.topic, "causation": None}
+            envelope |= {"facts": facts, "corrects": self._in_place(None, step)}
+            self._add(step.model_copy(update=envelope))
             self.notices.append(notice_of(step, facts))
 
     def _corrects_self_score(self, stream: str) -> bool:
@@ -522,10 +564,10 @@ class Rewriting:
             corrects = self._in_place(None, cause).model_copy(
                 update={"stands_at": self._past.before[0]}
             )
-            own = {"stream": card.stream, "position": next(self._unused), "topic": facts.topic}
+            envelope = {"stream": card.stream, "position": next(self._unused), "topic": facts.topic}
             self._add(
                 cause.model_copy(
-                    update=own | {"facts": facts, "corrects": corrects, "causation": None}
+                    update=envelope | {"facts": facts, "corrects": corrects, "causation": None}
                 )
             )
 
@@ -538,16 +580,16 @@ class Rewriting:
             is_known = desk.state(Award, grant.stream).granted(level)
             if not award.granted(level) or (is_known and grant.position not in self._rejudged):
                 continue
-            now, _ = verdict_now(desk, award.code(1), award.code(2), level, award)
-            is_worse = needs_review(level, grant.facts.verdict, now, desk.scope.rules)
+            verdict, _ = verdict_now(desk, award.code(1), award.code(2), level, award)
+            is_worse = needs_review(level, grant.facts.verdict, verdict, desk.scope.rules)
             if grant.facts.outcome == "GRANTED" and is_worse:
-                moved = {*now.positions} ^ {*grant.facts.verdict.positions}
-                last = self._past.at(max(moved, default=grant.position))
+                changed_positions = {*verdict.positions} ^ {*grant.facts.verdict.positions}
+                last = self._past.at(max(changed_positions, default=grant.position))
                 facts = award.flag_review(
-                    level, because_of=last.position, now=now, rules=desk.scope.rules,
+                    level, because_of=last.position, now=verdict, rules=desk.scope.rules,
                     cause=CAUSES.get(kind_of(last.stream), "SCORE_MOVED"),
                 )  # fmt: skip
-                own = {
+                envelope = {
                     "position": next(self._unused),
                     "facts": facts,
                     "by": today.by,
@@ -556,7 +598,7 @@ class Rewriting:
                 unset = dict.fromkeys(
                     ("dated", "on_behalf_of", "represented", "source", "corrects")
                 )
-                self.new.append(grant.model_copy(update=own | unset))
+                self.new.append(grant.model_copy(update=envelope | unset))
 
     def acts(self, reason: str | None) -> list[Act[Any]]:
         """Return the declarations, then the new events. The first declaration causes the others."""
@@ -577,23 +619,28 @@ class Rewriting:
             acts.append(
                 Act(Chronicle, old.stream, declare, caused_by=0 if acts else None, mandate=mandate)
             )
-        nth = {r.position: n for n, r in enumerate(self.new, len(acts))}
+        offsets = {event.position: n for n, event in enumerate(self.new, len(acts))}
 
         def deciding(facts: Event) -> Callable[[Chronicle], Callable[[int], Event]]:
-            return lambda _: lambda first: renumbered(facts, {p: first + n for p, n in nth.items()})
+            return lambda _: (
+                lambda first: renumbered(facts, {p: first + n for p, n in offsets.items()})
+            )
 
-        for r in self.new:
-            if (corrects := r.corrects) and corrects.changes and self._is_locked:
+        for event in self.new:
+            if (corrects := event.corrects) and corrects.changes and self._is_locked:
                 corrects = corrects.model_copy(update={"locked": True})
             mandate = Mandate(
-                by=r.by, on=r.on, dated=r.dated, on_behalf_of=r.on_behalf_of, source=r.source,
-                represented=r.represented, causation=r.causation, corrects=corrects,
-                inserted_at=r.inserted_at,
-                regulation=r.regulation, rules=desk.ledger.regulations.by_id(r.regulation),
+                by=event.by, on=event.on, dated=event.dated,
+                on_behalf_of=event.on_behalf_of, source=event.source,
+                represented=event.represented, causation=event.causation, corrects=corrects,
+                inserted_at=event.inserted_at,
+                regulation=event.regulation, rules=desk.ledger.regulations.by_id(event.regulation),
             )  # fmt: skip
-            cause = nth.get(r.causation or 0)
+            cause = offsets.get(event.causation or 0)
             acts.append(
-                Act(Chronicle, r.stream, deciding(r.facts), caused_by=cause, mandate=mandate)
+                Act(
+                    Chronicle, event.stream, deciding(event.facts), caused_by=cause, mandate=mandate
+                )
             )
         return acts
 
@@ -602,20 +649,20 @@ class Rewriting:
         return any(r.position == old.position for r in self.new)
 
     def _again(self, step: AnyRecorded) -> Event | None:
-        """Return what a later step says now; None if the ledger would no longer add it."""
-        e: Event = step.facts
-        if e.nature == "DERIVED":
+        """Replay a later event and return its new data; None if it would no longer be recorded."""
+        old: Event = step.facts
+        if old.nature == "DERIVED":
             return self._derived(step)
         keep_size = bool(self._keep_size) and is_single_adjustment(self._desk.ledger, step)
         try:
             facts = decided_again(step, self._present, self._past, keep_size=keep_size)
         except LedgerError as refusal:
-            way = TO_THE_COUNCIL if e.nature == "DECISION" else "Hãy sửa hoặc bỏ việc đó trước"
-            says = f"sửa như vậy thì việc {said(step)} không còn ghi được: {refusal.says}. {way}"
+            advice = TO_THE_COUNCIL if old.nature == "DECISION" else "Hãy sửa hoặc bỏ việc đó trước"
+            says = f"sửa như vậy thì việc {said(step)} không còn ghi được: {refusal.says}. {advice}"
             english = (
                 f"After this correction, the later event {step.position} of {step.on} could no "
                 "longer be recorded. "
-                + (_ASK_THE_COUNCIL if e.nature == "DECISION" else "Correct or void it first.")
+                + (_ASK_THE_COUNCIL if old.nature == "DECISION" else "Correct or void it first.")
             )
             raise Refused(both(says, english), under=refusal.under) from None
         if keeps_stated(facts):
@@ -626,14 +673,15 @@ class Rewriting:
         is_row = (
             not ledger.journal.has_read_models and _first_entry(ledger, step).correlation == LOAD
         )
-        names = differing(_as_stated(e, is_row=is_row), _as_stated(facts, is_row=is_row))
+        names = differing(_as_stated(old, is_row=is_row), _as_stated(facts, is_row=is_row))
         is_anothers = step.by.body != self._desk.mandate.by.body
-        moves_points = _figures(e, names) != _figures(facts, names)
-        if (e.nature == "DECISION" and names) or (is_anothers and moves_points):
-            whose = "là quyết định" if e.nature == "DECISION" else f"do {step.by.body} tự ghi"
+        moves_points = _figures(old, names) != _figures(facts, names)
+        if (old.nature == "DECISION" and names) or (is_anothers and moves_points):
+            ownership = "là quyết định" if old.nature == "DECISION" else f"do {step.by.body} tự ghi"
             raise Refused(
                 both(
-                    f"sửa như vậy sẽ làm đổi {said(step)}, mà việc đó {whose}. {TO_THE_COUNCIL}",
+                    f"sửa như vậy sẽ làm đổi {said(step)}, "
+                    f"mà việc đó {ownership}. {TO_THE_COUNCIL}",
                     f"This correction would change the later event {step.position} of {step.on}, "
                     f"which is a decision or another body's entry. {_ASK_THE_COUNCIL}",
                 ),
@@ -641,42 +689,53 @@ class Rewriting:
             )
         if moves_points:
             self._meets_the_lock(step)
-        if moves_points and isinstance(e, Move) and isinstance(facts, Move):
+        if moves_points and isinstance(old, Move) and isinstance(facts, Move):
             unit = Scorecard.part(step.stream, "unit")
             stood = stood_before(step, self._present)
-            if how := resized(e, facts, stood):
-                self.notices.append(f"{unit}: việc {said(step)} {how}")
+            if change := resized(old, facts, stood):
+                self.notices.append(f"{unit}: việc {said(step)} {change}")
         return facts
 
-    def _meets_the_lock(self, changed: AnyRecorded) -> bool:
-        """Return whether the correction meets a lock. Refused: it does, and leaves the paper."""
-        if not self._is_locked and _is_locked(self._desk, changed):
+    def _meets_the_lock(self, event: AnyRecorded) -> bool:
+        """Return whether the correction touches anything locked.
+
+        The first time that it does, refuse it unless it only mends a miscopied source document.
+        """
+        if not self._is_locked and _is_locked(self._desk, event):
             self._is_locked = True
             for wrong, right in self._mended:
                 _must_go_by_the_paper(self._desk, wrong, right)
         return self._is_locked
 
     def _derived(self, step: AnyRecorded) -> Event | None:
-        e = step.facts
-        if isinstance(e, _COMPUTED) and self._comparing:
-            dues = ((c, due) for c, due in self._due(step.stream) if due.criterion == e.criterion)
-            return next((decision(c, due, 0, e.moved_by)(e.because_of) for c, due in dues), None)
-        if isinstance(e, AwardReviewFlagged):
+        """Return the new data of an event that the ledger derived, or None if it no longer arises."""
+        facts = step.facts
+        if isinstance(facts, _COMPUTED) and self._comparing:
+            dues = (
+                (card, due)
+                for card, due in self._due(step.stream)
+                if due.criterion == facts.criterion
+            )
+            return next(
+                (decision(card, due, 0, facts.moved_by)(facts.because_of) for card, due in dues),
+                None,
+            )
+        if isinstance(facts, AwardReviewFlagged):
             (award,) = self._past.ledger.states_of(Award, [step.stream])
-            if step.stream in self._past.rewritten and not award.granted(e.level):
+            if step.stream in self._past.rewritten and not award.granted(facts.level):
                 return None
-            if e.decided in self._rejudged and e.after.differs(e.before):
+            if facts.decided in self._rejudged and facts.after.differs(facts.before):
                 return None
-        here = {r.position for r in self._past.history(step.stream)}
-        lost = {r.position for r in self.void if r.stream == step.stream} - here
-        return e if lost.isdisjoint(positions_named(e)) else None
+        remaining = {r.position for r in self._past.history(step.stream)}
+        lost_positions = {r.position for r in self.void if r.stream == step.stream} - remaining
+        return facts if lost_positions.isdisjoint(positions_named(facts)) else None
 
     def _due(self, only: str = "") -> Iterator[tuple[Scorecard, RecomputedFigure]]:
         """Yield the lines to compute again, of one card or of all that are compared."""
         desk = replace(self._desk, ledger=self._past.ledger)
         sets = {desk.state(Scorecard, only).criteria} if only else self._comparing
         for criteria in sorted(filter(None, sets)):
-            yield from (one for one in lines_due(desk, criteria) if only in {"", one[0].stream})
+            yield from (line for line in lines_due(desk, criteria) if only in {"", line[0].stream})
 
     def _goes_along(self, step: AnyRecorded) -> bool:
         """Return whether a step must be recorded anew only because another's position changes."""
@@ -695,15 +754,17 @@ class Rewriting:
         self._rewrite(new, new)
         self.new.append(new)
 
-    def _rewrite(self, about: AnyRecorded, *added: AnyRecorded) -> None:
-        past, stream = self._past, about.stream
-        past.rewritten[stream] = (*past.history(stream), *added)
-        self.near |= borne_on(self._desk.ledger, about)
+    def _rewrite(self, event: AnyRecorded, *new_events: AnyRecorded) -> None:
+        past, stream = self._past, event.stream
+        past.rewritten[stream] = (*past.history(stream), *new_events)
+        self.near |= borne_on(self._desk.ledger, event)
         card = Scorecard.folded(stream, past.rewritten[stream]) if Scorecard.owns(stream) else None
         if card and card.compares and card.criteria not in self._comparing:
             self._comparing.add(card.criteria)
-            issued = past.history(card.criteria) or past.read[card.criteria]  # all may be void
-            self.near |= borne_on(self._desk.ledger, issued[0])
+            criteria_events = (
+                past.history(card.criteria) or past.read[card.criteria]
+            )  # all may be void
+            self.near |= borne_on(self._desk.ledger, criteria_events[0])
 
     def _in_place(self, old: AnyRecorded | None, place: AnyRecorded) -> InPlace:
         earlier = old.corrects.replaced if old and old.corrects else ()
@@ -720,15 +781,15 @@ class Rewriting:
 def _as_stated(facts: Event, *, is_row: bool) -> Event:
     """Return an event without the points that its groups had before: no document states those."""
     if isinstance(facts, CouncilScoreDetermined):
-        unstated = {"before": None}
-        lines = (f.model_copy(update=unstated) if f.covers or is_row else f for f in facts.lines)
+        no_before = {"before": None}
+        lines = (f.model_copy(update=no_before) if f.covers or is_row else f for f in facts.lines)
         return facts.model_copy(update={"lines": tuple(lines)})
     if isinstance(facts, CriterionAdjusted) and facts.covers:
         return facts.model_copy(update={"before": None, "for_other": None})
     return facts
 
 
-def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
+def _pair_events(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
     """Pair right and wrong events by subject, then topic; also return the unpaired wrong ones."""
     left, pairs = [*wrong], dict[int, AnyRecorded]()
     for key in map(attrgetter, ("subject", "topic")):
@@ -754,11 +815,11 @@ def _is_read_after(step: AnyRecorded, other: AnyRecorded) -> bool:
 
     A card has the criteria that were stored before it, and a unit its last stored rating.
     """
-    if isinstance(e := step.facts, SelfScoreSubmitted):
-        return other.subject == (e.criteria, CriteriaSetIssued.topic, e.criteria_version)
+    if isinstance(facts := step.facts, SelfScoreSubmitted):
+        return other.subject == (facts.criteria, CriteriaSetIssued.topic, facts.criteria_version)
     ratings = PartyRating.stream_prefix(named_by_stream(step.stream).get("season"))
     are_ratings = step.stream.startswith(ratings) and other.stream.startswith(ratings)
-    return are_ratings and not {*e.concerns()}.isdisjoint(other.facts.concerns())
+    return are_ratings and not {*facts.concerns()}.isdisjoint(other.facts.concerns())
 
 
 def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
@@ -780,35 +841,38 @@ def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
 
 
 def _must_go_by_the_paper(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) -> None:
-    """Refuse a correction after the lock, unless it copies the same body's paper rightly."""
-    had, has = (event_view(r).documents for r in (wrong, right))
-    under = clause_about("score.agree")
-    if desk.mandate.by.role not in ABOVE_THE_LOCK or not (wrong.entered_for or had):
+    """Refuse a correction after the lock, unless it mends a miscopy of the same body's document."""
+    old_papers, new_papers = (event_view(r).documents for r in (wrong, right))
+    clause = clause_about("score.agree")
+    if desk.mandate.by.role not in ABOVE_THE_LOCK or not (wrong.entered_for or old_papers):
         says = f"phiếu đã khóa, nên chỉ còn sửa được việc chép từ văn bản. {TO_THE_COUNCIL}"
-        raise NotAllowed(says, under=under)
-    if not has:
-        raise Unjustified("phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=under)
+        raise NotAllowed(says, under=clause)
+    if not new_papers:
+        raise Unjustified("phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=clause)
     names = differing(wrong.facts, right.facts) if wrong.topic == right.topic else []
     before, after = ((r.subject, _figures(r.facts, names)) for r in (wrong, right))
     sources = distinct_papers(r.source for r in (wrong, right) if r.source)
-    still_cited = all(any(same_paper(old, new) for new in has) for old in had)
+    still_cited = all(any(same_paper(old, new) for new in new_papers) for old in old_papers)
     if before != after and (len(sources) > 1 or not still_cited):
-        cited = "; ".join(sorted({document.printed for document in had}))
-        raise Refused(f"phiếu đã khóa, chỉ sửa điểm theo đúng văn bản đã dẫn: {cited}", under=under)
+        titles = "; ".join(sorted({document.printed for document in old_papers}))
+        raise Refused(
+            f"phiếu đã khóa, chỉ sửa điểm theo đúng văn bản đã dẫn: {titles}", under=clause
+        )
     moves_own_sheet = wrong.stream != right.stream and wrong.represented in {None, Role.MEMBER}
     if wrong.entered_for not in {None, right.entered_for} and not moves_own_sheet:
         says = f"phiếu đã khóa, nên vẫn phải ghi thay {wrong.entered_for}. {TO_THE_COUNCIL}"
-        raise Refused(says, under=under, field="on_behalf_of")
+        raise Refused(says, under=clause, field="on_behalf_of")
 
 
 def _must_be_unused(ledger: Ledger, old: AnyRecorded, wrong: Steps) -> None:
-    """Refuse to take away an entry of a register on which later events rest."""
+    """Refuse to remove a register entry on which later events depend."""
     if "season" in named_by_stream(old.stream) and not old.facts.registers:
         return
-    of = falling(ledger, old.position, "DEPENDENT")
-    for position in sorted(of.along.keys() - {r.position for r in wrong})[:1]:
+    fallout = falling(ledger, old.position, "DEPENDENT")
+    for position in sorted(fallout.along.keys() - {r.position for r in wrong})[:1]:
         says = (
-            f"việc {said(of.events[position])} dựa vào lần ghi này. Hãy sửa hoặc bỏ việc đó trước"
+            f"việc {said(fallout.events[position])} dựa vào lần ghi này. "
+            "Hãy sửa hoặc bỏ việc đó trước"
         )
         raise Refused(says)
 

@@ -40,14 +40,16 @@ def object_to(
 ) -> Receipt:
     """Object to the whole act of an event; a head or deputy does so as a member of the unit."""
     journal, body = desk.ledger.journal, desk.mandate.by.body
-    named = journal.at(entry) if entry <= journal.head()[0] else None
-    first = first_of_entry(journal, named) if named and named.entered_for == body else None
-    if named and first is None:
-        listed = changes_by(desk.ledger.reckoning(), journal.with_its_act(named))
-        first = min((o.event.position for o in listed if body in bodies_concerned(o)), default=None)
-    if named is None or first is None:
+    target = journal.at(entry) if entry <= journal.head()[0] else None
+    first = first_of_entry(journal, target) if target and target.entered_for == body else None
+    if target and first is None:
+        overrides = changes_by(desk.ledger.reckoning(), journal.with_its_act(target))
+        first = min(
+            (o.event.position for o in overrides if body in bodies_concerned(o)), default=None
+        )
+    if target is None or first is None:
         says = f"sự kiện số {entry} không phải việc ghi thay {body} hay ghi đè việc của nơi này"
         raise Refused(says, field="entry")
     if desk.mandate.on < desk.ledger.today():  # today will do, also for an act dated ahead
-        must_not_precede(desk.mandate.on, named, field="on")
+        must_not_precede(desk.mandate.on, target, field="on")
     return desk.on(Objections, body).decide(lambda o: o.object_to(first, reason=reason))

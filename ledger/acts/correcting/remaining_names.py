@@ -56,28 +56,34 @@ def remaining(ledger: Ledger, council: str, person: str, names: Sequence[str]) -
         likely = connection.execute(_IN_EVENTS, (_likely(names),)).fetchall()
         files = [file for (file,) in connection.execute(_FILES, (person,))]
     events = [
-        (at, is_erasable)
-        for at, is_erasable, body in likely
-        if _has(ledger, re.sub(r"\\[nrt]|\0", " ", body.decode(errors="replace")), names)
+        (position, is_erasable)
+        for position, is_erasable, body in likely
+        if _has_any_name(ledger, re.sub(r"\\[nrt]|\0", " ", body.decode(errors="replace")), names)
     ]
-    texts = ledger.journal.chosen([at for at, is_erasable in events if is_erasable])
-    whose = {
-        r.position: scope_of(ledger, r, ledger.today()).council or council
-        for r in texts
-        if not NameRegister.owns(r.stream)
+    texts = ledger.journal.chosen([position for position, is_erasable in events if is_erasable])
+    councils = {
+        event.position: scope_of(ledger, event, ledger.today()).council or council
+        for event in texts
+        if not NameRegister.owns(event.stream)
     }
-    if erasable := ", ".join(str(at) for at, of in whose.items() if of == council):
+    if erasable := ", ".join(
+        str(position) for position, owner in councils.items() if owner == council
+    ):
         yield f"{_ERASABLE}{erasable}; muốn xóa, hãy ghi việc «{TABLE['erasure.order'].says}»"
-    if others := ", ".join(str(at) for at, of in whose.items() if of != council):
+    if others := ", ".join(
+        str(position) for position, owner in councils.items() if owner != council
+    ):
         yield f"tên này còn ở sự kiện số {others}, mà chỉ Hội đồng khác xóa được"
-    if fixed := ", ".join(str(at) for at, is_text in events if not (is_text and at in whose)):
-        yield f"tên này còn ở sự kiện số {fixed}, trong phần không xóa được"
-    found = _search(ledger, files, names)
-    for file in filter(found.get, files):
-        yield f"{_place(ledger, file, names)}: tệp giữ nguyên, vẫn có tên này"
-    if unread := [*found.values()].count(None):
+    if permanent := ", ".join(
+        str(position) for position, is_text in events if not (is_text and position in councils)
+    ):
+        yield f"tên này còn ở sự kiện số {permanent}, trong phần không xóa được"
+    has_name = _search(ledger, files, names)
+    for file in filter(has_name.get, files):
+        yield f"{_describe_file(ledger, file, names)}: tệp giữ nguyên, vẫn có tên này"
+    if unread := [*has_name.values()].count(None):
         yield f"{unread} tệp là ảnh, bản quét hoặc không đọc được: giữ nguyên, có thể có tên này"
-    if left := len(files) - len(found):
+    if left := len(files) - len(has_name):
         yield f"{left} tệp chưa dò kịp, có thể có tên này; trước khi xóa, kiểm tra lại thì dò tiếp"
 
 
@@ -87,7 +93,7 @@ def still_to_erase(notices: Iterable[str]) -> list[str]:
     return re.findall(r"\d+", " ".join(offers))
 
 
-def _has(ledger: Ledger, text: str, names: Sequence[str]) -> bool:
+def _has_any_name(ledger: Ledger, text: str, names: Sequence[str]) -> bool:
     return any(names_in(ledger, text, name) for name in names)
 
 
@@ -97,10 +103,10 @@ def _likely(names: Sequence[str]) -> str:
     It spares most texts the exact rule, which is slow.
     """
     words = (re.findall("[a-z]+", fold_marks(name)) for name in names)
-    return "|".join(_BETWEEN.join(map(_spelt, of_name)) for of_name in words)
+    return "|".join(_BETWEEN.join(map(_word_pattern, of_name)) for of_name in words)
 
 
-def _spelt(word: str) -> str:
+def _word_pattern(word: str) -> str:
     return "".join(_MARKED.format(c) if c in "adeiouy" else c for c in word)
 
 
@@ -114,23 +120,23 @@ def _search(ledger: Ledger, files: Sequence[str], names: Sequence[str]) -> dict[
     while monotonic() < until and (new := [f for f in files if (f, key) not in _SEARCHED]):
         with closing(texts_of(map(ledger.certificates.pdf, new))) as texts:
             for file, (text, is_whole) in zip(new, texts, strict=False):
-                has = re.search(likely, text, re.IGNORECASE) and _has(ledger, text, names)
+                has = re.search(likely, text, re.IGNORECASE) and _has_any_name(ledger, text, names)
                 _SEARCHED[file, key] = True if has else False if is_whole else None
                 if monotonic() > until:
                     break
     return {file: _SEARCHED[file, key] for file in files if (file, key) in _SEARCHED}
 
 
-def _place(ledger: Ledger, file: str, names: Sequence[str]) -> str:
+def _describe_file(ledger: Ledger, file: str, names: Sequence[str]) -> str:
     """Return what a file is: an issued paper, the copy of a recorded document, or a draft's."""
     rows = ledger.rows(_PLACES, {"file": file})
     places = [
         f"tệp kèm bản nháp «{TABLE[act].says if act in TABLE else act}»"
         if act
-        else f"«{printed}» đã lập"
-        for printed, act in rows
-        if not _has(ledger, printed, names)
+        else f"«{title}» đã lập"
+        for title, act in rows
+        if not _has_any_name(ledger, title, names)
     ]
-    cited = file_citations(ledger, [file], ledger.journal.head()[0])
-    places += [f"tệp kèm sự kiện số {one.position}" for one in cited[:1]]
+    citations = file_citations(ledger, [file], ledger.journal.head()[0])
+    places += [f"tệp kèm sự kiện số {citation.position}" for citation in citations[:1]]
     return ", ".join(places) or f"tệp đã lưu, mã bắt đầu bằng {file[:12]}"

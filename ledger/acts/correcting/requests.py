@@ -1,7 +1,7 @@
-"""The request that recorded some events, read back from them.
+"""Reconstruct from some events the request that recorded them, to replay or correct it.
 
-Requests are not kept, since what was typed may have to be erased. Each event says what its act was
-`asked`, and its stream names the rest.
+Requests are not stored, since what was typed may have to be erased. Instead, each event's `asked`
+method gives the fields of its request, and its stream id gives the rest.
 """
 
 from collections import defaultdict
@@ -58,15 +58,15 @@ _REPEATED = frozenset({"missing", "reprimands", "dissents", "nominated", "presen
 
 def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
     """Return the acts that record the first of some events, the one that fits all best first."""
-    events = _typed(events)
+    events = _typed_events(events)
     topics = [r.topic.rpartition(".")[0] for r in events]
     is_sheet = topics[:2] == ["meeting.held", "meeting.attendance-detailed"]
     sheet = _SHEETS.get(events[0].facts.kind) if is_sheet else None
 
     def fit(act: Action) -> tuple[int, ...]:
         is_on_many = not {"unit", "organisation"} & {*act.parameters}
-        shared = len({*act.records} & {*topics})
-        return act.name == sheet, shared, -len(act.records), is_on_many == bool(events[1:])
+        overlap = len({*act.records} & {*topics})
+        return act.name == sheet, overlap, -len(act.records), is_on_many == bool(events[1:])
 
     acts = sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
     if not getattr(events[0].facts, "entered_by", None):  # a unit's own points
@@ -80,10 +80,12 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
     return [ACTIONS[_TABLE], *acts] if is_table(events) else acts
 
 
-def _typed(events: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
+def _typed_events(events: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
     """Return an act's events without the restatements that follow from `itemises`."""
     return [
-        r for r in events if keeps_stated(r.facts) or not vars(r.facts).get("restates")
+        event
+        for event in events
+        if keeps_stated(event.facts) or not vars(event.facts).get("restates")
     ] or events
 
 
@@ -94,59 +96,80 @@ def leading(events: Sequence[AnyRecorded]) -> AnyRecorded:
 
 def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) -> Known:
     """Return what an act's path and body had, among other values; rows are dictionaries too."""
-    events = _typed(events)
-    first, known = leading(events), [_known(recorded) for recorded in events]
-    of_topic = {r.topic: one for r, one in reversed([*zip(events, known, strict=True)])}
-    whole: Known = {"cluster": scope_of(ledger, first, first.on).cluster}
+    events = _typed_events(events)
+    first, event_fields = leading(events), [_request_fields(recorded) for recorded in events]
+    of_topic = {
+        event.topic: values for event, values in reversed([*zip(events, event_fields, strict=True)])
+    }
+    request: Known = {"cluster": scope_of(ledger, first, first.on).cluster}
     by_weight = sorted(of_topic, key=lambda t: t.rpartition(".")[0] not in action.records)
     for topic in reversed(by_weight):
-        whole |= {name: value for name, value in of_topic[topic].items() if value is not None}
+        request |= {name: value for name, value in of_topic[topic].items() if value is not None}
     fields = action.body.model_fields
-    whole.setdefault("units", tuple(dict.fromkeys(one["unit"] for one in known if "unit" in one)))
-    if "meeting" in known[0]:  # an act that named none must not get the one that a form proposes
-        whole.setdefault("meeting", None)
-    whole["continuing"] = tuple(_known(r)["code"] for r in events if isinstance(r.facts, Divided))
-    whole["end_memberships"] = any(isinstance(r.facts, MemberLeft) for r in events)
+    request.setdefault(
+        "units", tuple(dict.fromkeys(values["unit"] for values in event_fields if "unit" in values))
+    )
+    if (
+        "meeting" in event_fields[0]
+    ):  # an act that named none must not get the one that a form proposes
+        request.setdefault("meeting", None)
+    request["continuing"] = tuple(
+        _request_fields(event)["code"] for event in events if isinstance(event.facts, Divided)
+    )
+    request["end_memberships"] = any(isinstance(event.facts, MemberLeft) for event in events)
     if "season" in action.parameters and "for_season" in fields:
-        whole["season"] = _recorded_in(ledger, first, whole.get("for_season")) or whole["season"]
-    if whole.get("guests") and "guests" not in fields:  # one list has both
-        whole["present"] = (*whole.get("present", ()), *whole["guests"])
-    whole |= {"on": first.on if first.dated else None} | _of_batches(events)
-    whole |= _of_reprimands(events)
+        request["season"] = (
+            _season_of_act(ledger, first, request.get("for_season")) or request["season"]
+        )
+    if request.get("guests") and "guests" not in fields:  # one list has both
+        request["present"] = (*request.get("present", ()), *request["guests"])
+    request |= {"on": first.on if first.dated else None} | _batch_fields(events)
+    request |= _reprimand_fields(events)
     if any(_has_derived_outcome(ledger, recorded) for recorded in events):
-        whole["outcome"] = None
-    whole |= _of_tie(events)
+        request["outcome"] = None
+    request |= _tie_fields(events)
     for name, field in fields.items():
-        if item := row_model(field.annotation):
-            tellers = known if {"unit", "predecessor"} & item.model_fields.keys() else [whole]
-            listed = [
-                {"unit": e.get("unit"), **dict(row)} for e in tellers for row in e.get(name) or ()
+        if row_type := row_model(field.annotation):
+            sources = (
+                event_fields
+                if {"unit", "predecessor"} & row_type.model_fields.keys()
+                else [request]
+            )
+            listed_rows = [
+                {"unit": source.get("unit"), **dict(row)}
+                for source in sources
+                for row in source.get(name) or ()
             ]
-            has_list = name in whole or any(name in one for one in known)
-            whole[name] = [
-                {other: row[own] for own, other in first.facts.asked_as if own in row} | row
-                for row in (listed if has_list else _rows(item, known))
+            has_list = name in request or any(name in values for values in event_fields)
+            request[name] = [
+                {
+                    other: row[field_name]
+                    for field_name, other in first.facts.asked_as
+                    if field_name in row
+                }
+                | row
+                for row in (listed_rows if has_list else _best_fitting_rows(row_type, event_fields))
             ]
-    whole["alike"] = tuple(one["unit"] for one in known[1:] if "applies" in one)
-    whole |= _of_meeting(events, whole) if "attendance" in fields else {}
-    whole |= _of_standards(events) if action.name == "cluster.find-standards" else {}
+    request["alike"] = tuple(values["unit"] for values in event_fields[1:] if "applies" in values)
+    request |= _meeting_fields(events, request) if "attendance" in fields else {}
+    request |= _standards_fields(events) if action.name == "cluster.find-standards" else {}
     if "all_clusters" in fields:
-        clusters = {scope_of(ledger, r, r.on).cluster for r in events}
-        whole["all_clusters"] = len(clusters) > 1 or None
+        clusters = {scope_of(ledger, event, event.on).cluster for event in events}
+        request["all_clusters"] = len(clusters) > 1 or None
     if action.name == _TABLE:
-        return whole | (_of_table(events) if is_table(events) else {"table": []})
-    return whole | (_of_papers(events) if action.name == "cluster.submit-scores" else {})
+        return request | (_table_fields(events) if is_table(events) else {"table": []})
+    return request | (_self_score_fields(events) if action.name == "cluster.submit-scores" else {})
 
 
-def typed_into(model: type[BaseModel], known: Known) -> Known:
+def typed_into(model: type[BaseModel], request: Known) -> Known:
     """Return the fields of a model that are known; points that are computed were never typed."""
-    typed: Known = {**blank_counts(model)}
+    fields: Known = {**blank_counts(model)}
     for name, field in model.model_fields.items():
-        is_computed = name == "points" and known.get("computed") and not field.is_required()
-        if (value := known.get(name)) is not None and not is_computed:
-            item = row_model(field.annotation)
-            typed[name] = [typed_into(item, dict(row)) for row in value] if item else value
-    return typed
+        is_computed = name == "points" and request.get("computed") and not field.is_required()
+        if (value := request.get(name)) is not None and not is_computed:
+            row_type = row_model(field.annotation)
+            fields[name] = [typed_into(row_type, dict(row)) for row in value] if row_type else value
+    return fields
 
 
 def row_model(annotation: Any) -> type[BaseModel] | None:  # noqa: ANN401 — any annotation
@@ -156,32 +179,44 @@ def row_model(annotation: Any) -> type[BaseModel] | None:  # noqa: ANN401 — an
     return item if isinstance(item, type) and issubclass(item, BaseModel) else None
 
 
-def _known(recorded: AnyRecorded) -> Known:
-    """Return what an event and its stream say, under the names that acts have for it."""
-    e, (kind, *codes) = recorded.facts, recorded.stream.split("/")
-    asked: Known = e.asked()
-    if Unit.owns(recorded.stream) and not e.named_from:  # only a name that is given was typed
-        asked.pop("name", None)
-    if isinstance(e, Dissolved | Divided):
-        shares: Iterable[tuple[str, Any]] = [(share.code, share.part) for share in e.shares or ()]
-        asked["transfers"] = [
-            {"predecessor": codes[-1], "successor": code, "part": part}
-            for code, part in shares or zip_longest(asked["successors"], ())
+def _request_fields(recorded: AnyRecorded) -> Known:
+    """Return the values of an event and its stream id, keyed by their names in requests."""
+    facts, (kind, *codes) = recorded.facts, recorded.stream.split("/")
+    request: Known = facts.asked()
+    if Unit.owns(recorded.stream) and not facts.named_from:  # only a name that is given was typed
+        request.pop("name", None)
+    if isinstance(facts, Dissolved | Divided):
+        shares: Iterable[tuple[str, Any]] = [
+            (share.code, share.part) for share in facts.shares or ()
         ]
-    own = dict.fromkeys(("code", STREAMS[kind].stream_key[-1]), codes[-1])
-    named, renamed = named_by_stream(recorded.stream), {other for _, other in e.asked_as}
-    return own | asked | {name: code for name, code in named.items() if name not in renamed}
+        request["transfers"] = [
+            {"predecessor": codes[-1], "successor": code, "part": part}
+            for code, part in shares or zip_longest(request["successors"], ())
+        ]
+    own_code = dict.fromkeys(("code", STREAMS[kind].stream_key[-1]), codes[-1])
+    key_parts, renamed_fields = (
+        named_by_stream(recorded.stream),
+        {other for _, other in facts.asked_as},
+    )
+    return (
+        own_code
+        | request
+        | {name: code for name, code in key_parts.items() if name not in renamed_fields}
+    )
 
 
 def _has_derived_outcome(ledger: Ledger, recorded: AnyRecorded) -> bool:
     """Return whether a decision's outcome follows from its points: it must change with them."""
-    e = recorded.facts
-    if not isinstance(e, CouncilDecisionIssued) or not e.effects:
+    facts = recorded.facts
+    if not isinstance(facts, CouncilDecisionIssued) or not facts.effects:
         return False
-    return ledger.state(Dispute, *recorded.stream.split("/")[1:]).outcome_of(e.effects) == e.outcome
+    return (
+        ledger.state(Dispute, *recorded.stream.split("/")[1:]).outcome_of(facts.effects)
+        == facts.outcome
+    )
 
 
-def _of_tie(events: Sequence[AnyRecorded]) -> Known:
+def _tie_fields(events: Sequence[AnyRecorded]) -> Known:
     """Return the order that a decision gave a tie, and no outcome that only follows from it."""
     match [r.facts for r in events[:2]]:
         case [CouncilDecisionIssued() as e, QuotaTieDecided(units=order)]:
@@ -192,7 +227,7 @@ def _of_tie(events: Sequence[AnyRecorded]) -> Known:
 
 def is_table(events: Sequence[AnyRecorded]) -> bool:
     """Return whether events are steps of a cluster's table that no simpler act records together."""
-    steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in _typed(events)]
+    steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in _typed_events(events)]
     is_entry = steps == ["first", "opened"] and events[0].facts.entered_by
     is_repeated = len(steps) > 1 and steps[0] in _REPEATED
     return (len({*steps}) > 1 or is_repeated) and None not in steps and not is_entry
@@ -200,107 +235,117 @@ def is_table(events: Sequence[AnyRecorded]) -> bool:
 
 def _is_verification(events: Sequence[AnyRecorded]) -> bool:
     """Return whether events begin with a line that a verification changed."""
-    e = events[0].facts
-    is_line = isinstance(e, CouncilScoreDetermined) and not e.dispute
-    return is_line and bool(e.by_standing_body or events[1:])
+    facts = events[0].facts
+    is_line = isinstance(facts, CouncilScoreDetermined) and not facts.dispute
+    return is_line and bool(facts.by_standing_body or events[1:])
 
 
-def _of_table(events: Sequence[AnyRecorded]) -> Known:
+def _table_fields(events: Sequence[AnyRecorded]) -> Known:
     """Return the adjustments of a cluster's table, its other steps by unit, and its paper."""
     rows: dict[str, Known] = defaultdict(lambda: defaultdict(tuple))
     lead = leading(events)
     lines, papers = [], []
-    entered = set()
+    entered_units = set()
     for recorded in events:
-        said, step = _known(recorded), _IN_TABLE[recorded.topic.rpartition(".")[0]]
-        unit = said.get("unit", "")
-        papers += [said.get("minutes"), None if step == "reprimands" else said.get("document")]
+        fields, step = _request_fields(recorded), _IN_TABLE[recorded.topic.rpartition(".")[0]]
+        unit = fields.get("unit", "")
+        papers += [fields.get("minutes"), None if step == "reprimands" else fields.get("document")]
         if step == "present":
-            attended = "at_conference" if said["kind"] == "YEAREND" else "at_preparatory"
+            attendance_field = "at_conference" if fields["kind"] == "YEAREND" else "at_preparatory"
             marks = recorded.facts.stand_ins
-            for unit in said[step]:
-                rows[unit] |= {attended: True, "attendance_assumed": step in marks or None}
-                rows[unit]["chaired"] = (unit == said["chair"] and "chair" not in marks) or None
+            for unit in fields[step]:
+                rows[unit] |= {attendance_field: True, "attendance_assumed": step in marks or None}
+                rows[unit]["chaired"] = (unit == fields["chair"] and "chair" not in marks) or None
         elif step == "first":
             day = None if recorded.on == lead.on else recorded.on
-            rows[unit] |= {step: said["lines"], "sent_on": day, "unsent": said.get("unsent")}
-            entered |= {unit} if said["entered_by"] else set()  # that opened its review too
+            rows[unit] |= {step: fields["lines"], "sent_on": day, "unsent": fields.get("unsent")}
+            entered_units |= {unit} if fields["entered_by"] else set()  # that opened its review too
         elif step == "missing":
-            rows[unit][step] = said["reason"]
+            rows[unit][step] = fields["reason"]
         elif step == "lines":
-            lines.append(said)
+            lines.append(fields)
         elif step in {"scores", "reprimands", "dissents", "nominated"}:
-            e = recorded.facts
-            if isinstance(e, ReprimandApplied) and (e.included or (e.from_table and not e.amount)):
+            facts = recorded.facts
+            if isinstance(facts, ReprimandApplied) and (
+                facts.included or (facts.from_table and not facts.amount)
+            ):
                 # A row follows from the one before it, so that one amount can be corrected alone.
-                said |= {"points": None, "seen": None}
-            rows[unit][step] += (said["level"] if step == "nominated" else said,)
-        elif step != "opened" or unit not in entered:
-            rows[unit] |= {step: True, "unsettled": said.get("unsettled")}
-    cited = (getattr(r.facts, "documents", ()) for r in events)
-    documents = next(filter(None, cited), ()) or tuple(filter(None, papers))[:1]
+                fields |= {"points": None, "seen": None}
+            rows[unit][step] += (fields["level"] if step == "nominated" else fields,)
+        elif step != "opened" or unit not in entered_units:
+            rows[unit] |= {step: True, "unsettled": fields.get("unsettled")}
+    citations = (getattr(r.facts, "documents", ()) for r in events)
+    documents = next(filter(None, citations), ()) or tuple(filter(None, papers))[:1]
     return {
         "table": [{"unit": unit, **row} for unit, row in rows.items()],
         "lines": [
-            one | {"documents": ()} if one["documents"] == documents else one for one in lines
+            line | {"documents": ()} if line["documents"] == documents else line for line in lines
         ],
         "documents": () if documents == (lead.source,) else documents,
         "meeting": lines[0]["meeting"] if lines else None,
     }
 
 
-def _of_meeting(events: Sequence[AnyRecorded], whole: Known) -> Known:
+def _meeting_fields(events: Sequence[AnyRecorded], request: Known) -> Known:
     """Return who wrote to a meeting, what it did for each unit's award, and the ballots' paper."""
-    elected = dict[str, Known]()
+    award_rows = dict[str, Known]()
     paper = None
-    writing = whole.get("absent_in_writing", ())
+    writing = request.get("absent_in_writing", ())
     for recorded in events:
-        if isinstance(e := recorded.facts, AwardBallotRecorded | AwardNominated):
-            said = _known(recorded)
-            row = elected.setdefault(said["unit"], said | {"nominated": False, "titles": ()})
-            if isinstance(e, AwardBallotRecorded):
-                paper = None if e.document == whole.get("minutes") else e.document
-            elif e.level == row["level"]:
+        if isinstance(facts := recorded.facts, AwardBallotRecorded | AwardNominated):
+            fields = _request_fields(recorded)
+            row = award_rows.setdefault(fields["unit"], fields | {"nominated": False, "titles": ()})
+            if isinstance(facts, AwardBallotRecorded):
+                paper = None if facts.document == request.get("minutes") else facts.document
+            elif facts.level == row["level"]:
                 row["nominated"] = True
             else:
-                row["titles"] += (e.level,)
-    attendance = [row | {"in_writing": row["unit"] in writing} for row in whole["attendance"]]
-    return {"attendance": attendance, "elected": [*elected.values()], "document": paper}
+                row["titles"] += (facts.level,)
+    attendance = [row | {"in_writing": row["unit"] in writing} for row in request["attendance"]]
+    return {"attendance": attendance, "elected": [*award_rows.values()], "document": paper}
 
 
-def _of_standards(events: Sequence[AnyRecorded]) -> Known:
+def _standards_fields(events: Sequence[AnyRecorded]) -> Known:
     """Return the standards that were checked for all units, and those that each did not meet."""
-    lines = [_known(r) for r in events if isinstance(r.facts, StandardsFound)]
-    first, *others = ([one.standard for one in line["standards"]] for line in lines)
+    lines = [_request_fields(r) for r in events if isinstance(r.facts, StandardsFound)]
+    first, *others = ([finding.standard for finding in line["standards"]] for line in lines)
     for line in lines:
-        line["unmet"] = tuple(one.standard for one in line["standards"] if not one.met)
-    return {"standards": tuple(s for s in first if all(s in own for own in others)), "lines": lines}
+        line["unmet"] = tuple(finding.standard for finding in line["standards"] if not finding.met)
+    return {
+        "standards": tuple(s for s in first if all(s in standards for standards in others)),
+        "lines": lines,
+    }
 
 
-def _of_papers(events: Sequence[AnyRecorded]) -> Known:
+def _self_score_fields(events: Sequence[AnyRecorded]) -> Known:
     """Return the paper and day of each self-score, unless all share these and their cluster."""
-    sent = [r for r in events if isinstance(r.facts, SelfScoreSubmitted)]
-    if len({(r.on, r.facts.document, r.facts.criteria.split("/")[2]) for r in sent}) <= 1:
+    submissions = [r for r in events if isinstance(r.facts, SelfScoreSubmitted)]
+    if len({(r.on, r.facts.document, r.facts.criteria.split("/")[2]) for r in submissions}) <= 1:
         return {"papers": []}
-    papers = [_known(r) | {"sent_on": r.on if r.dated else None} for r in sent]
+    papers = [_request_fields(r) | {"sent_on": r.on if r.dated else None} for r in submissions]
     return {"papers": papers, "document": None, "on": None}
 
 
-def _of_reprimands(events: Sequence[AnyRecorded]) -> Known:
+def _reprimand_fields(events: Sequence[AnyRecorded]) -> Known:
     """Return what the end of a disagreement said of reprimands; only its cards keep that."""
     match [r.facts for r in events]:
         case [CouncilDecisionIssued(), *others]:
             cards = [e for e in others if isinstance(e, CouncilScoreDetermined)]
-            answered = dict.fromkeys(position for e in cards for position in e.relies_on)
-            return {"withdrawals": (*answered,), "for_other": any(e.for_other for e in cards)}
+            withdrawals = dict.fromkeys(position for e in cards for position in e.relies_on)
+            return {"withdrawals": (*withdrawals,), "for_other": any(e.for_other for e in cards)}
         case [CriterionAdjusted() as e, *_, DisagreementSettled() as settled]:
-            own = (paper for paper in e.documents if paper not in (settled.documents or ()))
-            numbers = [n for p in own for n in numbers_cited(p.printed) if [p] == numbered(n)]
+            own_papers = (paper for paper in e.documents if paper not in (settled.documents or ()))
+            numbers = [
+                number
+                for document in own_papers
+                for number in numbers_cited(document.printed)
+                if [document] == numbered(number)
+            ]
             return {"cited_numbers": "; ".join(numbers) or None}
     return {}
 
 
-def _of_batches(events: Sequence[AnyRecorded]) -> Known:
+def _batch_fields(events: Sequence[AnyRecorded]) -> Known:
     """Return the one list of reprimands that went into a batch for each month, if it did."""
     batches = [r.facts for r in events if isinstance(r.facts, ReprimandBatchForwarded)]
     if not batches[1:]:
@@ -310,18 +355,30 @@ def _of_batches(events: Sequence[AnyRecorded]) -> Known:
     return {"documents": papers, **dict.fromkeys(("month", *days))}
 
 
-def _recorded_in(ledger: Ledger, recorded: AnyRecorded, coming: str | None) -> str | None:
+def _season_of_act(ledger: Ledger, recorded: AnyRecorded, coming: str | None) -> str | None:
     """Return the season of an act whose events name the coming one."""
     meeting = getattr(recorded.facts, "meeting", None) or ""
-    named = [named_by_stream(s).get("season") for s in (recorded.stream, meeting) if "/" in s]
-    begun = [one.season for one in directory(ledger).seasons if one.starts_on <= recorded.on]
-    return next(filter(None, [*named, *(code for code in begun if code != coming)]), None)
+    named_seasons = [
+        named_by_stream(stream).get("season")
+        for stream in (recorded.stream, meeting)
+        if "/" in stream
+    ]
+    begun_seasons = [
+        entry.season for entry in directory(ledger).seasons if entry.starts_on <= recorded.on
+    ]
+    return next(
+        filter(None, [*named_seasons, *(code for code in begun_seasons if code != coming)]), None
+    )
 
 
-def _rows(item: type[BaseModel], known: Sequence[Known]) -> list[Known]:
-    """Return as rows the events that say most of what a row has, and all that it needs."""
-    needed = {name for name, field in item.model_fields.items() if field.is_required()} - {"seen"}
-    needed |= item.model_fields.keys() & {"unsettled"}  # naming a unit does not agree its card
-    fitting = [one for one in known if needed <= one.keys()]
-    shared = [len(item.model_fields.keys() & one.keys()) for one in fitting]
-    return [one for one, n in zip(fitting, shared, strict=True) if n == max(shared)]
+def _best_fitting_rows(row_type: type[BaseModel], event_fields: Sequence[Known]) -> list[Known]:
+    """Return the events' fields that have all that a row requires, and most of what it allows."""
+    required_fields = {
+        name for name, field in row_type.model_fields.items() if field.is_required()
+    } - {"seen"}
+    required_fields |= row_type.model_fields.keys() & {
+        "unsettled"
+    }  # naming a unit does not agree its card
+    fitting = [fields for fields in event_fields if required_fields <= fields.keys()]
+    overlaps = [len(row_type.model_fields.keys() & fields.keys()) for fields in fitting]
+    return [fields for fields, n in zip(fitting, overlaps, strict=True) if n == max(overlaps)]

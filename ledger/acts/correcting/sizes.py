@@ -1,7 +1,7 @@
-"""What a later step on a line keeps when a correction moves the points that it started from.
+"""Compute a later change of points when a correction alters the points that it started from.
 
-An application and a reversal of a reprimand keep their size. A table and minutes keep their figure.
-A single adjustment keeps either, as the corrector says (ADR 51).
+An application and a reversal of a reprimand keep their size. A table and minutes keep their
+resulting points. A single adjustment keeps either, as the corrector chooses (ADR 51).
 """
 
 from decimal import Decimal
@@ -14,13 +14,13 @@ from ledger.kernel.values import viet
 from ledger.rulebook.leaf import NOTHING
 
 
-def shifted(card: Scorecard, criterion: str, before: Decimal, by: Decimal) -> dict[str, Any]:
+def shifted(card: Scorecard, criterion: str, before: Decimal, size: Decimal) -> dict[str, Any]:
     """Return the figures of a step that moves a line by some points, as far as its range allows."""
-    return {"before": before, "after": _within(card, criterion, before + by)}
+    return {"before": before, "after": _clamp(card, criterion, before + size)}
 
 
 def applied_from(
-    stored: ReprimandApplied,
+    application: ReprimandApplied,
     card: Scorecard,
     before: Decimal | None,
     figure: Decimal,
@@ -31,51 +31,51 @@ def applied_from(
 
     Refused: the line has no points to deduct from, or the figure would raise it.
     """
-    code, size = stored.criterion, stored.size
+    code, size = application.criterion, application.size
     if before is None:
         raise Refused(f"tiêu chí {code} chưa có điểm để trừ")
-    if size is not None and (keep_size or not stored.keeps_figure):
-        figure = _within(card, code, before - (NOTHING if stored.included else size))
+    if size is not None and (keep_size or not application.keeps_figure):
+        figure = _clamp(card, code, before - (NOTHING if application.included else size))
     elif figure > before:
         raise Refused(
             f"văn bản phê bình, nhắc nhở không nâng điểm: tiêu chí {code} đang là "
             f"{viet(before)} điểm"
         )
-    is_told = size == before - figure and not stored.included
-    return {"before": before, "after": figure, "amount": None if is_told else size}
+    is_implied = size == before - figure and not application.included
+    return {"before": before, "after": figure, "amount": None if is_implied else size}
 
 
-def to_return(typed: ReprimandReversed, held_then: Decimal, held: Decimal) -> Decimal:
-    """Return what a reversal gives back now that its paper holds other points.
+def to_return(reversal: ReprimandReversed, held_then: Decimal, held_now: Decimal) -> Decimal:
+    """Return the points that a reversal restores, now that its reprimand costs another amount.
 
     A full reversal stays full, and keeps any extra points that its author added.
     """
-    size = typed.after - typed.before
-    return held + size - held_then if size >= held_then else min(size, held)
+    size = reversal.after - reversal.before
+    return held_now + size - held_then if size >= held_then else min(size, held_now)
 
 
 def resized(old: Move, new: Move, stood: Decimal | None) -> str | None:
-    """Return in Vietnamese how a step moves its line otherwise than it did; None if it does not.
+    """Describe in Vietnamese how a replayed change of points differs; None if it does not.
 
-    `stood` are the points that the valid steps before it had left.
+    `stood` is the points that the valid events before it had left.
     """
     if isinstance(new, ReprimandApplied) and new.included and new.after > old.after:
         return f"nay giữ {viet(new.after)} điểm; hãy xem điểm đó đã trừ theo văn bản chưa"
-    was, now = (None if e.before is None else e.after - e.before for e in (old, new))
+    old_size, new_size = (None if e.before is None else e.after - e.before for e in (old, new))
     figures = f"nay là từ {viet(new.before)} thành {viet(new.after)} điểm"
-    if was != now:
-        return f"{figures}, tức {_move(now)}; trước là {_move(was)}"
+    if old_size != new_size:
+        return f"{figures}, tức {_describe_move(new_size)}; trước là {_describe_move(old_size)}"
     if stood is None or old.before is None or old.before == stood:
         return None
-    return f"{figures}; không còn phần {_move(old.before - stood)} của một việc đã bỏ"
+    return f"{figures}; không còn phần {_describe_move(old.before - stood)} của một việc đã bỏ"
 
 
-def _move(points: Decimal | None) -> str:
+def _describe_move(points: Decimal | None) -> str:
     if not points:
         return "không đổi điểm"
     return f"{'tăng' if points > 0 else 'giảm'} {viet(abs(points))} điểm"
 
 
-def _within(card: Scorecard, criterion: str, points: Decimal) -> Decimal:
+def _clamp(card: Scorecard, criterion: str, points: Decimal) -> Decimal:
     lowest, highest = card.span_of(criterion)
     return min(max(points, lowest), highest)

@@ -40,12 +40,12 @@ def correct_name(
         Chronicle, stream, lambda c: c.correct_name(position, name, reason=reason)
     )
     before, regulations = receipt.events[0].facts.before, desk.ledger.regulations
-    issued = [regulations.by_id(state.code(1)) for state in regulations.issued()]
-    replaced = {rules.replaces for rules in issued}
+    rulebooks = [regulations.by_id(state.code(1)) for state in regulations.issued()]
+    replaced_ids = {rules.replaces for rules in rulebooks}
     notices = (
         f"«{rules.title}» vẫn viết «{before}»; muốn sửa cả ở đó thì ban hành bản thay thế"
-        for rules in issued
-        if rules.id not in replaced and before in rules.names.values()
+        for rules in rulebooks
+        if rules.id not in replaced_ids and before in rules.names.values()
     )
     return receipt._replace(notices=(*receipt.notices, *notices))
 
@@ -57,5 +57,5 @@ def name_given(ledger: Ledger, recorded: AnyRecorded) -> str | None:
     """
     if recorded.topic not in _NAMING.begin:
         return None
-    given = spelling_at(ledger.journal.history(recorded.stream), recorded.position)
-    return given.name if given else None
+    spelling = spelling_at(ledger.journal.history(recorded.stream), recorded.position)
+    return spelling.name if spelling else None

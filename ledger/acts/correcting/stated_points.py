@@ -67,25 +67,27 @@ def restatements(
     """
     stream, meeting = closing.stream, vars(closing.facts).get("meeting")
     steps = [event for event in entry if type(event.facts) is not SelfScoreSubmitted]
-    own = [event for event in steps if event.stream == stream]
-    cited = (event_view(event).documents for event in (closing, *own, *steps))
-    documents = next(filter(None, cited), ())
-    is_known = keep or is_table(steps) or is_table(own)
+    card_steps = [event for event in steps if event.stream == stream]
+    citations = (event_view(event).documents for event in (closing, *card_steps, *steps))
+    documents = next(filter(None, citations), ())
+    is_known = keep or is_table(steps) or is_table(card_steps)
     if keep is False or not (documents or meeting) or not (is_known or may_ask):
         return
     present.go_to(closing)
-    stated = Scorecard.folded(stream, present.history(stream))
+    stated_card = Scorecard.folded(stream, present.history(stream))
     card = Scorecard.folded(stream, rewritten.history(stream))
     by_meeting = type(closing.facts) is ScoresAgreed or closing.facts.implied
-    codes = sorted((*stated.leaves, *stated.groups), key=lambda c: inner_first(stated.groups, c))
+    codes = sorted(
+        (*stated_card.leaves, *stated_card.groups), key=lambda c: inner_first(stated_card.groups, c)
+    )
     for code in codes:
-        if code not in stated.groups and above(stated.groups, code):
+        if code not in stated_card.groups and above(stated_card.groups, code):
             continue  # The document states the group's figure, and not the points of its parts.
-        points, current = (one.figure(code, Layer.AGREED) for one in (stated, card))
+        points, current = (state.figure(code, Layer.AGREED) for state in (stated_card, card))
         if points is None or current is None or points == current:
             continue
         if not is_known:
-            raise _question(closing, code, stated, card)
+            raise _question(closing, code, stated_card, card)
         adjustment = card.adjust(
             code, points, seen=current, documents=documents, by_meeting=by_meeting,
             meeting=meeting or card.meeting_that_set(code), for_other=True,
@@ -96,21 +98,27 @@ def restatements(
         card = card.with_move(adjustment)
 
 
-def notice_of(closing: AnyRecorded, kept: CriterionAdjusted) -> str:
+def notice_of(closing: AnyRecorded, restatement: CriterionAdjusted) -> str:
     """Return the notice that tells the author of a correction about one restatement."""
     unit = Scorecard.part(closing.stream, "unit")
-    what = group_named(kept.criterion) if kept.covers else f"tiêu chí {kept.criterion}"
+    label = (
+        group_named(restatement.criterion)
+        if restatement.covers
+        else f"tiêu chí {restatement.criterion}"
+    )
     return both(
-        f"{unit}: {what} giữ nguyên {viet(kept.after)} điểm như văn bản của cụm, khối ngày "
+        f"{unit}: {label} giữ nguyên {viet(restatement.after)} điểm như văn bản của cụm, khối ngày "
         f"{viet_day(closing.on)}",
-        f"{unit}: {kept.criterion} stays at {kept.after}, as the cluster's document of "
-        f"{closing.on} states.",
+        f"{unit}: {restatement.criterion} stays at {restatement.after}, as the cluster's document "
+        f"of {closing.on} states.",
     )
 
 
-def _question(closing: AnyRecorded, code: str, stated: Scorecard, corrected: Scorecard) -> Refused:
-    unit = stated.code(2)
-    old, new = (card.figure(code, Layer.AGREED) for card in (stated, corrected))
+def _question(
+    closing: AnyRecorded, code: str, stated_card: Scorecard, corrected_card: Scorecard
+) -> Refused:
+    unit = stated_card.code(2)
+    old, new = (card.figure(code, Layer.AGREED) for card in (stated_card, corrected_card))
     says = both(
         f"văn bản của cụm, khối ngày {viet_day(closing.on)} (sự kiện số {closing.position}) có ghi "
         f"{code} của {unit} là {viet(old)} điểm không? Nếu có, điểm đó giữ nguyên; nếu không, nó "
