@@ -334,22 +334,12 @@ def _text_changes(reckoning: Reckoning, season: str) -> list[Override]:
         return season_of(next(iter(targets), event).stream)
 
     link_groups = []
-    for order in (
-        event for state in reckoning.states(ErasureRegister).values() for event in state.past
-    ):
-        latest, erased_events = (
-            _latest_season(reckoning, order),
-            reckoning.chosen(order.facts.positions),
-        )
-        erased_events = [
-            event for event in erased_events if (season_about(event) or latest) == season
-        ]
-        others = [
-            OverrideLink("OTHERS", order, event)
-            for event in erased_events
-            if event.whose != order.by.body
-        ]
-        link_groups.append(others or [OverrideLink("OWN", order, event) for event in erased_events])
+    for order in (r for state in reckoning.states(ErasureRegister).values() for r in state.past):
+        latest = _latest_season(reckoning, order)
+        events = reckoning.chosen(order.facts.positions)
+        events = [event for event in events if (season_about(event) or latest) == season]
+        others = [OverrideLink("OTHERS", order, r) for r in events if r.whose != order.by.body]
+        link_groups.append(others or [OverrideLink("OWN", order, event) for event in events])
     registers = reckoning.states(NameRegister).values()
     changes = [
         event.position
@@ -751,7 +741,8 @@ class _OverrideTracker:
             return False
         if kind == "OTHERS" or (earlier and _settles(event)):
             return False
-        day, void = min(_day(event), event.on), mistaken(self.mending)
+        day = min(_day(event), event.on)
+        void = mistaken(self.mending)
         dependents = (step for step in self._dependents(event, 0) if step.position not in void)
         later = [
             step

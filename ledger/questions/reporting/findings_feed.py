@@ -111,7 +111,8 @@ def finding_rows(
 
 def _rows(ledger: Ledger, season: SeasonListed, answer: Findings) -> Iterator[FeedRow]:
     names = names_in_season(ledger, season.season, answer.as_of.position, answer.valid_on)
-    duties, no_duty = dict(_duties(ledger, answer, names)), {c.name: None for c in _OF_DUTY}
+    duties = dict(_duties(ledger, answer, names))
+    no_duty = {column.name: None for column in _OF_DUTY}
     for number, f in enumerate(answer.findings, 1):
         kind = kind_by_code(f.finding)
         title = "Chưa ghi nhận" if f.is_unrecorded_step else TITLES.get(f.finding, kind.name)

@@ -182,12 +182,13 @@ def unrecorded_duties_said(count: int) -> str:
 
 def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyTold]], unit: str | None = None) -> int:
     """Count the duties from before the ledger; one that several clusters share counts once."""
-    return len({
-        (duty.duty, None if duty.unit or duty.owed_by.role == Role.OFFICE else cluster)
-        for cluster, owed in by_cluster.items()
-        for duty in owed
-        if duty.before_ledger and unit in {None, duty.unit}
-    })  # fmt: skip
+    distinct_duties = set[tuple[str, str | None]]()
+    for cluster, owed in by_cluster.items():
+        for duty in owed:
+            if duty.before_ledger and unit in {None, duty.unit}:
+                is_shared = duty.unit or duty.owed_by.role == Role.OFFICE
+                distinct_duties.add((duty.duty, None if is_shared else cluster))
+    return len(distinct_duties)
 
 
 @reckoned
@@ -253,7 +254,8 @@ class _Noting:
 
 
 def _calendar(at: AsOf, dossier: Dossier, valid_on: date | None) -> Calendar:
-    found, successor = duties(dossier), dossier.successors.get(dossier.rules.id)
+    found = duties(dossier)
+    successor = dossier.successors.get(dossier.rules.id)
     at_latest = {duty.key for duty in found if duty.at_latest and duty.done_on is None}
     return Calendar(
         as_of=cut_view(at), valid_on=valid_on, season=dossier.code, cluster=dossier.cluster.code(1),
@@ -313,7 +315,8 @@ def findings_of_season(
     """Return the findings of every cluster of a season. Unknown: there is no such season."""
     cut, at = ledger.cut(as_of, valid_on)
     of_season = season_at(ledger, season, cut)
-    reckoning, on = ledger.reckoning(cut), ledger.day_asked(as_of, valid_on)
+    reckoning = ledger.reckoning(cut)
+    on = ledger.day_asked(as_of, valid_on)
     years = dossiers_in(ledger, reckoning, season, on)
     return _answer(
         ledger, at, reckoning, years, of_season, on, findings_in(ledger, reckoning, years)
@@ -326,7 +329,8 @@ def findings_in(
     """Return the findings of several clusters without duplicates, by the day they arose."""
     if not dossiers:
         return ()
-    season, on, clusters = dossiers[0].code, dossiers[0].on, [d.cluster.code(1) for d in dossiers]
+    season, on = dossiers[0].code, dossiers[0].on
+    clusters = [dossier.cluster.code(1) for dossier in dossiers]
     found = _of_clusters(reckoning, season, (*clusters,), on)
     of_papers = of_signed_papers(ledger, reckoning.cut, dossiers)
     more = _once(reckoning, season, (_finding_view(f, of.cluster.code(1)) for of, f in of_papers))

@@ -149,13 +149,15 @@ def _members(
         [*streams.values(), *(Award.stream_id(season, u) for u in units)]
     )
     judged = {one.unit: one for one in eligibilities(ledger, season, units)} if awards else {}
-    head, rules = cluster.holder("HEAD", on, season), rules_at_hand(ledger, season)
+    head = cluster.holder("HEAD", on, season)
+    rules = rules_at_hand(ledger, season)
     leads = {cluster.holder(role, on, season): says for role, says in VIET_LEADS.items()}
     found = []
     for unit, stream in streams.items():
         card = Scorecard.folded(stream, known[stream])
         agreed = next((r for r in reversed(card.past) if isinstance(r.facts, ScoresAgreed)), None)
-        basis, of_award = judged.get(unit), Award.stream_id(season, unit)
+        basis = judged.get(unit)
+        of_award = Award.stream_id(season, unit)
         found.append(
             MemberThere(
                 unit=unit,

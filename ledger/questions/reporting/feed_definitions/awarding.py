@@ -93,7 +93,8 @@ def _further_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]
         for n, recorded in enumerate(history, start=1):
             adopted = Season.folded(stream, history[:n]).regulations
             rules = [ledger.regulations.by_id(one.regulation) for one in adopted] or [regulation()]
-            now, then = {a.code for one in rules for a in open_awards(one)}, Cut(recorded.position)
+            now = {a.code for one in rules for a in open_awards(one)}
+            then = Cut(recorded.position)
             gone, before = before - now, now
             if numbered - now:
                 more = {a.code for one in rules for a in open_awards(one, numbered)} - now

@@ -168,7 +168,8 @@ def _add_changes(
     events = {recorded.position: recorded for recorded, _, _ in changes}
     versions = FactVersions(r for history in histories.values() for r in history)
     of_events = {at: event_columns(ledger, r, versions.typed(r)) for at, r in events.items()}
-    read, shares = reckoning_on(ledger, connection, among), dict[tuple[int, str], Shares]()
+    read = reckoning_on(ledger, connection, among)
+    shares: dict[tuple[int, str], Shares] = {}
     for stream in reprimanded:
         shares |= _shares(read, histories[stream])
     for row in rows:
@@ -188,7 +189,8 @@ def _add_changes(
 def _shares(reckoning: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, str], Shares]:
     """Return each reprimand's deduction or refund on a scorecard, by (position, criterion)."""
     card = Scorecard.folded(history[0].stream, history)
-    season, shares = card.code(1), defaultdict[tuple[int, str], Shares](dict)
+    season = card.code(1)
+    shares = defaultdict[tuple[int, str], Shares](dict)
     papers = _reprimands(reckoning, season).get(card.code(2), [])
     places = {p.on(season): (p.view.batch, p.view.code) for p in papers if not p.view.duplicate_of}
     for ground, account in accounts_on(card, papers).items():
@@ -203,7 +205,8 @@ def _shares(reckoning: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[
 @reckoned
 def _reprimands(reckoning: Reckoning, season: str) -> dict[str, list[Listed]]:
     """Return the reprimand documents by unit, from all seasons of this season's council."""
-    seasons, every = reckoning.states(Season), reckoning.below(ReprimandBatch.stream_prefix())
+    seasons = reckoning.states(Season)
+    every = reckoning.below(ReprimandBatch.stream_prefix())
     here = {code: s for code, s in seasons.items() if s.council == seasons[season].council}
     return listed(
         {s: h for s, h in every.items() if ReprimandBatch.part(s, "season") in here}, here

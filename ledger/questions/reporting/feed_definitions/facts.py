@@ -78,7 +78,8 @@ def _add_facts(
 ) -> None:
     """Add what the events say; a void or replaced one says nothing."""
     for start in range(0, len(rows), _AT_ONCE):
-        read, some = reckoning_on(ledger, connection, among), rows[start : start + _AT_ONCE]
+        read = reckoning_on(ledger, connection, among)
+        some = rows[start : start + _AT_ONCE]
         corrected = read.histories([*{row["stream"] for row in some if row["corrected"]}])
         events = read.chosen({row["event"] for row in some if not row["corrected"]})
         versions = FactVersions([*events, *(r for h in corrected.values() for r in h)], read)

@@ -50,7 +50,8 @@ from ledger.questions.scoring.reprimands import reprimands_in
 def _add_endings(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
-    read, live = reckoning_on(ledger, connection, among), [row for row in rows if row["stage"]]
+    read = reckoning_on(ledger, connection, among)
+    live = [row for row in rows if row["stage"]]
     histories = read.histories([*{stream for row in live for stream in row["on_line"]}])
     states = {stream: Dispute.folded(stream, history) for stream, history in histories.items()}
     for row in live:
