@@ -62,8 +62,8 @@ def check(raw: bytes | str) -> CheckedRegulation:
     raw = raw.encode(errors="surrogatepass") if isinstance(raw, str) else raw
     faults = FaultList()
     file = ReadFile({}, {})
-    rules, outcomes, last = None, [], []
-    text = _decoded(raw, faults)
+    rules, outcomes, stop_notice = None, [], []
+    text = _decode_file(raw, faults)
     try:
         if text.strip():
             file = read(text.removeprefix("\ufeff"), _LISTS, faults)
@@ -73,25 +73,27 @@ def check(raw: bytes | str) -> CheckedRegulation:
             if not faults.faults and (says := damage_typed(text)):
                 faults.add(f"ghi chú trong tệp {says}")
             if all(fault.path[:1] == ("cases",) for fault in faults.faults):
-                rules = _built(file.tables, sha256(raw).hexdigest(), faults)
-            for n, table in enumerate(tables.get("cases", ())):
-                if table is not None and (outcome := work_case(table, n, rules, faults)):
+                rules = _build_regulation(file.tables, sha256(raw).hexdigest(), faults)
+            for index, table in enumerate(tables.get("cases", ())):
+                if table is not None and (outcome := work_case(table, index, rules, faults)):
                     outcomes.append(outcome)
     except TooManyFaultsError:
-        last = [RegulationFault("việc kiểm tra dừng ở đây; hãy sửa các chỗ trên rồi kiểm tra lại")]
+        stop_notice = [
+            RegulationFault("việc kiểm tra dừng ở đây; hãy sửa các chỗ trên rồi kiểm tra lại")
+        ]
     lines = ["", *text.removeprefix("\ufeff").split("\n")] if faults.faults else []
-    placed = [
+    located_faults = [
         fault._replace(line=fault.line or file.line_of(fault.path)) for fault in faults.faults
     ]
-    shown = [
+    quoted_faults = [
         fault._replace(stands=printable("".join(lines[fault.line : fault.line + 1]).strip(), 100))
-        for fault in sorted(placed, key=lambda fault: fault.line)
+        for fault in sorted(located_faults, key=lambda fault: fault.line)
     ]
     notes = _notes(rules) if rules else ()
-    return CheckedRegulation(text, rules, (*shown, *last), notes, tuple(outcomes))
+    return CheckedRegulation(text, rules, (*quoted_faults, *stop_notice), notes, tuple(outcomes))
 
 
-def _decoded(raw: bytes, faults: FaultList) -> str:
+def _decode_file(raw: bytes, faults: FaultList) -> str:
     """Return the text. Only UTF-8 is issued, but another encoding is read for its other faults."""
     if len(raw) > LARGEST:
         faults.add("tệp lớn hơn 1 MB; hãy bớt lời văn của các điều khoản")
@@ -102,8 +104,8 @@ def _decoded(raw: bytes, faults: FaultList) -> str:
     try:
         text, old_page = decode(raw)
     except UnreadableFile as unreadable:
-        mend = unreadable.accepts if "phông" in unreadable.says else _SAVE
-        faults.add(f"dòng {unreadable.line}: {unreadable.says}; {mend}")
+        advice = unreadable.accepts if "phông" in unreadable.says else _SAVE
+        faults.add(f"dòng {unreadable.line}: {unreadable.says}; {advice}")
         return ""
     if not text.strip():
         faults.add("tệp trống; hãy bắt đầu từ một quy định mẫu")
@@ -123,7 +125,7 @@ def _cut_to_limits(tables: dict[str, Any], faults: FaultList) -> None:
             tables[name] = []
 
 
-def _built(tables: dict[str, Any], digest: str, faults: FaultList) -> Regulation | None:
+def _build_regulation(tables: dict[str, Any], digest: str, faults: FaultList) -> Regulation | None:
     """Return the regulation as a ledger will read it; its own types have the last word."""
     if faults.faults:
         tables = {**tables, "cases": ()}

@@ -29,7 +29,7 @@ _HUNDRED = 100
 _LONGEST_LEAD = 180
 _LONGEST_CONDITION = 40
 """The answer on a condition stores its code as it stores the id of a clause."""
-_ONCE_BY = {
+_UNIQUE_KEYS = {
     "clauses": ("id",),
     "party_levels": ("code",),
     "shortcomings": ("code",),
@@ -50,27 +50,27 @@ _ABOVE_ZERO = frozenset(
 
 def check_coherence(tables: Table, faults: FaultList) -> None:
     """Add every fault that lies between values."""
-    _identity(tables, faults)
-    _topics(tables, faults)
+    _check_identity(tables, faults)
+    _check_topics(tables, faults)
     clauses = {
         row["id"]: row.get("cited", "") for _, row in _rows(tables, "clauses") if "id" in row
     }
     levels = _levels(tables, faults)
     for path, row in _rows(tables, *(name for name in tables if name not in {"cases", "names"})):
-        _figures(path, row, faults)
-        _named(tables, "clauses", clauses, (*path, "clause"), row.get("clause"), faults)
-        _named(tables, "levels", levels, (*path, "ceiling"), row.get("ceiling"), faults)
-    for name, keys in _ONCE_BY.items():
-        _once(tables, name, keys, faults)
-    _scale(tables, faults)
-    _thresholds(tables, "awards", faults)
-    _thresholds(tables, "grades", faults)
-    _conditions_of_levels(tables, levels, faults)
-    _ties(tables, faults)
-    _grounds(tables, faults)
-    _tariffs(tables, faults)
-    _days(tables, faults)
-    _periods(tables, faults)
+        _check_figures(path, row, faults)
+        _check_reference(tables, "clauses", clauses, (*path, "clause"), row.get("clause"), faults)
+        _check_reference(tables, "levels", levels, (*path, "ceiling"), row.get("ceiling"), faults)
+    for name, keys in _UNIQUE_KEYS.items():
+        _check_unique(tables, name, keys, faults)
+    _check_scale(tables, faults)
+    _check_thresholds(tables, "awards", faults)
+    _check_thresholds(tables, "grades", faults)
+    _check_level_conditions(tables, levels, faults)
+    _check_ties(tables, faults)
+    _check_grounds(tables, faults)
+    _check_tariffs(tables, faults)
+    _check_days(tables, faults)
+    _check_periods(tables, faults)
 
 
 def _rows(tables: Table, *names: str) -> Iterator[tuple[Path, Table]]:
@@ -80,30 +80,32 @@ def _rows(tables: Table, *names: str) -> Iterator[tuple[Path, Table]]:
         if isinstance(value, dict):
             yield (name,), value
         elif isinstance(value, list):
-            yield from (((name, n), row) for n, row in enumerate(value) if isinstance(row, dict))
+            yield from (
+                ((name, index), row) for index, row in enumerate(value) if isinstance(row, dict)
+            )
 
 
-def _named(
+def _check_reference(
     tables: Table,
-    what: str,
-    known: Collection[str],
+    kind: str,
+    known_codes: Collection[str],
     path: Path,
     code: str | None,
     faults: FaultList,
 ) -> None:
     """Find a clause, award or grade that is named and not there, unless its own row is faulty."""
-    if code is None or code in known:
+    if code is None or code in known_codes:
         return
-    homes, key = (("clauses",), "id") if what == "clauses" else (("awards", "grades"), "code")
-    if any(faults.covers(home) for home in homes):
+    table_names, key = (("clauses",), "id") if kind == "clauses" else (("awards", "grades"), "code")
+    if any(faults.covers(home) for home in table_names):
         return
-    if any(key not in row for _, row in _rows(tables, *homes)):
+    if any(key not in row for _, row in _rows(tables, *table_names)):
         return
-    called = "điều khoản" if what == "clauses" else "hình thức khen thưởng hay bậc xếp loại"
-    faults.add(f"quy định không có {called} {quoted(code)}; {choices(code, known)}", *path)
+    label = "điều khoản" if kind == "clauses" else "hình thức khen thưởng hay bậc xếp loại"
+    faults.add(f"quy định không có {label} {quoted(code)}; {choices(code, known_codes)}", *path)
 
 
-def _identity(tables: Table, faults: FaultList) -> None:
+def _check_identity(tables: Table, faults: FaultList) -> None:
     for key in ("id", "replaces"):
         if key in tables and not is_code(tables[key]):
             faults.add(f"mã {quoted(tables[key])} không dùng được; {_CODE}", key)
@@ -119,24 +121,29 @@ def _identity(tables: Table, faults: FaultList) -> None:
         faults.add(says, "paper")
 
 
-def _topics(tables: Table, faults: FaultList) -> None:
-    taken: dict[str, str] = {}
+def _check_topics(tables: Table, faults: FaultList) -> None:
+    clause_by_topic: dict[str, str] = {}
     for path, clause in _rows(tables, "clauses"):
         if clause.get("by_hand") and not clause.get("text", "").strip():
             says = "điều khoản do người phụ trách xác nhận thì phải có lời văn để người đó đọc"
             faults.add(says, *path, "text")
-        for n, topic in enumerate(clause.get("about", ())):
-            if topic in taken:
+        for index, topic in enumerate(clause.get("about", ())):
+            if topic in clause_by_topic:
                 subject = topics()[topic].says if "." in topic else PARTS[topic]
-                says = f"{taken[topic]} đã nói về «{subject}»; mỗi nội dung chỉ gắn với một chỗ"
-                faults.add(says, *path, "about", n)
+                says = (
+                    f"{clause_by_topic[topic]} đã nói về «{subject}»; "
+                    "mỗi nội dung chỉ gắn với một chỗ"
+                )
+                faults.add(says, *path, "about", index)
             elif topic in PARTS or topic in topics():
-                taken[topic] = f"điều khoản {quoted(clause.get('cited') or clause.get('id'))}"
+                clause_by_topic[topic] = (
+                    f"điều khoản {quoted(clause.get('cited') or clause.get('id'))}"
+                )
             elif topic is not None:
                 part = (nearest(topic, [*PARTS, *topics()]) or topic).partition(".")[0]
                 near = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
-                accepted = choices(topic, {part: "cả nhóm", **near} if near else PARTS)
-                faults.add(f"không có nội dung {quoted(topic)}; {accepted}", *path, "about", n)
+                hint = choices(topic, {part: "cả nhóm", **near} if near else PARTS)
+                faults.add(f"không có nội dung {quoted(topic)}; {hint}", *path, "about", index)
 
 
 def _levels(tables: Table, faults: FaultList) -> dict[str, str]:
@@ -159,7 +166,7 @@ def _levels(tables: Table, faults: FaultList) -> dict[str, str]:
     return names
 
 
-def _figures(path: Path, row: Table, faults: FaultList) -> None:
+def _check_figures(path: Path, row: Table, faults: FaultList) -> None:
     """Find figures that cannot be meant, whichever table has them."""
     for key, value in row.items():
         if isinstance(value, int | Decimal) and key in _ABOVE_ZERO and value <= 0:
@@ -174,18 +181,21 @@ def _figures(path: Path, row: Table, faults: FaultList) -> None:
         faults.add(says, *path, "present")
 
 
-def _once(tables: Table, name: str, keys: tuple[str, ...], faults: FaultList) -> None:
+def _check_unique(tables: Table, name: str, keys: tuple[str, ...], faults: FaultList) -> None:
     first: dict[tuple[object, ...], int] = {}
-    for n, (path, row) in enumerate(_rows(tables, name), 1):
+    for number, (path, row) in enumerate(_rows(tables, name), 1):
         if keys[0] not in row or any(faults.covers(*path, key) for key in keys):
             continue
-        same = tuple(row.get(key, "LEADERS" if key == "who" else None) for key in keys)
-        if first.setdefault(same, n) != n:
-            says = f"{quoted(row[keys[0]])} đã có ở mục thứ {first[same]} của bảng này; chỉ giữ một"
+        identity = tuple(row.get(key, "LEADERS" if key == "who" else None) for key in keys)
+        if first.setdefault(identity, number) != number:
+            says = (
+                f"{quoted(row[keys[0]])} đã có ở mục thứ {first[identity]} của bảng này; "
+                "chỉ giữ một"
+            )
             faults.add(says, *path, keys[0])
 
 
-def _scale(tables: Table, faults: FaultList) -> None:
+def _check_scale(tables: Table, faults: FaultList) -> None:
     scale = tables.get("scale", {})
     total, highest = scale.get("total"), scale.get("highest")
     if isinstance(total, Decimal) and highest is not None and highest < total:
@@ -198,18 +208,18 @@ def _scale(tables: Table, faults: FaultList) -> None:
             )
             faults.add(says, "scale", key)
     for key in ("leaf_types", "outside"):
-        for n, kind in enumerate(scale.get(key, ())):
+        for index, kind in enumerate(scale.get(key, ())):
             if kind is not None and kind not in KINDS:
                 says = f"không có loại tiêu chí {quoted(kind)}; {choices(kind, KINDS)}"
-                faults.add(says, "scale", key, n)
+                faults.add(says, "scale", key, index)
     outside = {*scale.get("outside", ["penalty"])}
-    allowed = {"penalty"} if scale.get("bonus_inside", True) else {"penalty", "bonus"}
-    if not faults.touches("scale", "outside") and not {"penalty"} <= outside <= allowed:
+    allowed_types = {"penalty"} if scale.get("bonus_inside", True) else {"penalty", "bonus"}
+    if not faults.touches("scale", "outside") and not {"penalty"} <= outside <= allowed_types:
         says = 'chỉ ghi ["penalty"]; muốn điểm thưởng nằm ngoài thang thì ghi bonus_inside = false'
         faults.add(says, "scale", "outside")
 
 
-def _thresholds(tables: Table, name: str, faults: FaultList) -> None:
+def _check_thresholds(tables: Table, name: str, faults: FaultList) -> None:
     """Find thresholds that nobody can reach, or that do not fall from row to row."""
     scale = tables.get("scale", {})
     total = scale["total"] if isinstance(scale.get("total"), Decimal) else None
@@ -222,38 +232,43 @@ def _thresholds(tables: Table, name: str, faults: FaultList) -> None:
         if "threshold" in row and "threshold_percent" in row:
             faults.add("ghi mốc bằng điểm hoặc bằng phần trăm, không ghi cả hai", *path, key)
         value, unit = row[key], "điểm" if key == "threshold" else "%"
-        shown = f"{viet(value)} {unit}"
+        label = f"{viet(value)} {unit}"
         if unit == "%" and total:
             value, unit = value * total / _HUNDRED, "điểm"
         most = highest if unit == "điểm" else None if "highest" in scale else Decimal(_HUNDRED)
         if value < 0 or (most and value > most):
             limit = f" đến {viet(most)} {unit}" if most else ""
-            faults.add(f"mốc {shown} nằm ngoài thang điểm; chấp nhận từ 0{limit}", *path, key)
+            faults.add(f"mốc {label} nằm ngoài thang điểm; chấp nhận từ 0{limit}", *path, key)
         elif not row.get("beside"):
-            before, told, higher = above.get(unit, (None, "", {}))
-            apart = name == "awards" or higher.get("no_zero") or "at_most" in higher
-            if before is not None and (value > before or (value == before and not apart)):
+            higher_value, higher_label, higher = above.get(unit, (None, "", {}))
+            may_equal = name == "awards" or higher.get("no_zero") or "at_most" in higher
+            if higher_value is not None and (
+                value > higher_value or (value == higher_value and not may_equal)
+            ):
                 says = (
-                    f"mốc {shown} của {quoted(row.get('name', ''))} không thấp hơn mốc {told} của "
+                    f"mốc {label} của {quoted(row.get('name', ''))} "
+                    f"không thấp hơn mốc {higher_label} của "
                     f"{quoted(higher.get('name', ''))} đứng trên; ghi từ cao xuống thấp"
                 )
                 faults.add(says, *path, key)
-            above[unit] = value, shown, row
+            above[unit] = value, label, row
 
 
-def _conditions_of_levels(tables: Table, levels: Mapping[str, str], faults: FaultList) -> None:
+def _check_level_conditions(tables: Table, levels: Mapping[str, str], faults: FaultList) -> None:
     """Find what awards and grades ask for and the regulation does not have."""
     for path, row in _rows(tables, "awards", "grades"):
         others = {code: name for code, name in levels.items() if code != row.get("code")}
-        for n, code in enumerate(row.get("needs", ())):
-            _named(tables, "levels", others, (*path, "needs", n), code, faults)
+        for index, code in enumerate(row.get("needs", ())):
+            _check_reference(tables, "levels", others, (*path, "needs", index), code, faults)
         share = row.get("at_most", {})
         wholes = {"CLUSTER": "cả cụm, khối", **others}
-        _named(tables, "levels", wholes, (*path, "at_most", "of"), share.get("of"), faults)
-        written = share.get("share", "1").replace(" ", "")
+        _check_reference(
+            tables, "levels", wholes, (*path, "at_most", "of"), share.get("of"), faults
+        )
+        share_text = share.get("share", "1").replace(" ", "")
         if (
-            not _SHARE.fullmatch(written)
-            or not 0 < share_of(ShareLimit(share=written), _MANY) <= _MANY
+            not _SHARE.fullmatch(share_text)
+            or not 0 < share_of(ShareLimit(share=share_text), _MANY) <= _MANY
         ):
             says = f"ghi {quoted(share['share'])}; cần một tỷ lệ không quá 1, như 1/3 hoặc 20%"
             faults.add(says, *path, "at_most", "share")
@@ -271,7 +286,7 @@ def _conditions_of_levels(tables: Table, levels: Mapping[str, str], faults: Faul
             faults.add(says, *path, "threshold")
 
 
-def _ties(tables: Table, faults: FaultList) -> None:
+def _check_ties(tables: Table, faults: FaultList) -> None:
     ties = [tie for tie in tables.get("ties", ()) if tie]
     if len(ties) != len({*ties}):
         faults.add("mỗi cách phân định khi bằng điểm chỉ ghi một lần", "ties")
@@ -281,23 +296,25 @@ def _ties(tables: Table, faults: FaultList) -> None:
     if criteria and "CRITERIA" not in ties and not faults.touches("ties"):
         says = "đã ghi tiêu chí để so, nhưng thứ tự xét chưa có bước CRITERIA (so điểm tiêu chí)"
         faults.add(says, "ties")
-    for n, code in enumerate(criteria):
-        if code is not None and (not is_code(code) or code in criteria[:n]):
+    for index, code in enumerate(criteria):
+        if code is not None and (not is_code(code) or code in criteria[:index]):
             says = f"{quoted(code)}: cần mã của tiêu chí, như II hoặc II.1; mỗi mã một lần"
-            faults.add(says, "tie_criteria", n)
+            faults.add(says, "tie_criteria", index)
     if "WOMEN" in ties and not 0 < tables.get("women_percent", 0) <= _HUNDRED:
-        at = "women_percent" if "women_percent" in tables else "ties"
+        faulty_key = "women_percent" if "women_percent" in tables else "ties"
         if not faults.covers("women_percent"):
             says = "ưu tiên tập thể nhiều nữ thì phải ghi tỷ lệ nữ (women_percent), từ 1 đến 100"
-            faults.add(says, at)
+            faults.add(says, faulty_key)
 
 
-def _grounds(tables: Table, faults: FaultList) -> None:
+def _check_grounds(tables: Table, faults: FaultList) -> None:
     """Find party levels out of order, and grounds without an effect or with two."""
     party = [row.get("code") for _, row in _rows(tables, "party_levels")]
     if party and None not in party and party != [*PARTY_LEVELS]:
-        listed = ", ".join(f"{code} ({name})" for code, name in PARTY_LEVELS.items())
-        faults.add(f"ghi đủ bốn mức xếp loại đảng, từ cao xuống thấp: {listed}", "party_levels")
+        level_names = ", ".join(f"{code} ({name})" for code, name in PARTY_LEVELS.items())
+        faults.add(
+            f"ghi đủ bốn mức xếp loại đảng, từ cao xuống thấp: {level_names}", "party_levels"
+        )
     if tables.get("prosecution", {}).get("stages") == {}:
         says = "chưa ghi tính từ giai đoạn nào: INVESTIGATION (khởi tố) hay PROSECUTED (truy tố)"
         faults.add(says, "prosecution", "stages")
@@ -323,20 +340,20 @@ def _grounds(tables: Table, faults: FaultList) -> None:
             faults.add(says, *path)
 
 
-def _tariffs(tables: Table, faults: FaultList) -> None:
+def _check_tariffs(tables: Table, faults: FaultList) -> None:
     for path, row in _rows(tables, "tariffs"):
         if "points" in row and not -MOST_POINTS <= row["points"] < 0:
             says = f'ghi {viet(row["points"])}; điểm trừ viết là số âm, như "-10.00"'
             faults.add(says, *path, "points")
-        for key, on, what in (
+        for key, on, misuse_message in (
             ("from_days", "LATE_REPORT", "số ngày chậm chỉ dùng cho báo cáo chậm"),
             ("form", "DISCIPLINE", "hình thức kỷ luật chỉ dùng cho điểm trừ do kỷ luật"),
         ):
             if key in row and row.get("on", on) != on:
-                faults.add(what, *path, key)
+                faults.add(misuse_message, *path, key)
 
 
-def _days(tables: Table, faults: FaultList) -> None:
+def _check_days(tables: Table, faults: FaultList) -> None:
     for path, row in _rows(tables, "deadlines"):
         first, special = row.get("from", {}), row.get("special", {})
         for place, day in ((path, row), ((*path, "from"), first), ((*path, "special"), special)):
@@ -356,7 +373,7 @@ def _days(tables: Table, faults: FaultList) -> None:
                 faults.add(says, *path, key)
 
 
-def _periods(tables: Table, faults: FaultList) -> None:
+def _check_periods(tables: Table, faults: FaultList) -> None:
     for path, row in _rows(tables, "leads"):
         if row.get("clear_days") and row.get("working_days"):
             says = "tính theo ngày làm việc hoặc theo ngày trọn, không dùng cả hai"

@@ -16,8 +16,8 @@ from ledger.rulebook.regulation import Regulation
 @cache
 def examples() -> Mapping[str, str]:
     """Return the texts of the invented regulations that come with the program, by their ids."""
-    found = sorted(files("ledger.rulebook").joinpath("examples").iterdir(), key=lambda f: f.name)
-    texts = (file.read_text("utf-8") for file in reversed(found))
+    paths = sorted(files("ledger.rulebook").joinpath("examples").iterdir(), key=lambda f: f.name)
+    texts = (file.read_text("utf-8") for file in reversed(paths))
     return {tomllib.loads(text)["id"]: text for text in texts}
 
 
@@ -42,30 +42,36 @@ def copy_of(rules: Regulation, text: str | None, new_id: str) -> str:
 
 def _as_an_office_writes(rules: Regulation) -> dict[str, Any]:
     """Return the tables of a shipped regulation, with topics and citations on its clauses."""
-    tables: dict[str, Any] = _without_ours(rules.model_dump(by_alias=True, exclude_defaults=True))
+    tables: dict[str, Any] = _without_shipped_keys(
+        rules.model_dump(by_alias=True, exclude_defaults=True)
+    )
     tables.pop("checked_on", None)
     tables.pop("tie_sources", None)  # they cite the program's own readings
     tables["scale"]["bonus_inside"] = rules.scale.bonus_inside  # its clause says so
     tables["council"] = tables["quorum"]  # the shipped ones have one quorum for both
-    if built := rules.construction:
+    if construction := rules.construction:
         tables["paper"] = {
             "example": True,
-            "issuer": built.author,
+            "issuer": construction.author,
             "symbol": "QĐ-UBND",
             "year": rules.valid_from.year,
             "subject": rules.title,
-            "legal_bases": built.legal_bases,
+            "legal_bases": construction.legal_bases,
         }
     tables["paper"].pop("signer", None)  # a person's name, which could never be erased
     tables["paper"].pop("not_found", None)
     for clause in tables["clauses"]:
         clause["cited"] = rules.cited(clause["id"])
-        about = [name for name, topic in topics().items() if topic.clause == clause["id"]]
-        clause["about"] = about or None
+        topic_names = [name for name, topic in topics().items() if topic.clause == clause["id"]]
+        clause["about"] = topic_names or None
     return {"id": rules.id, "paper": None} | tables
 
 
-def _without_ours(value: Any) -> Any:  # noqa: ANN401 — as TOML has it
+def _without_shipped_keys(value: Any) -> Any:  # noqa: ANN401 — as TOML has it
     if isinstance(value, dict):
-        return {key: _without_ours(one) for key, one in value.items() if key not in SHIPPED_ONLY}
-    return [_without_ours(one) for one in value] if isinstance(value, tuple) else value
+        return {
+            key: _without_shipped_keys(child)
+            for key, child in value.items()
+            if key not in SHIPPED_ONLY
+        }
+    return [_without_shipped_keys(child) for child in value] if isinstance(value, tuple) else value

@@ -417,7 +417,9 @@ class _Cluster:
             moved_up = {} if number is None else self._moved_up(slots.inside, left_out, seats)
             slots_by_award[award.code] = AwardPlaces(
                 number, *slots, (*waiting, *contending), moved_up, lacks_number, is_settled,
-                order=tuple(unit for unit in order if unit in slots.tied and slots.state == "DECIDED"),
+                order=tuple(
+                    unit for unit in order if unit in slots.tied and slots.state == "DECIDED"
+                ),
                 unasked=(quota or 0) - (number or 0), on_request=on_request, used_by=used_by,
                 rounded_away=self._is_rounded_away(award),
             )  # fmt: skip

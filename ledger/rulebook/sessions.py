@@ -106,7 +106,7 @@ _ITEMS: dict[str, tuple[AgendaItem, ...]] = {
 }
 
 
-def _asked(clause: str | None, rules: Regulation | None) -> bool:
+def _is_required(clause: str | None, rules: Regulation | None) -> bool:
     return isinstance(clause, ClauseAbout) and (rules is None or rules.asks_for(clause.topic))
 
 
@@ -115,8 +115,8 @@ def names_delegates(meeting: str, rules: Regulation | None) -> bool:
 
     A clause on agreeing scores does so only together with one on attendance.
     """
-    return _asked(DELEGATES.get(meeting), rules) and (
-        meeting != "PREPARATORY" or _asked(PARTICIPATION, rules)
+    return _is_required(DELEGATES.get(meeting), rules) and (
+        meeting != "PREPARATORY" or _is_required(PARTICIPATION, rules)
     )
 
 
@@ -141,13 +141,13 @@ def lacking(
     """
     if not names_delegates(meeting, rules):
         return ()
-    asked: tuple[Part, ...] = ()
+    required_parts: tuple[Part, ...] = ()
     if meeting in {"SIGNING", "YEAREND"} or (meeting == "MIDYEAR" and unit in {head, host}):
-        asked = ("LEADER", "SECTION")
+        required_parts = ("LEADER", "SECTION")
     elif meeting == "MIDYEAR" or (meeting == "PREPARATORY" and unit != head):
-        asked = ("SECTION",)
-    sent = set(came)
-    return tuple(part for part in asked if part not in sent)
+        required_parts = ("SECTION",)
+    present_parts = set(came)
+    return tuple(part for part in required_parts if part not in present_parts)
 
 
 def observer_clause(meeting: str, rules: Regulation | None = None) -> str | None:
@@ -156,13 +156,13 @@ def observer_clause(meeting: str, rules: Regulation | None = None) -> str | None
     A.II.3.1.c-1, A.II.3.2.c-1 and A.II.3.3.c-1 ask for one at the three conferences.
     """
     clause = OBSERVED.get(meeting)
-    if not _asked(clause, rules):
+    if not _is_required(clause, rules):
         return None
     return rules.cite(clause) if rules else clause
 
 
 def untreated(
-    meeting: str, treated: Iterable[AgendaItem], rules: Regulation | None = None
+    meeting: str, agenda: Iterable[AgendaItem], rules: Regulation | None = None
 ) -> tuple[AgendaItem, ...]:
     """Return what a conference had to cover and was not recorded to have covered.
 
@@ -171,7 +171,7 @@ def untreated(
     >>> untreated("YEAREND", ["YEAR_ASSESSED", "AWARDS_DELIBERATED"])
     ('LEADERSHIP_INTRODUCED',)
     """
-    if not _asked(CONTENTS.get(meeting), rules):
+    if not _is_required(CONTENTS.get(meeting), rules):
         return ()
-    done = set(treated)
-    return tuple(item for item in _ITEMS.get(meeting, ()) if item not in done)
+    covered_items = set(agenda)
+    return tuple(item for item in _ITEMS.get(meeting, ()) if item not in covered_items)

@@ -19,8 +19,8 @@ def agreeing_meeting(rules: Regulation) -> ClusterMeeting | None:
         return None
     if rules.scoring.at_conference:
         return "YEAREND"
-    dated = any(lead.code == "PREPARATORY" for lead in rules.leads)
-    return "PREPARATORY" if dated or rules.asks_for("score.agree") else None
+    has_lead_time = any(lead.code == "PREPARATORY" for lead in rules.leads)
+    return "PREPARATORY" if has_lead_time or rules.asks_for("score.agree") else None
 
 
 def agrees_at_conference(rules: Regulation) -> bool:
@@ -28,12 +28,12 @@ def agrees_at_conference(rules: Regulation) -> bool:
     return agreeing_meeting(rules) == "YEAREND"
 
 
-def scoring_meeting(rules: Regulation, held: str | None = None) -> ClusterMeeting:
+def scoring_meeting(rules: Regulation, meeting_kind: str | None = None) -> ClusterMeeting:
     """Return the kind of meeting that an agreement or an adjustment may name, needed or not.
 
-    `held` is the kind of the meeting at hand: a conference may agree scores under any regulation.
+    `meeting_kind` is the meeting at hand: a conference may agree scores under any regulation.
     """
-    if held == "YEAREND" and rules.scoring.agreed:
+    if meeting_kind == "YEAREND" and rules.scoring.agreed:
         return "YEAREND"
     return agreeing_meeting(rules) or "PREPARATORY"
 
@@ -67,8 +67,8 @@ def layer_names(scoring: ScoringSteps) -> dict[str, str]:
 
 def with_last_layer(names: Mapping[str, str], rules: Regulation) -> dict[str, str]:
     """Return names of layers; in an office's own regulation the last is the standing body's too."""
-    own = {} if rules.is_shipped else {"COUNCIL": "Điểm sau cùng"}
-    return {code: own.get(code, name) for code, name in names.items()}
+    overrides = {} if rules.is_shipped else {"COUNCIL": "Điểm sau cùng"}
+    return {code: overrides.get(code, name) for code, name in names.items()}
 
 
 def first_points(scoring: ScoringSteps) -> str:

@@ -59,18 +59,20 @@ def taken_by(transfers: Sequence[Transfer]) -> Mapping[str, tuple[Share, ...]]:
 
 def _shares(each: Iterable[tuple[str, Share]]) -> Mapping[str, tuple[Share, ...]]:
     """Return the shares of each organisation, in the order in which they are named."""
-    found: dict[str, tuple[Share, ...]] = {}
+    shares_by_code: dict[str, tuple[Share, ...]] = {}
     for code, share in each:
-        found[code] = (*found.get(code, ()), share)
-    return found
+        shares_by_code[code] = (*shares_by_code.get(code, ()), share)
+    return shares_by_code
 
 
-def must_be_others(own: str, shares: Sequence[Share], *, under: str | None, field: str) -> None:
+def must_be_others(
+    own_code: str, shares: Sequence[Share], *, under: str | None, field: str
+) -> None:
     """Refuse shares that are empty, name the organisation itself, or name another twice."""
     codes = [share.code for share in shares]
-    if not codes or own in codes or len(set(codes)) != len(codes):
+    if not codes or own_code in codes or len(set(codes)) != len(codes):
         raise Refused(
-            f"các bên của việc kế thừa phải khác {own} và mỗi bên chỉ ghi một lần; "
+            f"các bên của việc kế thừa phải khác {own_code} và mỗi bên chỉ ghi một lần; "
             "nhiều phần chuyển cho một bên thì ghi gộp trong cùng một dòng",
             under=under,
             field=field,
@@ -79,10 +81,10 @@ def must_be_others(own: str, shares: Sequence[Share], *, under: str | None, fiel
 
 def must_be_parts(shares: Sequence[Share], *, under: str | None) -> None:
     """Refuse an organisation that gives everything away but is to continue."""
-    if whole := [share.code for share in shares if share.part is None]:
+    if whole_shares := [share.code for share in shares if share.part is None]:
         raise Refused(
             f"còn hoạt động thì chỉ chuyển từng phần; phải ghi tên phần chuyển cho "
-            f"{', '.join(whole)}, hoặc không ghi là còn hoạt động",
+            f"{', '.join(whole_shares)}, hoặc không ghi là còn hoạt động",
             under=under,
             field="continuing",
         )

@@ -45,10 +45,10 @@ class OutOfDate(NamedTuple):
 
     def words(self) -> str:
         """Return what is out of date, since when, and what is in force now."""
-        why = f" vì {self.because}" if self.because else ""
+        reason = f" vì {self.because}" if self.because else ""
         successor = f"the ledger has {self.instead}" if self.instead else "the ledger has none"
         return both(
-            f"Quy định {self.regulation} không còn áp dụng từ ngày {viet_day(self.since)}{why}; "
+            f"Quy định {self.regulation} không còn áp dụng từ ngày {viet_day(self.since)}{reason}; "
             f"{replacement(self.instead)}",
             f"Regulation {self.regulation} has not been in force since {self.since}; "
             f"{successor} to follow it",
@@ -71,7 +71,7 @@ def replacement(instead: str | None) -> str:
 @cache
 def _endings() -> Mapping[str, Ended]:
     raw = files(__package__).joinpath("validity.toml").read_text(encoding="utf-8")
-    return {ended.regulation: ended for ended in _Endings(**tomllib.loads(raw)).ended}
+    return {row.regulation: row for row in _Endings(**tomllib.loads(raw)).ended}
 
 
 def ending(rules: Regulation, successor: Regulation | None = None) -> Ended | None:
@@ -85,11 +85,11 @@ def ending(rules: Regulation, successor: Regulation | None = None) -> Ended | No
     if successor is not None:
         last = min(successor.valid_from - timedelta(days=1), rules.valid_to or date.max)
         return Ended(regulation=rules.id, last_day=last, instead=successor.id)
-    known = _endings().get(rules.id)
-    if rules.valid_to is None or (known and known.last_day <= rules.valid_to):
-        return known
-    built = {name: regulation(name).construction for name in SHIPPED}
-    follows = (name for name, c in built.items() if c and c.follows == rules.id)
+    listed_ending = _endings().get(rules.id)
+    if rules.valid_to is None or (listed_ending and listed_ending.last_day <= rules.valid_to):
+        return listed_ending
+    constructions = {name: regulation(name).construction for name in SHIPPED}
+    follows = (name for name, c in constructions.items() if c and c.follows == rules.id)
     return Ended(regulation=rules.id, last_day=rules.valid_to, instead=next(follows, None))
 
 
@@ -102,14 +102,14 @@ def out_of_date(
     >>> out_of_date(regulation(), date(2025, 7, 1)).instead
     'sau-2025-07'
     """
-    ended = ending(rules, successor)
-    if ended is None or day <= ended.last_day:
+    end = ending(rules, successor)
+    if end is None or day <= end.last_day:
         return None
-    since = ended.last_day + timedelta(days=1)
+    since = end.last_day + timedelta(days=1)
     if rules.is_shipped:
-        return OutOfDate(rules.id, since, ended.because, ended.instead)
-    instead = successor.known_beside(rules) if successor else ended.instead
-    return OutOfDate(f"«{rules.title}»", since, ended.because, instead)
+        return OutOfDate(rules.id, since, end.because, end.instead)
+    instead = successor.known_beside(rules) if successor else end.instead
+    return OutOfDate(f"«{rules.title}»", since, end.because, instead)
 
 
 def status_on(rules: Regulation, day: date | None, successor: Regulation | None = None) -> str:
@@ -120,11 +120,11 @@ def status_on(rules: Regulation, day: date | None, successor: Regulation | None 
     >>> status_on(regulation(), date(2026, 1, 1)).startswith("theo văn bản; không còn áp dụng từ")
     True
     """
-    late = out_of_date(rules, day, successor) if day else None
-    if late is None:
+    expiry = out_of_date(rules, day, successor) if day else None
+    if expiry is None:
         return rules.status
-    now = f"; {replacement(late.instead)}" if late.instead else ""
-    return f"{rules.status}; không còn áp dụng từ ngày {viet_day(late.since)}{now}"
+    now = f"; {replacement(expiry.instead)}" if expiry.instead else ""
+    return f"{rules.status}; không còn áp dụng từ ngày {viet_day(expiry.since)}{now}"
 
 
 def newer_law(rules: Regulation) -> list[str]:

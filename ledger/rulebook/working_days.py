@@ -49,8 +49,11 @@ def works(day: date) -> bool:
 
 def certain(first: date, last: date) -> bool:
     """Return whether the official schedule from one day to another was compared, and is known."""
-    known = [years().get(year) for year in range(first.year, last.year + 1)]
-    return all(y is not None and not any(first <= day <= last for day in y.open) for y in known)
+    schedules = [years().get(year) for year in range(first.year, last.year + 1)]
+    return all(
+        year is not None and not any(first <= day <= last for day in year.open)
+        for year in schedules
+    )
 
 
 def next_working_day(day: date) -> date:
