@@ -53,7 +53,9 @@ def sound_part(model: type[BaseModel], table: object, path: Path, faults: FaultL
     if not isinstance(table, dict):
         faults.add(f"ghi {_shown(table)}; cần một bảng có {', '.join(keys_of(model))}", *path)
         return {}
-    fields, sound, misspelt = keys_of(model), {}, set()
+    fields = keys_of(model)
+    sound = {}
+    misspelt = set()
     for key, value in table.items():
         if field := fields.get(key):
             sound[key] = _sound(field.annotation, field.metadata, value, (*path, key), faults)

@@ -130,7 +130,8 @@ def parse_note(note: str) -> CellNote:
 
     each = dict.fromkeys(t for t in tokens if t not in papers and says(_EACH, clause[t]))
     tokens = [t for t in tokens if t not in each]
-    owners, places = _owners(tokens, masked, clause), {t: n for n, t in enumerate(tokens)}
+    owners = _owners(tokens, masked, clause)
+    places = {t: n for n, t in enumerate(tokens)}
     owning = {*owners.values()}
     for amount, paper in [*owners.items()]:
         at = places[paper] + (1 if amount < paper else -1)
@@ -143,18 +144,22 @@ def parse_note(note: str) -> CellNote:
             papers[paper].amount = Decimal(amount.value)
     for amount in each:
         own = in_sentence.pop(sentence[amount], [])  # a sentence's first amount counts
-        for one in (
-            papers[t] for t in (own if own[1:] or len(each) > 1 else papers) if t in places
-        ):
+        targets = own if own[1:] or len(each) > 1 else papers
+        for one in (papers[t] for t in targets if t in places):
             one.amount = Decimal(amount.value) if one.amount is None else one.amount
 
-    mentions: dict[str, Mention] = {}
-    for one in papers.values():
-        first = mentions.setdefault(one.number, one)
-        first.amount = one.amount if first.amount is None else first.amount
-        first.is_spared |= one.is_spared or one.amount == 0
     loose = (Decimal(t.value) for t in tokens if t not in papers and t not in owners)
-    return CellNote(tuple(mentions.values()), tuple(loose))
+    return CellNote(_merge_mentions(papers.values()), tuple(loose))
+
+
+def _merge_mentions(mentions: Iterable[Mention]) -> tuple[Mention, ...]:
+    """Return the first mention of each document, updated with what its later mentions add."""
+    by_number: dict[str, Mention] = {}
+    for mention in mentions:
+        first = by_number.setdefault(mention.number, mention)
+        first.amount = mention.amount if first.amount is None else first.amount
+        first.is_spared |= mention.is_spared or mention.amount == 0
+    return tuple(by_number.values())
 
 
 def _tokens(written: str, text: str) -> Iterator[_Token]:
@@ -215,13 +220,15 @@ def _owners(
         if isinstance(left.value, str) == isinstance(right.value, str):
             continue
         paper, amount = (left, right) if isinstance(left.value, str) else (right, left)
-        own, is_apart = in_clause[clause[amount]], clause[amount] != clause[paper]
+        own = in_clause[clause[amount]]
+        is_apart = clause[amount] != clause[paper]
         is_subject = _SUBJECT.search(gap := masked[paper.end : amount.start]) and ";" not in gap
         if not is_apart or is_subject or _ONLY_AMOUNT.fullmatch(masked[slice(*clause[amount])]):
             # The clause has its amounts before their documents.
             leads = isinstance(own[-1].value, str) and not isinstance(own[0].value, str)
             pairs.append((is_apart, (amount is left) != leads, amount, paper))
-    owners, owning = dict[_Token, _Token](), set[_Token]()
+    owners: dict[_Token, _Token] = {}
+    owning: set[_Token] = set()
     for *_, amount, paper in sorted(pairs):
         if amount not in owners and paper not in owning:
             owners[amount] = paper
