@@ -1,7 +1,8 @@
-"""An act's guard: whether role, membership and stage allow it at a place, whatever its body says.
+"""Predict whether role, membership and stage allow a command, without its request body.
 
-Links, lists of work and bulk acts ask here. The act itself calls `Credentials.right` and
-`Action.barred` too. A wrong stage is refused by its decision, with which its `Offering` must agree.
+Links, work lists and bulk commands use this to decide what to offer. A "place" here is the set of
+codes in a command's path. The command itself also calls `Credentials.right` and `Action.barred`.
+A wrong stage is refused by its decision, with which its `Offering` must agree.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping
@@ -62,15 +63,15 @@ MATTERS: Mapping[str, MatterKind] = {
 
 
 def allows(ledger: Ledger, actor: Actor, act: str, place: GuardedPlace) -> bool:
-    """Return whether somebody can put an act today, or enter it for the place's `on_behalf_of`."""
+    """Return whether the actor can submit a command today, for `on_behalf_of` if that is given."""
     action, today = ACTIONS[act], ledger.today()
     if (scope := _scope(ledger, action, place)) is None:
         return False
-    stead, _, role = str(place.get("on_behalf_of") or "").partition(":")
-    if scope.unit is None and actor.role is Role.MEMBER and "unit" in _naming(action, place):
+    represented_body, _, role = str(place.get("on_behalf_of") or "").partition(":")
+    if scope.unit is None and actor.role is Role.MEMBER and "unit" in _scope_names(action, place):
         scope = replace(scope, unit=actor.body)  # a member will choose its own unit
     if not (
-        _has_right(ledger, actor, stead, today, replace(scope, act=act))
+        _has_right(ledger, actor, represented_body, today, replace(scope, act=act))
         and is_open(ledger, act, place)
     ):
         return False
@@ -81,8 +82,8 @@ def allows(ledger: Ledger, actor: Actor, act: str, place: GuardedPlace) -> bool:
     matter = matter_at(ledger, action, place)
     if action.offer.follows_award and scope.season and scope.unit:
         matter = ledger.state(Award, scope.season, scope.unit)
-    who = (stead, role) if stead else (actor.body, actor.role)
-    return not matter or bool(left_to(matter, *who, scope.rules))
+    author = (represented_body, role) if represented_body else (actor.body, actor.role)
+    return not matter or bool(left_to(matter, *author, scope.rules))
 
 
 def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
@@ -95,20 +96,23 @@ def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
     if offer.follows_award and scope.season and scope.unit:
         if place.get("complaint"):  # its ruling is answered on any grant, flagged or not
             offer = offer._replace(levels=Award.granted)
-        reviewed = scope.cluster if offer.as_debtors else None
-        lost = lost_places(ledger.reckoning(), scope.season, reviewed) if reviewed else ()
-        is_lost = any(one.unit == scope.unit for one in lost)
+        debtor_cluster = scope.cluster if offer.as_debtors else None
+        lost_slots = (
+            lost_places(ledger.reckoning(), scope.season, debtor_cluster) if debtor_cluster else ()
+        )
+        is_lost = any(slot.unit == scope.unit for slot in lost_slots)
         return is_lost or offer.has_level(ledger.state(Award, scope.season, scope.unit))
     if action.parameters == ("cluster",) and (cluster := scope.cluster_state) and cluster.to_day:
         return not (cluster.to_day < ledger.today() or offer.ends_cluster)
     if scope.season and (scope.unit or scope.cluster):
-        return _cards_take(ledger, action, scope, scope.season, place.get("units") or ())
+        return _any_card_ready(ledger, action, scope, scope.season, place.get("units") or ())
     return not (offer.until_closed and scope.season_state and scope.season_state.closed)
 
 
-def _cards_take(
+def _any_card_ready(
     ledger: Ledger, action: Action, scope: Scope, season: str, units: Collection[str]
 ) -> bool:
+    """Return whether the scorecards in `scope`, or those of `units`, allow the command now."""
     offer = action.offer
     cards = _cards(ledger, action, scope, season)
     if offer.until_agreed:
@@ -116,13 +120,13 @@ def _cards_take(
         return not stages & LOCKED or bool(stages & {CardStage.EMPTY, CardStage.RETURNED, *TAKES})
     if not (action.stages or offer.stages or offer.cards):
         return True
-    named = (card for card in cards if not units or card.code(2) in units)
-    ready = (card.code(2) for card in named if card_takes(action.name, card, scope.rules))
+    chosen_cards = (card for card in cards if not units or card.code(2) in units)
+    ready = (card.code(2) for card in chosen_cards if card_takes(action.name, card, scope.rules))
     if not offer.latest_criteria:
         return any(ready)
     waiting = [*ready] if scope.cluster else []  # first points need criteria, and so a cluster
     sets = ledger.states(CriteriaSet, season, str(scope.cluster)) if waiting else {}
-    return any(one.covers(unit) for unit in waiting for one in sets.values())
+    return any(criteria.covers(unit) for unit in waiting for criteria in sets.values())
 
 
 def card_takes(act: str, card: Scorecard, rules: Regulation) -> bool:
@@ -151,7 +155,7 @@ def matter_at(ledger: Ledger, action: Action, place: GuardedPlace) -> Any:  # no
     return getattr(state, kind.among).get(place[name]) if kind.among else state
 
 
-def _naming(action: Action, place: GuardedPlace) -> Collection[str]:
+def _scope_names(action: Action, place: GuardedPlace) -> Collection[str]:
     """Return the names that say what an act concerns.
 
     Until the path is whole, the place's other codes say where the rest will be chosen.
@@ -162,28 +166,41 @@ def _naming(action: Action, place: GuardedPlace) -> Collection[str]:
 
 def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
     """Return what an act would concern; None if something that the place names does not exist."""
-    named = {name: str(place[name]) for name in sorted(_naming(action, place)) if place.get(name)}
+    codes = {
+        name: str(place[name]) for name in sorted(_scope_names(action, place)) if place.get(name)
+    }
 
     def ask() -> Scope | None:
         try:
-            return resolve(ledger, named, ledger.today())
+            return resolve(ledger, codes, ledger.today())
         except Unknown:
             return None
 
-    return ledger.kept.cached(("scope", ledger.today(), *named.items()), ask)
+    return ledger.kept.cached(("scope", ledger.today(), *codes.items()), ask)
 
 
-def _has_right(ledger: Ledger, actor: Actor, stead: str, on: date, scope: Scope) -> bool:
+def _has_right(ledger: Ledger, actor: Actor, represented_body: str, on: date, scope: Scope) -> bool:
     act = str(scope.act)
     may = holders(scope, act)
-    own = ledger.kept.cached(("holds", actor, on), lambda: Credentials.of(ledger, actor, on))
+    credentials = ledger.kept.cached(
+        ("holds", actor, on), lambda: Credentials.of(ledger, actor, on)
+    )
     if scope.council is None and "council" in ACTIONS[act].names:  # a clerk will choose its own
-        scope = replace(scope, council={b: c for c, b in own.standing.items()}.get(actor.body))
-    if (right := own.right(may, scope)) and (right.behalf or not stead):
+        scope = replace(
+            scope, council={b: c for c, b in credentials.standing.items()}.get(actor.body)
+        )
+    if (right := credentials.right(may, scope)) and (right.behalf or not represented_body):
         return True
-    entered = entered_rights(TABLE[act], may) if stead and own.right((REGISTRY,), scope) else ()
+    proxy_rights = (
+        entered_rights(TABLE[act], may)
+        if represented_body and credentials.right((REGISTRY,), scope)
+        else ()
+    )
     # Its form proposes a day of the season, on which the body must have had the right.
-    return bool(entered and rights_of(ledger, entered, actor.person, stead, scope.day(on), scope))
+    return bool(
+        proxy_rights
+        and rights_of(ledger, proxy_rights, actor.person, represented_body, scope.day(on), scope)
+    )
 
 
 def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterator[Scorecard]:
@@ -197,10 +214,10 @@ def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterato
 
         def ask() -> list[Scorecard]:
             reckoning = ledger.reckoning()
-            known = cluster_result(reckoning, season, cluster).units
+            results = cluster_result(reckoning, season, cluster).units
             return [
-                known[u].card if u in known else reckoning.state(Scorecard, season, u)
-                for u in units
+                results[unit].card if unit in results else reckoning.state(Scorecard, season, unit)
+                for unit in units
             ]
 
         streams = [Scorecard.stream_id(season, unit) for unit in units]

@@ -14,7 +14,7 @@ from ledger.ledger import Ledger
 
 
 class Sound(Exception):  # noqa: N818 — it is no error: nothing stands in the way
-    """The checked decisions refuse nothing."""
+    """Raised to end a dry run in which no decision was refused."""
 
 
 class Judging(Overlay):
@@ -61,17 +61,17 @@ def rehearsing(ledger: Ledger) -> Ledger:
     return ledger.over(Rehearsing(ledger.journal))
 
 
-def events_of(decided: Decided | Sequence[Decided]) -> list[Event]:
+def events_of(outcome: Decided | Sequence[Decided]) -> list[Event]:
     """Return the events of a decision as if its transaction began at position 1."""
-    several = decided if isinstance(decided, Sequence) else (decided,)
-    return [one if isinstance(one, Event) else one(1) for one in several]
+    several = outcome if isinstance(outcome, Sequence) else (outcome,)
+    return [event if isinstance(event, Event) else event(1) for event in several]
 
 
-def mark(act: Act[Any], under: Mandate, decided: Decided | Sequence[Decided]) -> str:
-    """Return the SHA-256 of the events that an act decides, wherever they will stand."""
-    events = events_of(decided)
-    mandate = act.under(under)
-    given = {
+def mark(act: Act[Any], base_mandate: Mandate, outcome: Decided | Sequence[Decided]) -> str:
+    """Return the SHA-256 of a decision's events, independent of the positions they will get."""
+    events = events_of(outcome)
+    mandate = act.under(base_mandate)
+    content = {
         "stream": act.stream,
         "on": mandate.on.isoformat(),
         "on_behalf_of": mandate.on_behalf_of,
@@ -79,7 +79,7 @@ def mark(act: Act[Any], under: Mandate, decided: Decided | Sequence[Decided]) ->
         "source": mandate.source and mandate.source.model_dump(mode="json"),
         "events": [{"topic": e.topic, "facts": e.model_dump(mode="json")} for e in events],
     }
-    return sha256(canonical(given)).hexdigest()
+    return sha256(canonical(content)).hexdigest()
 
 
 class DryRun(NamedTuple):
@@ -95,26 +95,26 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], mandate: Mandate) -
     return dry_run(journal, acts, mandate).events
 
 
-def dry_run(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> DryRun:
+def dry_run(journal: Journal, acts: Sequence[Act[Any]], base_mandate: Mandate) -> DryRun:
     """Run the decisions of acts on a journal, without recording anything."""
     histories = journal.histories([act.stream for act in acts])
-    head, at = journal.head()
-    at += timedelta(microseconds=1)
+    head, recorded_at = journal.head()
+    recorded_at += timedelta(microseconds=1)
     versions = {stream: len(history) for stream, history in histories.items()}
-    made: list[AnyRecorded] = []
+    events: list[AnyRecorded] = []
     decisions = judged(acts, histories)
-    for act, decided in zip(acts, decisions, strict=True):
-        mandate = act.under(under)
-        for one in decided:
+    for act, outcome in zip(acts, decisions, strict=True):
+        mandate = act.under(base_mandate)
+        for draft in outcome:
             versions[act.stream] += 1
-            event = one if isinstance(one, Event) else one(head + 1)
-            made.append(
+            event = draft if isinstance(draft, Event) else draft(head + 1)
+            events.append(
                 AnyRecorded(
                     stream=act.stream,
                     version=versions[act.stream],
-                    position=head + len(made) + 1,
+                    position=head + len(events) + 1,
                     topic=event.topic,
-                    recorded_at=at,
+                    recorded_at=recorded_at,
                     on=mandate.on,
                     dated=mandate.dated,
                     on_behalf_of=mandate.on_behalf_of,
@@ -131,7 +131,7 @@ def dry_run(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> DryRu
                     facts=event,
                 )
             )
-    return DryRun(decisions, made, histories)
+    return DryRun(decisions, events, histories)
 
 
 def judged(
@@ -139,10 +139,10 @@ def judged(
 ) -> list[Sequence[Decided]]:
     """Return what each act decides on its stream; all refusals are raised together."""
     faults = Faults()
-    found: list[Sequence[Decided]] = []
+    outcomes: list[Sequence[Decided]] = []
     for act in acts:
         with faults.at():
-            decided = act.decision(act.kind.folded(act.stream, histories[act.stream]))
-            found.append(decided if isinstance(decided, Sequence) else (decided,))
+            outcome = act.decision(act.kind.folded(act.stream, histories[act.stream]))
+            outcomes.append(outcome if isinstance(outcome, Sequence) else (outcome,))
     faults.refuse()
-    return found
+    return outcomes

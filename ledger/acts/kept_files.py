@@ -25,40 +25,40 @@ class NamedFile(NamedTuple):
 
 def files_named(body: BaseModel) -> list[str]:
     """Return the SHA-256 of each file that the body of an act names."""
-    return [one.address for one in _named(body, ())]
+    return [file.address for file in _files_in(body, ())]
 
 
 def unkept_files(ledger: Ledger, body: BaseModel) -> list[Refused]:
     """Return a refusal for each file that the body names and the ledger has not stored."""
-    named = list(_named(body, ()))
-    unkept = ledger.unkept([one.address for one in named]) if named else ()
+    files = list(_files_in(body, ()))
+    missing = ledger.unkept([file.address for file in files]) if files else ()
     return [
         Refused(
             both(
-                f"tệp của văn bản «{one.document}» phải được gửi vào sổ trước",
+                f"tệp của văn bản «{file.document}» phải được gửi vào sổ trước",
                 "No file has this SHA-256. Upload it to /v1/files first.",
             ),
-            path=one.path,
+            path=file.path,
         )
-        for one in named
-        if one.address in unkept
+        for file in files
+        if file.address in missing
     ]
 
 
-def _named(value: object, path: Path) -> Iterator[NamedFile]:
+def _files_in(value: object, path: Path) -> Iterator[NamedFile]:
     """Yield the files that a part of the body names, in order."""
     match value:
         case BaseModel():
             for name, field in type(value).model_fields.items():
-                held = getattr(value, name)
-                if KEPT_FILE in field.metadata and held is not None:
+                member = getattr(value, name)
+                if KEPT_FILE in field.metadata and member is not None:
                     document = value.printed if isinstance(value, DocumentRef) else ""
-                    yield NamedFile((*path, name), held, document)
+                    yield NamedFile((*path, name), member, document)
                 else:
-                    yield from _named(held, (*path, name))
+                    yield from _files_in(member, (*path, name))
         case Mapping():
-            for name, held in value.items():
-                yield from _named(held, (*path, str(name)))
+            for name, member in value.items():
+                yield from _files_in(member, (*path, str(name)))
         case list() | tuple():
-            for n, held in enumerate(value):
-                yield from _named(held, (*path, n))
+            for index, member in enumerate(value):
+                yield from _files_in(member, (*path, index))

@@ -44,9 +44,12 @@ class Needed(FieldRemark):
         self, schema: CoreSchema, handler: GetJsonSchemaHandler
     ) -> dict[str, Any]:
         """Return the field's schema without null, which is refused like a missing field."""
-        own = super().__get_pydantic_json_schema__(schema, handler)
-        kinds = [kind for kind in own.pop("anyOf", []) if kind != {"type": "null"}]
-        return {**(kinds[0] if len(kinds) == 1 else {"anyOf": kinds} if kinds else {}), **own}
+        field_schema = super().__get_pydantic_json_schema__(schema, handler)
+        kinds = [kind for kind in field_schema.pop("anyOf", []) if kind != {"type": "null"}]
+        return {
+            **(kinds[0] if len(kinds) == 1 else {"anyOf": kinds} if kinds else {}),
+            **field_schema,
+        }
 
 
 def list_needed(schema: dict[str, Any], body: type[BaseModel]) -> None:
@@ -55,12 +58,12 @@ def list_needed(schema: dict[str, Any], body: type[BaseModel]) -> None:
     A body without them can still be read, so that the refusal names them together with all other
     errors.
     """
-    needed = [
+    required_names = [
         name
         for name, field in body.model_fields.items()
         if any(isinstance(mark, Needed) for mark in field.metadata)
     ]
-    schema["required"] = [*schema.get("required", []), *needed]
+    schema["required"] = [*schema.get("required", []), *required_names]
     if not schema["required"]:
         del schema["required"]
 

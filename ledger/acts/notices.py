@@ -1,4 +1,8 @@
-"""Tell an act's author which conflicts it brings or meets, what it enters twice or assumes."""
+"""Build the notices (warnings) that come with a command's receipt.
+
+They report conflicts that the command causes or meets, documents that may have been entered twice,
+and values that were assumed. A notice never blocks the command.
+"""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
@@ -49,11 +53,11 @@ from ledger.questions.awarding.ground_conflicts import (
 from ledger.questions.disagreements.disputed import adjusted_after_keeping, keeping_decisions
 
 _OF_ANY_SEASON = {"party-organisation", "paper", "conduct", "matter", "reprimand"}
-_MOST = 5
+_MAX_NOTICES = 5
 """How many notices an act gets on what it brings: one recall can touch every unit."""
-_TOLD_ALL = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredInError}
+_REPORT_ALL_CONFLICTS = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredInError}
 """Their authors hear of all open conflicts of their units."""
-_OF_CLUSTER = {CriterionScored, CriterionAdjusted, ReprimandApplied, ReprimandReversed}
+_CLUSTER_CHANGES = {CriterionScored, CriterionAdjusted, ReprimandApplied, ReprimandReversed}
 _EFFECTS = {
     "EXCLUDES": "excludes the unit",
     "UNMET": "does not meet the condition",
@@ -75,50 +79,64 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     are_stored = not isinstance(ledger.journal, Judging)
 
     @cache
-    def read() -> Reckoning:
+    def get_reckoning() -> Reckoning:
         if are_stored:
             return ledger.reckoning()
         return ledger.reckoning(Cut(events[0].position - 1)).supposing(events)
 
     new_positions = {event.position for event in events}
-    bearing = [event for event in events if _may_conflict(event)]
+    relevant_events = [event for event in events if _may_conflict(event)]
     notices = list[str]()
-    streams = {r.stream for r in bearing if not Scorecard.owns(r.stream)}
-    for history in read().histories(sorted(streams)).values() if streams else ():
-        notices += _in_stream(standing(history), events[0].position)
-    cards = {r.stream for r in events if type(r.facts) is EnteredInError} - streams
-    histories = read().histories(sorted(cards)).values() if cards else ()
+    streams = {event.stream for event in relevant_events if not Scorecard.owns(event.stream)}
+    for history in get_reckoning().histories(sorted(streams)).values() if streams else ():
+        notices += _on_stream_conflicts(standing(history), events[0].position)
+    cards = {event.stream for event in events if type(event.facts) is EnteredInError} - streams
+    histories = get_reckoning().histories(sorted(cards)).values() if cards else ()
     notices += (says for card in histories for says in _remainders(card, events[0].position))
-    notices += _against_council(read, events)
-    for r in (r for r in events if r.dated):
-        notices += (one.says for one in _of_criteria(read, r) if r.position in one.positions)
-    notices += (says for r in events for says in _lowered(read, r))
-    told_all = {unit for r in events if type(r.facts) in _TOLD_ALL for unit in units_of(r)}
-    for season, units in _units_by_season(read, bearing).items():
-        found = dict[str, tuple[GroundConflict, ...]]()
+    notices += _against_council(get_reckoning, events)
+    for event in (event for event in events if event.dated):
+        notices += (
+            conflict.says
+            for conflict in _criteria_conflicts(get_reckoning, event)
+            if event.position in conflict.positions
+        )
+    notices += (says for event in events for says in _on_downgrade(get_reckoning, event))
+    fully_notified = {
+        unit
+        for event in events
+        if type(event.facts) in _REPORT_ALL_CONFLICTS
+        for unit in units_of(event)
+    }
+    for season, units in _units_by_season(get_reckoning, relevant_events).items():
+        conflicts_by_unit = dict[str, tuple[GroundConflict, ...]]()
         if are_stored:
             with ledger.glancing() as connection:
                 now = known_now(connection, season, [*units])
-            found = {u: ground_conflicts(read, season, u, known) for u, known in now.known.items()}
-        if unread := units - found.keys():
-            found |= conflicts_in(read(), season, unread)
-        for unit, conflicts in sorted(found.items()):
+            conflicts_by_unit = {
+                unit: ground_conflicts(get_reckoning, season, unit, grounds)
+                for unit, grounds in now.known.items()
+            }
+        if unread := units - conflicts_by_unit.keys():
+            conflicts_by_unit |= conflicts_in(get_reckoning(), season, unread)
+        for unit, conflicts in sorted(conflicts_by_unit.items()):
             notices += (
                 conflict.says
                 for conflict in conflicts
-                if unit in told_all or new_positions & {*conflict.positions}
+                if unit in fully_notified or new_positions & {*conflict.positions}
             )
     notices = [*dict.fromkeys(notices)]
-    if not told_all and (more := notices[_MOST:]):
-        notices[_MOST:] = [
+    if not fully_notified and (surplus := notices[_MAX_NOTICES:]):
+        notices[_MAX_NOTICES:] = [
             both(
-                f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi",
-                f"Further notices of this kind: {len(more)}.",
+                f"Còn {len(surplus)} điều tương tự; xem ở «Cần xem» sau khi ghi",
+                f"Further notices of this kind: {len(surplus)}.",
             )
         ]
-    grants = (r for r in events if type(r.facts) is AwardDecided and r.facts.contradicts)
-    notices += (_against_rules(read(), grant) for grant in grants)
-    return [*notices, *on_assumed_values(events), *_noted(events)]
+    grants = (
+        event for event in events if type(event.facts) is AwardDecided and event.facts.contradicts
+    )
+    notices += (_against_rules(get_reckoning(), grant) for grant in grants)
+    return [*notices, *on_assumed_values(events), *_on_noted_papers(events)]
 
 
 def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
@@ -130,9 +148,9 @@ def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
     later = facts_after(histories, unit, grant.on) if grant.dated else []
     case = case_without(histories, Award(stream=grant.stream), grant.on, later)
     rules = reckoning.regulations.by_id(case.regulation)
-    _, judged = verdict_for(case, level, verdict.requested, rules)
+    _, assessment = verdict_for(case, level, verdict.requested, rules)
     vietnamese, english = [verdict.words(grant.facts.said)], []
-    for finding in (finding for finding in judged.findings if finding.effect in _EFFECTS):
+    for finding in (finding for finding in assessment.findings if finding.effect in _EFFECTS):
         clause = rules.cite(finding.clause)
         vietnamese.append(finding.says + (f" ({clause})" if clause else ""))
         ground = finding.ground.lower().replace("_", " ")
@@ -148,48 +166,57 @@ def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
     )
 
 
-def _noted(events: Sequence[AnyRecorded]) -> Iterator[str]:
+def _on_noted_papers(events: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield the documents that the ledger has read from the notes of self-scores."""
-    for r in events:
-        if isinstance(sent := r.facts, SelfScoreSubmitted) and sent.noted_papers:
-            leaves, points = sent.summing().leaves, {n.criterion: n.points for n in sent.lines}
+    for event in events:
+        if isinstance(facts := event.facts, SelfScoreSubmitted) and facts.noted_papers:
+            leaves, points = (
+                facts.summing().leaves,
+                {line.criterion: line.points for line in facts.lines},
+            )
             yield from (
-                f"Theo ghi chú, sổ hiểu là {Scorecard.part(r.stream, 'unit')} đã tự trừ điểm ở "
+                f"Theo ghi chú, sổ hiểu là {Scorecard.part(event.stream, 'unit')} đã tự trừ điểm ở "
                 f"tiêu chí {paper.criterion} theo văn bản số {paper.number}"
-                for paper in sent.noted_papers
+                for paper in facts.noted_papers
                 if points[paper.criterion] < leaves[paper.criterion].full
             )
 
 
 def on_assumed_values(events: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield what events mark as assumed. Corrections and a season's load name their own marks."""
-    own = (r for r in events if not r.corrects and "on" not in r.facts.stand_ins)
-    unstated = dict.fromkeys(what for r in own for what in r.facts.unstated)
-    if unstated:
+    new_events = (
+        event for event in events if not event.corrects and "on" not in event.facts.stand_ins
+    )
+    omitted_details = dict.fromkeys(
+        detail for event in new_events for detail in event.facts.unstated
+    )
+    if omitted_details:
         yield both(
-            f"Văn bản không ghi {', '.join(unstated)}; sổ chỉ tạm lấy và ghi rõ như vậy",
+            f"Văn bản không ghi {', '.join(omitted_details)}; sổ chỉ tạm lấy và ghi rõ như vậy",
             "The document omits some details; the values that were assumed are marked as such.",
         )
 
 
-def _lowered(get_reckoning: Callable[[], Reckoning], event: AnyRecorded) -> Iterator[str]:
-    """Yield to what a nominee will be lowered, and from which higher award it is or could be."""
-    if type(e := event.facts) is not AwardNominated or e.verdict.headline != "DOWNGRADED":
+def _on_downgrade(get_reckoning: Callable[[], Reckoning], event: AnyRecorded) -> Iterator[str]:
+    """Yield notices for a downgraded nominee: the award it drops to, and the one it drops from."""
+    if type(facts := event.facts) is not AwardNominated or facts.verdict.headline != "DOWNGRADED":
         return
     season, unit = (Award.part(event.stream, part) for part in ("season", "unit"))
     rules = get_reckoning().regulations.by_id(event.regulation)
-    lower = e.said.award(e.level)
-    if e.verdict.requested != e.level:
-        higher = rules.award_name(e.verdict.requested)
+    lower = facts.said.award(facts.level)
+    if facts.verdict.requested != facts.level:
+        higher = rules.award_name(facts.verdict.requested)
         yield f"{unit} bị hạ mức từ {higher}; {lower} là mức đã hạ, không hạ thêm"
         return
-    left = (
-        f"chỉ được xét {rules.award_name(to)}" if (to := e.verdict.award) else "không còn mức nào"
+    outcome = (
+        f"chỉ được xét {rules.award_name(level)}"
+        if (level := facts.verdict.award)
+        else "không còn mức nào"
     )
-    yield f"{unit} bị hạ mức: được suy tôn {lower} thì {left}"
+    yield f"{unit} bị hạ mức: được suy tôn {lower} thì {outcome}"
     if result := result_around(get_reckoning(), season, unit, rules):
         first = result.open_placing.lowered.get(unit)
-        if first and rules.rank[first] < rules.rank[e.level]:
+        if first and rules.rank[first] < rules.rank[facts.level]:
             higher = rules.award_name(first)
             yield f"{unit} bị hạ mức. Nếu cụm, khối đã hạ từ {higher}, hãy ghi suy tôn {higher}"
 
@@ -199,17 +226,17 @@ def _against_council(
 ) -> Iterator[str]:
     """Yield the lines that some events change although the council has decided or kept them."""
     changes = defaultdict[str, list[AnyRecorded]](list)
-    for r in events:
-        is_resent = type(r.facts) is SelfScoreSubmitted and r.facts.submission > 1
-        if is_resent or type(r.facts) in _OF_CLUSTER:
-            changes[r.stream].append(r)
+    for event in events:
+        is_resent = type(event.facts) is SelfScoreSubmitted and event.facts.submission > 1
+        if is_resent or type(event.facts) in _CLUSTER_CHANGES:
+            changes[event.stream].append(event)
     for stream, history in get_reckoning().histories([*changes]).items() if changes else ():
         season, unit = Scorecard.part(stream, "season"), Scorecard.part(stream, "unit")
-        for r in changes[stream] if any(is_early(r.facts) for r in history) else ():
+        for event in changes[stream] if any(is_early(event.facts) for event in history) else ():
             early = Scorecard.folded(
-                stream, [e for e in standing(history) if e.order < r.order]
+                stream, [e for e in standing(history) if e.order < event.order]
             ).early
-            for _, code, _, after, _ in lines_set(r.facts):
+            for _, code, _, after, _ in lines_set(event.facts):
                 if early.get(code, after) != after:
                     yield (
                         both(
@@ -224,7 +251,7 @@ def _against_council(
         for dispute in keeping_decisions(get_reckoning(), season):
             is_its = dispute.matter and dispute.matter.unit == unit
             line = adjusted_after_keeping(get_reckoning(), dispute) if is_its else None
-            if line and any(r.position in line.positions for r in changes[stream]):
+            if line and any(event.position in line.positions for event in changes[stream]):
                 yield (
                     both(
                         f"Hội đồng đã giữ nguyên tiêu chí {line.criterion} của "
@@ -238,7 +265,10 @@ def _against_council(
 
 
 def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:
-    """Yield the remainders that the events from a position on leave on a card."""
+    """Yield a notice for each new remainder: points that no valid event accounts for.
+
+    Only remainders left by the scorecard's events from position `first` on are reported.
+    """
     earlier = _remainder_rows([event for event in card if event.position < first])
     current = _remainder_rows(card)
     for criterion, before, after in (row for row in current if row not in earlier):
@@ -259,25 +289,31 @@ def _remainder_rows(card: Sequence[AnyRecorded]) -> list[tuple[str, Decimal, Dec
 
 
 def _units_by_season(
-    get_reckoning: Callable[[], Reckoning], bearing: Sequence[AnyRecorded]
+    get_reckoning: Callable[[], Reckoning], events: Sequence[AnyRecorded]
 ) -> dict[str, set[str]]:
     """Return the units whose grounds some events bear on."""
-    asked = defaultdict[str, set[str]](set)
-    for r in bearing:
-        kind, own, *codes = r.stream.split("/")
-        if kind in MARKING or kind in _OF_ANY_SEASON or type(r.facts) is SeasonOpened:
-            for season in get_reckoning().states(Season) if kind in _OF_ANY_SEASON else [own]:
-                asked[season].update(units_of(r))
-                if PartyRating.owns(r.stream):
-                    asked[season].update(get_reckoning().state(PartyRating, own, *codes).dropped)
-                if kind in {"paper", "season", "guidance"}:
-                    asked[season].update(
-                        u for of in rosters(get_reckoning(), season).values() for u, _ in of
+    season_units = defaultdict[str, set[str]](set)
+    for event in events:
+        kind, own_season, *codes = event.stream.split("/")
+        if kind in MARKING or kind in _OF_ANY_SEASON or type(event.facts) is SeasonOpened:
+            for season in (
+                get_reckoning().states(Season) if kind in _OF_ANY_SEASON else [own_season]
+            ):
+                season_units[season].update(units_of(event))
+                if PartyRating.owns(event.stream):
+                    season_units[season].update(
+                        get_reckoning().state(PartyRating, own_season, *codes).dropped
                     )
-    return asked
+                if kind in {"paper", "season", "guidance"}:
+                    season_units[season].update(
+                        unit
+                        for roster in rosters(get_reckoning(), season).values()
+                        for unit, _ in roster
+                    )
+    return season_units
 
 
-def _of_criteria(
+def _criteria_conflicts(
     get_reckoning: Callable[[], Reckoning], event: AnyRecorded
 ) -> Iterator[GroundConflict]:
     if type(event.facts) is SelfScoreSubmitted and event.facts.criteria_version > 1:
@@ -298,35 +334,49 @@ def _may_conflict(event: AnyRecorded) -> bool:
     return bool(event.facts.sets) or kind_of(event.stream) in {*MARKING, *_OF_ANY_SEASON}
 
 
-def _in_stream(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
+def _on_stream_conflicts(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
     """Yield new inversions, a replaced event whose day nobody gave, and a paper entered twice."""
-    found = inversions(valid)
-    for one in found:
-        if one.older.position >= first and not one.ended_by:
-            yield out_of_order(one).says
-    earlier = [r for r in valid if r.position < first and r.facts.nature != "DERIVED"]
-    last = {thing: (r, value) for r in earlier for thing, value in r.facts.settings().items()}
-    restating = [one.ended_by for one in found]
-    for new in (r for r in valid if r.position >= first and not (r.corrects or r in restating)):
+    stream_inversions = inversions(valid)
+    for inversion in stream_inversions:
+        if inversion.older.position >= first and not inversion.ended_by:
+            yield out_of_order(inversion).says
+    earlier = [
+        event for event in valid if event.position < first and event.facts.nature != "DERIVED"
+    ]
+    last = {
+        thing: (event, value)
+        for event in earlier
+        for thing, value in event.facts.settings().items()
+    }
+    restating = [inversion.ended_by for inversion in stream_inversions]
+    for new in (
+        event
+        for event in valid
+        if event.position >= first and not (event.corrects or event in restating)
+    ):
         values = new.facts.settings()
         paper = vars(new.facts).get("document")
-        for was in (last[t][0] for t, value in values.items() if t in last and last[t][1] != value):
-            if not days_of(was) and min(days_of(new), default=was.on) < was.on:
+        for old in (last[t][0] for t, value in values.items() if t in last and last[t][1] != value):
+            if not days_of(old) and min(days_of(new), default=old.on) < old.on:
                 yield (
                     both(
-                        f"Việc này thay cho {quoted(was)}, được ghi ngày "
-                        f"{viet_day(was.on)} mà không "
+                        f"Việc này thay cho {quoted(old)}, được ghi ngày "
+                        f"{viet_day(old.on)} mà không "
                         "nêu ngày làm. Hãy xem việc nào có sau",
-                        f"This replaces event {was.position}, which states no day. Check which "
+                        f"This replaces event {old.position}, which states no day. Check which "
                         "is later.",
                     )
                 )
-        for was in (r for r in earlier if paper and r.topic == new.topic and r.facts.document):
-            if was.facts.settings() == values and same_numbered(
-                new.facts.document, was.facts.document
+        for old in (
+            event
+            for event in earlier
+            if paper and event.topic == new.topic and event.facts.document
+        ):
+            if old.facts.settings() == values and same_numbered(
+                new.facts.document, old.facts.document
             ):
                 yield both(
-                    f"Văn bản này đã được ghi: {quoted(was)}. Hãy xem có ghi trùng không",
-                    f"This document is already recorded (event {was.position}). Check for a "
+                    f"Văn bản này đã được ghi: {quoted(old)}. Hãy xem có ghi trùng không",
+                    f"This document is already recorded (event {old.position}). Check for a "
                     "duplicate.",
                 )

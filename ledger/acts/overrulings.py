@@ -21,8 +21,8 @@ def noting_rulings(actor: Actor, rulings: Sequence[str]) -> list[Act[Overrulings
     lines = tuple(line for says in printable for line in wrap(normalize("NFC", says), TEXT_LENGTH))
     if not lines:
         return []
-    noted = ReadingOverruled(rulings=lines)
-    return [Act(Overrulings, Overrulings.stream_id(actor.body), lambda _: noted, caused_by=0)]
+    event = ReadingOverruled(rulings=lines)
+    return [Act(Overrulings, Overrulings.stream_id(actor.body), lambda _: event, caused_by=0)]
 
 
 def overruled_with(ledger: Ledger, position: int) -> AnyRecorded | None:

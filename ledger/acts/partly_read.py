@@ -30,7 +30,7 @@ def refused_besides(
     ledger: Ledger,
     name: str,
     path: Mapping[str, Any],
-    sent: object,
+    raw_body: object,
     unread: Sequence[Path],
     *,
     by: Actor,
@@ -43,44 +43,48 @@ def refused_besides(
     if len(unread) > SLIPS:
         return None
     model = ACTIONS[name].body
-    body, left_out = _readable(model, sent, {_leaving_out(sent, way) for way in unread})
+    body, left_out = _readable(model, raw_body, {_leaving_out(raw_body, way) for way in unread})
     if body is None or not bases(model).isdisjoint(way[0] for way in left_out):
-        return _omitted(model, sent)
+        return _refuse_missing_fields(model, raw_body)
     try:
         put(judging(ledger), name, path, body, by=by)
-    except (Refused, Conflict) as answer:
-        if isinstance(answer, Stale | Moved):
+    except (Refused, Conflict) as refusal:
+        if isinstance(refusal, Stale | Moved):
             return None
-        found = [f._replace(path=_as_sent(f.path, left_out)) for f in answer.errors]
-        answer.errors = tuple(f for f in found if _is_sure(model, sent, f.path, left_out))
-        return answer if answer.errors else None
+        faults = [f._replace(path=_as_sent(f.path, left_out)) for f in refusal.errors]
+        refusal.errors = tuple(f for f in faults if _is_sure(model, raw_body, f.path, left_out))
+        return refusal if refusal.errors else None
     except Sound, LedgerError, ValidationError:
         return None
     raise AssertionError("judging records nothing")
 
 
-def _omitted(model: type[BaseModel], sent: object) -> Refused | None:
+def _refuse_missing_fields(model: type[BaseModel], raw_body: object) -> Refused | None:
     """Return a refusal that names each omitted field without which the act is always refused."""
-    if not isinstance(sent, dict):
+    if not isinstance(raw_body, dict):
         return None
     faults = [
         Fault(mark.says, path=(name,), code=mark.code)
         for name, field in model.model_fields.items()
         for mark in field.metadata
-        if isinstance(mark, Needed) and sent.get(name) is None
+        if isinstance(mark, Needed) and raw_body.get(name) is None
     ]
     if not faults:
         return None
-    refused = Refused(faults[0].says)
-    refused.tell(faults)
-    return refused
+    refusal = Refused(faults[0].says)
+    refusal.tell(faults)
+    return refusal
 
 
 @cache
 def bases(model: type[BaseModel]) -> frozenset[str | int]:
     """Return the fields on which other checks depend: those marked so, and every date."""
-    marked = {name for name, field in model.model_fields.items() if JUDGES_OTHERS in field.metadata}
-    return frozenset(marked | {day.path[0] for day in day_fields(model) if len(day.path) == 1})
+    marked_names = {
+        name for name, field in model.model_fields.items() if JUDGES_OTHERS in field.metadata
+    }
+    return frozenset(
+        marked_names | {day.path[0] for day in day_fields(model) if len(day.path) == 1}
+    )
 
 
 def _readable(
@@ -95,12 +99,12 @@ def _readable(
         try:
             return model.model_validate(rest), left_out
         except ValidationError as error:
-            more = [_leaving_out(rest, e["loc"]) for e in error.errors(include_url=False)]
-            left_out = left_out | {_as_sent(way, left_out) for way in more}
+            invalid_paths = [_leaving_out(rest, e["loc"]) for e in error.errors(include_url=False)]
+            left_out = left_out | {_as_sent(way, left_out) for way in invalid_paths}
     return None, left_out
 
 
-def _leaving_out(sent: object, way: Path) -> Path:
+def _leaving_out(raw_body: object, way: Path) -> Path:
     """Return what to leave out of a body because of a part that cannot be read.
 
     It is the element of the innermost list, or the field of the act, because the parts of one thing
@@ -109,20 +113,20 @@ def _leaving_out(sent: object, way: Path) -> Path:
     >>> _leaving_out({"lines": [{"points": "12a"}]}, ("lines", 0, "points"))
     ('lines', 0)
     """
-    there = way_in(sent, way)
-    last = max((n for n, step in enumerate(there) if isinstance(step, int)), default=0)
-    return there[: last + 1]
+    existing_path = way_in(raw_body, way)
+    last = max((n for n, step in enumerate(existing_path) if isinstance(step, int)), default=0)
+    return existing_path[: last + 1]
 
 
-def _without(sent: object, left_out: set[Path], way: Path = ()) -> object:
+def _without(raw_body: object, left_out: set[Path], way: Path = ()) -> object:
     """Return the part of a body at the path `way`, without what is left out."""
-    if isinstance(sent, dict):
-        parts = [(name, part, (*way, name)) for name, part in sent.items()]
+    if isinstance(raw_body, dict):
+        parts = [(name, part, (*way, name)) for name, part in raw_body.items()]
         return {name: _without(part, left_out, w) for name, part, w in parts if w not in left_out}
-    if isinstance(sent, list):
-        elements = [(part, (*way, n)) for n, part in enumerate(sent)]
+    if isinstance(raw_body, list):
+        elements = [(part, (*way, n)) for n, part in enumerate(raw_body)]
         return [_without(part, left_out, w) for part, w in elements if w not in left_out]
-    return sent
+    return raw_body
 
 
 def _as_sent(path: Path, left_out: set[Path]) -> Path:
@@ -135,13 +139,17 @@ def _as_sent(path: Path, left_out: set[Path]) -> Path:
     for step in path:
         place = step
         if isinstance(place, int):
-            for gone in sorted(p[-1] for p in left_out if p[:-1] == way and isinstance(p[-1], int)):
-                place += gone <= place
+            for omitted_index in sorted(
+                omitted_path[-1]
+                for omitted_path in left_out
+                if omitted_path[:-1] == way and isinstance(omitted_path[-1], int)
+            ):
+                place += omitted_index <= place
         way = (*way, place)
     return way
 
 
-def _is_sure(model: type[BaseModel], sent: object, path: Path, left_out: set[Path]) -> bool:
+def _is_sure(model: type[BaseModel], raw_body: object, path: Path, left_out: set[Path]) -> bool:
     """Return whether an error applies whatever the omitted parts were meant to say.
 
     That is so if its part was sent and read completely, or if it asks for an always required field.
@@ -149,7 +157,9 @@ def _is_sure(model: type[BaseModel], sent: object, path: Path, left_out: set[Pat
     """
     if not path or path[0] not in model.model_fields.keys() - {"on_behalf_of", "represented"}:
         return False
-    if any(all(map(eq, path, gone, strict=False)) for gone in left_out):
+    if any(all(map(eq, path, omitted_path, strict=False)) for omitted_path in left_out):
         return False
-    needed = any(isinstance(mark, Needed) for mark in model.model_fields[str(path[0])].metadata)
-    return needed or way_in(sent, path) == path
+    is_required = any(
+        isinstance(mark, Needed) for mark in model.model_fields[str(path[0])].metadata
+    )
+    return is_required or way_in(raw_body, path) == path

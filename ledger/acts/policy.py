@@ -141,24 +141,24 @@ def fitting(
     serves: Collection[str],
 ) -> Right | None:
     """Return the right that a role of a body has, whether or not the person was given the role."""
-    if not _leads_if_so(actor, on, scope):
+    if not _leads_if_required(actor, on, scope):
         return None
-    if _elsewhere(scope, serves) and not _on_council(scope):
+    if _is_other_council(scope, serves) and not _is_council_event(scope):
         return None
     return next((r for r in may if _fits(r, actor, on, scope, standing)), None)
 
 
-def _elsewhere(scope: Scope, serves: Collection[str]) -> bool:
+def _is_other_council(scope: Scope, serves: Collection[str]) -> bool:
     """Return whether the act concerns a council that is not among those that the body serves."""
     return scope.council is not None and bool(serves) and scope.council not in serves
 
 
-def _on_council(scope: Scope) -> bool:
-    """Tell whether the act is about an event on a council; other councils' bodies may record it."""
+def _is_council_event(scope: Scope) -> bool:
+    """Return whether the act is about a council's event; other councils' bodies may record it."""
     return scope.recorded is not None and Council.owns(scope.recorded.stream)
 
 
-def _leads_if_so(actor: Actor, on: date, scope: Scope) -> bool:
+def _leads_if_required(actor: Actor, on: date, scope: Scope) -> bool:
     """Return whether the body leads the act's cluster, if the role is one of leading it."""
     if (lead := LEADS.get(actor.role)) is None:
         return True
@@ -184,18 +184,18 @@ def _fits(right: Right, actor: Actor, on: date, scope: Scope, standing: Mapping[
             fits = scope.council == actor.body
         case "council":
             fits = of_council
-        case "registry" if _of_roles(scope):
+        case "registry" if _is_role_event(scope):
             fits = False
         case "registry":
             fits = of_council or (scope.council is None and actor.body in standing.values())
         case "roles":
-            fits = _of_roles(scope)
+            fits = _is_role_event(scope)
         case _:
             fits = True
     return fits
 
 
-def _of_roles(scope: Scope) -> bool:
+def _is_role_event(scope: Scope) -> bool:
     """Return whether the act is about an event on roles, which only administrators handle."""
     return scope.recorded is not None and RoleBinding.owns(scope.recorded.stream)
 
@@ -211,7 +211,8 @@ def _in_cluster(right: Right, actor: Actor, on: date, scope: Scope) -> bool:
     if right.role is Role.MEMBER:
         return actor.body in cluster.roster(scope.day(on))
     return not right.delegated or any(
-        d.deputy == actor.body for d in cluster.delegated(on, scope.season, scope.act)
+        delegation.deputy == actor.body
+        for delegation in cluster.delegated(on, scope.season, scope.act)
     )
 
 
@@ -238,8 +239,8 @@ class Credentials(NamedTuple):
 
     def right(self, may: tuple[Right, ...], scope: Scope) -> Right | None:
         """Return the right by which they may submit an act; None if there is none."""
-        by, on, roles, standing, serves, is_void = self
-        return None if is_void else held(may, by, on, scope, roles, standing, serves)
+        actor, on, roles, standing, serves, is_void = self
+        return None if is_void else held(may, actor, on, scope, roles, standing, serves)
 
 
 def require(
@@ -264,32 +265,33 @@ def require(
             ),
             under=clause,
         )
-    asked = [r for r in may if r.of != "roles" or _of_roles(scope)]
-    who = (
-        ", ".join(dict.fromkeys(r.called(scope.rules.names) for r in asked))
+    rights = [r for r in may if r.of != "roles" or _is_role_event(scope)]
+    holder_names = (
+        ", ".join(dict.fromkeys(r.called(scope.rules.names) for r in rights))
         or "không ai qua giao diện này"
     )
-    if _elsewhere(scope, serves) and held(may, actor, on, scope, roles, standing):
+    if _is_other_council(scope, serves) and held(may, actor, on, scope, roles, standing):
         raise NotAllowed(
             both(
                 f"ngày {viet_day(on)} {actor.body} phục vụ Hội đồng "
                 f"{', '.join(serves)}, không phải Hội "
                 f"đồng {scope.council}; «{says}» ở Hội đồng {scope.council} là "
-                f"việc của {who}, thuộc "
+                f"việc của {holder_names}, thuộc "
                 "Hội đồng đó hoặc không gắn với Hội đồng nào",
                 f"{actor.body} does not serve the council {scope.council} on {on}.",
             ),
             under=clause,
         )
-    expected = tuple(dict.fromkeys(right.role.value for right in asked if right.role))
-    why = why_not(ledger, may, actor, on, scope, roles, standing)
-    denied = both(
-        f"«{says}» là việc của {who}; ngày {viet_day(on)} người này không có quyền đó với tư cách "
+    expected = tuple(dict.fromkeys(right.role.value for right in rights if right.role))
+    reason = why_not(ledger, may, actor, on, scope, roles, standing)
+    denial = both(
+        f"«{says}» là việc của {holder_names}; "
+        f"ngày {viet_day(on)} người này không có quyền đó với tư cách "
         f"{actor.role.called(scope.rules.names)} của {actor.body}: ",
         f"{actor.body}:{actor.role.value} may not do this on {on}.",
     )
     raise NotAllowed(
-        extended(denied, after=extended(why, after=_own_delegations(may, actor, scope))),
+        extended(denial, after=extended(reason, after=_own_delegations(may, actor, scope))),
         under=clause,
         expected=expected,
         first_act=giving_act(actor, on, scope, roles) if actor.role in expected else None,
@@ -302,8 +304,10 @@ def _was_an_error(ledger: Ledger, body: str) -> bool:
     This is not checked for standing bodies, because only they can register themselves again.
     """
     histories = ledger.journal.histories([f"{kind}/{body}" for kind in ("unit", "body", "council")])
-    begun = {stream: history for stream, history in histories.items() if history}
-    return bool(begun) and not any(stands(stream, history) for stream, history in begun.items())
+    used_streams = {stream: history for stream, history in histories.items() if history}
+    return bool(used_streams) and not any(
+        stands(stream, history) for stream, history in used_streams.items()
+    )
 
 
 def _own_delegations(may: tuple[Right, ...], actor: Actor, scope: Scope) -> str:
@@ -311,23 +315,23 @@ def _own_delegations(may: tuple[Right, ...], actor: Actor, scope: Scope) -> str:
     cluster = scope.cluster_state
     if actor.role is not Role.DEPUTY or cluster is None or not any(r.delegated for r in may):
         return ""
-    own = [b for b in cluster.delegations.rows if b.what.deputy == actor.body]
-    if not own:
+    delegations = [row for row in cluster.delegations.rows if row.what.deputy == actor.body]
+    if not delegations:
         return "; đơn vị này chưa được ủy quyền việc nào"
-    listed = "; ".join(
-        f"{b.what.scope}, {b.days()}"
-        + (f", chỉ các việc {', '.join(map(_said, b.what.acts))}" if b.what.acts else "")
-        for b in own
+    descriptions = "; ".join(
+        f"{row.what.scope}, {row.days()}"
+        + (f", chỉ các việc {', '.join(map(_act_title, row.what.acts))}" if row.what.acts else "")
+        for row in delegations
     )
-    return f"; đơn vị này chỉ được ủy quyền: {listed}"
+    return f"; đơn vị này chỉ được ủy quyền: {descriptions}"
 
 
-def _said(act: str) -> str:
+def _act_title(act: str) -> str:
     return f"«{TABLE[act].says}»" if act in TABLE else act
 
 
 def in_whose_stead(
-    ledger: Ledger, right: Right, actor: Actor, on: date, scope: Scope, named: str | None
+    ledger: Ledger, right: Right, actor: Actor, on: date, scope: Scope, named_body: str | None
 ) -> str | None:
     """Return on whose behalf an act is submitted under a right.
 
@@ -337,12 +341,12 @@ def in_whose_stead(
     """
     if right.delegated and scope.cluster_state is not None:
         return next(
-            d.head
-            for d in scope.cluster_state.delegated(on, scope.season, scope.act)
-            if d.deputy == actor.body
+            delegation.head
+            for delegation in scope.cluster_state.delegated(on, scope.season, scope.act)
+            if delegation.deputy == actor.body
         )
     if right.behalf is None:
-        if named is not None:
+        if named_body is not None:
             raise Refused(
                 both(
                     "việc này không ghi thay cơ quan khác được",
@@ -353,62 +357,64 @@ def in_whose_stead(
             )
         return None
     whom = right.behalf.called(scope.rules.names)
-    if named is None:
+    if named_body is None:
         if right.behalf.required:
             raise Refused(
                 both(
-                    f"phải nêu cơ quan, vì đây là việc {whom}{_to_name(ledger, right.behalf)}",
+                    f"phải nêu cơ quan, vì đây là việc {whom}"
+                    f"{_body_choices_hint(ledger, right.behalf)}",
                     "Name the body for which this is entered.",
                 ),
                 field="on_behalf_of",
                 code="required-here",
             )
         return None
-    if right.behalf.council and named == scope.council:
-        return named
-    _must_be_such(ledger, named, right.behalf, whom)
-    serves = councils_served(ledger, named, on, standing_bodies(ledger, on))
-    if _elsewhere(scope, serves):
+    if right.behalf.council and named_body == scope.council:
+        return named_body
+    _require_body_kind(ledger, named_body, right.behalf, whom)
+    serves = councils_served(ledger, named_body, on, standing_bodies(ledger, on))
+    if _is_other_council(scope, serves):
         raise Refused(
             both(
-                f"ngày {viet_day(on)} {named} phục vụ Hội đồng {', '.join(serves)}, nên ở Hội đồng "
-                f"{scope.council} không ghi thay {named} được",
-                f"{named} does not serve the council {scope.council} on {on}.",
+                f"ngày {viet_day(on)} {named_body} phục vụ Hội đồng {', '.join(serves)}, "
+                "nên ở Hội đồng "
+                f"{scope.council} không ghi thay {named_body} được",
+                f"{named_body} does not serve the council {scope.council} on {on}.",
             ),
             field="on_behalf_of",
         )
-    return named
+    return named_body
 
 
-def _must_be_such(ledger: Ledger, named: str, behalf: Behalf, whom: str) -> None:
+def _require_body_kind(ledger: Ledger, code: str, behalf: Behalf, whom: str) -> None:
     """Refuse a code that is no body of the kinds asked for, nor a unit that is such an office."""
-    body, council = ledger.state(Body, named), ledger.state(Council, named)
+    body, council = ledger.state(Body, code), ledger.state(Council, code)
     if body.kind is None and not council.name:
-        if named in units_as_offices(ledger, behalf.kinds or tuple(BodyKind)):
+        if code in units_as_offices(ledger, behalf.kinds or tuple(BodyKind)):
             return
         raise Refused(
             both(
-                f"không có cơ quan, Hội đồng mang mã {named}{_to_name(ledger, behalf)}",
-                f"There is no body or council {named}.",
+                f"không có cơ quan, Hội đồng mang mã {code}{_body_choices_hint(ledger, behalf)}",
+                f"There is no body or council {code}.",
             ),
             field="on_behalf_of",
         )
     if behalf.kinds and body.kind not in behalf.kinds:
         raise Refused(
             both(
-                f"{named} không thuộc diện được {whom}{_to_name(ledger, behalf)}",
-                f"This act cannot be entered on behalf of {named}.",
+                f"{code} không thuộc diện được {whom}{_body_choices_hint(ledger, behalf)}",
+                f"This act cannot be entered on behalf of {code}.",
             ),
             field="on_behalf_of",
         )
 
 
-def _to_name(ledger: Ledger, behalf: Behalf) -> str:
+def _body_choices_hint(ledger: Ledger, behalf: Behalf) -> str:
     """Return which codes can be named, or that such a body must be registered first."""
     if not behalf.kinds:
         return ""
-    if known := bodies_of_kinds(ledger, behalf.kinds):
-        return f"; chọn một: {'; '.join(f'{code} ({name})' for code, name in known.items())}"
+    if bodies := bodies_of_kinds(ledger, behalf.kinds):
+        return f"; chọn một: {'; '.join(f'{code} ({name})' for code, name in bodies.items())}"
     return "; sổ chưa có cơ quan nào như vậy, hãy làm việc «Đăng ký cơ quan» trước"
 
 
@@ -428,7 +434,7 @@ def must_work_there(ledger: Ledger, actor: Actor) -> None:
                 "days.",
             )
         )
-    if not any(held.body == actor.body for held in roles.held(ledger.today())):
+    if not any(held_role.body == actor.body for held_role in roles.held(ledger.today())):
         raise NotAllowed(
             both(
                 f"hôm nay người này không giữ vai trò nào của {actor.body}, nên "

@@ -50,13 +50,18 @@ class RecordingAsSeen(Overlay):
         self,
         journal: Journal,
         marks: Sequence[str],
-        beside: Sequence[Write],
+        extra_writes: Sequence[Write],
         along: Sequence[Act[Any]] = (),
-        planned: PlanBasis | None = None,
+        plan_basis: PlanBasis | None = None,
     ) -> None:
         """Take the journal, and the rows and further decisions for the same transaction."""
         super().__init__(journal)
-        self._marks, self._beside, self._along, self._planned = marks, beside, along, planned
+        self._marks, self._beside, self._along, self._planned = (
+            marks,
+            extra_writes,
+            along,
+            plan_basis,
+        )
 
     def record(  # type: ignore[override] # the guard is its own
         self,
@@ -69,10 +74,10 @@ class RecordingAsSeen(Overlay):
     ) -> Receipt:
         """Record the acts. Conflict: they would give other events than their author saw."""
         if len(acts) != len(self._marks):
-            raise _moved()
+            raise _changed_error()
         as_seen = [
-            replace(act, decision=_as_seen(act, under, seen))
-            for act, seen in zip(acts, self._marks, strict=True)
+            replace(act, decision=_require_same_events(act, under, expected_mark))
+            for act, expected_mark in zip(acts, self._marks, strict=True)
         ]
         return self.base.record(
             [*as_seen, *self._along],
@@ -86,7 +91,7 @@ class RecordingAsSeen(Overlay):
     def _require_current_plan(self, transaction: AppendTransaction) -> None:
         """Raise Conflict if a stream that the plan read has grown, or a new one has begun."""
         if self._planned and transaction.follows_events_in(*self._planned):
-            raise _moved()
+            raise _changed_error()
 
 
 def rehearse(
@@ -130,21 +135,21 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
     return put(ledger.over(journal), name, path, body, by=by, command=command)
 
 
-def _as_seen(
-    act: Act[Any], mandate: Mandate, seen: str
+def _require_same_events(
+    act: Act[Any], mandate: Mandate, expected_mark: str
 ) -> Callable[[State], Decided | Sequence[Decided]]:
-    """Return the act's decision, which is refused if it decides something else than was seen."""
+    """Wrap a decision to raise `Conflict` if its events differ from the rehearsed ones."""
 
     def decision(state: State) -> Decided | Sequence[Decided]:
-        decided = act.decision(state)
-        if mark(act, mandate, decided) != seen:
-            raise _moved()
-        return decided
+        events = act.decision(state)
+        if mark(act, mandate, events) != expected_mark:
+            raise _changed_error()
+        return events
 
     return decision
 
 
-def _moved() -> Conflict:
+def _changed_error() -> Conflict:
     return Conflict("dữ liệu vừa thay đổi, nên điều sẽ ghi không còn như anh/chị đã xem")
 
 

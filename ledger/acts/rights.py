@@ -30,10 +30,10 @@ class Behalf(NamedTuple):
         return self.called({})
 
     def called(self, names: Mapping[Any, str]) -> str:
-        """Return the same with the names that a regulation gives to bodies."""
-        named = [names.get("COUNCIL", "Hội đồng TĐKT")] if self.council else []
-        named += [names.get(kind.value, kind.viet) for kind in self.kinds]
-        whom = " hoặc ".join(named) or "cơ quan khác"
+        """Describe in Vietnamese for whom one may act, using a regulation's `names` for bodies."""
+        body_names = [names.get("COUNCIL", "Hội đồng TĐKT")] if self.council else []
+        body_names += [names.get(kind.value, kind.viet) for kind in self.kinds]
+        whom = " hoặc ".join(body_names) or "cơ quan khác"
         return f"ghi thay {whom}" if self.required else f"có thể ghi thay {whom}"
 
 
@@ -68,8 +68,8 @@ class Right(NamedTuple):
             return "chính đơn vị" if self.of == "unit" else "đơn vị thành viên của cụm, khối"
         if self.delegated:
             return f"{self.role.viet} khi được ủy quyền"
-        who = names.get(self.role.value, self.role.viet)
-        return f"{who} ({self.behalf.called(names)})" if self.behalf else who
+        role_name = names.get(self.role.value, self.role.viet)
+        return f"{role_name} ({self.behalf.called(names)})" if self.behalf else role_name
 
     @property
     def whose(self) -> str:

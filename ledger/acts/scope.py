@@ -70,17 +70,17 @@ class Scope:
         return on if season is None else season.within(on)
 
 
-def resolve(ledger: Ledger, named: Mapping[str, str], on: date, *, strict: bool = True) -> Scope:
+def resolve(ledger: Ledger, codes: Mapping[str, str], on: date, *, strict: bool = True) -> Scope:
     """Return what an act concerns on its date, from what its path or body names.
 
     Unknown, if `strict`: something named does not exist, or belongs to another council than the
     season. For a season, a unit that has left its cluster still belongs to the last one it had in
     it.
     """
-    state = _Named(ledger, named, strict=strict)
+    state = _ScopeLoader(ledger, codes, strict=strict)
     season = state.season()
     unit = state.unit()
-    cluster_code = named.get("cluster")
+    cluster_code = codes.get("cluster")
     state.registers()
     if cluster_code is None and unit is None:
         unit, cluster_code = state.of_stream()
@@ -96,18 +96,18 @@ def resolve(ledger: Ledger, named: Mapping[str, str], on: date, *, strict: bool 
             field="cluster",
         )
     council = (
-        named.get("council")
+        codes.get("council")
         or (season.council if season else None)
         or (cluster.council if cluster else None)
     )
     if season is None:
-        own = ledger.regulations.outside_seasons(council, on)
-        in_force = own.id if own else None
+        regulation = ledger.regulations.outside_seasons(council, on)
+        in_force = regulation.id if regulation else None
     else:
-        adopted = season.regulation(on)
-        in_force = adopted.regulation if adopted else None
+        adoption = season.regulation(on)
+        in_force = adoption.regulation if adoption else None
     return Scope(
-        named.get("season"), council, cluster_code, unit, in_force, season, cluster,
+        codes.get("season"), council, cluster_code, unit, in_force, season, cluster,
         rules=ledger.regulations.by_id(in_force),
         of_commune=season is None and council is not None and _is_of_commune(ledger, council),
     )  # fmt: skip
@@ -141,13 +141,13 @@ def taken_away(ledger: Ledger, declaration: AnyRecorded) -> AnyRecorded | None:
     if not isinstance(declaration.facts, EnteredInError) or declaration.corrects:
         return None
     journal = ledger.journal
-    meant = journal.at(declaration.facts.position)
-    if meant.corrects:  # undoing a correction brings back what that replaced
+    voided_event = journal.at(declaration.facts.position)
+    if voided_event.corrects:  # undoing a correction brings back what that replaced
         act = (r for r in journal.with_its_act(declaration) if type(r.facts) is EnteredInError)
         undone = journal.chosen([r.facts.position for r in act])
         if any(r.corrects and type(r.facts) is EnteredInError for r in undone):
             return None
-    return None if meant.facts.nature == "DERIVED" else meant
+    return None if voided_event.facts.nature == "DERIVED" else voided_event
 
 
 def is_author(body: str, role: Role, event: AnyRecorded | None) -> bool:
@@ -160,8 +160,8 @@ def is_author(body: str, role: Role, event: AnyRecorded | None) -> bool:
 def named_by_stream(stream: str) -> dict[str, str]:
     """Return what the parts of a stream's id name, such as its season and its unit."""
     kind, *codes = stream.split("/")
-    named = zip(STREAMS[kind].stream_key, codes, strict=False)
-    return {name: code for name, code in named if name in IN_SCOPE}
+    parts = zip(STREAMS[kind].stream_key, codes, strict=False)
+    return {name: code for name, code in parts if name in IN_SCOPE}
 
 
 def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
@@ -174,17 +174,17 @@ def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
 IN_SCOPE = frozenset({"season", "council", "cluster", "unit", "dispute", "complaint", "meeting"})
 
 
-class _Named:
+class _ScopeLoader:
     """Reads the states of everything named. Unknown: one of them does not exist."""
 
-    def __init__(self, ledger: Ledger, named: Mapping[str, str], *, strict: bool) -> None:
+    def __init__(self, ledger: Ledger, codes: Mapping[str, str], *, strict: bool) -> None:
         self._ledger = ledger
-        self._named = named
+        self._named = codes
         self._strict = strict
         self._streams = {
-            name: f"{kind}/{named[name]}"
+            name: f"{kind}/{codes[name]}"
             for name, (kind, _) in _REGISTERED.items()
-            if name in named
+            if name in codes
         }
         self._histories = ledger.journal.histories(list(self._streams.values()))
 
@@ -232,8 +232,10 @@ class _Named:
                 self._missing("dispute")
                 return None, None
             unit = matter.unit or matter.raised_by
-            raised = next(r for r in standing(history) if isinstance(r.facts, DisagreementRaised))
-            return unit, cluster_of(self._ledger, unit, raised.on, self.season())
+            raising_event = next(
+                event for event in standing(history) if isinstance(event.facts, DisagreementRaised)
+            )
+            return unit, cluster_of(self._ledger, unit, raising_event.on, self.season())
         if "complaint" in self._named:
             return self._of_complaint(Complaint.stream_id(season, self._named["complaint"]))
         if "meeting" in self._named:
@@ -255,8 +257,8 @@ class _Named:
         if (matter := Complaint.folded(stream, history).matter) is None:
             self._missing("complaint")
             return None, None
-        received = next(r for r in history if isinstance(r.facts, ComplaintEvent))
-        cluster = cluster_of(self._ledger, matter.unit, received.on, self.season())
+        receipt_event = next(r for r in history if isinstance(r.facts, ComplaintEvent))
+        cluster = cluster_of(self._ledger, matter.unit, receipt_event.on, self.season())
         return matter.complainant, cluster
 
     def _missing(self, name: str, code: str | None = None) -> None:
@@ -318,12 +320,12 @@ def cluster_of(ledger: Ledger, unit: str, on: date, season: Season | None) -> st
     # Rights and stored verdicts depend on this, so it is not taken from a read model.
     head, _ = ledger.journal.head()  # this request may have recorded since the cache was checked
     clusters = ledger.remembered("clusters", partial(ledger.states, Cluster), at=head)
-    known = []
+    memberships = []
     for code, cluster in clusters.items():
         if season is None or cluster.council == season.council:
-            known += [
+            memberships += [
                 Membership(code, unit, binding.from_day, binding.to_day)
                 for binding in cluster.memberships
                 if binding.what == unit
             ]
-    return belongs_to(sorted(known, key=attrgetter("from_day")), on, season)
+    return belongs_to(sorted(memberships, key=attrgetter("from_day")), on, season)

@@ -42,23 +42,33 @@ class ActSeries(Gathering):
         self.ledger.regulations = Regulations(self)
         self.ledger.kept = Kept(self.recorder)
 
-    def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **more: Any) -> Receipt:  # noqa: ANN401
+    def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **options: Any) -> Receipt:  # noqa: ANN401
         """Gather the acts, each with its whole mandate."""
-        own = [
+        mandated_acts = [
             replace(act, mandate=replace(act.under(under), correlation=self._correlation))
             for act in acts
         ]
-        return super().record(own, under=under, **more)
+        return super().record(mandated_acts, under=under, **options)
 
-    def put(self, name: str, /, **given: object) -> None:
+    def put(self, name: str, /, **arguments: object) -> None:
         """Add an act, given its path and body. It is refused as it would be alone."""
         action = ACTIONS[name]
-        fields = {n: v for n, v in given.items() if n not in action.parameters and v is not None}
+        fields = {
+            field: value
+            for field, value in arguments.items()
+            if field not in action.parameters and value is not None
+        }
         try:
             body = action.body(**fields)
         except ValidationError:
             raise Refused(f"«{action.says}»: có số, tên hoặc lời mà sổ không nhận") from None
-        put(self.ledger, name, {n: given[n] for n in action.parameters}, body, by=self._under.by)
+        put(
+            self.ledger,
+            name,
+            {field: arguments[field] for field in action.parameters},
+            body,
+            by=self._under.by,
+        )
 
     def mark(self, rulings: Sequence[str]) -> str:
         """Return a digest of all that would be recorded."""
@@ -68,24 +78,24 @@ class ActSeries(Gathering):
         return sha256(repr((marks, rulings)).encode()).hexdigest()
 
     def record_all(
-        self, rulings: Sequence[str], beside: Sequence[Write], command: str | None = None
+        self, rulings: Sequence[str], extra_writes: Sequence[Write], command: str | None = None
     ) -> Receipt:
         """Record the series and what was overruled in its file. Conflict: the ledger changed."""
         acts = [*self.acts, *noting_rulings(self._under.by, rulings)]
         if self.gathered:  # They name each other by position, and were compared with one state.
             acts[0] = _only_at(self.gathered[0].position, acts[0])
         desk = replace(self._desk, mandate=replace(self._under, command=command))
-        return desk.record(acts, relies_on=self.relies_on, beside=beside, gathered=True)
+        return desk.record(acts, relies_on=self.relies_on, beside=extra_writes, gathered=True)
 
 
 def _only_at(position: int, act: Act[Any]) -> Act[Any]:
     """Return a gathered act that is a Conflict unless its transaction begins at a position."""
-    decided = act.decision(act.kind(stream=act.stream))
-    one, *others = decided if isinstance(decided, Sequence) else (decided,)
+    events = act.decision(act.kind(stream=act.stream))
+    first_event, *others = events if isinstance(events, Sequence) else (events,)
 
-    def placed(first: int) -> Event:
+    def check_position(first: int) -> Event:
         if first != position:
             raise Conflict("sổ vừa có việc mới; hãy xem lại")
-        return one if isinstance(one, Event) else one(first)
+        return first_event if isinstance(first_event, Event) else first_event(first)
 
-    return replace(act, decision=lambda _: (placed, *others))
+    return replace(act, decision=lambda _: (check_position, *others))

@@ -54,13 +54,13 @@ def rights_of(
     """
     standing = standing_bodies(ledger, on)
     serves = councils_served(ledger, body, on, standing)
-    found = {}
+    rights = {}
     for role in ledger.remembered(("roles at", body), partial(_roles_at, ledger, body)):
-        by = Actor(person=person, body=body, role=role)
+        actor = Actor(person=person, body=body, role=role)
         of_body = () if role in {*LEADS, Role.MEMBER, Role.COUNCIL} else serves
-        if right := fitting(may, by, on, scope, standing, of_body):
-            found[role] = right
-    return {role: right for role, right in found.items() if role is not Role.SCORER} or found
+        if right := fitting(may, actor, on, scope, standing, of_body):
+            rights[role] = right
+    return {role: right for role, right in rights.items() if role is not Role.SCORER} or rights
 
 
 def _roles_at(ledger: Ledger, body: str) -> list[Role]:
@@ -72,8 +72,10 @@ def _roles_at(ledger: Ledger, body: str) -> list[Role]:
     if not ledger.state(Unit, body).from_day:
         return []
     offices = (role for role in sorted(ALSO_OF_UNITS & REPRESENTABLE) if role is not Role.SCORER)
-    own = (role for role in offices if body in units_as_offices(ledger, [BodyKind(role.value)]))
-    return [*LEADS, Role.MEMBER, *own, Role.SCORER]
+    office_roles = (
+        role for role in offices if body in units_as_offices(ledger, [BodyKind(role.value)])
+    )
+    return [*LEADS, Role.MEMBER, *office_roles, Role.SCORER]
 
 
 def authorised(
@@ -89,34 +91,49 @@ def authorised(
     The author's own right comes first, also one to record for certain bodies, which needs no paper.
     Refused: the body or role that is represented does not fit, or the paper is missing.
     """
-    by, on, named = mandate.by, mandate.on, mandate.on_behalf_of
-    entered = entered_rights(row, may) if by.role is Role.STANDING_BODY else ()
-    theirs = rights_of(ledger, entered, by.person, named, on, scope) if named and entered else {}
+    submitter, on, named_body = mandate.by, mandate.on, mandate.on_behalf_of
+    proxy_rights = entered_rights(row, may) if submitter.role is Role.STANDING_BODY else ()
+    body_rights = (
+        rights_of(ledger, proxy_rights, submitter.person, named_body, on, scope)
+        if named_body and proxy_rights
+        else {}
+    )
     try:
-        stead = _own_stead(ledger, row, may, mandate, scope)
+        stead = _behalf_by_own_right(ledger, row, may, mandate, scope)
     except (NotAllowed, Refused) as refusal:
-        if named and theirs:
-            role = _role(mandate, theirs, scope)
-            author = Actor(person=by.person, body=named, role=role)
-            return _as_theirs(ledger, row, mandate, scope, fields, author, theirs[role])
-        if named and entered and all(right.role is not by.role for right in may):
-            who = ", ".join(dict.fromkeys(right.called(scope.rules.names) for right in entered))
+        if named_body and body_rights:
+            role = _represented_role(mandate, body_rights, scope)
+            author = Actor(person=submitter.person, body=named_body, role=role)
+            return _represented_mandate(
+                ledger, row, mandate, scope, fields, author, body_rights[role]
+            )
+        if named_body and proxy_rights and all(right.role is not submitter.role for right in may):
+            holder_names = ", ".join(
+                dict.fromkeys(right.called(scope.rules.names) for right in proxy_rights)
+            )
             raise NotAllowed(
                 both(
-                    f"«{row.says}» là việc của {who}; ngày {viet_day(on)} "
-                    f"{named} không có quyền đó ở "
-                    f"đây, nên không ghi thay {named} được",
-                    f"{named} may not do this on {on}, so nobody can enter it on its behalf.",
+                    f"«{row.says}» là việc của {holder_names}; ngày {viet_day(on)} "
+                    f"{named_body} không có quyền đó ở "
+                    f"đây, nên không ghi thay {named_body} được",
+                    f"{named_body} may not do this on {on}, so nobody can enter it on its behalf.",
                 ),
                 under=row.clause,
                 field="on_behalf_of",
             ) from refusal
-        is_theirs = entered and not named and all(right.role is not by.role for right in may)
-        if is_theirs and Credentials.of(ledger, by, ledger.today()).right((REGISTRY,), scope):
+        needs_body = (
+            proxy_rights
+            and not named_body
+            and all(right.role is not submitter.role for right in may)
+        )
+        if needs_body and Credentials.of(ledger, submitter, ledger.today()).right(
+            (REGISTRY,), scope
+        ):
             raise NotAllowed(
                 both(
                     f"{refusal.says}; để ghi theo văn bản của nơi đã làm, hãy "
-                    "nêu nơi đó ở «Ghi thay»" + _for_example(ledger, entered, mandate, scope),
+                    "nêu nơi đó ở «Ghi thay»"
+                    + _example_bodies(ledger, proxy_rights, mandate, scope),
                     "The secretariat can only enter this for the body that did it. Name that "
                     "body in on_behalf_of, and its document in source.",
                 ),
@@ -125,7 +142,7 @@ def authorised(
                 code="required-here",
             ) from refusal
         raise
-    if named is None or by.role is not Role.STANDING_BODY:
+    if named_body is None or submitter.role is not Role.STANDING_BODY:
         for name in ("represented", "source"):
             if getattr(mandate, name):
                 says = both(
@@ -134,12 +151,12 @@ def authorised(
                 )
                 raise Refused(says, field=name)
         return replace(mandate, on_behalf_of=stead)
-    if not mandate.represented and len(theirs) != 1:
+    if not mandate.represented and len(body_rights) != 1:
         return mandate
-    return replace(mandate, represented=_role(mandate, theirs, scope))
+    return replace(mandate, represented=_represented_role(mandate, body_rights, scope))
 
 
-def _for_example(ledger: Ledger, may: tuple[Right, ...], mandate: Mandate, scope: Scope) -> str:
+def _example_bodies(ledger: Ledger, may: tuple[Right, ...], mandate: Mandate, scope: Scope) -> str:
     """Return in Vietnamese those of an act's unit, head and council that may submit it."""
     person, on, cluster = mandate.by.person, mandate.on, scope.cluster_state
     near = (
@@ -151,7 +168,7 @@ def _for_example(ledger: Ledger, may: tuple[Right, ...], mandate: Mandate, scope
     return f", như {' hoặc '.join(able)}" if able else ""
 
 
-def _own_stead(
+def _behalf_by_own_right(
     ledger: Ledger, row: PolicyRow, may: tuple[Right, ...], mandate: Mandate, scope: Scope
 ) -> str | None:
     """Return for whom the author submits an act under a right of their own."""
@@ -161,28 +178,30 @@ def _own_stead(
     return in_whose_stead(ledger, right, mandate.by, mandate.on, scope, mandate.on_behalf_of)
 
 
-def _role(mandate: Mandate, theirs: Mapping[Role, Right], scope: Scope) -> Role:
+def _represented_role(mandate: Mandate, body_rights: Mapping[Role, Right], scope: Scope) -> Role:
     """Return the role that is represented: the named one, or the only one that fits."""
-    role = mandate.represented or (next(iter(theirs)) if len(theirs) == 1 else None)
-    if role not in theirs or role is None:
-        roles = "; ".join(f"{one.value} ({one.called(scope.rules.names)})" for one in theirs)
+    role = mandate.represented or (next(iter(body_rights)) if len(body_rights) == 1 else None)
+    if role not in body_rights or role is None:
+        roles = "; ".join(
+            f"{option.value} ({option.called(scope.rules.names)})" for option in body_rights
+        )
         raise Refused(
             both(
                 f"phải nêu {mandate.on_behalf_of} làm việc này với tư cách nào: {roles}",
                 f"Say in which role {mandate.on_behalf_of} did this.",
             )
-            if theirs
+            if body_rights
             else both(
                 f"{mandate.on_behalf_of} không có vai trò nào trong việc này; hãy để trống",
                 f"{mandate.on_behalf_of} has no role in this act. Omit this field.",
             ),
             field="represented",
-            expected=tuple(one.value for one in theirs),
+            expected=tuple(option.value for option in body_rights),
         )
     return role
 
 
-def _as_theirs(
+def _represented_mandate(
     ledger: Ledger,
     row: PolicyRow,
     mandate: Mandate,
@@ -221,11 +240,11 @@ def check_paper(
     confirms = row.entering == "FILE" or fields.get("with_deputy")
     if paper and (confirms or mandate.by.role is Role.COUNCIL):
         name = next((name for name in OWN_PAPERS if fields.get(name) == paper), "source")
-        whose = "xác nhận của cụm, khối phó" if confirms else "việc của Hội đồng"
+        subject = "xác nhận của cụm, khối phó" if confirms else "việc của Hội đồng"
         faults.check(
             paper.file,
             both(
-                f"ghi thay {whose} thì phải kèm bản đã ký",
+                f"ghi thay {subject} thì phải kèm bản đã ký",
                 "Attach the signed copy: upload it to /v1/files, and cite its sha256 in the "
                 "document.",
             ),

@@ -51,8 +51,8 @@ def lacks(rules: Regulation, act: str) -> str | None:
 
 def is_asked(rules: Regulation, act: str) -> bool:
     """Return whether an act is a step of a regulation, to which people are led."""
-    asked = offer_of(act).asked
-    return not lacks(rules, act) and (rules.is_shipped or asked is None or bool(asked(rules)))
+    is_step = offer_of(act).asked
+    return not lacks(rules, act) and (rules.is_shipped or is_step is None or bool(is_step(rules)))
 
 
 def needs_first_points(scope: Scope, act: str) -> bool:
@@ -67,7 +67,7 @@ def rights_in(scope: Scope, act: str) -> tuple[Right, ...]:
 
 
 def holders(scope: Scope, act: str) -> tuple[Right, ...]:
-    """Return whose act it is there, whether or not the regulation has it."""
+    """Return the rights that allow a command in `scope`, even if its regulation lacks it."""
     may, rules = TABLE[act].may, scope.rules
     if FOR_CITY in may and scope.founds_clusters:
         may = (*(right for right in may if right != FOR_CITY), *_FOUNDERS)
@@ -80,31 +80,39 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     if act == "criteria.issue" and not rules.is_shipped:
         may = (*may, *_ISSUERS)
     if not rules.scoring.review:
-        kept = (r for r in may if r.role not in LEADS or r.of != "unit")  # nobody's in their stead
-        own = _FOR_ANY if _FOR_ANY in may else STANDING_BODY
-        may = tuple(dict.fromkeys(own if r.role in LEADS else r for r in kept))
+        remaining_rights = (
+            right for right in may if right.role not in LEADS or right.of != "unit"
+        )  # nobody's in their stead
+        substitute = _FOR_ANY if _FOR_ANY in may else STANDING_BODY
+        may = tuple(
+            dict.fromkeys(
+                substitute if right.role in LEADS else right for right in remaining_rights
+            )
+        )
     return may
 
 
 def scopes_of(ledger: Ledger, actor: Actor, seasons: Iterable[str]) -> tuple[Scope, ...]:
-    """Return under what a role works today in some seasons, or outside seasons if there is none."""
+    """Return the actor's scopes today: one per season, or one per council if none is given."""
     today = ledger.today()
-    asked = tuple(seasons)
+    season_codes = tuple(seasons)
 
     def ask() -> tuple[Scope, ...]:
-        if asked:
-            return tuple(resolve(ledger, {"season": one}, today, strict=False) for one in asked)
-        served = councils_served(ledger, actor.body, today, standing_bodies(ledger, today))
-        councils = (actor.body,) if actor.role is Role.COUNCIL else served
-        named = [{"council": council} for council in councils] or [{}]
-        return tuple(resolve(ledger, one, today, strict=False) for one in named)
+        if season_codes:
+            return tuple(
+                resolve(ledger, {"season": season}, today, strict=False) for season in season_codes
+            )
+        served_councils = councils_served(ledger, actor.body, today, standing_bodies(ledger, today))
+        councils = (actor.body,) if actor.role is Role.COUNCIL else served_councils
+        targets = [{"council": council} for council in councils] or [{}]
+        return tuple(resolve(ledger, codes, today, strict=False) for codes in targets)
 
-    key = ("scopes", today, asked or (actor.body, actor.role))
+    key = ("scopes", today, season_codes or (actor.body, actor.role))
     return ledger.kept.cached(key, ask)
 
 
 def present_scopes(ledger: Ledger, actor: Actor) -> tuple[Scope, ...]:
-    """Return under what a role works today: in each of its seasons, and outside them."""
+    """Return the actor's scopes today: one for each of their seasons, and those outside seasons."""
     seasons = seasons_of(
         at_work(ledger, actor.person, ledger.today()).roles, actor.body, actor.role
     )
@@ -116,10 +124,13 @@ def rights_among(scopes: Iterable[Scope], act: str) -> tuple[Right, ...]:
     return tuple(dict.fromkeys(right for scope in scopes for right in rights_in(scope, act)))
 
 
-def stages_in(rules: Regulation, act: str, stated: Collection[str]) -> Collection[str]:
-    """Return the stages of a card in which an act is possible; `stated` are those of its row."""
+def stages_in(rules: Regulation, act: str, default_stages: Collection[str]) -> Collection[str]:
+    """Return the scorecard stages that allow a command under this regulation.
+
+    `default_stages`, from its registration, apply unless its `Offering` derives them from `rules`.
+    """
     stages = offer_of(act).stages
-    return stages(rules) if stages else stated
+    return stages(rules) if stages else default_stages
 
 
 def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
@@ -138,4 +149,4 @@ def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
             and (kinds != AT_CONFERENCE or has_meeting(rules, "YEAREND"))
         ),
     }
-    return frozenset(name for name, there in exists.items() if not there)
+    return frozenset(name for name, is_present in exists.items() if not is_present)

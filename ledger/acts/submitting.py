@@ -76,12 +76,12 @@ def put(
     """
     action = ACTIONS[name]
     private = {*fields_with(type(body), PRIVATE)}
-    given = body.model_dump(mode="json", exclude_unset=True, exclude=private)
+    sent_fields = body.model_dump(mode="json", exclude_unset=True, exclude=private)
     content = canonical(
         {
             "act": name,
             "path": {parameter: str(value) for parameter, value in path.items()},
-            "body": given,
+            "body": sent_fields,
             "by": by.model_dump(mode="json"),
         }
     )
@@ -98,22 +98,22 @@ def put(
     )
     if first := ledger.journal.first_answer(mandate, content):
         return _with_own_events_first(first)
-    where, body = _with_current_positions(ledger, action.located(path), body)
-    body, day_notice = with_default_day(ledger, name, where, body)
+    path_values, body = _with_current_positions(ledger, action.located(path), body)
+    body, day_notice = with_default_day(ledger, name, path_values, body)
     if day_notice and (day := vars(body)["on"]):
         mandate = replace(mandate, on=day, dated=True)
     fields = {name: value for name, value in body if name not in ENVELOPE}
-    request = _Request(action, where, body, fields, version)
+    request = _Request(action, path_values, body, fields, version)
     try:
         receipt = _submit(request, Desk(ledger, mandate, Scope(), content))
-    except LedgerError as answer:
+    except LedgerError as error:
         # The same command may have been recorded in the meantime.
         if first := ledger.journal.first_answer(mandate, content):
             return _with_own_events_first(first)
-        if day_notice and (isinstance(answer, NotAllowed) or answer.field == "on"):
-            *others, last = answer.errors
+        if day_notice and (isinstance(error, NotAllowed) or error.field == "on"):
+            *others, last = error.errors
             says = extended(last.says, after=extended(day_notice, before=". "))
-            answer.tell([*others, last._replace(says=says)])
+            error.tell([*others, last._replace(says=says)])
         raise
     if day_notice:
         receipt = receipt._replace(notices=(*receipt.notices, day_notice))
@@ -132,17 +132,21 @@ def _with_own_events_first(receipt: Receipt) -> Receipt:
 
 
 def _with_current_positions(
-    ledger: Ledger, where: dict[str, Any], body: BaseModel
+    ledger: Ledger, path_values: dict[str, Any], body: BaseModel
 ) -> tuple[dict[str, Any], BaseModel]:
     """Return a request's path parameters and body, with outdated event positions updated.
 
     Inserting a late document replays later events at new positions. This keeps a request valid if
     it refers to such an event by its old position.
     """
-    in_path = {name: at for name, at in where.items() if type(at) is int}
-    moved = as_copied(ledger, [*in_path.values(), *positions_named(body)])
-    where = where | {name: moved[at] for name, at in in_path.items() if at in moved}
-    return where, renumbered(body, moved) if moved else body
+    in_path = {name: position for name, position in path_values.items() if type(position) is int}
+    new_positions = as_copied(ledger, [*in_path.values(), *positions_named(body)])
+    path_values = path_values | {
+        name: new_positions[position]
+        for name, position in in_path.items()
+        if position in new_positions
+    }
+    return path_values, renumbered(body, new_positions) if new_positions else body
 
 
 class _Request(NamedTuple):
@@ -175,11 +179,11 @@ def _submit(request: _Request, desk: Desk) -> Receipt:
     while True:
         scope = Scope()
         try:
-            with desk.ledger.journal.in_turn(stream), _beside(unusable):
+            with desk.ledger.journal.in_turn(stream), _also_raising(unusable):
                 scope = scope_named(
                     action, desk.ledger, request.where, request.fields, desk.mandate
                 )
-                return _placed(request, replace(desk, scope=replace(scope, act=action.name)))
+                return _route(request, replace(desk, scope=replace(scope, act=action.name)))
         except LedgerError as answer:
             tries_left -= 1
             if isinstance(answer, Moved) and tries_left:
@@ -190,30 +194,32 @@ def _submit(request: _Request, desk: Desk) -> Receipt:
             raise
 
 
-def _placed(request: _Request, desk: Desk) -> Receipt:
+def _route(request: _Request, desk: Desk) -> Receipt:
     """Run a command as a correction, as a possibly late document, or as a plain append.
 
     A correction replaces a wrong entry. A command with an explicit effective date may be inserted
     before events with later dates. Any other command is appended.
     """
-    action, given = request.action, vars(request.body)
+    action, fields = request.action, vars(request.body)
     # A series of commands runs without read models, and enters its documents in date order.
-    has_day = "late" in given and desk.mandate.dated and desk.ledger.journal.has_read_models
-    if not (has_day or given.get("corrects")):
+    has_day = "late" in fields and desk.mandate.dated and desk.ledger.journal.has_read_models
+    if not (has_day or fields.get("corrects")):
         return _decide(request, desk)
 
-    def decide(then: Desk) -> Receipt:
-        scope = scope_named(action, then.ledger, request.where, request.fields, then.mandate)
-        there = replace(then, scope=replace(scope, act=action.name))
-        return _decide(request._replace(version=None), there)
+    def decide(dated_desk: Desk) -> Receipt:
+        scope = scope_named(
+            action, dated_desk.ledger, request.where, request.fields, dated_desk.mandate
+        )
+        scoped_desk = replace(dated_desk, scope=replace(scope, act=action.name))
+        return _decide(request._replace(version=None), scoped_desk)
 
-    seen = partial(versions_seen, action, desk.ledger, request.where, request.version)
-    if corrects := given.get("corrects"):
-        return correct(replace(desk, versions=seen()), action, corrects, decide)
-    choices = {name: given[name] for name in ("late", "keep_agreed")}
-    has_end_figure = action.name == "scorecard.apply-reprimand" and given["points"] is not None
+    check_version = partial(versions_seen, action, desk.ledger, request.where, request.version)
+    if corrects := fields.get("corrects"):
+        return correct(replace(desk, versions=check_version()), action, corrects, decide)
+    choices = {name: fields[name] for name in ("late", "keep_agreed")}
+    has_end_figure = action.name == "scorecard.apply-reprimand" and fields["points"] is not None
     insert = partial(unless_counted_twice, desk, decide) if has_end_figure else decide
-    return at_its_day(desk, partial(_decide, request), insert, seen, **choices)
+    return at_its_day(desk, partial(_decide, request), insert, check_version, **choices)
 
 
 def _validate_body(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
@@ -224,19 +230,19 @@ def _validate_body(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
     is a dry run, so the command can report its other errors but records nothing.
     """
     ledger, mandate, faults = desk.ledger, desk.mandate, Faults()
-    for refused in (*unkept_files(ledger, body), *damaged_texts(body)):
-        faults.add(refused)
+    for refusal in (*unkept_files(ledger, body), *damaged_texts(body)):
+        faults.add(refusal)
     if any(after(ledger.today(), body)):
         today = ledger.latest_day()
-        for way, day in after(today, body):
-            faults.add(ahead(way, day, today))
-            if way == ("on",):
+        for path, day in after(today, body):
+            faults.add(ahead(path, day, today))
+            if path == ("on",):
                 mandate = replace(mandate, on=today, dated=None)
     return faults, replace(desk, ledger=judging(ledger), mandate=mandate) if faults else desk
 
 
 @contextmanager
-def _beside(unusable: Faults) -> Iterator[None]:
+def _also_raising(unusable: Faults) -> Iterator[None]:
     """Run the block, then raise the validation errors in `unusable` together with its own.
 
     The author thus sees all errors at once. If `unusable` is empty, the block runs unaffected.
@@ -278,17 +284,21 @@ def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed
     if season is None or not mandate.dated or (nearest := season.within(mandate.on)) == mandate.on:
         return
     for day in (nearest, season.within(desk.ledger.today())):
-        then = replace(mandate, on=day)
+        redated_mandate = replace(mandate, on=day)
         may = holders(desk.scope, name)
         try:
             with suppress(Refused):  # the right exists, and something else is lacking
-                authorised(desk.ledger, TABLE[name], may, then, desk.scope, request.fields)
+                authorised(
+                    desk.ledger, TABLE[name], may, redated_mandate, desk.scope, request.fields
+                )
         except NotAllowed:
             continue
         says = f"việc này đề {season.outside(mandate.on)}; hãy xem lại ngày của văn bản và của việc"
-        ended = f". Nếu ngày đó đúng: {denial.says}" if mandate.on > nearest else ""
+        denial_note = f". Nếu ngày đó đúng: {denial.says}" if mandate.on > nearest else ""
         english = f"{mandate.on} is outside the season, {season.starts_on} to {season.ends_on}."
-        raise NotAllowed(both(says + ended, english), under=denial.under, field="on") from denial
+        raise NotAllowed(
+            both(says + denial_note, english), under=denial.under, field="on"
+        ) from denial
 
 
 def _add_field_paths(answer: LedgerError, request: _Request) -> None:

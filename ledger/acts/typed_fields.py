@@ -32,7 +32,7 @@ class TypedRequest(NamedTuple):
 
 
 def typed_request(
-    action: Action, words: Sequence[str], where: Sequence[tuple[str, str]]
+    action: Action, words: Sequence[str], path_pairs: Sequence[tuple[str, str]]
 ) -> TypedRequest:
     """Return the request in the words after an act's name, and in the pairs of `--in`.
 
@@ -40,7 +40,7 @@ def typed_request(
     both as options and in a file.
     """
     files, options = _split_words(action, words)
-    codes = [*where, *(option for option in options if option[0] in action.parameters)]
+    codes = [*path_pairs, *(option for option in options if option[0] in action.parameters)]
     fields = [option for option in options if option[0] not in action.parameters]
     names = [name for name, _ in codes]
     if len({*names} & {*action.parameters}) < len(names):
@@ -91,17 +91,20 @@ def body_schema(act: str) -> Schema:
     """Return the JSON schema of an act's body, without references and without null."""
     schema = ACTIONS[act].body.model_json_schema()
 
-    def resolved(part: Schema, within: tuple[str, ...]) -> Schema:
+    def inline_refs(part: Schema, open_refs: tuple[str, ...]) -> Schema:
         kinds = [kind for kind in part.get("anyOf", [part]) if kind.get("type") != "null"]
-        own = kinds[-1] | part
-        if (name := own.get("$ref", "").rpartition("/")[2]) and name not in within:
-            own, within = schema["$defs"][name] | own, (*within, name)
-        if "items" in own:
-            own["items"] = resolved(own["items"], within)
-        members = own.get("properties", {}).items()
-        return {**own, "properties": {name: resolved(member, within) for name, member in members}}
+        merged_schema = kinds[-1] | part
+        if (name := merged_schema.get("$ref", "").rpartition("/")[2]) and name not in open_refs:
+            merged_schema, open_refs = schema["$defs"][name] | merged_schema, (*open_refs, name)
+        if "items" in merged_schema:
+            merged_schema["items"] = inline_refs(merged_schema["items"], open_refs)
+        members = merged_schema.get("properties", {}).items()
+        return {
+            **merged_schema,
+            "properties": {name: inline_refs(member, open_refs) for name, member in members},
+        }
 
-    return resolved(schema, ())
+    return inline_refs(schema, ())
 
 
 def option_of(field: str) -> str:
@@ -123,12 +126,12 @@ def _split_words(action: Action, words: Sequence[str]) -> tuple[list[str], list[
             continue
         option, has_value, value = word.partition("=")
         name = option[2:].replace("-", "_")
-        if name not in (known := [*action.parameters, *fields]):
+        if name not in (valid_names := [*action.parameters, *fields]):
             says = phrase(
                 "không có tùy chọn {option}; xem «thidua act {act} --help»",
                 option=shown(option), act=action.name,
             )  # fmt: skip
-            raise Invalid(_with_similar(says, option, map(option_of, known)))
+            raise Invalid(_with_similar(says, option, map(option_of, valid_names)))
         if not has_value and fields.get(name, {}).get("type") == "boolean":
             value = rest.pop(0) if rest and rest[0] in _TRUTH else "true"
         elif not has_value:
@@ -139,39 +142,39 @@ def _split_words(action: Action, words: Sequence[str]) -> tuple[list[str], list[
     return arguments, options
 
 
-def path_from(action: Action, given: Iterable[tuple[str, str]]) -> dict[str, str]:
+def path_from(action: Action, pairs: Iterable[tuple[str, str]]) -> dict[str, str]:
     """Return the path parameters that some codes give. Invalid: two codes contradict each other.
 
     >>> path_from(ACTIONS["dispute.decide"], [("dispute", "dispute/2024/YK-01")])
     {'season': '2024', 'dispute': 'YK-01'}
     """
     path = dict[str, str]()
-    for name, printed in given:
-        for part, code in _parts_of(name, printed).items():
-            if part == "season" and part not in action.parameters and not _is_stream(printed):
-                raise _no_season(name, printed)
+    for name, text in pairs:
+        for part, code in _parts_of(name, text).items():
+            if part == "season" and part not in action.parameters and not _is_stream(text):
+                raise _no_season(name, text)
             if part in action.parameters and path.setdefault(part, code) != code:
                 raise _two_values(part, path[part], code)
     return path
 
 
-def _parts_of(name: str, printed: str) -> dict[str, str]:
+def _parts_of(name: str, text: str) -> dict[str, str]:
     """Return by name the codes in a stream's id, or in `SEASON/CODE`; any other text is a code."""
-    first, *codes = printed.split("/")
+    first, *codes = text.split("/")
     if first in STREAMS and codes:
         keys = [key.strip("{}") for key in STREAMS[first].stream_template.split("/")[1:]]
         if len(keys) == len(codes):
             parts = dict(zip(keys, codes, strict=True))
-            return parts if name in parts else {name: printed}
+            return parts if name in parts else {name: text}
     has_season = len(codes) == 1 and name != "season"
-    return {"season": first, name: codes[0]} if has_season else {name: printed}
+    return {"season": first, name: codes[0]} if has_season else {name: text}
 
 
-def _record(schema: Schema, given: Iterable[tuple[str, str]], season: str | None) -> dict[str, Any]:
+def _record(schema: Schema, pairs: Iterable[tuple[str, str]], season: str | None) -> dict[str, Any]:
     record, fields = dict[str, Any](), schema["properties"]
     seasons: list[tuple[str, str | None]] = []
-    for name, typed in given:
-        field, text = fields[name], typed
+    for name, raw_text in pairs:
+        field, text = fields[name], raw_text
         if _is_code(field) and "/" in text:
             parts = _parts_of(name, text)
             text, its_season = parts[name], parts.get("season", season)
@@ -180,8 +183,8 @@ def _record(schema: Schema, given: Iterable[tuple[str, str]], season: str | None
                 seasons.append((holder, its_season))
             elif season and its_season and its_season != season:
                 raise _two_values("season", season, its_season)
-            elif its_season != season and not _is_stream(typed):
-                raise _no_season(name, typed)
+            elif its_season != season and not _is_stream(raw_text):
+                raise _no_season(name, raw_text)
         if field.get("type") == "array":
             record.setdefault(name, []).extend(_items(name, field["items"], text, season))
         elif name in record:
@@ -194,14 +197,14 @@ def _record(schema: Schema, given: Iterable[tuple[str, str]], season: str | None
     return record
 
 
-def _is_stream(printed: str) -> bool:
-    return printed.partition("/")[0] in STREAMS
+def _is_stream(text: str) -> bool:
+    return text.partition("/")[0] in STREAMS
 
 
-def _no_season(name: str, printed: str) -> Invalid:
+def _no_season(name: str, text: str) -> Invalid:
     """Return the refusal of `SEASON/CODE` where no season is taken: a part would be dropped."""
     says = phrase(
-        "{option}: mã «{code}» không được có dấu /", option=option_of(name), code=shown(printed)
+        "{option}: mã «{code}» không được có dấu /", option=option_of(name), code=shown(text)
     )
     return Invalid(says)
 
@@ -244,6 +247,6 @@ def _two_values(name: str, first: object, second: str) -> Invalid:
     )  # fmt: skip
 
 
-def _with_similar(says: str, typed: str, known: Iterable[str]) -> str:
-    similar = get_close_matches(typed, [*known])
+def _with_similar(says: str, text: str, choices: Iterable[str]) -> str:
+    similar = get_close_matches(text, [*choices])
     return phrase("{says}; gần giống: {names}", says=says, names=similar) if similar else says

@@ -58,8 +58,8 @@ def link(
         f"sổ cái chưa giao vai trò nào cho người mang mã {person}; hãy giao vai trò trước",
         field="person",
     )
-    if taken := account_of(desk.ledger, identity_issuer, account):
-        says = f"tài khoản này đã gắn với người mang mã {taken.person}; hãy gỡ ra trước"
+    if existing := account_of(desk.ledger, identity_issuer, account):
+        says = f"tài khoản này đã gắn với người mang mã {existing.person}; hãy gỡ ra trước"
         desk.faults.add(Refused(says, field="account"))
     new = IssuerAccount.new(identity_issuer, account, person)
     linking = Act(Accounts, STREAM.format(person=person), lambda accounts: accounts.link(new.mark))
@@ -81,13 +81,13 @@ def unlink(
     account: Subject | None = None,
 ) -> Receipt:
     """Unlink a person's accounts and erase them: those at an issuer, of this name, or all."""
-    meant = [
-        linked
-        for linked in accounts_of(desk.ledger, person)
-        if identity_issuer in {None, linked.issuer} and account in {None, linked.subject}
+    accounts = [
+        link
+        for link in accounts_of(desk.ledger, person)
+        if identity_issuer in {None, link.issuer} and account in {None, link.subject}
     ]
-    acts, beside = unlinking(person, meant)
-    return desk.record(acts, relies_on=keep_administrator(desk, acts[0], "account"), beside=beside)
+    acts, writes = unlinking(person, accounts)
+    return desk.record(acts, relies_on=keep_administrator(desk, acts[0], "account"), beside=writes)
 
 
 def unlinking(
@@ -96,4 +96,4 @@ def unlinking(
     """Return the decision that unlinks a person's accounts, and the rows written with it."""
     marks = [account.mark for account in accounts]
     stream = STREAM.format(person=person)
-    return [Act(Accounts, stream, lambda known: known.unlink(marks))], [erased(accounts)]
+    return [Act(Accounts, stream, lambda state: state.unlink(marks))], [erased(accounts)]

@@ -38,17 +38,17 @@ def keep_administrator(
     `also` are the changes of other people that are recorded with it.
     """
     journal, today = desk.ledger.journal, desk.ledger.today()
-    own = journal.histories([RoleBinding.stream_id(change.stream.partition("/")[2])])
-    if not _terms(own):
-        return {stream: len(history) for stream, history in own.items()}
-    known = {
+    own_roles = journal.histories([RoleBinding.stream_id(change.stream.partition("/")[2])])
+    if not _terms(own_roles):
+        return {stream: len(history) for stream, history in own_roles.items()}
+    histories = {
         **journal.below(RoleBinding.stream_prefix()),
         **journal.below(Accounts.stream_prefix()),
     }
-    changed = dict(known)
-    for made in imagined(desk, [change, *also]):
-        changed[made.stream] = (*changed.get(made.stream, ()), made)
-    before, after = _terms(known), _terms(changed)
+    new_histories = dict(histories)
+    for event in imagined(desk, [change, *also]):
+        new_histories[event.stream] = (*new_histories.get(event.stream, ()), event)
+    before, after = _terms(histories), _terms(new_histories)
     if day := _first_lost(before, after, today):
         raise Refused(
             both(
@@ -70,7 +70,7 @@ def keep_administrator(
             field=field,
         )
     streams = (f"{kind}/{term.person}" for term in before for kind in ("role", "account"))
-    return {stream: len(known.get(stream, ())) for stream in streams}
+    return {stream: len(histories.get(stream, ())) for stream in streams}
 
 
 def _terms(histories: Histories) -> list[_Term]:
@@ -80,21 +80,21 @@ def _terms(histories: Histories) -> list[_Term]:
         for days in RoleBinding.folded(stream, history).bindings if kind == "role" else ():
             if days.what.role is Role.ADMIN:
                 accounts = Accounts.stream_id(person)
-                linked = Accounts.folded(accounts, histories.get(accounts, ())).linked
-                terms.append(_Term(person, days, bool(linked)))
+                links = Accounts.folded(accounts, histories.get(accounts, ())).linked
+                terms.append(_Term(person, days, bool(links)))
     return terms
 
 
 def _first_lost(before: Sequence[_Term], after: Sequence[_Term], today: date) -> date | None:
     """Return the first day from today on that some term covers before a change, and none after."""
     ends = (term.days.to_day for term in after)
-    turning = {
+    boundary_days = {
         today,
         *(term.days.from_day for term in before),
         *(end + timedelta(days=1) for end in ends if end and end < date.max),
     }
-    lost = (day for day in turning if _covers(before, day) and not _covers(after, day))
-    return min((day for day in lost if day >= today), default=None)
+    lost_days = (day for day in boundary_days if _covers(before, day) and not _covers(after, day))
+    return min((day for day in lost_days if day >= today), default=None)
 
 
 def _covers(terms: Sequence[_Term], day: date) -> bool:

@@ -71,10 +71,10 @@ def _code_keys_for(ledger: Ledger, app: str) -> list[Write]:
     The old key may be gone after a restart, if it is only in memory or in a variable.
     """
     available = ledger.journal.recorder.entries.available_keys()
-    if (announced := next((key for key in available if key.vkey == app), None)) is None:
+    if (new_key := next((key for key in available if key.vkey == app), None)) is None:
         return []
     with ledger.glancing() as connection:
-        return code_keys.encrypting_with(announced, code_keys.stored_keys(connection), available)
+        return code_keys.encrypting_with(new_key, code_keys.stored_keys(connection), available)
 
 
 @act(
@@ -115,8 +115,8 @@ def confirm_clock(
         ),
     )
     notices = [f"Theo đồng hồ của sổ, bây giờ là {now}; lần ghi trước là {latest}"]
-    named = (r for r in ahead if r.position in receipt.events[0].facts.doubtful)
-    if any(r.on > desk.ledger.today() and not r.dated for r in named):
+    doubtful_events = (r for r in ahead if r.position in receipt.events[0].facts.doubtful)
+    if any(r.on > desk.ledger.today() and not r.dated for r in doubtful_events):
         notices.append("Việc nào để trống ngày thì đã mang ngày sai: hãy «Sửa sai» và ghi rõ ngày")
     return receipt._replace(notices=tuple(notices))
 
@@ -130,13 +130,13 @@ def recover(ledger: Ledger, actor: Actor, reason: str, document: DocumentRef) ->
     on = ledger.today()
     require(ledger, KEY_RECOVER.says, None, KEY_RECOVER.may, actor, on, Scope())
     app = ledger.journal.app_key()
-    lost = ledger.journal.key_due()
+    lost_key = ledger.journal.key_due()
     has_signed = ledger.journal.has_signed(app)
     return ledger.journal.decide(
         Log,
         STREAM,
         lambda log: log.recover_key(
-            app, lost=lost, document=document, reason=reason, has_signed=has_signed
+            app, lost=lost_key, document=document, reason=reason, has_signed=has_signed
         ),
         under=Mandate(by=actor, on=on),
     )

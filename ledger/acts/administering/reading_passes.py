@@ -31,9 +31,13 @@ def passes_of(ledger: Ledger) -> ReadingPasses:
 def issue(desk: Desk, *, name: PassName, until: LastDay, pass_sha256: PassHash) -> Receipt:
     """Issue a pass whose secret only the author knows; the ledger gets its SHA-256."""
     today = desk.ledger.today()
-    known = passes_of(desk.ledger)
+    current_passes = passes_of(desk.ledger)
     desk.faults.check(  # not in the decision, which does not see erasable fields
-        all(name != other.facts.name for other in known.valid(today) if not other.facts.acting),
+        all(
+            name != other.facts.name
+            for other in current_passes.valid(today)
+            if not other.facts.acting
+        ),
         NAME_TAKEN,
         field="name",
     )
@@ -41,7 +45,7 @@ def issue(desk: Desk, *, name: PassName, until: LastDay, pass_sha256: PassHash) 
         ReadingPasses,
         STREAM,
         lambda passes: passes.issue(pass_sha256, name=name, until=until, today=today),
-        relies_on={STREAM: known.version},
+        relies_on={STREAM: current_passes.version},
     )
 
 

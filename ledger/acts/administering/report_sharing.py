@@ -11,8 +11,8 @@ from ledger.ledger import Ledger
 
 def shares_reports(ledger: Ledger, *, at_first: bool) -> bool:
     """Say whether the rows may go to the shared reporting database; `at_first`: before any act."""
-    agreed = ReportSharing.folded(STREAM, ledger.journal.history(STREAM)).agreed
-    return at_first if agreed is None else agreed
+    is_agreed = ReportSharing.folded(STREAM, ledger.journal.history(STREAM)).agreed
+    return at_first if is_agreed is None else is_agreed
 
 
 @act(
