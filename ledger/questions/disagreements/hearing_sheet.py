@@ -229,14 +229,21 @@ class HearingSheet(Answer):
     @property
     def request(self) -> str | None:
         """Return the words with which it was raised."""
-        said = (one for side in self.sides for one in side.statements)
-        return next((one.says for one in said if one.event.topic == DisagreementRaised.topic), None)
+        statements = (statement for side in self.sides for statement in side.statements)
+        return next(
+            (
+                statement.says
+                for statement in statements
+                if statement.event.topic == DisagreementRaised.topic
+            ),
+            None,
+        )
 
     @property
     def other_effects(self) -> list[Effect]:
         """Return the decided lines other than the disputed one."""
         line = self.matter.unit, self.matter.criterion
-        return [one for one in self.effects if (one.unit, one.criterion) != line]
+        return [effect for effect in self.effects if (effect.unit, effect.criterion) != line]
 
     @property
     def earlier(self) -> tuple[EventTold, ...]:
@@ -263,19 +270,22 @@ def hearing_sheet(
 
     Unknown: there was no such disagreement by then.
     """
-    cut, at = ledger.cut(as_of, valid_on)
-    return sheet_in(ledger, ledger.reckoning(cut), at, season, code, tried)
+    cut, moment = ledger.cut(as_of, valid_on)
+    return sheet_in(ledger, ledger.reckoning(cut), moment, season, code, tried)
 
 
 def sheet_in(
     ledger: Ledger,
     reckoning: Reckoning,
-    at: AsOf,
+    moment: AsOf,
     season: str,
     code: str,
-    tried: Decimal | None = None,
+    trial_points: Decimal | None = None,
 ) -> HearingSheet:
-    """Return the same from a reckoning; supposed events count for matter, ballot and decision."""
+    """Build a hearing sheet from a reckoning, which may hold supposed events.
+
+    Supposed events count for the matter, the ballot and the decision.
+    """
     if not (rows := dispute_rows(ledger, reckoning, season, code)):
         raise Unknown(
             both(
@@ -286,51 +296,53 @@ def sheet_in(
     row = rows[0]
     cut, valid_on = reckoning.cut, reckoning.valid_on
     unit = row.unit or row.raised_by
-    of_season = Season.stream_id(season)
-    card = Scorecard.stream_id(season, unit)
-    award = Award.stream_id(season, unit)
+    season_stream = Season.stream_id(season)
+    card_stream = Scorecard.stream_id(season, unit)
+    award_stream = Award.stream_id(season, unit)
     stream = Dispute.stream_id(season, code)
-    histories = reckoning.histories([stream, card, award, of_season], whole=True)
+    histories = reckoning.histories([stream, card_stream, award_stream, season_stream], whole=True)
     state = Dispute.folded(stream, histories[stream])
     events = standing(histories[stream])
-    scored = with_group(reckoning, Scorecard.folded(card, histories[card]), row.criterion)
-    on_card = row.criterion is not None and scored.has(row.criterion)
+    card = with_group(
+        reckoning, Scorecard.folded(card_stream, histories[card_stream]), row.criterion
+    )
+    on_card = row.criterion is not None and card.has(row.criterion)
     cluster = SupposedCluster(reckoning, season, unit)
     versions = FactVersions(histories[stream], reckoning)
     peers = {u: cluster.figure(u, row.criterion) for u in cluster.result.units}
-    year = Season.folded(of_season, histories[of_season])
+    year = Season.folded(season_stream, histories[season_stream])
     head = _head(ledger, year, row, cut)
     rules = ledger.regulations.of(year, valid_on or ledger.today())
     arose = arose_on(ledger, state, cut)
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
     result = cluster.result
-    ranked = in_order(result.placing) if row.kind in {"RANKING", "NOMINATION"} else ()
-    stake = stake_of(reckoning, state, tried, cluster)
+    ranking = in_order(result.placing) if row.kind in {"RANKING", "NOMINATION"} else ()
+    stake = stake_of(reckoning, state, trial_points, cluster)
     ruling = ruling_of(ledger, reckoning, state, cluster)
-    moved = (shift.unit for shift in (ruling.shifts if ruling else ()) if shift.at_stake)
-    touched = [u for u in (*stake.units, *moved) if u in result.units]
-    steps = {u: _award(result.units[u].award, rules) for u in touched}
-    own = _award(Award.folded(award, histories[award]), rules)
-    steps |= {unit: own} if own and own.status == "GRANTED" else {}
-    ties = [r for r in result.guidance.past if r.causation in state.positions]
-    course = [version_view(r, versions) for r in state.past if type(r.facts) in COURSE]
+    shifted_units = (shift.unit for shift in (ruling.shifts if ruling else ()) if shift.at_stake)
+    affected_units = [u for u in (*stake.units, *shifted_units) if u in result.units]
+    steps = {u: _furthest_award_step(result.units[u].award, rules) for u in affected_units}
+    award_step = _furthest_award_step(Award.folded(award_stream, histories[award_stream]), rules)
+    steps |= {unit: award_step} if award_step and award_step.status == "GRANTED" else {}
+    ties = [event for event in result.guidance.past if event.causation in state.positions]
+    course = [version_view(event, versions) for event in state.past if type(event.facts) in COURSE]
     return HearingSheet(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         council=year.council,
         dispute=code,
         matter=row,
-        line=line_or_group(ledger, scored, row.criterion or "", cut) if on_card else None,
-        unitemised=(*scored.unitemised(row.criterion or "", Layer.COUNCIL),) if on_card else (),
+        line=line_or_group(ledger, card, row.criterion or "", cut) if on_card else None,
+        unitemised=(*card.unitemised(row.criterion or "", Layer.COUNCIL),) if on_card else (),
         partly_scored=tuple(peer for peer, member in result.units.items() if member.score.lacking),
-        sides=tuple(_sides(row, head, scored, histories[card], events, versions)),
-        report=_last(events, DisagreementEscalated),
-        consequences=options_in(reckoning, state, cluster, tried),
-        award=own,
+        sides=tuple(_sides(row, head, card, histories[card_stream], events, versions)),
+        report=_last_event_view(events, DisagreementEscalated),
+        consequences=options_in(reckoning, state, cluster, trial_points),
+        award=award_step,
         like=like_cases(ledger, stream, cut),
         ballot=_ballot(reckoning, state, events),
-        decision=_last(events, CouncilDecisionIssued) if state.decision else None,
+        decision=_last_event_view(events, CouncilDecisionIssued) if state.decision else None,
         session=sessions[-1] if sessions else None,
         sessions=sessions,
         council_size=council_size(reckoning, season, valid_on or ledger.today()),
@@ -339,14 +351,14 @@ def sheet_in(
         waits_for=hindrances(rules, row),
         stake=stake,
         ruling=ruling,
-        under_way={of: step for of, step in steps.items() if step},
+        under_way={peer: step for peer, step in steps.items() if step},
         course=tuple(sorted((*course, *map(event_view, ties)), key=lambda e: e.order)),
         fact=event_view(reckoning.chosen([row.fact_at])[0]) if row.fact_at else None,
         effects=state.decision.effects if state.decision else (),
         orders=_tie_orders(ties, state),
         standings=tuple(
             PeerPoints(unit=peer, points=total, rank=result.placing.ranks[peer])
-            for peer in ranked
+            for peer in ranking
             if (total := result.units[peer].score.figure) is not None
         ),
         tied=tied_units(result, state.matter),
@@ -402,10 +414,12 @@ def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineT
     line = next((line for line in view.lines if line.criterion == code), None)
     if code not in card.groups:
         return line
-    first = next(one for one in view.lines if one.criterion in card.groups[code])
+    first = next(part for part in view.lines if part.criterion in card.groups[code])
     layers = zip(Layer, ("own", "review", "agreed", "council"), strict=True)
     sums: dict[str, Any] = {
-        n: card.figure(code, layer) for layer, n in layers if getattr(first, n) is not None
+        field: card.figure(code, layer)
+        for layer, field in layers
+        if getattr(first, field) is not None
     }
     leaf = card.leaf_or_group(code)
     line = line or LineTold(criterion=code, name="Tổng điểm")
@@ -441,24 +455,30 @@ def _sides(
 
     A side is a party, has spoken to the matter, or set the disputed line before it was raised.
     """
-    raised = next(r.order for r in events if isinstance(r.facts, DisagreementRaised))
-    said = [one for one in _figures_set(card, history, row.criterion) if one[0].order < raised]
-    said += [
-        (r, vars(r.facts).get("claimed", vars(r.facts).get("points")))
-        for r in events
-        if type(r.facts)
+    raising_order = next(
+        event.order for event in events if isinstance(event.facts, DisagreementRaised)
+    )
+    statements = [
+        entry
+        for entry in _figures_set(card, history, row.criterion)
+        if entry[0].order < raising_order
+    ]
+    statements += [
+        (event, vars(event.facts).get("claimed", vars(event.facts).get("points")))
+        for event in events
+        if type(event.facts)
         in {DisagreementRaised, PositionStated, OpinionReserved, DisagreementReopened}
     ]
-    of_side: dict[tuple[str, Role], list[tuple[AnyRecorded, Decimal | None]]] = {}
-    for recorded, points in said:
-        of_side.setdefault(_side_of(recorded, head), []).append((recorded, points))
+    by_side: dict[tuple[str, Role], list[tuple[AnyRecorded, Decimal | None]]] = {}
+    for recorded, points in statements:
+        by_side.setdefault(_side_of(recorded, head), []).append((recorded, points))
     first = (row.raised_by, Role.MEMBER)
     for party in row.parties:
         code, role = head if party.role == Role.HEAD else party.code, Role(party.role)
-        if code and (role in {Role.MEMBER, Role.HEAD} or code not in dict(of_side.keys())):
-            of_side.setdefault((code, role), [])
-    for body, role in sorted(of_side, key=lambda side: side != first):
-        its = of_side[body, role]
+        if code and (role in {Role.MEMBER, Role.HEAD} or code not in dict(by_side.keys())):
+            by_side.setdefault((code, role), [])
+    for body, role in sorted(by_side, key=lambda side: side != first):
+        entries = by_side[body, role]
         yield SideView(
             body=body,
             role=role.value,
@@ -466,18 +486,18 @@ def _sides(
             raised=(body, role) == first,
             statements=tuple(
                 Statement(
-                    event=version_view(r, versions)
-                    if r.position in versions.events
-                    else event_view(r),
+                    event=version_view(event, versions)
+                    if event.position in versions.events
+                    else event_view(event),
                     points=points,
-                    says=_words(r.facts, row.criterion),
+                    says=_words(event.facts, row.criterion),
                 )
-                for r, points in its
+                for event, points in entries
             ),
             papers=tuple(
-                ShownPaper(document=paper, position=r.position)
-                for r, _ in its
-                for paper in (*_letter(r), *papers(r.facts, row.criterion))
+                ShownPaper(document=paper, position=event.position)
+                for event, _ in entries
+                for paper in (*_letter(event), *papers(event.facts, row.criterion))
             ),
         )
 
@@ -489,27 +509,30 @@ def _figures_set(
 
     For a group or the total, that is the last event of each command that set anything in it.
     """
-    moved = movements(card.stream, standing(history))
+    changes = movements(card.stream, standing(history))
     if code is None or code not in card.groups:
         yield from (
-            (r, move.after) for r, moves in moved for move in moves if move.criterion == code
+            (event, move.after)
+            for event, moves in changes
+            for move in moves
+            if move.criterion == code
         )
         return
     lines = {code, *codes_below(card.groups, code)}
-    then = Scorecard(stream=card.stream)
+    replayed_card = Scorecard(stream=card.stream)
     last = {}
     entry_of = first_acts(history)
-    for recorded, moves in moved:
-        then = then.after(recorded).knowing(code, card.groups[code])
+    for recorded, moves in changes:
+        replayed_card = replayed_card.after(recorded).knowing(code, card.groups[code])
         if any(move.criterion in lines for move in moves):
             layer = Layer.SELF if moves[0].layer == "SELF" else Layer.COUNCIL
-            last[entry_of(recorded)] = recorded, then.figure(code, layer)
+            last[entry_of(recorded)] = recorded, replayed_card.figure(code, layer)
     yield from last.values()
 
 
-def _letter(said: AnyRecorded) -> tuple[DocumentRef, ...]:
-    """Return the paper from which a side's word on the matter was entered."""
-    return (said.source,) if said.source and Dispute.owns(said.stream) else ()
+def _letter(statement: AnyRecorded) -> tuple[DocumentRef, ...]:
+    """Return the source document from which a side's statement was entered, if any."""
+    return (statement.source,) if statement.source and Dispute.owns(statement.stream) else ()
 
 
 def _words(facts: Event, criterion: str | None) -> str | None:
@@ -519,37 +542,39 @@ def _words(facts: Event, criterion: str | None) -> str | None:
     return reason_of(facts)
 
 
-def _last(events: Sequence[AnyRecorded], kind: type) -> EventTold | None:
-    found = next((r for r in reversed(events) if isinstance(r.facts, kind)), None)
-    return event_view(found) if found else None
+def _last_event_view(events: Sequence[AnyRecorded], kind: type) -> EventTold | None:
+    event = next((r for r in reversed(events) if isinstance(r.facts, kind)), None)
+    return event_view(event) if event else None
 
 
 def _ballot(
     reckoning: Reckoning, state: Dispute, events: Sequence[AnyRecorded]
 ) -> BallotView | None:
     """Return the ballot of the present round; a decision without one may hold its count."""
-    voted = state.ballot or state.decision
-    if voted is None or voted.ballot is None:
+    vote = state.ballot or state.decision
+    if vote is None or vote.ballot is None:
         return None
-    recorded = next(r for r in events if r.facts is voted)
+    recorded = next(r for r in events if r.facts is vote)
     return BallotView(
         position=recorded.position,
         on=recorded.on,
-        ballot=voted.ballot,
+        ballot=vote.ballot,
         notes=ballot_notes(reckoning, recorded),
         votes=state.ballot.votes if state.ballot else (),
-        dissent=voted.dissent,
+        dissent=vote.dissent,
         motion=state.ballot.motion if state.ballot else None,
         result=state.ballot.motion_words() or None if state.ballot else None,
-        meeting=voted.meeting.rpartition("/")[2] if voted.meeting else None,
+        meeting=vote.meeting.rpartition("/")[2] if vote.meeting else None,
     )
 
 
-def _award(award: Award, rules: Regulation) -> AwardStep | None:
+def _furthest_award_step(award: Award, rules: Regulation) -> AwardStep | None:
     """Return the furthest step of an award: granted, proposed or nominated, the highest first."""
-    granted = next((level for level in rules.in_order(award.levels) if award.granted(level)), None)
+    granted_level = next(
+        (level for level in rules.in_order(award.levels) if award.granted(level)), None
+    )
     for level, status in (
-        (granted, "GRANTED"), (award.proposed, "PROPOSED"), (award.nominated, "NOMINATED"),
+        (granted_level, "GRANTED"), (award.proposed, "PROPOSED"), (award.nominated, "NOMINATED"),
     ):  # fmt: skip
         if level is not None:
             return AwardStep(level=level, status=status)
@@ -559,7 +584,7 @@ def _award(award: Award, rules: Regulation) -> AwardStep | None:
 def _sessions(ledger: Ledger, season: str, cut: Cut | None) -> list[SessionView]:
     """Return the council's sessions in the season that name their members, in order."""
     streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
-    held = []
+    sessions = []
     for history in ledger.journal.histories(streams, cut).values():
         for recorded in standing(history):
             facts = recorded.facts
@@ -572,5 +597,5 @@ def _sessions(ledger: Ledger, season: str, cut: Cut | None) -> list[SessionView]
                     absent_in_writing=facts.absent_in_writing,
                     workplaces=facts.workplaces or (),
                 )
-                held.append(session)
-    return sorted(held, key=lambda session: (session.held_on, session.code))
+                sessions.append(session)
+    return sorted(sessions, key=lambda session: (session.held_on, session.code))

@@ -36,8 +36,8 @@ class Leaders:
 
     @cached_property
     def _known(self) -> Mapping[str, Cluster]:
-        every = self.read.states(Cluster).values()
-        return {c.code(1): c for c in every if c.council == self._season.council}
+        clusters = self.read.states(Cluster).values()
+        return {c.code(1): c for c in clusters if c.council == self._season.council}
 
     def of(self, unit: str, day: date) -> str | None:
         """Return the cluster in which a unit was on a day of the season."""
@@ -76,15 +76,15 @@ class Leaders:
         """Return for what a disagreement of a cluster has to be ready, and by when."""
         if cluster is None or stage not in {DisputeStage.RAISED, DisputeStage.ESCALATED}:
             return None
-        of = meeting_days(self.read, self._season.code(1), cluster, self.on)
-        day = of.day_of("YEAREND", of.conference)
-        met = of.sitting(MeetingKind.PREPARATORY)
-        before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
+        schedule = meeting_days(self.read, self._season.code(1), cluster, self.on)
+        day = schedule.day_of("YEAREND", schedule.conference)
+        preparatory = schedule.sitting(MeetingKind.PREPARATORY)
+        due = due_before("PREPARATORY", conference=day, regulation=schedule.rules) if day else None
         if (
             stage is DisputeStage.RAISED
-            and before
-            and has_meeting(of.rules, "PREPARATORY")
-            and not any(one and one.valid for one in (met, of.conference))
+            and due
+            and has_meeting(schedule.rules, "PREPARATORY")
+            and not any(meeting and meeting.valid for meeting in (preparatory, schedule.conference))
         ):
-            return DisputeDeadline(before.last, "họp trừ bị")
+            return DisputeDeadline(due.last, "họp trừ bị")
         return DisputeDeadline(day, "hội nghị tổng kết")

@@ -46,31 +46,35 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
     histories = ledger.journal.histories(
         ledger.journal.streams(Dispute.stream_prefix(), cut), cut, whole=True
     )
-    mine = Dispute.folded(stream, histories[stream])
-    if mine.matter is None or mine.matter.criterion is None:
+    current = Dispute.folded(stream, histories[stream])
+    if current.matter is None or current.matter.criterion is None:
         return ()
-    name = _criterion(ledger, stream, mine.matter, cut)
+    name = _criterion_name(ledger, stream, current.matter, cut)
     reckoning = ledger.reckoning(cut)
-    found = []
+    cases = []
     for other, history in histories.items():
         state = Dispute.folded(other, history)
         matter = state.matter
-        if matter is None or matter.kind != mine.matter.kind or matter.criterion is None:
+        if matter is None or matter.kind != current.matter.kind or matter.criterion is None:
             continue
-        if not mine.positions or not state.positions or state.past[0].order >= mine.past[0].order:
+        if (
+            not current.positions
+            or not state.positions
+            or state.past[0].order >= current.past[0].order
+        ):
             continue
-        if _criterion(ledger, other, matter, cut) != name:
+        if _criterion_name(ledger, other, matter, cut) != name:
             continue
         decision = state.decision
-        raised = next(r for r in standing(history) if r.position == state.positions[0])
-        found.append(
+        raising = next(r for r in standing(history) if r.position == state.positions[0])
+        cases.append(
             LikeCase(
                 season=state.code(1),
                 dispute=state.code(2),
                 raised_by=matter.raised_by,
                 unit=matter.unit,
                 criterion=matter.criterion,
-                raised_on=raised.on,
+                raised_on=raising.on,
                 stage_name=state.stage.viet,
                 figure=state.figure,
                 claimed=state.claimed,
@@ -82,17 +86,17 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
                 position=state.positions[0],
             )
         )
-    place = {r.position: r.stands_at for history in histories.values() for r in history}
-    return tuple(sorted(found, key=lambda case: -place[case.position]))
+    sort_positions = {r.position: r.stands_at for history in histories.values() for r in history}
+    return tuple(sorted(cases, key=lambda case: -sort_positions[case.position]))
 
 
-def _criterion(ledger: Ledger, dispute: str, matter: DisputeMatter, cut: Cut) -> str:
+def _criterion_name(ledger: Ledger, dispute: str, matter: DisputeMatter, cut: Cut) -> str:
     """Return the name of a disputed criterion in its own table; its code where that is unknown."""
     card = Scorecard.stream_id(dispute.split("/")[1], matter.unit or matter.raised_by)
     for recorded in reversed(ledger.journal.histories([card], cut)[card]):
         facts = recorded.facts
         if isinstance(facts, SelfScoreSubmitted):
-            issued = ledger.issued(facts.criteria, facts.criteria_version, recorded.position)
-            names = line_names(issued)
+            criteria = ledger.issued(facts.criteria, facts.criteria_version, recorded.position)
+            names = line_names(criteria)
             return names.get(matter.criterion or "", matter.criterion or "").casefold()
     return (matter.criterion or "").casefold()

@@ -1,8 +1,8 @@
-"""Query: the nominations, proposals and grants that lost their place, and the acts that took it.
+"""Query: the nominations, proposals and grants that lost their award slot, and the cause.
 
-A place is lost if the unit is outside today's places, and was inside at one of the award's steps,
-either as the ledger knew it then or by the days of the papers. A nomination that never had a place
-loses none: clusters vote.
+A slot (a «place») is lost if the unit holds none today, but held one at a step of its award, either
+as the ledger knew it then or by the dates of the documents. A nomination that never had a slot
+loses none: clusters vote, and may nominate such a unit.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -41,8 +41,8 @@ class MovedPlace(NamedTuple):
     @property
     def lost(self) -> set[str]:
         """The awards whose place it had, or whose tie it has now lost."""
-        was, now = self.step.before, self.step.after
-        return {*was.inside, *({*was.tied} - {*now.tied})} - {*now.inside}
+        before, after = self.step.before, self.step.after
+        return {*before.inside, *({*before.tied} - {*after.tied})} - {*after.inside}
 
     @property
     def won(self) -> set[str]:
@@ -95,20 +95,20 @@ def carries_out(  # noqa: PLR0911 — one for each kind of step
 
 
 def answers_referral(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
-    """Tell whether a step is the first by which a body changes the very fact that was referred."""
+    """Return whether a step is a body's first change to the very fact referred to it."""
     if kind_of(step.stream) not in OUTSIDE or step.corrects:
         return False
-    then = reckoning.at((step.act_from or step.position) - 1)
-    own = vars(step.facts).get("code")
-    for state in then.states(dispute.Dispute, season).values():
+    earlier = reckoning.at((step.act_from or step.position) - 1)
+    case_code = vars(step.facts).get("code")
+    for state in earlier.states(dispute.Dispute, season).values():
         if state.awaits not in {step.whose, step.author.body, step.by.body} - {None}:
             continue
         if not (state.matter and state.matter.unit in units_of(step)):
             continue
-        fact = outside_fact(state, then.below)
+        fact = outside_fact(state, earlier.below)
         if not fact or fact.stream != step.stream:
             continue
-        if vars(fact.facts).get("code") in {None, own} and is_referred(then, state, fact):
+        if vars(fact.facts).get("code") in {None, case_code} and is_referred(earlier, state, fact):
             return True
     return False
 
@@ -120,10 +120,10 @@ def decisions_in(reckoning: Reckoning, season: str, cluster: str) -> Sequence[An
         bearing_on(reckoning, cluster, dispute.Dispute.stream_prefix(season)) if cluster else ()
     )
     events = (r for history in reckoning.histories(streams).values() for r in standing(history))
-    decided = (r for r in events if type(r.facts) is dispute.CouncilDecisionIssued)
+    decisions = (r for r in events if type(r.facts) is dispute.CouncilDecisionIssued)
     members = {unit for unit, _ in rosters(reckoning, season).get(cluster, ())}
-    own = (r for r in decided if r.facts.matter.raised_by in members)
-    return sorted((r for r in own if r.facts.outcome != "STANDS"), key=lambda r: r.order)
+    of_members = (r for r in decisions if r.facts.matter.raised_by in members)
+    return sorted((r for r in of_members if r.facts.outcome != "STANDS"), key=lambda r: r.order)
 
 
 def moved_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
@@ -148,107 +148,114 @@ def _moves(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPla
 def _causes(decisions: Sequence[AnyRecorded], act: Sequence[AnyRecorded]) -> list[AnyRecorded]:
     """Return the decision that an act is a part of, or else those that it obeys."""
     begins = {r.act_from for r in act} - {None}
-    own = [
-        one
-        for one in decisions
-        if one.act == act[0].act or (one.corrects and one.corrects.act_from in begins)
+    containing = [
+        ruling
+        for ruling in decisions
+        if ruling.act == act[0].act or (ruling.corrects and ruling.corrects.act_from in begins)
     ]
-    return own or [
-        one for one in decisions if any(r.order > one.order and _obeys(one, r) for r in act)
+    return containing or [
+        ruling
+        for ruling in decisions
+        if any(r.order > ruling.order and _obeys(ruling, r) for r in act)
     ]
 
 
 def _obeys(decision: AnyRecorded, step: AnyRecorded) -> bool:
     """Return whether a step carries out a decision, also if a clerk enters it for another body."""
-    clerks = step.model_copy(update={"on_behalf_of": None, "represented": None})
-    return any(carries_out(decision.facts, decision.stream, one) for one in (step, clerks))
+    as_clerks_own = step.model_copy(update={"on_behalf_of": None, "represented": None})
+    return any(
+        carries_out(decision.facts, decision.stream, event) for event in (step, as_clerks_own)
+    )
 
 
 @reckoned
 def lost_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[LostPlace]:
-    """Return those of a cluster, until the step ends, the place returns or a review keeps it."""
+    """Return a cluster's lost slots, until the step ends, the slot returns or a review keeps it."""
     if not cluster:
         return ()
-    whole = cluster_result(reckoning, season, cluster)
-    if not any(member.award.past for member in whole.staying):
+    full_result = cluster_result(reckoning, season, cluster)
+    if not any(member.award.past for member in full_result.staying):
         return ()
-    result = whole.as_asked
-    dropped = dropped_in(result)
-    lost = []
+    result = full_result.as_asked
+    endings = dropped_in(result)
+    open_losses = []
     for member in result.staying:
-        own = member.award
-        for level in result.rules.in_order(filter(own.stages_in_quota, own.levels)):
-            reviews = (r for r in own.past if type(r.facts) is award.AwardReviewClosed)
-            kept = (r for r in reviews if r.facts.level == level and not r.facts.complaint)
-            reviewed = max(map(_typed_at, kept), default=0)
-            ending = dropped.get((member.unit, level))
-            is_open = ending == ENDINGS["REPLACED"] and due_instead(whole, member.unit, level)
+        awards = member.award
+        for level in result.rules.in_order(filter(awards.stages_in_quota, awards.levels)):
+            reviews = (r for r in awards.past if type(r.facts) is award.AwardReviewClosed)
+            on_level = (r for r in reviews if r.facts.level == level and not r.facts.complaint)
+            reviewed_at = max(map(_typed_at, on_level), default=0)
+            ending = endings.get((member.unit, level))
+            is_open = ending == ENDINGS["REPLACED"] and due_instead(full_result, member.unit, level)
             if is_open or not ending:
-                losses = [*_losses(reckoning, result, own, level)]
-                lost += [one for at, one in losses[-1:] if at > reviewed]
-    return lost
+                losses = [*_losses(reckoning, result, awards, level)]
+                open_losses += [loss for position, loss in losses[-1:] if position > reviewed_at]
+    return open_losses
 
 
-def due_instead(result: ClusterResult, unit: str, lost: str) -> str | None:
+def due_instead(result: ClusterResult, unit: str, lost_level: str) -> str | None:
     """Return the award for which a unit that lost a place can now be nominated.
 
     A lower award counts even if nobody asks for it any more, since its nominee has moved up.
     """
-    rules, own = result.rules, result.units[unit].award
-    lower = (c for c in result.placing.gives(unit) if rules.rank[c] > rules.rank[lost])
+    rules, awards = result.rules, result.units[unit].award
+    lower = (c for c in result.placing.gives(unit) if rules.rank[c] > rules.rank[lost_level])
     codes = (*result.as_asked.placing.gives(unit), *lower)
-    return next((c for c in codes if c in rules.requestable and not own.stages(c)), None)
+    return next((c for c in codes if c in rules.requestable and not awards.stages(c)), None)
 
 
 def _losses(
-    reckoning: Reckoning, result: ClusterResult, own: award.Award, level: str
+    reckoning: Reckoning, result: ClusterResult, awards: award.Award, level: str
 ) -> Iterator[tuple[int, LostPlace]]:
     """Yield each time that an award lost its place or its nomination, with the position."""
-    season, unit = own.code(1), own.code(2)
-    steps = own.judged(level)
-    if by_rank := _loss_by_rank(reckoning, result, own, level):
+    season, unit = awards.code(1), awards.code(2)
+    steps = awards.judged(level)
+    if by_rank := _loss_by_rank(reckoning, result, awards, level):
         yield by_rank
-    for ended in () if own.is_nominated(level) else own.past:
-        is_ended = type(ended.facts) is award.NominationEnded and ended.facts.level == level
-        if is_ended and any(r.order < ended.order for r in steps[1:]):
-            for one in _causes(decisions_in(reckoning, season, result.cluster), [ended]):
-                yield ended.position, LostPlace(unit, level, steps[-1], one, one, is_by_rank=False)
+    for event in () if awards.is_nominated(level) else awards.past:
+        is_ended = type(event.facts) is award.NominationEnded and event.facts.level == level
+        if is_ended and any(r.order < event.order for r in steps[1:]):
+            for cause in _causes(decisions_in(reckoning, season, result.cluster), [event]):
+                yield (
+                    event.position,
+                    LostPlace(unit, level, steps[-1], cause, cause, is_by_rank=False),
+                )
 
 
 def _loss_by_rank(
-    reckoning: Reckoning, result: ClusterResult, own: award.Award, level: str
+    reckoning: Reckoning, result: ClusterResult, awards: award.Award, level: str
 ) -> tuple[int, LostPlace] | None:
     """Return when and how an award lost its place; None if it has it, or never had it."""
-    season, unit, cluster = own.code(1), own.code(2), result.cluster
+    season, unit, cluster = awards.code(1), awards.code(2), result.cluster
     places = result.placing.awards.get(level) if result.has_places else None
     if not places or unit in places.inside:
         return None
     is_overtaken = _is_overtaken(result, unit, level)
-    steps = own.judged(level)
+    steps = awards.judged(level)
     is_unfit = not is_overtaken and _is_unfit(result, unit, level)
     if not (is_overtaken or is_unfit or decisions_in(reckoning, season, cluster)):
         return None
-    moments = (at for step in reversed(steps) for at in (_typed_at(step), step.on))
-    earlier = (_places_at(reckoning, season, cluster, at).get(level) for at in moments)
+    moments = (moment for step in reversed(steps) for moment in (_typed_at(step), step.on))
+    earlier = (_places_at(reckoning, season, cluster, moment).get(level) for moment in moments)
     # A tie that was open at the step, and still is, has taken nothing.
     if not any(
-        unit in then.inside or unit in {*then.contending} - {*places.contending}
-        for then in filter(None, earlier)
+        unit in past_places.inside or unit in {*past_places.contending} - {*places.contending}
+        for past_places in filter(None, earlier)
     ):
         return None
     losses = [m for m in _moves(reckoning, season, cluster) if m.unit == unit and level in m.lost]
     # The replay has no loss if the paper that gave the place was typed after the one that took it.
     if not losses:
-        lost = LostPlace(unit, level, steps[-1], steps[-1], None, is_by_rank=True)
-        return (_typed_at(steps[0]), lost) if is_overtaken else None
+        loss = LostPlace(unit, level, steps[-1], steps[-1], None, is_by_rank=True)
+        return (_typed_at(steps[0]), loss) if is_overtaken else None
     _, move, decision = losses[-1]
     # A vote or a grant that moves a place is the offices' own choice, not news to them.
     grounds = [r for r in move.events if not award.Award.owns(r.stream)]
     if not (decision or ((is_overtaken or is_unfit) and grounds)):
         return None
     cause = decision or grounds[0]
-    lost = LostPlace(unit, level, steps[-1], cause, decision, is_by_rank=True)
-    return move.position, lost._replace(is_unfit=is_unfit and not decision)
+    loss = LostPlace(unit, level, steps[-1], cause, decision, is_by_rank=True)
+    return move.position, loss._replace(is_unfit=is_unfit and not decision)
 
 
 def _is_unfit(result: ClusterResult, unit: str, level: str) -> bool:
@@ -282,17 +289,19 @@ def _places_at(
     earlier = {}
     for stream, history in histories.items():
         if isinstance(moment, int):
-            kept = [r for r in history if r.position <= moment]
+            events = [r for r in history if r.position <= moment]
         else:
-            kept = [r for r in history if not happened_after(r, moment) or _is_declaration(r)]
-        if len(kept) < len(history) and not Season.owns(stream):
-            earlier[stream] = kept
+            events = [r for r in history if not happened_after(r, moment) or _is_declaration(r)]
+        if len(events) < len(history) and not Season.owns(stream):
+            earlier[stream] = events
     result = today
     if not all(map(award.Award.owns, earlier)) or (
         earlier and decisions_in(reckoning, season, cluster)
     ):
-        then = result_of(season, cluster, today.members, today.rules, {**histories, **earlier})
-        result = replace(today, units=then.units, guidance=then.guidance)
+        past_result = result_of(
+            season, cluster, today.members, today.rules, {**histories, **earlier}
+        )
+        result = replace(today, units=past_result.units, guidance=past_result.guidance)
     return result.placing.awards if result.has_places else {}
 
 

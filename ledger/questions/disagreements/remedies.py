@@ -75,8 +75,8 @@ class Ruling(NamedTuple):
     @property
     def is_in_words(self) -> bool:
         """Whether it departs from both sides, and only its words say how."""
-        named = self.effects or self.order or self.chosen or self.level
-        return self.outcome == "OTHERWISE" and not named
+        specifics = self.effects or self.order or self.chosen or self.level
+        return self.outcome == "OTHERWISE" and not specifics
 
 
 class Upheld(NamedTuple):
@@ -135,7 +135,7 @@ class DisputeRemedy:
             return None
         # A head whose term has ended still answers.
         former = OwedTold(role=Role.MEMBER.value, role_name=Role.MEMBER.viet, code=body)
-        return next((one for one in (self.head, self.clerk) if one.code == body), former)
+        return next((office for office in (self.head, self.clerk) if office.code == body), former)
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield what that body owes."""
@@ -163,18 +163,18 @@ class DisputeRemedy:
         outcome = self.state.outcome_of(effects)
         if outcome != "OTHERWISE":
             return outcome
-        if (claimed := self.state.claimed) is not None:
+        if (claim := self.state.claimed) is not None:
             figures = self._disputed_figure(effects)
-            return "ACCEPTED" if figures and figures[1] == claimed else outcome
+            return "ACCEPTED" if figures and figures[1] == claim else outcome
         if self.unit != self.matter.raised_by:
             is_met = self._is_on_reprimand and sum(self._gains(effects).values()) < 0
             return "ACCEPTED" if is_met else outcome
-        voted = self.state.ballot
-        motion = voted.motion if voted and voted.ballot.carried else None
+        vote = self.state.ballot
+        motion = vote.motion if vote and vote.ballot.carried else None
         is_met = any(
-            back >= sum(cost.lost for cost in costs) > 0
+            refund >= sum(cost.lost for cost in costs) > 0
             or (motion and motion.outcome == "ACCEPTED")
-            for back, costs in self._returned(effects)
+            for refund, costs in self._refunds(effects)
         )
         return "ACCEPTED" if is_met else outcome
 
@@ -182,15 +182,13 @@ class DisputeRemedy:
         """Return whether a ruling moves the points in the direction asked for, but less far."""
         if ruling.outcome != "OTHERWISE":
             return False
-        if (claimed := self.state.claimed) is None:
+        if (claim := self.state.claimed) is None:
             return any(
-                back < sum(cost.lost + cost.returned for cost in costs)
-                for back, costs in self._returned(ruling.effects)
+                refund < sum(cost.lost + cost.returned for cost in costs)
+                for refund, costs in self._refunds(ruling.effects)
             )
         figures = self._disputed_figure(ruling.effects)
-        return figures is not None and min(figures[0], claimed) < figures[1] < max(
-            figures[0], claimed
-        )
+        return figures is not None and min(figures[0], claim) < figures[1] < max(figures[0], claim)
 
     def _disputed_figure(self, effects: Sequence[Effect]) -> tuple[Decimal, Decimal] | None:
         """Return the disputed points before and after a decision; None if it does not set them.
@@ -213,8 +211,8 @@ class DisputeRemedy:
             return None
         parts = changes.keys() & codes_below(card.groups, code)
         outermost = parts.difference(*(codes_below(card.groups, part) for part in parts))
-        gained = sum(changes[part][1] - changes[part][0] for part in outermost)
-        return (figure, figure + gained) if parts else None
+        gain = sum(changes[part][1] - changes[part][0] for part in outermost)
+        return (figure, figure + gain) if parts else None
 
     def _is_own_decision(self, event: AnyRecorded) -> bool:
         facts = event.facts
@@ -227,10 +225,10 @@ class DisputeRemedy:
 
     def _gains(self, effects: Sequence[Effect]) -> dict[str, Decimal]:
         """Return by criterion the points that a decision adds to the unit; negative for a cut."""
-        own = (e for e in effects if e.unit == self.unit)
-        return {e.criterion: e.after - e.before for e in own if e.before is not None}
+        on_unit = (e for e in effects if e.unit == self.unit)
+        return {e.criterion: e.after - e.before for e in on_unit if e.before is not None}
 
-    def _returned(self, effects: Sequence[Effect]) -> Iterator[tuple[Decimal, list[LineCost]]]:
+    def _refunds(self, effects: Sequence[Effect]) -> Iterator[tuple[Decimal, list[LineCost]]]:
         """Yield the points given back and the costs, for each reprimand that a unit contests.
 
         Unless the unit named one, it contests those on the disputed criterion, or else any.
@@ -244,22 +242,26 @@ class DisputeRemedy:
             return
         code = matter.criterion or ""
         card = with_group(self.read, self.read.state(Scorecard, self.season, self.unit), code)
-        contested = {code, *codes_below(card.groups, code)}
+        criteria = {code, *codes_below(card.groups, code)}
         for paper in reprimands_in(self.read, self.season, {self.unit}):
-            costs = [cost for cost in paper.lines if not code or cost.criterion in contested]
-            back = sum((gains.get(cost.criterion, Decimal(0)) for cost in costs), Decimal(0))
-            if back > 0 and (self.fact is None or paper.forwarded == self.fact.position):
-                yield back, costs
+            costs = [cost for cost in paper.lines if not code or cost.criterion in criteria]
+            refund = sum((gains.get(cost.criterion, Decimal(0)) for cost in costs), Decimal(0))
+            if refund > 0 and (self.fact is None or paper.forwarded == self.fact.position):
+                yield refund, costs
 
     @property
     def _is_on_reprimand(self) -> bool:
         return bool(self.fact and ReprimandBatch.owns(self.fact.stream))
 
-    def outcome_by(self, chosen: str) -> Outcome:
+    def outcome_by(self, chosen_unit: str) -> Outcome:
         """Return the outcome of a decision that names a nominee or leader."""
-        if chosen == self.matter.instead:
+        if chosen_unit == self.matter.instead:
             return "ACCEPTED"
-        return "STANDS" if chosen == self.matter.unit and not self.was_carried_out else "OTHERWISE"
+        return (
+            "STANDS"
+            if chosen_unit == self.matter.unit and not self.was_carried_out
+            else "OTHERWISE"
+        )
 
     @property
     def was_carried_out(self) -> bool:
@@ -304,36 +306,42 @@ class DisputeRemedy:
     @property
     def ruled(self) -> Ruling:
         """What that decision ruled."""
-        e = self.decision.facts
-        return Ruling(e.outcome, e.effects, chosen=e.chosen, level=e.chosen_level)
+        facts = self.decision.facts
+        return Ruling(facts.outcome, facts.effects, chosen=facts.chosen, level=facts.chosen_level)
 
     @property
     def _is_fact_void(self) -> bool:
-        named = self.state.past[0].facts.disputed
-        return bool(named and self.read.chosen([named])[0].topic.startswith(OUTSIDE_FACTS))
+        position = self.state.past[0].facts.disputed
+        return bool(position and self.read.chosen([position])[0].topic.startswith(OUTSIDE_FACTS))
 
 
 class PointsRemedy(DisputeRemedy):
     """The decision sets the points. If it gives back all that a reprimand cost, it is referred."""
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
-        """Return who forwarded such a reprimand."""
+        """Return the body that forwarded a reprimand whose whole cost the ruling gives back."""
         papers = returned_papers(after, self.state, ruling.effects)
         return next((r.whose for r in self.read.chosen([p.forwarded for p in papers])), None)
 
     def request(self, ruling: Ruling) -> str:
         """Ask it to look at the reprimand again."""
-        named = ", ".join(f"«{paper.printed}»" for paper in self.reprimands(ruling))
-        papers = named or both("văn bản phê bình, nhắc nhở", "the reprimand")
+        titles = ", ".join(f"«{paper.printed}»" for paper in self.reprimands(ruling))
+        papers = titles or both("văn bản phê bình, nhắc nhở", "the reprimand")
         return phrase("xem xét lại {papers} đã làm căn cứ trừ điểm", papers=papers)
 
     def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
-        """Return those that the decision left without cost, also after they are withdrawn."""
+        """Return the reprimands that the decision left without cost, even if since withdrawn."""
         units = {effect.unit for effect in ruling.effects}
-        events = (r for unit in units for r in self.read.state(Scorecard, self.season, unit).past)
-        own = {r.position for r in events if vars(r.facts).get("dispute") == self.state.stream}
-        papers = reprimands_in(self.read, self.season, units) if own else ()
-        return [paper.document for paper in papers if paper.ended in own]
+        events = (
+            event for unit in units for event in self.read.state(Scorecard, self.season, unit).past
+        )
+        positions = {
+            event.position
+            for event in events
+            if vars(event.facts).get("dispute") == self.state.stream
+        }
+        papers = reprimands_in(self.read, self.season, units) if positions else ()
+        return [paper.document for paper in papers if paper.ended in positions]
 
     def awaited(self) -> OwedTold | None:
         """Return that body, while the reprimand stands."""
@@ -344,15 +352,15 @@ class PointsRemedy(DisputeRemedy):
         return next((body_of(r) for r in batches if r.whose == self.state.awaits), None)
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
-        """Yield one for each such reprimand."""
+        """Yield a debt for each of the body's reprimands whose whole cost was given back."""
         for paper in returned_papers(self.read, self.state, self.decision.facts.effects):
             if self.read.chosen([paper.forwarded])[0].whose == body.code:
-                asked = {"season": paper.season, "batch": paper.batch, "code": paper.code}
-                asked["units"] = paper.unit
+                arguments = {"season": paper.season, "batch": paper.batch, "code": paper.code}
+                arguments["units"] = paper.unit
                 yield debt(
                     says="Hội đồng đã trả lại hết điểm trừ theo văn bản phê bình, nhắc nhở",
                     step=f"thu hồi «{paper.document.printed}» đối với đơn vị này, {_KEEP}",
-                    ways=(OwedAct("reprimand.withdraw", asked), self.answer),
+                    ways=(OwedAct("reprimand.withdraw", arguments), self.answer),
                     fact=paper.forwarded,
                 )  # fmt: skip
 
@@ -377,7 +385,7 @@ class AnsweredRemedy(DisputeRemedy, ABC):
 
     @abstractmethod
     def ways(self, body: OwedTold) -> Iterator[OwedAct]:
-        """Yield those acts."""
+        """Yield the commands that may have to be run before `body` answers."""
 
 
 class CriterionRemedy(AnsweredRemedy):
@@ -425,8 +433,8 @@ class UnnamedRemedy(AnsweredRemedy):
         if self.unit != self.matter.raised_by:
             yield OwedAct("conduct.find-shortcoming", unit, council)
             return
-        for code, found in self.read.state(Conduct, self.season, self.unit).shortcomings.items():
-            if found.counts:
+        for code, finding in self.read.state(Conduct, self.season, self.unit).shortcomings.items():
+            if finding.counts:
                 yield OwedAct("conduct.withdraw-shortcoming", unit | {"shortcoming": code}, council)
 
 
@@ -456,10 +464,10 @@ class TieRemedy(AnsweredRemedy):
             document=ruling.document, reason=ruling.reason, rules=self.leaders.rules,
         )  # fmt: skip
 
-        def ordered(guidance: Guidance) -> list[Event]:
-            return [tie(guidance, level=level, units=among) for level, among in orders.items()]
+        def decide_ties(guidance: Guidance) -> list[Event]:
+            return [tie(guidance, level=level, units=units) for level, units in orders.items()]
 
-        return [Act(Guidance, Guidance.stream_id(self.season), ordered)] if orders else []
+        return [Act(Guidance, Guidance.stream_id(self.season), decide_ties)] if orders else []
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return nobody if there is a tie: to order it is the council's own task."""
@@ -510,7 +518,7 @@ class ReferralRemedy(DisputeRemedy):
         return phrase("xem xét lại {fact} đối với {unit}", fact=self._called, unit=self.unit)
 
     def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
-        """Return the disputed ones."""
+        """Return the disputed reprimand documents."""
         del ruling
         return [paper.document for paper in self._papers]
 
@@ -521,11 +529,11 @@ class ReferralRemedy(DisputeRemedy):
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield the change of the fact, or else the answer."""
-        who = self.clerk if self._is_clerks else body
+        debtor = self.clerk if self._is_clerks else body
         yield debt(
             says=f"Hội đồng đề nghị xem xét lại {self._called}", step=f"xem xét lại, {_KEEP}",
-            ways=(self._revising(), replace(self.answer, by=None if who == body else body)),
-            fact=self.fact.position, debtor=who,
+            ways=(self._revision_act(), replace(self.answer, by=None if debtor == body else body)),
+            fact=self.fact.position, debtor=debtor,
         )  # fmt: skip
 
     def upheld(self) -> Upheld | None:
@@ -535,8 +543,11 @@ class ReferralRemedy(DisputeRemedy):
             papers = reprimands_in(self.read, self.season, {self.unit})
             costs = [cost for p in papers if p.forwarded == fact.position for cost in p.lines]
             lines = {cost.criterion for cost in costs}
-            back = {c: sum((n.lost for n in costs if n.criterion == c), Decimal(0)) for c in lines}
-            return Upheld("nếu được thu hồi và trả lại điểm", returned=back)
+            refund = {
+                line: sum((cost.lost for cost in costs if cost.criterion == line), Decimal(0))
+                for line in lines
+            }
+            return Upheld("nếu được thu hồi và trả lại điểm", returned=refund)
         if not PartyRating.owns(fact.stream):
             past = self.read.state(Conduct, self.season, self.unit).past
             case = [r for r in past if vars(r.facts).get("code") == facts["code"]]
@@ -546,8 +557,8 @@ class ReferralRemedy(DisputeRemedy):
         level, label = levels[0], "nếu được xếp loại cao nhất"
         if self.unit != self.matter.raised_by:
             level, label = levels[: levels.index(facts[name]) + 2][-1], "nếu bị hạ một mức xếp loại"
-        rated = fact.facts.model_copy(update={name: level})
-        return Upheld(label, [Act(PartyRating, fact.stream, lambda _: rated)], without=[fact])
+        rating = fact.facts.model_copy(update={name: level})
+        return Upheld(label, [Act(PartyRating, fact.stream, lambda _: rating)], without=[fact])
 
     @property
     def _papers(self) -> list[Any]:
@@ -556,8 +567,8 @@ class ReferralRemedy(DisputeRemedy):
 
     @property
     def _called(self) -> str:
-        own = (f"«{paper.document.printed}»" for paper in self._papers)
-        return ", ".join(own) or phrase(
+        titles = (f"«{paper.document.printed}»" for paper in self._papers)
+        return ", ".join(titles) or phrase(
             "việc {event_name}", event_name=phrase(self.fact.facts.viet_name)
         )
 
@@ -566,19 +577,19 @@ class ReferralRemedy(DisputeRemedy):
         """Whether only the standing body can change it, whoever signed its paper."""
         return Conduct.owns(self.fact.stream) and self.fact.author.role is Role.STANDING_BODY
 
-    def _revising(self) -> OwedAct:
+    def _revision_act(self) -> OwedAct:
         fact, facts = self.fact, vars(self.fact.facts)
         act, name = _REVISED_BY[fact.topic.rpartition(".")[0]]
-        own = fact.stream.split("/")[-1]
+        stream_code = fact.stream.split("/")[-1]
         if code := facts.get("code"):
             stead = {"on_behalf_of": fact.on_behalf_of or ""} if self._is_clerks else {}
-            return OwedAct(act, {"unit": own, name: code} | stead)
+            return OwedAct(act, {"unit": stream_code, name: code} | stead)
         if rater := facts.get("rated_by"):
             body = facts.get("rated_by_body") or ""
-            return OwedAct(act, {name: own, "rated_by": rater, "rated_by_body": body})
+            return OwedAct(act, {name: stream_code, "rated_by": rater, "rated_by_body": body})
         codes = [paper.code for paper in self._papers]
-        asked = {name: own} | ({"units": self.unit} if codes else {})
-        return OwedAct(act, asked | ({"code": codes[0]} if len(codes) == 1 else {}))
+        arguments = {name: stream_code} | ({"units": self.unit} if codes else {})
+        return OwedAct(act, arguments | ({"code": codes[0]} if len(codes) == 1 else {}))
 
 
 class ShortcomingRemedy(ReferralRemedy):
@@ -587,11 +598,11 @@ class ShortcomingRemedy(ReferralRemedy):
     def parts(self, ruling: Ruling) -> Parts:
         """Return the withdrawal."""
         code, stream = self.fact.facts.code, self.fact.stream
-        found = self.read.state(Conduct, self.season, self.unit).shortcomings[code]
+        finding = self.read.state(Conduct, self.season, self.unit).shortcomings[code]
         withdraw = partial(
             Conduct.withdraw_shortcoming, code=code, document=ruling.document, reason=ruling.reason
         )
-        is_due = ruling.outcome == "ACCEPTED" and not found.withdrawn
+        is_due = ruling.outcome == "ACCEPTED" and not finding.withdrawn
         return [Act(Conduct, stream, withdraw)] if is_due else []
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
@@ -658,12 +669,12 @@ class RivalRemedy(ReferralRemedy):
         if not (step and self._award.granted(level := step.facts.level)):
             yield debt(says=says, step="thực hiện xong mới trả lời Hội đồng", ways=(self.answer,))
             return
-        who, stead = grantor_of(self.leaders, step)
+        debtor, stead = grantor_of(self.leaders, step)
         cancel = OwedAct("award.cancel", {"unit": self.unit, "level": level} | stead)
         yield debt(
-            says=says, level=level, fact=step.position, debtor=who,
+            says=says, level=level, fact=step.position, debtor=debtor,
             step=f"hủy quyết định tặng, {_KEEP}",
-            ways=(cancel, replace(self.answer, by=None if who == body else body)),
+            ways=(cancel, replace(self.answer, by=None if debtor == body else body)),
         )  # fmt: skip
 
     def upheld(self) -> None:
@@ -675,11 +686,11 @@ class RivalRemedy(ReferralRemedy):
 
     def _contested(self, ruling: Ruling) -> AnyRecorded | None:
         """Return the last step of the highest award that is granted, or else under way."""
-        own = self._award
-        levels = self.leaders.rules.in_order(filter(own.stages_in_quota, own.levels))
-        level = next(filter(own.granted, levels), next(iter(levels), None))
+        award = self._award
+        levels = self.leaders.rules.in_order(filter(award.stages_in_quota, award.levels))
+        level = next(filter(award.granted, levels), next(iter(levels), None))
         is_upheld = ruling.outcome == "ACCEPTED" and not ruling.effects
-        return own.judged(level)[-1] if level and is_upheld else None
+        return award.judged(level)[-1] if level and is_upheld else None
 
 
 class ChoiceRemedy(AnsweredRemedy):
@@ -688,7 +699,7 @@ class ChoiceRemedy(AnsweredRemedy):
     undone = "sổ"
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
-        """Return the standing body for such a ruling."""
+        """Return the standing body if the ruling chooses no unit and is only in words."""
         del after
         return self.clerk.code if ruling.is_in_words else None
 
@@ -712,7 +723,7 @@ class NominationRemedy(ChoiceRemedy):
             return []
         earlier = (matter.instead, *(vars(r.facts).get("chosen") for r in self.state.past))
         units = {matter.unit, *(earlier if self.was_carried_out else ())} - {
-            _wanted(matter, ruling)
+            _wanted_unit(matter, ruling)
         }
         end = partial(Award.end_nomination, level=level, document=ruling.document, rules=rules)
         return [
@@ -736,11 +747,11 @@ class NominationRemedy(ChoiceRemedy):
     def request(self, ruling: Ruling) -> str:
         """Ask the head to nominate."""
         name = self.leaders.rules.award_name
-        asked = [
+        texts = [
             phrase("{award} đối với {unit}", award=phrase(name(level)), unit=unit)
             for unit, level in self._asked(ruling)
         ]
-        return phrase("suy tôn {nominees}", nominees=asked) if asked else super().request(ruling)
+        return phrase("suy tôn {nominees}", nominees=texts) if texts else super().request(ruling)
 
     def awaited(self) -> OwedTold | None:
         """Return the head, until the units are nominated."""
@@ -769,12 +780,18 @@ class NominationRemedy(ChoiceRemedy):
 
     def _asked(self, ruling: Ruling) -> list[tuple[str, str]]:
         """Return the units that a ruling wants nominated, each with its award."""
-        both = (_wanted(self.matter, ruling), self.matter.level), (self.unit, ruling.level)
-        return [(u, of) for u, of in both if u and of and of in self.leaders.rules.requestable]
+        pairs = (_wanted_unit(self.matter, ruling), self.matter.level), (self.unit, ruling.level)
+        return [
+            (unit, level)
+            for unit, level in pairs
+            if unit and level and level in self.leaders.rules.requestable
+        ]
 
     def _nominees(self, ruling: Ruling) -> list[tuple[str, str]]:
         awards = partial(self.read.state, Award, self.season)
-        return [(unit, of) for unit, of in self._asked(ruling) if not awards(unit).stages(of)]
+        return [
+            (unit, level) for unit, level in self._asked(ruling) if not awards(unit).stages(level)
+        ]
 
 
 class LeaderRemedy(ChoiceRemedy):
@@ -785,20 +802,26 @@ class LeaderRemedy(ChoiceRemedy):
         # Imported here because «thidua explain» loads this module, and must start quickly.
         from ledger.questions.organising.coming_season import days_after  # noqa: PLC0415
 
-        unit, role, season = _wanted(self.matter, ruling), self.matter.role, self.matter.for_season
+        unit, role, season = (
+            _wanted_unit(self.matter, ruling),
+            self.matter.role,
+            self.matter.for_season,
+        )
         if not (unit and role and season and self.cluster):
             return []
         coming = self.read.state(Season, season)
-        this = self.read.state(Season, self.season)
-        first, last = days_after(this)
+        current = self.read.state(Season, self.season)
+        first, last = days_after(current)
         first, last = max(coming.starts_on or first, self.leaders.on), coming.ends_on or last
-        known = self.read.state(Cluster, self.cluster, undated=True)
-        is_assigned = any(t.what == (unit, role, season) for t in known.leadership.of(unit, first))
-        if is_assigned or unit not in known.roster(first):
+        cluster_state = self.read.state(Cluster, self.cluster, undated=True)
+        is_assigned = any(
+            term.what == (unit, role, season) for term in cluster_state.leadership.of(unit, first)
+        )
+        if is_assigned or unit not in cluster_state.roster(first):
             return []
         concurrent = (
             term
-            for term in known.leadership.terms
+            for term in cluster_state.leadership.terms
             if term.what.season in {season, None} and term.overlaps(first, last)
         )
         terms = [term for term in concurrent if role == term.what.role or unit == term.what.unit]
@@ -817,7 +840,7 @@ class LeaderRemedy(ChoiceRemedy):
                 unit, role, from_day=first, to_day=last, season=season, document=paper
             )
 
-        return [Act(Cluster, known.stream, lambda cluster: [*assign(cluster)])]
+        return [Act(Cluster, cluster_state.stream, lambda cluster: [*assign(cluster)])]
 
 
 REMEDIES: Mapping[str, type[DisputeRemedy]] = {
@@ -852,7 +875,7 @@ def remedy_of(
 
 
 def body_of(fact: AnyRecorded) -> OwedTold:
-    """Return whose fact it is."""
+    """Return the body to which a recorded fact belongs."""
     role = fact.author.role
     return OwedTold(role=role.value, role_name=role.viet, code=fact.whose or fact.by.body)
 
@@ -869,12 +892,12 @@ def nominating(
 ) -> OwedAct:
     """Return the act that nominates a unit, at the conference of the cluster's last nomination."""
     members = cluster_result(reckoning, season, cluster).staying if cluster else ()
-    steps = sorted((r for one in members for r in one.award.judged()), key=lambda r: r.order)
+    steps = sorted((r for member in members for r in member.award.judged()), key=lambda r: r.order)
     meetings = [stream for r in steps if (stream := vars(r.facts).get("meeting"))]
-    at = {"meeting": meetings[-1].rpartition("/")[2]} if meetings else {}
-    return OwedAct("award.nominate", {"unit": unit, "level": level} | at)
+    meeting = {"meeting": meetings[-1].rpartition("/")[2]} if meetings else {}
+    return OwedAct("award.nominate", {"unit": unit, "level": level} | meeting)
 
 
-def _wanted(matter: DisputeMatter, ruling: Ruling) -> str | None:
+def _wanted_unit(matter: DisputeMatter, ruling: Ruling) -> str | None:
     """Return the unit that a ruling wants nominated, or leading."""
     return ruling.chosen or (matter.instead if ruling.outcome == "ACCEPTED" else None)
