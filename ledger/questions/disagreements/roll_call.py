@@ -136,7 +136,8 @@ def _roll_call(
     cut: Cut | None,
 ) -> RollCall:
     _, season, meeting = recorded.stream.split("/")
-    council, bodies = ledger.state(Season, season).council, names_over_time(ledger, None, None)
+    council = ledger.state(Season, season).council
+    bodies = names_over_time(ledger, None, None)
     codes = [*held.members, held.chair, *filter(None, [held.secretary])]
     stored = ledger.names(council, codes) if to.sees(council) else {}
     with ledger.glancing() as connection:
@@ -147,9 +148,12 @@ def _roll_call(
     came |= dict.fromkeys(held.present, "PRESENT")
 
     def seat(code: str) -> Attendee:
-        own, attendance = stored.get(code), came.get(code)
+        own = stored.get(code)
+        attendance = came.get(code)
         if own and own.name:
-            title, was, now = own.title or "", then.get(code, own.name), known.get(code, own.name)
+            title = own.title or ""
+            was = then.get(code, own.name)
+            now = known.get(code, own.name)
             name = was if was == now else f"{was} (sau sửa là {now})"
             return Attendee(code=code, name=name, title=title, attendance=attendance, is_named=True)
         if code in bodies:

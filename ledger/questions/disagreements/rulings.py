@@ -188,7 +188,8 @@ def _view(
 ) -> RulingView:
     """Return the view; `sides` are the cluster without the ruling, and its result with it."""
     before, after = sides
-    moved, rules = shifts(before.result.placing, after.placing), before.rules
+    moved = shifts(before.result.placing, after.placing)
+    rules = before.rules
     said = effect_table(state_pairs(before.result, after, (s.unit for s in moved)), rules).lines()
     handed = tuple(handovers(moved, after.placing, rules))
     ended = [(units_of(r)[0], r.facts.level) for r in parts if type(r.facts) is NominationEnded]

@@ -135,7 +135,8 @@ def pending_claims(
     reckoning: Reckoning, dispute: Dispute, cluster: SupposedCluster
 ) -> tuple[PendingClaim, ...]:
     """Return the cluster's other open disagreements, with their best and worst ends for a unit."""
-    found, own = [], dispute.matter
+    own = dispute.matter
+    found = []
     for code, other in reckoning.states(Dispute, dispute.code(1)).items():
         matter = other.matter
         if not (matter and own) or other.is_closed or other.stream == dispute.stream:
@@ -144,7 +145,8 @@ def pending_claims(
         if not is_on_places or (matter.unit or matter.raised_by) not in cluster.result.units:
             continue
         unit, criterion = matter.unit or "", matter.criterion or ""
-        figure, valid = cluster.figure(unit, criterion), list[Decimal]()
+        figure = cluster.figure(unit, criterion)
+        valid: list[Decimal] = []
         voted = _voted_for(other, figure)
         if figure is not None:
             named = {points for points, _ in figures_spoken_of(other, figure)}
@@ -172,7 +174,8 @@ def stake_of(
         return DisputeStake()
     season, unit = dispute.code(1), matter.unit or matter.raised_by
     cluster = cluster or SupposedCluster(reckoning, season, unit)
-    claims, criterion = pending_claims(reckoning, dispute, cluster), matter.criterion or ""
+    claims = pending_claims(reckoning, dispute, cluster)
+    criterion = matter.criterion or ""
     cases = {case: _lines(claims, case, unit) for case in _CASES}
     remedy = remedy_in(reckoning, dispute, matter, cluster)
     if (standing := cluster.figure(matter.unit, criterion)) is not None:
@@ -210,7 +213,8 @@ def _two_ends(
     reckoning: Reckoning, remedy: DisputeRemedy, upheld: Upheld, cluster: SupposedCluster
 ) -> Callable[[Lines], Bands]:
     """Return the bands of a matter without a figure: it is rejected, or upheld."""
-    unit, coming = remedy.unit, supposed_parts(reckoning, upheld.parts)
+    unit = remedy.unit
+    coming = supposed_parts(reckoning, upheld.parts)
     changed = SupposedCluster(reckoning, remedy.season, unit, coming, upheld.without)
 
     def bands(lines: Lines) -> Bands:
@@ -221,7 +225,8 @@ def _two_ends(
                 (unit, line): (cluster.figure(unit, line) or 0) + points
                 for line, points in upheld.returned.items()
             }
-            lost, won = cluster.placing(lines), changed.placing({**lines, **back})
+            lost = cluster.placing(lines)
+            won = changed.placing({**lines, **back})
         ends = {"nếu xếp sau" if winner else "nếu giữ nguyên": lost, upheld.label: won}
         return {
             StakeBand(label=say, holdings=_held(cluster, end)): end for say, end in ends.items()
@@ -307,11 +312,11 @@ def _supposed(
     best, worst = cases.values()
     units = [*dict.fromkeys(unit for unit, line in best if best[unit, line] != worst[unit, line])]
     totals = {u: [cluster.member(u, at).score.figure for at in ({}, cases[case])] for u in units}
-    said = [
-        f"{unit} {'giữ' if now == then else 'lên' if then > now else 'còn'} {viet(then)} điểm"
-        for unit, (now, then) in totals.items()
-        if now is not None and then is not None
-    ]
+    said = []
+    for unit, (now, then) in totals.items():
+        if now is not None and then is not None:
+            verb = "giữ" if now == then else "lên" if then > now else "còn"
+            said.append(f"{unit} {verb} {viet(then)} điểm")
     if units[2:] or len(said) < len(units):
         return f"Nếu các ý kiến khác {'có' if case == 'BEST' else 'bất'} lợi nhất cho đơn vị"
     return f"Nếu {', '.join(said)}" if said else ""
@@ -321,7 +326,8 @@ def _bands(
     cluster: SupposedCluster, line: tuple[str, str], figures: Sequence[Decimal], others: Lines
 ) -> Bands:
     """Return the bands between a line's figures, by halving; more points never undo a change."""
-    lowest, highest = min(figures), max(figures)
+    lowest = min(figures)
+    highest = max(figures)
     at = cache(lambda points: cluster.placing({**others, line: points}))
     held = cache(lambda points: _held(cluster, at(points)))
 
@@ -377,16 +383,16 @@ def _with_differences(
         def whose(held: Holding, units: Sequence[str]) -> str:
             return ", ".join(one for one in units if (held.award, one) in differing)
 
-        parts = [
-            f"{tied} bằng điểm ở suất {held.name}"
-            if tied
-            else f"{inside} được xét {held.name}"
-            if held.unlimited
-            else f"{held.name} về {inside}"
-            for held in band.holdings
-            for inside, tied in ((whose(held, held.units), ""), ("", whose(held, held.tied)))
-            if inside or tied
-        ]
+        parts = []
+        for held in band.holdings:
+            if inside := whose(held, held.units):
+                parts.append(
+                    f"{inside} được xét {held.name}"
+                    if held.unlimited
+                    else f"{held.name} về {inside}"
+                )
+            if tied := whose(held, held.tied):
+                parts.append(f"{tied} bằng điểm ở suất {held.name}")
         has_any = any(any(held.has(unit)) for held in band.holdings)
         lacks = "không có suất" if placings[band].has_places else "không được xét"
         return "; ".join(parts if has_any else [*parts, f"{unit} {lacks} khen thưởng"])

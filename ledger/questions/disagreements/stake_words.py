@@ -25,7 +25,8 @@ def question_of(sheet: HearingSheet) -> str | None:
     """Return the question that the council really decides; None if no award hangs on it."""
     if not ((stake := sheet.stake).awards and stake.suppositions):
         return None
-    award, units = top_award(stake, stake.suppositions[0].bands[0]), rivals(stake)
+    award = top_award(stake, stake.suppositions[0].bands[0])
+    units = rivals(stake)
     if not units[1:]:
         return f"{units[0]} có được xét {award.name} không?"
     which = f"Suất {award.name}" if award.number else award.name[:1].upper() + award.name[1:]
@@ -70,7 +71,8 @@ def at_figure(stake: DisputeStake, points: Decimal) -> str:
 
 def winner(stake: DisputeStake, band: StakeBand) -> str:
     """Return who gets the highest award at stake in a band."""
-    held, units = top_award(stake, band), rivals(stake)
+    held = top_award(stake, band)
+    units = rivals(stake)
     if any(unit in held.tied for unit in units):
         return "bằng điểm"
     named = [unit for unit in units if unit in held.units]

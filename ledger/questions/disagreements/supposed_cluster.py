@@ -94,7 +94,8 @@ class SupposedCluster:
             card = with_group(self._read, card, figure.criterion)
         if not card.groups:
             return supposed_decision(card, figures)
-        known, decided = card.figures(Layer.COUNCIL), []
+        known = card.figures(Layer.COUNCIL)
+        decided = []
         for figure in sorted(figures, key=lambda one: inner_first(card.groups, one.criterion)):
             code, after = figure.criterion, figure.after
             if covers := card.groups.get(code):
@@ -109,7 +110,8 @@ class SupposedCluster:
 
     def tie_broken(self, lines: Lines, unit: str, *, wins: bool) -> Placing:
         """Return the same if a unit came first or last in its open tie; its rivals stay tied."""
-        placing, ahead = self.placing(lines), set[str]()
+        placing = self.placing(lines)
+        ahead: set[str] = set()
         for places in placing.awards.values():
             ahead |= {*places.inside}
             if unit in places.contending:

@@ -56,13 +56,15 @@ def interested_voters(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator
     """Yield a sentence for each voter whose unit is a party, or has an award at stake."""
     for recorded in (r for r in coming if isinstance(r.facts, CouncilBallotRecorded)):
         cast = [vote for vote in recorded.facts.votes if vote.unit and vote.opinion != "ASIDE"]
-        read, (season, code) = ledger.reckoning(), recorded.stream.split("/")[1:]
+        read = ledger.reckoning()
+        season, code = recorded.stream.split("/")[1:]
         points = recorded.facts.motion and recorded.facts.motion.points
         hanging = stake_of(read, read.state(Dispute, season, code), points).units if cast else ()
         rows = dispute_rows(ledger, read, season, code) if cast else ()
         interested = {*(party.code for row in rows for party in row.parties), *hanging}
         for vote in (one for one in cast if one.unit in interested):
-            [name], unit = _names(ledger, season, [vote.member]), names_now(ledger).get(vote.unit)
+            unit = names_now(ledger).get(vote.unit)
+            [name] = _names(ledger, season, [vote.member])
             hung = "; kết quả nhờ phiếu này, nên sẽ là dấu hiệu để thanh tra xem"
             counts = hung if vote.unit in recorded.facts.hung_on(interested) else ""
             yield f"{name} công tác tại {unit}, nơi có quyền lợi ở đây{counts}"

@@ -106,7 +106,8 @@ def card_page(
 ) -> CardPage:
     """Return a card with what stands around it. Unknown: there was no card by then."""
     of = card(ledger, season, unit, as_of, valid_on, whole=True)
-    of_season, of_award = Season.stream_id(season), Award.stream_id(season, unit)
+    of_season = Season.stream_id(season)
+    of_award = Award.stream_id(season, unit)
     until = Cut(of.cut.position)
     around = ledger.kept.cached(
         ("around cards", season),
@@ -178,7 +179,8 @@ def awards_on_card(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> tuple[AwardOnCard, ...]:
     """Return the awards that a unit was nominated, proposed or decided for; it may be none."""
-    stream, card = Award.stream_id(season, unit), Scorecard.stream_id(season, unit)
+    stream = Award.stream_id(season, unit)
+    card = Scorecard.stream_id(season, unit)
     histories, _, _ = ledger.histories([stream, card], as_of, valid_on)
     rules = rules_at_hand(ledger, season, valid_on)
     return _awards(Award.folded(stream, histories[stream]), rules, histories[card])
