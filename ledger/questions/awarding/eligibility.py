@@ -155,45 +155,45 @@ class Lowered(Value):
     """The codes of `award` and of all lower awards."""
 
 
-def fits_lowered(verdict: VerdictTold, lowered: Lowered | None) -> bool:
+def fits_lowered(verdict: VerdictTold, downgrade: Lowered | None) -> bool:
     """Return whether a DOWNGRADED verdict can be disregarded, as the unit was downgraded already.
 
     That is so if the requested award is no higher than the award to which the unit's nomination was
-    lowered. `lowered` is None if no nomination was lowered.
+    lowered. `downgrade` is None if no nomination was lowered.
     """
-    if lowered is None or verdict.headline != "DOWNGRADED":
+    if downgrade is None or verdict.headline != "DOWNGRADED":
         return False
-    return verdict.requested in lowered.fitting
+    return verdict.requested in downgrade.fitting
 
 
-def verdict_tone(verdict: VerdictTold, lowered: Lowered | None = None) -> str:
+def verdict_tone(verdict: VerdictTold, downgrade: Lowered | None = None) -> str:
     """Return the CSS class with which a page displays a verdict.
 
     It is "eligible" if the award fits a nomination that was already downgraded, and "lower" if the
     unit gets a lesser award or ranks too low. Otherwise it is the headline in lower case.
     """
-    if fits_lowered(verdict, lowered):
+    if fits_lowered(verdict, downgrade):
         return "eligible"
     outside = verdict.name and any(f.ground == _PLACE for f in verdict.findings)
     less = verdict.award and not verdict.requested_met
     return "lower" if outside or less else verdict.headline.lower()
 
 
-def verdict_words(verdict: VerdictTold, lowered: Lowered | None = None) -> str:
+def verdict_words(verdict: VerdictTold, downgrade: Lowered | None = None) -> str:
     """Describe a verdict in plain Vietnamese, for both web pages and the command line.
 
-    Pass `lowered` if the unit's nomination was already downgraded once (B.III.1.2-3).
+    Pass `downgrade` if the unit's nomination was already downgraded once (B.III.1.2-3).
     """
-    said = HEADLINES[verdict.headline].capitalize()
-    if fits_lowered(verdict, lowered):
+    headline = HEADLINES[verdict.headline].capitalize()
+    if fits_lowered(verdict, downgrade):
         return "Được xét mức này, không hạ thêm"
     if verdict.says or verdict.award is None or verdict.requested_met:
-        return verdict.says or said
+        return verdict.says or headline
     award = award_words.AWARDS[verdict.award]
     if verdict.headline == "ELIGIBLE":
         return f"Chưa đủ điều kiện; chỉ được xét {award}"
-    missed = "Chưa đủ điều kiện; hạ" if verdict.merit != verdict.requested else "Hạ"
-    return f"{missed} một mức, còn {award}"
+    opening = "Chưa đủ điều kiện; hạ" if verdict.merit != verdict.requested else "Hạ"
+    return f"{opening} một mức, còn {award}"
 
 
 class Eligibility(Answer):
@@ -245,11 +245,11 @@ def eligibility(
 
     Raises Unknown if nothing was recorded about the unit in that season by the requested time.
     """
-    known, around = _known(ledger, season, [unit], as_of, valid_on)
-    if unit not in known:
-        season_at(ledger, season, around.cut)
+    facts_by_unit, context = _load_facts(ledger, season, [unit], as_of, valid_on)
+    if unit not in facts_by_unit:
+        season_at(ledger, season, context.cut)
         raise nothing_about(unit, season)
-    return _judged(ledger, season, unit, known[unit], around)
+    return _build_eligibility(ledger, season, unit, facts_by_unit[unit], context)
 
 
 def eligibilities(
@@ -264,8 +264,12 @@ def eligibilities(
 
     Units about which nothing was recorded by then are omitted.
     """
-    known, around = _known(ledger, season, units, as_of, valid_on)
-    return [_judged(ledger, season, u, known[u], around) for u in units if u in known]
+    facts_by_unit, context = _load_facts(ledger, season, units, as_of, valid_on)
+    return [
+        _build_eligibility(ledger, season, unit, facts_by_unit[unit], context)
+        for unit in units
+        if unit in facts_by_unit
+    ]
 
 
 def eligibilities_at(
@@ -282,9 +286,9 @@ def eligibilities_at(
     That query must have used the same `as_of` and `valid_on`. They are tried first, since reading
     the present is fastest. If events were recorded in between, the query is rerun at `position`.
     """
-    found = eligibilities(ledger, season, units, as_of=as_of, valid_on=valid_on)
-    if all(one.as_of.position == position for one in found):
-        return found
+    results = eligibilities(ledger, season, units, as_of=as_of, valid_on=valid_on)
+    if all(result.as_of.position == position for result in results):
+        return results
     return eligibilities(ledger, season, units, as_of=position, valid_on=valid_on)
 
 
@@ -299,16 +303,16 @@ def is_unverified(ledger: Ledger, answer: Eligibility) -> bool:
     reckoning = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
     # Only the awards are read, so another unit's damaged scorecard does not change the answer.
     clusters = rosters(reckoning, answer.season, reckoning.valid_on).values()
-    members = next((of for of in clusters if (answer.unit, None) in of), ())
+    members = next((roster for roster in clusters if (answer.unit, None) in roster), ())
     awards = (
         reckoning.state(Award, answer.season, unit) for unit, left_on in members if not left_on
     )
     return any(award.granted(level) for award in awards for level in award.decisions)
 
 
-def _known(
+def _load_facts(
     ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
-) -> tuple[Mapping[str, KnownFacts], _Around]:
+) -> tuple[Mapping[str, KnownFacts], _SeasonContext]:
     """Load each unit's eligibility data, and the season context that the units share.
 
     Units without data are omitted. The present is read from the read model, and the past is folded
@@ -319,14 +323,14 @@ def _known(
         with ledger.glancing() as connection:
             now = known_now(connection, season, units)
         ledger.kept.expect_complete(mark=now.deletion_mark)
-        around = _Around(ledger, season, AsOf(now.position, now.recorded_at), None)
+        context = _SeasonContext(ledger, season, AsOf(now.position, now.recorded_at), None)
         if not now.is_disputed:
-            around.referrals = {}  # avoids reading all of the season's disputes
+            context.referrals = {}  # avoids reading all of the season's disputes
         if not now.may_have_left:
-            around.departures = {}
-        return now.known, around
+            context.departures = {}
+        return now.known, context
     ledger.kept.expect_complete()
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, point = ledger.cut(as_of, valid_on)
     streams = {unit: own_streams(season, unit) for unit in units}
     histories = ledger.journal.histories(sorted(set[str]().union(*streams.values())), cut)
     ratings = ledger.journal.below(PartyRating.stream_prefix(season), until=cut)
@@ -334,21 +338,21 @@ def _known(
         for unit in streams.keys() & {unit for event in history for unit in event.facts.concerns()}:
             streams[unit].append(stream)
     histories |= ratings
-    known = {}
-    for unit, about in streams.items():
-        if facts := known_in_memory({s: histories[s] for s in about}, season, unit):
-            known[unit] = facts
-    around = _Around(ledger, season, at, valid_on)
-    around.conflicts = conflicts_in(around.read(), season, known)
-    return known, around
+    facts_by_unit = {}
+    for unit, unit_streams in streams.items():
+        if facts := known_in_memory({s: histories[s] for s in unit_streams}, season, unit):
+            facts_by_unit[unit] = facts
+    context = _SeasonContext(ledger, season, point, valid_on)
+    context.conflicts = conflicts_in(context.read(), season, facts_by_unit)
+    return facts_by_unit, context
 
 
-class _Around:
+class _SeasonContext:
     """The season data that several units share at one point in time; each part is loaded lazily."""
 
-    def __init__(self, ledger: Ledger, season: str, at: AsOf, valid_on: date | None) -> None:
+    def __init__(self, ledger: Ledger, season: str, point: AsOf, valid_on: date | None) -> None:
         self._ledger, self._season = ledger, season
-        self.at, self.cut = at, Cut(at.position, valid_on)
+        self.at, self.cut = point, Cut(point.position, valid_on)
         self._read: Reckoning | None = None
         self.conflicts: Mapping[str, tuple[GroundConflict, ...]] = {}
         """Conflicts by unit. Set only for data folded from events, which has no conflict marks."""
@@ -374,61 +378,63 @@ class _Around:
         stream = Season.stream_id(self._season)
         histories = self._ledger.journal.below(REGULATIONS, stream, until=self.cut)
         council = Season.folded(stream, histories.get(stream, ())).council
-        issued = {s: past for s, past in histories.items() if s.startswith(REGULATIONS)}
-        return self._ledger.regulations.successors(issued, council)
+        issuances = {s: past for s, past in histories.items() if s.startswith(REGULATIONS)}
+        return self._ledger.regulations.successors(issuances, council)
 
 
-def _judged(
-    ledger: Ledger, season: str, unit: str, known: KnownFacts, around: _Around
+def _build_eligibility(
+    ledger: Ledger, season: str, unit: str, known_facts: KnownFacts, context: _SeasonContext
 ) -> Eligibility:
     """Apply the regulation to a unit's loaded data, and build its full eligibility result."""
-    cut = around.cut
-    of = case(known, cut.valid_on)
-    rules = ledger.regulations.by_id(of.regulation)
-    found = tuple(verdicts(of, rules))
-    cost = _cost(ledger, season, unit, found, cut)
+    cut = context.cut
+    unit_case = case(known_facts, cut.valid_on)
+    rules = ledger.regulations.by_id(unit_case.regulation)
+    unit_verdicts = tuple(verdicts(unit_case, rules))
+    cost = _double_deductions(ledger, season, unit, unit_verdicts, cut)
     placing = successor = None
     confirmations: tuple[ConfirmationView, ...] = ()
     if not rules.is_shipped:
         if depends_on_cluster(rules) and (
-            result := result_around(around.read(), season, unit, rules)
+            result := result_around(context.read(), season, unit, rules)
         ):
             placing = result.placing
-        successor = around.successors.get(rules.id)
-        confirmations = _confirmations(of.facts, rules)
-    unrated = rules.party_levels and not of.facts.party_rating
+        successor = context.successors.get(rules.id)
+        confirmations = _confirmations(unit_case.facts, rules)
+    lacks_rating = rules.party_levels and not unit_case.facts.party_rating
     grade = grade_findings = None
     if rules.grades:
-        computed = placing.grades[unit] if placing else grade_of(of.facts, rules)
-        grade = grade_of_unit(computed, of.facts, rules, placing)
-        grade_findings = _finding_views(computed.findings, None)
+        grade_verdict = placing.grades[unit] if placing else grade_of(unit_case.facts, rules)
+        grade = grade_of_unit(grade_verdict, unit_case.facts, rules, placing)
+        grade_findings = _finding_views(grade_verdict.findings, None)
     return Eligibility(
-        as_of=cut_view(around.at),
+        as_of=cut_view(context.at),
         valid_on=cut.valid_on,
         season=season,
         unit=unit,
-        points=of.facts.points,
-        layer=of.layer,
-        lacking=of.lacking,
-        party_rating=of.facts.party_rating,
-        party_basis=around.bases.of(unit, rules) if unrated else None,
-        regulation=of.regulation,
-        regulation_since=of.since,
-        regulation_status=status_on(rules, of.day, successor),
-        position=of.position,
-        verdicts=verdict_views(found, rules, placing, unit, cost),
-        under_previous=_under_previous(ledger, of, found) if of.previous else None,
-        lowered=_lowered(ledger, (season, unit), found, rules, cut),
-        out_of=of.facts.scale,
+        points=unit_case.facts.points,
+        layer=unit_case.layer,
+        lacking=unit_case.lacking,
+        party_rating=unit_case.facts.party_rating,
+        party_basis=context.bases.of(unit, rules) if lacks_rating else None,
+        regulation=unit_case.regulation,
+        regulation_since=unit_case.since,
+        regulation_status=status_on(rules, unit_case.day, successor),
+        position=unit_case.position,
+        verdicts=verdict_views(unit_verdicts, rules, placing, unit, cost),
+        under_previous=_under_previous(ledger, unit_case, unit_verdicts)
+        if unit_case.previous
+        else None,
+        lowered=_nomination_downgrade(ledger, (season, unit), unit_verdicts, rules, cut),
+        out_of=unit_case.facts.scale,
         place=places_of_units(placing, rules, [unit]).get(unit) if placing else None,
         grade=grade,
         grade_findings=grade_findings or (),
         confirmations=confirmations,
-        referred=around.referrals.get(unit, ()),
-        conflicts=around.conflicts[unit]
-        if around.conflicts
-        else ground_conflicts(around.read, season, unit, known),
-        left_on=around.departures.get(unit),
+        referred=context.referrals.get(unit, ()),
+        conflicts=context.conflicts[unit]
+        if context.conflicts
+        else ground_conflicts(context.read, season, unit, known_facts),
+        left_on=context.departures.get(unit),
     )
 
 
@@ -436,15 +442,15 @@ def _confirmations(facts: Facts, rules: Regulation) -> tuple[ConfirmationView, .
     answers = {answer.code: answer for answer in facts.confirmed}
     return tuple(
         ConfirmationView(
-            condition=asked.code,
-            name=condition_name(asked),
-            clause=asked.clause,
-            text=rules.clause(asked.clause).text,
-            effect=effect_of(asked, rules),
-            applies=answer.applies if (answer := answers.get(asked.code)) else None,
+            condition=condition.code,
+            name=condition_name(condition),
+            clause=condition.clause,
+            text=rules.clause(condition.clause).text,
+            effect=effect_of(condition, rules),
+            applies=answer.applies if (answer := answers.get(condition.code)) else None,
             positions=answer.positions if answer else (),
         )
-        for asked in to_confirm(rules)
+        for condition in to_confirm(rules)
     )
 
 
@@ -462,34 +468,41 @@ def _under_previous(
         ledger.regulations.by_id, (unit_case.previous.regulation, unit_case.regulation)
     )
     differ = [
-        (requested, was)
-        for requested, was in verdicts(unit_case, before)
-        if (requested, was._replace(regulation=rules.id)) not in now
+        (award_code, former_verdict)
+        for award_code, former_verdict in verdicts(unit_case, before)
+        if (award_code, former_verdict._replace(regulation=rules.id)) not in now
     ]
-    graded = grade_of(unit_case.facts, before) if before.grades else None
-    if graded and rules.grades and graded.grade == grade_of(unit_case.facts, rules).grade:
-        graded = None
-    if not (differ or graded):
+    former_grade = grade_of(unit_case.facts, before) if before.grades else None
+    if (
+        former_grade
+        and rules.grades
+        and former_grade.grade == grade_of(unit_case.facts, rules).grade
+    ):
+        former_grade = None
+    if not (differ or former_grade):
         return None
-    shipped = before.is_shipped and rules.is_shipped
+    are_shipped = before.is_shipped and rules.is_shipped
     former, present = (
-        f"quy định {one.id}" if shipped else one.known_beside(other)
-        for one, other in ((before, rules), (rules, before))
+        f"quy định {edition.id}" if are_shipped else edition.known_beside(other)
+        for edition, other in ((before, rules), (rules, before))
     )
     return UnderPrevious(
         regulation=before.id,
         since=since,
         says=f"Áp dụng {present} từ ngày {viet_day(unit_case.since)}; trước đó, từ ngày "
         f"{viet_day(since)}, áp dụng {former} và kết quả xét theo quy định đó là khác",
-        verdicts=tuple(verdict_view(requested, was, None, before) for requested, was in differ),
-        grade=grade_of_unit(graded, unit_case.facts._replace(grade=None), before)
-        if graded
+        verdicts=tuple(
+            verdict_view(award_code, former_verdict, None, before)
+            for award_code, former_verdict in differ
+        ),
+        grade=grade_of_unit(former_grade, unit_case.facts._replace(grade=None), before)
+        if former_grade
         else None,
     )
 
 
 def verdict_views(
-    found: Iterable[tuple[str, CaseVerdict]],
+    unit_verdicts: Iterable[tuple[str, CaseVerdict]],
     rules: Regulation,
     placing: Placing | None,
     unit: str,
@@ -500,9 +513,9 @@ def verdict_views(
     `placing` is the cluster's result; with None, rank is ignored. For `cost`, see `verdict_view`.
     """
     if placing is None:
-        return tuple([verdict_view(code, v, cost, rules) for code, v in found])
+        return tuple([verdict_view(code, v, cost, rules) for code, v in unit_verdicts])
     grounds, views = placing.grounds[unit], []
-    for code, verdict in found:
+    for code, verdict in unit_verdicts:
         view = verdict_view(code, verdict, cost, rules, grounds)
         award = rules.award(code)
         if award and grounds.admits(code) and outside_places(placing, rules, unit, code):
@@ -521,13 +534,13 @@ def verdict_views(
 
 
 def verdict_view(
-    requested: str,
+    award_code: str,
     verdict: CaseVerdict,
     cost: Mapping[int, tuple[int, ...]] | None = None,
     rules: Regulation | None = None,
     in_cluster: UnitGrounds | None = None,
 ) -> VerdictTold:
-    """Convert the rulebook's verdict on the award `requested` to a view for a query result.
+    """Convert the rulebook's verdict on the award `award_code` to a view for a query result.
 
     `cost` is the result of `double_effects`: the points deductions to show beside the findings.
     `in_cluster` evaluates the unit with its cluster's limits applied. If those limits deny the
@@ -535,15 +548,21 @@ def verdict_view(
     """
     findings, name, says = verdict.findings, None, None
     if rules is not None and not rules.is_shipped:
-        name = rules.award_name(requested)
-        says = _words(requested, verdict, rules)
-        limited = in_cluster.verdict(requested) if in_cluster else verdict
-        if verdict.award and limited.award != verdict.award:
-            says = f"Tính trong cả cụm, khối: {_words(requested, limited, rules)}"
-            more = (f._replace(effect="HINT") for f in limited.findings if f not in findings)
-            findings = (*findings, *more)
+        name = rules.award_name(award_code)
+        says = _describe_verdict(award_code, verdict, rules)
+        cluster_verdict = in_cluster.verdict(award_code) if in_cluster else verdict
+        if verdict.award and cluster_verdict.award != verdict.award:
+            says = (
+                f"Tính trong cả cụm, khối: {_describe_verdict(award_code, cluster_verdict, rules)}"
+            )
+            hints = (
+                finding._replace(effect="HINT")
+                for finding in cluster_verdict.findings
+                if finding not in findings
+            )
+            findings = (*findings, *hints)
     return VerdictTold(
-        requested=requested,
+        requested=award_code,
         headline=verdict.headline,
         award=verdict.award,
         merit=verdict.merit,
@@ -555,13 +574,13 @@ def verdict_view(
     )
 
 
-def _words(requested: str, verdict: CaseVerdict, rules: Regulation) -> str:
+def _describe_verdict(award_code: str, verdict: CaseVerdict, rules: Regulation) -> str:
     """Describe a verdict in plain Vietnamese, using the award names of a custom regulation."""
     award = rules.award(verdict.award) if verdict.award else None
     by_place = ", theo thứ hạng" if award and award.by_place else ""
     if verdict.headline == "DOWNGRADED":
         far, left = _how_far(verdict, rules), f"còn {award.name}" if award else "không còn mức nào"
-        far = far.capitalize() if verdict.merit == requested else f"Chưa đủ điều kiện; {far}"
+        far = far.capitalize() if verdict.merit == award_code else f"Chưa đủ điều kiện; {far}"
         return f"{far}, {left}{by_place}"
     if award is None:
         return HEADLINES[verdict.headline].capitalize()
@@ -584,26 +603,28 @@ def _finding_views(
     return tuple(
         [
             EligibilityFinding(
-                rule=f.rule,
-                clause=f.clause,
-                ground=f.ground,
-                effect=f.effect,
-                says=f.says,
-                positions=f.positions,
-                double_effect=tuple(sorted({p for at in f.positions for p in cost.get(at, ())}))
+                rule=finding.rule,
+                clause=finding.clause,
+                ground=finding.ground,
+                effect=finding.effect,
+                says=finding.says,
+                positions=finding.positions,
+                double_effect=tuple(
+                    sorted({p for position in finding.positions for p in cost.get(position, ())})
+                )
                 if cost
                 else (),
             )
-            for f in findings
+            for finding in findings
         ]
     )
 
 
-def _cost(
+def _double_deductions(
     ledger: Ledger,
     season: str,
     unit: str,
-    found: Sequence[tuple[str, CaseVerdict]],
+    unit_verdicts: Sequence[tuple[str, CaseVerdict]],
     cut: Cut,
 ) -> Mapping[int, tuple[int, ...]]:
     """Find reprimands that count twice: as a shortcoming in a verdict, and as a points deduction.
@@ -612,28 +633,32 @@ def _cost(
     unless a verdict cites a shortcoming.
     """
     lowering = {
-        p for _, v in found for f in v.findings if f.ground in SHORTCOMINGS for p in f.positions
+        position
+        for _, verdict in unit_verdicts
+        for finding in verdict.findings
+        if finding.ground in SHORTCOMINGS
+        for position in finding.positions
     }
     return double_effects(ledger, season, unit, cut, lowering) if lowering else {}
 
 
-def _lowered(
+def _nomination_downgrade(
     ledger: Ledger,
-    about: tuple[str, str],
-    found: Sequence[tuple[str, CaseVerdict]],
+    season_and_unit: tuple[str, str],
+    unit_verdicts: Sequence[tuple[str, CaseVerdict]],
     rules: Regulation,
     cut: Cut,
 ) -> Lowered | None:
-    """Return the award to which a unit's nomination is downgraded; `about` is (season, unit).
+    """Return the award to which a unit's nomination is downgraded.
 
     Return None if the unit was not nominated, its nomination is not downgraded, or no lower award
     remains. The nomination is read only if some verdict is a downgrade.
     """
-    lowered = {requested: v for requested, v in found if v.headline == "DOWNGRADED"}
-    if not lowered:
+    downgrades = {award_code: v for award_code, v in unit_verdicts if v.headline == "DOWNGRADED"}
+    if not downgrades:
         return None
-    first = ledger.state(Award, *about, until=cut).nominated_for
-    verdict = lowered.get(first) if first else None
+    first = ledger.state(Award, *season_and_unit, until=cut).nominated_for
+    verdict = downgrades.get(first) if first else None
     if first is None or verdict is None or verdict.award is None:
         return None
     higher, lower = rules.award_name(first), rules.award_name(verdict.award)

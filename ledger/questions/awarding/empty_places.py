@@ -27,17 +27,17 @@ def empty_places(
     result, empty = cluster_result(reckoning, season, cluster, rules), {}
     on_ladder: set[str] = set()
     for level, places in result.placing.awards.items():  # the highest first
-        status = {unit: one.award.status(level) for unit, one in result.counted.items()}
-        taken = {unit for unit in status if status[unit] in {"PROPOSED", "GRANTED", "DEFERRED"}}
+        status = {unit: member.award.status(level) for unit, member in result.counted.items()}
+        holders = {unit for unit in status if status[unit] in {"PROPOSED", "GRANTED", "DEFERRED"}}
         units = [unit for unit in places.inside if status[unit] in {"PREPARED", "NOMINATED"}]
         if level not in rules.titles:
-            on_ladder |= taken
+            on_ladder |= holders
             units = [unit for unit in units if unit not in on_ladder]
-        nominees = (one.unit for one in result.staying if status[one.unit] == "NOMINATED")
+        nominees = (member.unit for member in result.staying if status[member.unit] == "NOMINATED")
         is_vacated = not all(result.placing.grounds[unit].admits(level) for unit in nominees)
         if (
             units
-            and len(taken) < (places.number or 0)
+            and len(holders) < (places.number or 0)
             and (is_vacated or depends_on_cluster(rules))
         ):
             empty[level] = units
@@ -49,19 +49,26 @@ def vacated_places(reckoning: Reckoning, season: str, cluster: str) -> list[tupl
 
     A unit is left out once it is nominated, proposed or decided on for that award.
     """
-    whole = cluster_result(reckoning, season, cluster)
-    awards = {one.unit: one.award for one in whole.staying}
-    cancelled = [(u, c) for u, a in awards.items() for c, d in a.decisions.items() if d.cancelled]
-    if not (cancelled and whole.has_places):
+    result = cluster_result(reckoning, season, cluster)
+    awards = {member.unit: member.award for member in result.staying}
+    cancellations = [
+        (unit, code)
+        for unit, award in awards.items()
+        for code, decision in award.decisions.items()
+        if decision.cancelled
+    ]
+    if not (cancellations and result.has_places):
         return []
-    vacated = []
-    for level, places in whole.as_asked.placing.awards.items():
-        freed = [u for u, of in cancelled if of == level and u not in places.inside]
-        taken = sum(bool(award.stages_in_quota(level)) for award in awards.values())
+    vacancies = []
+    for level, places in result.as_asked.placing.awards.items():
+        former_holders = [
+            unit for unit, code in cancellations if code == level and unit not in places.inside
+        ]
+        used_slots = sum(bool(award.stages_in_quota(level)) for award in awards.values())
         due = [unit for unit in places.inside if awards[unit].status(level) == "PREPARED"]
-        room = min(len(freed), max((places.number or 0) - taken, 0))
-        vacated += [(unit, level) for unit in due[:room]]
-    return vacated
+        room = min(len(former_holders), max((places.number or 0) - used_slots, 0))
+        vacancies += [(unit, level) for unit in due[:room]]
+    return vacancies
 
 
 def unclaimed_places(
@@ -72,25 +79,25 @@ def unclaimed_places(
     The council's order of a tie gave the place, a returned proposal left it free, or its nominee
     lost it and was proposed for another award.
     """
-    whole = cluster_result(reckoning, season, cluster)
-    if not (whole.has_nominations and whole.has_places):
+    full_result = cluster_result(reckoning, season, cluster)
+    if not (full_result.has_nominations and full_result.has_places):
         return
-    awards = {one.unit: one.award for one in whole.staying}
+    awards = {member.unit: member.award for member in full_result.staying}
     steps = ((unit, r.facts) for unit, award in awards.items() for r in award.past)
-    returned = {(unit, e.level) for unit, e in steps if type(e) is ProposalReturned}
-    diverted = {
+    returns = {(unit, e.level) for unit, e in steps if type(e) is ProposalReturned}
+    diversions = {
         (unit, award.nominated)
         for unit, award in awards.items()
         if award.proposals and award.nominated and award.status(award.nominated) == "NOMINATED"
     }
-    if not (returned or diverted or whole.guidance.ties):
+    if not (returns or diversions or full_result.guidance.ties):
         return
-    result = whole.as_asked
+    result = full_result.as_asked
     for level, places in result.placing.awards.items():
-        is_freed = any(of == level and unit not in places.inside for unit, of in returned)
+        is_freed = any(code == level and unit not in places.inside for unit, code in returns)
         is_decided = any(level in award.decisions for award in awards.values())
         is_left = not any(award.decisions for award in awards.values()) and any(
-            of == level and unit not in places.inside for unit, of in diverted
+            code == level and unit not in places.inside for unit, code in diversions
         )
         due = []
         for unit in places.inside:
@@ -99,13 +106,19 @@ def unclaimed_places(
                 continue
             if awards[unit].status(level) == "PREPARED" and level not in awards[unit].ended:
                 due.append(unit)
-        dropped = dropped_in(result) if due else {}
-        taken = [
-            u for u in awards if awards[u].stages_in_quota(level) and (u, level) not in dropped
+        endings = dropped_in(result) if due else {}
+        holders = [
+            unit
+            for unit in awards
+            if awards[unit].stages_in_quota(level) and (unit, level) not in endings
         ]
-        why = "thay cho đơn vị đã được xét mức khác" if is_left else "theo thứ tự Hội đồng đã xếp"
-        why = "thay cho đề nghị đã trả lại" if is_freed else why
-        yield from ((unit, level, why) for unit in due[: max((places.number or 0) - len(taken), 0)])
+        reason = (
+            "thay cho đơn vị đã được xét mức khác" if is_left else "theo thứ tự Hội đồng đã xếp"
+        )
+        reason = "thay cho đề nghị đã trả lại" if is_freed else reason
+        yield from (
+            (unit, level, reason) for unit in due[: max((places.number or 0) - len(holders), 0)]
+        )
 
 
 def places_left(
@@ -124,10 +137,10 @@ def places_left(
     clusters = {homes(after, season).get(Award.part(stream, "unit")) for stream in streams}
     clusters |= {quota.cluster for quota in quotas if whole and quota.nominated}
     for quota in (quota for quota in quotas if quota.cluster in clusters):
-        about = f"{quota.name}, {quota.level_name}"
+        heading = f"{quota.name}, {quota.level_name}"
         if units := empty_places(after, season, quota.cluster, rules).get(quota.level):
-            who = ", ".join(names.get(unit, unit) for unit in units)
-            yield f"{about}: còn suất để trống, trong khi {who} được xét theo thứ hạng"
+            unit_names = ", ".join(names.get(unit, unit) for unit in units)
+            yield f"{heading}: còn suất để trống, trong khi {unit_names} được xét theo thứ hạng"
         if quota.tie == "OPEN":
-            who = ", ".join(names.get(unit, unit) for unit in quota.tied)
-            yield f"{about}: {who} {quota.tie_says}"
+            unit_names = ", ".join(names.get(unit, unit) for unit in quota.tied)
+            yield f"{heading}: {unit_names} {quota.tie_says}"

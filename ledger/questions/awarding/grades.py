@@ -56,31 +56,31 @@ def cluster_grades(
 
     With `decided_on`, the rules leave out the facts that happened after that day.
     """
-    ranked = standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)
-    rules = ledger.regulations.by_id(ranked.regulation)
+    ranking = standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)
+    rules = ledger.regulations.by_id(ranking.regulation)
     if not rules.grades:
         return {}
-    cut = Cut(ranked.as_of.position, valid_on)
-    units, later = [row.unit for row in ranked.rows], []
+    cut = Cut(ranking.as_of.position, valid_on)
+    units, later = [row.unit for row in ranking.rows], []
     if decided_on:
         reckoning = ledger.reckoning(cut)
-        known = reckoning.histories(
+        histories = reckoning.histories(
             [kind.stream_id(season, u) for u in units for kind in OF_A_UNIT]
         )
-        known |= reckoning.below(PartyRating.stream_prefix(season))
-        later = [r for unit in units for r in facts_after(known, unit, decided_on)]
+        histories |= reckoning.below(PartyRating.stream_prefix(season))
+        later = [r for unit in units for r in facts_after(histories, unit, decided_on)]
     placing = placing_of(ledger, season, cluster, cut, later)
-    decided = decided_grades(ledger, season, units, cut)
+    decisions = decided_grades(ledger, season, units, cut)
     names = {grade.code: grade.name for grade in rules.grades}
-    graded = {}
-    for row in ranked.rows:
+    grades = {}
+    for row in ranking.rows:
         by_rules = GradeByRules(pending=True)
-        why: tuple[str, ...] = ()
+        reasons: tuple[str, ...] = ()
         tied_for = None
         if verdict := placing.grades.get(row.unit):
             facts = placing.grounds[row.unit].facts
             grade = verdict.highest if verdict.pending else verdict.grade
-            grounds = (at for finding in verdict.findings for at in finding.positions)
+            grounds = (position for finding in verdict.findings for position in finding.positions)
             by_rules = GradeByRules(
                 grade=grade,
                 name=names.get(grade or ""),
@@ -89,12 +89,12 @@ def cluster_grades(
                 pending=verdict.pending,
                 positions=tuple(sorted({*facts.points_positions, *grounds})),
             )
-            why = tuple(finding.says for finding in verdict.findings)
+            reasons = tuple(finding.says for finding in verdict.findings)
             tied_for = next((beyond.number for beyond in facts.beyond if beyond.tied), None)
-        state = decided[row.unit]
-        graded[row.unit] = GradedUnit(
-            unit=row.unit, rank=row.rank, by_rules=by_rules, why=why, tied_for=tied_for,
+        state = decisions[row.unit]
+        grades[row.unit] = GradedUnit(
+            unit=row.unit, rank=row.rank, by_rules=by_rules, why=reasons, tied_for=tied_for,
             decided=state.decided, position=state.position,
             differs=bool(state.decided and by_rules.is_contradicted_by(state.decided.grade, rules)),
         )  # fmt: skip
-    return graded
+    return grades

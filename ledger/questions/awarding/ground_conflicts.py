@@ -80,53 +80,64 @@ class GroundConflict:
 
 
 def ground_conflicts(
-    read: _Read, season: str, unit: str, known: KnownFacts
+    get_reckoning: _Read, season: str, unit: str, known_facts: KnownFacts
 ) -> tuple[GroundConflict, ...]:
     """Return a unit's open conflicts. Events are read only if its facts and marks call for it."""
-    facts = [said_in(text) for text, _ in known.facts]
-    ratings = [one.rating for one in facts if one.rating]
-    first, last = next((one.days for one in facts if one.days), (date.min, date.max))
-    found, covering, has_recalls = [*_of_other_years(read, facts, first, last)], {}, False
-    for source, periods in sorted(known.marks):
+    facts = [said_in(text) for text, _ in known_facts.facts]
+    ratings = [fact.rating for fact in facts if fact.rating]
+    first, last = next((fact.days for fact in facts if fact.days), (date.min, date.max))
+    conflicts, covering, has_recalls = (
+        [*_other_year_conflicts(get_reckoning, facts, first, last)],
+        {},
+        False,
+    )
+    for source, periods in sorted(known_facts.marks):
         kind, _, code = source.partition("/")
         if kind == PartyOrganisation.stream_kind:
             covering[code] = periods_in(periods)
         elif kind == PaperRegister.stream_kind:
             has_recalls |= code == season or first <= periods_in(periods)[0][1]
         elif code.partition("/")[0] == season:
-            found += _in_stream(read(), source, unit)
+            conflicts += _stream_conflicts(get_reckoning(), source, unit)
         else:
-            found += _left_open(read(), source, season)
-    found += _of_ratings(read, season, unit, ratings, covering)
+            conflicts += _left_open(get_reckoning(), source, season)
+    conflicts += _rating_conflicts(get_reckoning, season, unit, ratings, covering)
     if has_recalls:
-        rated = (one.organisation for one in ratings)
-        found += _on_recalled(read(), season, unit, (*sorted({*covering, *rated}),))
-    return (*dict.fromkeys(found),)
+        rated_bodies = (rating.organisation for rating in ratings)
+        conflicts += _recall_conflicts(
+            get_reckoning(), season, unit, (*sorted({*covering, *rated_bodies}),)
+        )
+    return (*dict.fromkeys(conflicts),)
 
 
 def conflicts_in(
     reckoning: Reckoning, season: str, units: Collection[str]
 ) -> dict[str, tuple[GroundConflict, ...]]:
-    """Return the same for some units from events alone."""
-    own = [kind.stream_id(season, unit) for unit in units for kind in OF_A_UNIT]
+    """Return `ground_conflicts` for each of `units`, from events rather than read models."""
+    unit_streams = [kind.stream_id(season, unit) for unit in units for kind in OF_A_UNIT]
     seasons = [
         Season.part(stream, "season") for stream in reckoning.streams(Season.stream_prefix())
     ]
-    own += [k.stream_id(s, unit) for s in seasons for unit in units for k in (Conduct, Matters)]
+    unit_streams += [
+        kind.stream_id(code, unit)
+        for code in seasons
+        for unit in units
+        for kind in (Conduct, Matters)
+    ]
     naming = _streams_by_unit(reckoning, season)
     party = sorted({stream for unit in units for stream in naming.get(unit, ())} - {*naming[EVERY]})
-    folded = (
-        _shared(reckoning, season, (*naming[EVERY],)),
-        _shared(reckoning, season, (*party,)),
-        _rows(reckoning.histories([*dict.fromkeys(own)]), season),
+    row_groups = (
+        _shared_rows(reckoning, season, (*naming[EVERY],)),
+        _shared_rows(reckoning, season, (*party,)),
+        _rows(reckoning.histories([*dict.fromkeys(unit_streams)]), season),
     )
-    found = {}
+    conflicts = {}
     for unit in units:
-        parts = [rows[key] for rows in folded for key in (EVERY, unit) if key in rows]
+        parts = [rows[key] for rows in row_groups for key in (EVERY, unit) if key in rows]
         facts, marks = [f for p in parts for f in p.facts], [m for p in parts for m in p.marks]
-        known = NOTHING_KNOWN._replace(facts=facts, marks=marks)
-        found[unit] = ground_conflicts(lambda: reckoning, season, unit, known)
-    return found
+        known_facts = NOTHING_KNOWN._replace(facts=facts, marks=marks)
+        conflicts[unit] = ground_conflicts(lambda: reckoning, season, unit, known_facts)
+    return conflicts
 
 
 @reckoned
@@ -136,17 +147,18 @@ def _streams_by_unit(reckoning: Reckoning, season: str) -> Mapping[str, Sequence
     naming = {EVERY: [Season.stream_id(season), Guidance.stream_id(season), *papers]}
     for prefix in (PartyRating.stream_prefix(season), PartyOrganisation.stream_prefix()):
         for stream, history in reckoning.below(prefix).items():
-            named = [r.facts.concerns() for r in standing(history)]
-            is_on_all = PartyRating.owns(stream) and not all(named)  # as its marks are
-            for unit in {EVERY} if is_on_all else {unit for some in named for unit in some}:
+            unit_groups = [r.facts.concerns() for r in standing(history)]
+            is_on_all = PartyRating.owns(stream) and not all(unit_groups)  # as its marks are
+            for unit in {EVERY} if is_on_all else {unit for units in unit_groups for unit in units}:
                 naming.setdefault(unit, []).append(stream)
     return naming
 
 
 @reckoned
-def _shared(
+def _shared_rows(
     reckoning: Reckoning, season: str, streams: tuple[str, ...]
 ) -> Mapping[str, KnownFacts]:
+    """Return `_rows` for streams that several units share, so that they are folded once."""
     return _rows(reckoning.histories(streams), season)
 
 
@@ -156,8 +168,12 @@ def _rows(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> dict[s
     marks = defaultdict[str, list[tuple[str, str]]](list)
     for stream, history in histories.items():
         if history and (draft := MARKING.get(kind_of(stream))):
-            for (unit, of, _), (periods, _) in in_memory(draft, stream, history)[MARK.name].items():
-                marks[unit] += [(stream, periods)] if periods and of in {season, EVERY} else []
+            for (unit, marked_season, _), (periods, _) in in_memory(draft, stream, history)[
+                MARK.name
+            ].items():
+                marks[unit] += (
+                    [(stream, periods)] if periods and marked_season in {season, EVERY} else []
+                )
     return {u: NOTHING_KNOWN._replace(facts=facts[u], marks=marks[u]) for u in {*facts, *marks}}
 
 
@@ -171,6 +187,7 @@ def quoted(recorded: AnyRecorded) -> str:
 def _conflict(
     code: ConflictCode, says: str, way: tuple[str, ...], *events: AnyRecorded
 ) -> GroundConflict:
+    """Build a conflict; `way` is the advice on resolving it, then the commands that do so."""
     return GroundConflict(
         code=code, says=joined(". ", [says, way[0]]), ended_by=way[1:],
         positions=(*dict.fromkeys(r.position for r in events),),
@@ -178,7 +195,7 @@ def _conflict(
     )  # fmt: skip
 
 
-def _valid(reckoning: Reckoning, *streams: str) -> list[AnyRecorded]:
+def _valid_events(reckoning: Reckoning, *streams: str) -> list[AnyRecorded]:
     return [r for history in reckoning.histories(streams).values() for r in standing(history)]
 
 
@@ -206,35 +223,51 @@ def on_other_criteria(
     reckoning: Reckoning, card: Sequence[AnyRecorded]
 ) -> Iterator[GroundConflict]:
     """Yield that a card's self-score is on other criteria than were in force on its stated day."""
-    sent = next((r for r in reversed(card) if type(r.facts) is SelfScoreSubmitted), None)
-    if sent is None or not sent.dated:
+    self_score = next(
+        (event for event in reversed(card) if type(event.facts) is SelfScoreSubmitted), None
+    )
+    if self_score is None or not self_score.dated:
         return
     issues = [
-        r for r in _valid(reckoning, sent.facts.criteria) if type(r.facts) is CriteriaSetIssued
+        event
+        for event in _valid_events(reckoning, self_score.facts.criteria)
+        if type(event.facts) is CriteriaSetIssued
     ]
-    own = next((r for r in issues if r.facts.version == sent.facts.criteria_version), None)
-    dated_issues = [r for r in issues if r.dated]
-    due = [r for r in dated_issues if r.on < sent.on or (r is own and r.on == sent.on)]
-    if own and own.dated and due and due[-1].facts.criteria != own.facts.criteria:
+    used_issue = next(
+        (event for event in issues if event.facts.version == self_score.facts.criteria_version),
+        None,
+    )
+    dated_issues = [event for event in issues if event.dated]
+    due = [
+        event
+        for event in dated_issues
+        if event.on < self_score.on or (event is used_issue and event.on == self_score.on)
+    ]
+    if (
+        used_issue
+        and used_issue.dated
+        and due
+        and due[-1].facts.criteria != used_issue.facts.criteria
+    ):
         says = phrase(
             "{unit} chấm ngày {day} theo bộ tiêu chí ngày {used}, nhưng khi đó áp dụng bộ tiêu chí "
             "ngày {due}",
-            unit=units_of(sent)[0], day=sent.on, used=own.on, due=due[-1].on,
+            unit=units_of(self_score)[0], day=self_score.on, used=used_issue.on, due=due[-1].on,
         )  # fmt: skip
         way = (
             phrase("Hãy sửa ngày ghi nhầm ở «Sửa sai», hoặc bỏ rồi ghi lại theo thứ tự ngày"),
             _VOID,
         )
-        yield _conflict("OUT_OF_ORDER", says, way, sent, own, due[-1])
+        yield _conflict("OUT_OF_ORDER", says, way, self_score, used_issue, due[-1])
 
 
-def _in_stream(reckoning: Reckoning, stream: str, unit: str) -> Iterator[GroundConflict]:
+def _stream_conflicts(reckoning: Reckoning, stream: str, unit: str) -> Iterator[GroundConflict]:
     """Yield a stream's open inversions, and a certificate that a later rating did not keep."""
-    valid = _valid(reckoning, stream)
-    for one in inversions(valid):
-        units = {u for r in (one.older, *one.later) for u in units_of(r)}
-        if not one.ended_by and (unit in units or not units):
-            yield out_of_order(one)
+    valid = _valid_events(reckoning, stream)
+    for inversion in inversions(valid):
+        units = {u for r in (inversion.older, *inversion.later) for u in units_of(r)}
+        if not inversion.ended_by and (unit in units or not units):
+            yield out_of_order(inversion)
     if PartyRating.owns(stream):
         state = PartyRating.folded(stream, valid)
         if state.rating and unit in state.dropped:
@@ -245,18 +278,18 @@ def _in_stream(reckoning: Reckoning, stream: str, unit: str) -> Iterator[GroundC
                 "{rating} không nêu {unit}, dù trước đó đã có {certificate}",
                 rating=quoted(rating), unit=unit, certificate=quoted(certificate),
             )  # fmt: skip
-            again = phrase(
+            advice = phrase(
                 "{certify} lần nữa, hoặc bỏ xác nhận cũ ở «Sửa sai»", certify=_CERTIFY[0]
             )
-            way = again, _CERTIFY[1], _VOID
+            way = advice, _CERTIFY[1], _VOID
             yield _conflict("RATING_CONFLICT", says, way, certificate, rating)
 
 
 # Party ratings
 
 
-def _of_ratings(
-    read: _Read,
+def _rating_conflicts(
+    get_reckoning: _Read,
     season: str,
     unit: str,
     ratings: Sequence[RatingFact],
@@ -264,15 +297,15 @@ def _of_ratings(
 ) -> Iterator[GroundConflict]:
     """Yield where a unit's ratings differ from each other, or from who covers it and when."""
     for rating in ratings:
-        homes = [o for o, of in covering.items() for a, b in of if a <= rating.as_of <= b]
+        homes = [o for o, periods in covering.items() for a, b in periods if a <= rating.as_of <= b]
         if homes != [rating.organisation] and (homes or not rating.certificate):
-            yield _uncovered(read(), unit, rating, [*covering])
-    if ratings[1:] and len({(one.level, one.rated_by == "OTHER") for one in ratings}) > 1:
-        yield _two_ratings(read(), unit, ratings)
-    rated = [one.organisation for one in ratings]
+            yield _coverage_conflict(get_reckoning(), unit, rating, [*covering])
+    if ratings[1:] and len({(fact.level, fact.rated_by == "OTHER") for fact in ratings}) > 1:
+        yield _two_ratings(get_reckoning(), unit, ratings)
+    rated_bodies = [fact.organisation for fact in ratings]
     for organisation in covering:
-        if organisation not in rated:
-            yield from _left_out(read(), season, organisation, unit)
+        if organisation not in rated_bodies:
+            yield from _left_out(get_reckoning(), season, organisation, unit)
 
 
 def _name(reckoning: Reckoning, organisation: str) -> str:
@@ -284,43 +317,46 @@ def _entry(reckoning: Reckoning, rating: RatingFact) -> AnyRecorded:
     return reckoning.chosen([rating.certificate or rating.positions[0]])[0]
 
 
-def _uncovered(
+def _coverage_conflict(
     reckoning: Reckoning, unit: str, rating: RatingFact, others: Sequence[str]
 ) -> GroundConflict:
     """Return that a rating counts for a unit which was not in its organisation on its day."""
     states = [reckoning.state(PartyOrganisation, code) for code in others]
-    home = next((one.name for one in states if unit in one.units(rating.as_of)), None)
+    home = next((state.name for state in states if unit in state.units(rating.as_of)), None)
     says = phrase(
         "Xếp loại «{rating}» của {organisation} đang tính cho {unit}, nhưng ngày {day} đơn vị "
         "{home}",
-        rating=phrase(PARTY_LEVELS[rating.level]), organisation=_name(reckoning, rating.organisation),
+        rating=phrase(PARTY_LEVELS[rating.level]),
+        organisation=_name(reckoning, rating.organisation),
         unit=unit, day=rating.as_of,
         home=phrase("thuộc {home}" if home else "không thuộc tổ chức đảng này", home=home),
     )  # fmt: skip
-    moves = (r for one in states for r in one.past if unit in r.facts.concerns())
+    moves = (r for state in states for r in state.past if unit in r.facts.concerns())
     way = _TAKE_BACK if rating.certificate else _RATE_ANEW
     return _conflict("RATING_CONFLICT", says, way, _entry(reckoning, rating), *moves)
 
 
 def _two_ratings(reckoning: Reckoning, unit: str, ratings: Sequence[RatingFact]) -> GroundConflict:
-    ranked = sorted(ratings, key=RatingFact.precedence, reverse=True)
-    counted, *others = (
+    by_precedence = sorted(ratings, key=RatingFact.precedence, reverse=True)
+    counted_text, *others = (
         phrase(
             "«{rating}» của {organisation}",
-            rating=phrase(PARTY_LEVELS[one.level]),
-            organisation=_name(reckoning, one.organisation),
+            rating=phrase(PARTY_LEVELS[fact.level]),
+            organisation=_name(reckoning, fact.organisation),
         )
-        for one in ranked
+        for fact in by_precedence
     )
     says = phrase(
-        "{unit} có xếp loại khác nhau: sổ tính {counted}, {others}", unit=unit, counted=counted,
+        "{unit} có xếp loại khác nhau: sổ tính {counted}, {others}",
+        unit=unit, counted=counted_text,
         others=[phrase("không tính {rating}", rating=rating) for rating in others],
     )  # fmt: skip
     way = phrase("Hãy bỏ xếp loại hoặc xác nhận không đúng ở «Sửa sai»"), _VOID
     entries = (
-        _entry(reckoning, one) for one in sorted(ranked, key=lambda one: not one.certificate)
+        _entry(reckoning, fact)
+        for fact in sorted(by_precedence, key=lambda fact: not fact.certificate)
     )
-    latest = reckoning.chosen([one.positions[-1] for one in ranked])
+    latest = reckoning.chosen([fact.positions[-1] for fact in by_precedence])
     return _conflict("RATING_CONFLICT", says, way, *entries, *latest)
 
 
@@ -331,9 +367,11 @@ def _left_out(
     if (rating := reckoning.state(PartyRating, season, organisation).rating) is None:
         return
     home = reckoning.state(PartyOrganisation, organisation)
-    [rated] = reckoning.chosen(rating.positions[:1])
-    then = PartyOrganisation.folded(home.stream, [r for r in home.past if r.order < rated.order])
-    if unit in home.units(rating.as_of) and unit not in then.units(rating.as_of):
+    [rating_event] = reckoning.chosen(rating.positions[:1])
+    home_at_rating = PartyOrganisation.folded(
+        home.stream, [r for r in home.past if r.order < rating_event.order]
+    )
+    if unit in home.units(rating.as_of) and unit not in home_at_rating.units(rating.as_of):
         says = phrase(
             "Ngày {day} {unit} thuộc {home}, nhưng xếp loại «{rating}» của tổ chức này chưa tính "
             "cho đơn vị",
@@ -341,28 +379,28 @@ def _left_out(
             rating=phrase(PARTY_LEVELS[rating.level]),
         )  # fmt: skip
         moves = (r for r in home.past if unit in r.facts.concerns())
-        yield _conflict("RATING_CONFLICT", says, _CERTIFY, rated, *moves)
+        yield _conflict("RATING_CONFLICT", says, _CERTIFY, rating_event, *moves)
 
 
 # Other years
 
 
-def _of_other_years(
-    read: _Read, facts: Sequence[StreamFacts], first: date, last: date
+def _other_year_conflicts(
+    get_reckoning: _Read, facts: Sequence[StreamFacts], first: date, last: date
 ) -> Iterator[GroundConflict]:
     """Yield ratings as of a day outside the season, and conduct from before it or long after it.
 
     Conduct counts until awards are decided, which is in the following year (R-20, R-23).
     """
     outside = {}
-    for one in facts:
-        for position, since, until in one.periods:
+    for fact in facts:
+        for position, since, until in fact.periods:
             if until < first or (since > last and since > years_later(last, 1)):
                 outside[position] = until if until < first else since
-        if one.rating and not first <= one.rating.as_of <= last:
-            outside[one.rating.positions[0]] = one.rating.as_of
+        if fact.rating and not first <= fact.rating.as_of <= last:
+            outside[fact.rating.positions[0]] = fact.rating.as_of
     for position, day in sorted(outside.items()):
-        [event] = read().chosen([position])
+        [event] = get_reckoning().chosen([position])
         says = phrase(
             "Sổ đang tính một việc ngoài năm thi đua, của ngày {day}: {event}",
             day=day,
@@ -373,19 +411,25 @@ def _of_other_years(
 
 def _left_open(reckoning: Reckoning, stream: str, season: str) -> Iterator[GroundConflict]:
     """Yield what is open in an earlier season, unless a season since has its own record of it."""
-    kind, of, unit = stream.split("/")
+    kind, earlier_season, unit = stream.split("/")
     years = reckoning.states(Season, undated=True)
     starts = {code: year.starts_on for code, year in years.items() if year.starts_on}
-    begun, begins = starts.get(of, date.max), starts.get(season, date.min)
-    since = [f"{kind}/{code}/{unit}" for code, day in starts.items() if begun < day <= begins]
-    for opened in still_open(_valid(reckoning, stream)) if since else ():
-        day = opened.facts.opened_on
+    earlier_start, season_start = starts.get(earlier_season, date.max), starts.get(season, date.min)
+    since = [
+        f"{kind}/{code}/{unit}"
+        for code, day in starts.items()
+        if earlier_start < day <= season_start
+    ]
+    for opening in still_open(_valid_events(reckoning, stream)) if since else ():
+        day = opening.facts.opened_on
         if not any(
-            r.topic == opened.topic and r.facts.opened_on == day for r in _valid(reckoning, *since)
+            event.topic == opening.topic and event.facts.opened_on == day
+            for event in _valid_events(reckoning, *since)
         ):
             says = phrase(
                 "{season} chưa tính việc còn mở của {earlier}: {event}",
-                season=years[season].name, earlier=years[of].name, event=quoted(opened),
+                season=years[season].name, earlier=years[earlier_season].name,
+                event=quoted(opening),
             )  # fmt: skip
             way = phrase(
                 "Hãy ghi kết luận, khắc phục ở năm đó, hoặc ghi việc này vào năm đang xét "
@@ -393,7 +437,7 @@ def _left_open(reckoning: Reckoning, stream: str, season: str) -> Iterator[Groun
                 day=day,
             )
             act = "conduct.open-inspection" if Conduct.owns(stream) else "matter.open"
-            events = opened, years[season].past[0]
+            events = opening, years[season].past[0]
             yield _conflict("OPEN_FROM_EARLIER_YEAR", says, (way, act), *events)
 
 
@@ -401,46 +445,48 @@ def _left_open(reckoning: Reckoning, stream: str, season: str) -> Iterator[Groun
 
 
 @reckoned
-def _on_recalled(
+def _recall_conflicts(
     reckoning: Reckoning, season: str, unit: str, organisations: tuple[str, ...]
 ) -> tuple[GroundConflict, ...]:
     """Return the reprimands and other grounds in force whose document was recalled or replaced."""
     citing = defaultdict[Noted, list[tuple[object, AnyRecorded]]](list)
     for name, event in _in_force(reckoning, season, unit, organisations):
-        cited = [*documents_of(event.facts), *filter(None, [event.source])]
-        for noted in filter(None, (fate_of(paper, noted_in(reckoning), season) for paper in cited)):
-            if not any(same_paper(paper, noted.by) for paper in cited):
-                citing[noted].append((name, event))
-    found = []
-    for noted, batch, code in _recalled_reprimands(reckoning, season):
+        documents = [*documents_of(event.facts), *filter(None, [event.source])]
+        for recall in filter(
+            None, (fate_of(paper, noted_in(reckoning), season) for paper in documents)
+        ):
+            if not any(same_paper(paper, recall.by) for paper in documents):
+                citing[recall].append((name, event))
+    conflicts = []
+    for recall, batch, code in _recalled_reprimands(reckoning, season):
         if unit in batch.documents[code].units:  # its withdrawal makes the points owed
-            cuts = [event for name, event in citing[noted] if name == "line"]
-            citing[noted] = [one for one in citing[noted] if one[0] != "line"]
+            cuts = [event for name, event in citing[recall] if name == "line"]
+            citing[recall] = [ground for ground in citing[recall] if ground[0] != "line"]
             if not batch.withdrawal(code, unit):
                 says = phrase(
                     "{fate}, nhưng vẫn còn trong danh sách phê bình, nhắc nhở {unit}",
-                    fate=_fate(noted),
+                    fate=_fate(recall),
                     unit=unit,
                 )
-                events = batch.past[0], *cuts, *reckoning.chosen([noted.position])
-                found.append(_conflict("RECALLED_GROUND", says, _WITHDRAW, *events))
-    for noted, grounds in citing.items():
+                events = batch.past[0], *cuts, *reckoning.chosen([recall.position])
+                conflicts.append(_conflict("RECALLED_GROUND", says, _WITHDRAW, *events))
+    for recall, grounds in citing.items():
         for name, event in grounds:
             says = phrase(
-                "{fate}, nhưng sổ vẫn tính {event}", fate=_fate(noted), event=quoted(event)
+                "{fate}, nhưng sổ vẫn tính {event}", fate=_fate(recall), event=quoted(event)
             )
-            is_rating = type(event.facts) is PartyRatingRecorded and noted.fate == "RECALLED"
+            is_rating = type(event.facts) is PartyRatingRecorded and recall.fate == "RECALLED"
             way = _CANCEL if is_rating else _STATE_ANEW
-            events = event, *reckoning.chosen([noted.position])
-            found.append(
+            events = event, *reckoning.chosen([recall.position])
+            conflicts.append(
                 _conflict("RECALLED_GROUND", says, _SET_LINE if name == "line" else way, *events)
             )
-    return (*found,)
+    return (*conflicts,)
 
 
-def _fate(noted: Noted) -> str:
-    fate = f"{noted.document.printed} was {noted.fate.lower()} by {noted.by.printed}"
-    return both(noted.words(), fate)
+def _fate(recall: Noted) -> str:
+    fate = f"{recall.document.printed} was {recall.fate.lower()} by {recall.by.printed}"
+    return both(recall.words(), fate)
 
 
 @reckoned
@@ -456,8 +502,10 @@ def _recalled_reprimands(
                 and (day := paper.document.date)
                 and year.within(day) == day
             )
-            if counts_in_season and (noted := fate_of(paper.document, noted_in(reckoning), season)):
-                recalls.append((noted, batch, code))
+            if counts_in_season and (
+                recall := fate_of(paper.document, noted_in(reckoning), season)
+            ):
+                recalls.append((recall, batch, code))
     return recalls
 
 
@@ -468,10 +516,18 @@ def _in_force(
     streams = [kind.stream_id(season, unit) for kind in OF_A_UNIT] + [Guidance.stream_id(season)]
     streams += [PartyRating.stream_id(season, code) for code in organisations]
     last: dict[tuple[object, ...], AnyRecorded] = {}
-    for r in _valid(reckoning, *streams, *map(PartyOrganisation.stream_id, organisations)):
-        sets = [how for how in r.facts.sets if not (how.adds or how.until or how.name == "closure")]
-        things = [thing for how in sets for thing, _ in how.values(r.facts)]
-        if not things and {"code", "unit", "units"} & {*r.facts.identity}:
-            things = [("case", *r.subject[2:])]
-        last |= {(*thing, r.stream): r for thing in things}
-    return [(thing[0], r) for thing, r in last.items() if unit in (units_of(r) or [unit])]
+    for event in _valid_events(
+        reckoning, *streams, *map(PartyOrganisation.stream_id, organisations)
+    ):
+        sets = [
+            setter
+            for setter in event.facts.sets
+            if not (setter.adds or setter.until or setter.name == "closure")
+        ]
+        things = [thing for setter in sets for thing, _ in setter.values(event.facts)]
+        if not things and {"code", "unit", "units"} & {*event.facts.identity}:
+            things = [("case", *event.subject[2:])]
+        last |= {(*thing, event.stream): event for thing in things}
+    return [
+        (thing[0], event) for thing, event in last.items() if unit in (units_of(event) or [unit])
+    ]

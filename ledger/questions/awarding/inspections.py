@@ -41,25 +41,25 @@ def inspections(ledger: Ledger, season: str) -> list[InspectionView]:
         for finding in (*result.grade_findings, *verdict_findings):
             if finding.effect == "DEFERS":
                 deferring.update(finding.positions)
-    found = [
+    views = [
         InspectionView(
             unit=record.code(2),
             code=code,
-            kind=one.kind,
-            body=one.body,
-            opened_on=one.opened_on,
-            signs_of_violation=one.signs_of_violation,
-            status=one.status,
-            position=one.positions[0],
-            defers=not deferring.isdisjoint(one.positions),
-            excepted=one.exception is not None,
+            kind=inspection.kind,
+            body=inspection.body,
+            opened_on=inspection.opened_on,
+            signs_of_violation=inspection.signs_of_violation,
+            status=inspection.status,
+            position=inspection.positions[0],
+            defers=not deferring.isdisjoint(inspection.positions),
+            excepted=inspection.exception is not None,
         )
         for record in records
-        for code, one in record.inspections.items()
-        if one.counts
+        for code, inspection in record.inspections.items()
+        if inspection.counts
     ]
     last = len(_ORDER)
     return sorted(
-        found,
+        views,
         key=lambda i: (_ORDER.index(i.status) if i.status in _ORDER else last, i.opened_on, i.unit),
     )

@@ -64,37 +64,41 @@ def _ends(
     for paper in papers:
         is_due = paper.state == "UNAPPLIED" or paper.unpaid
         if is_due and (paper.belongs_to or paper.season) == season:
-            what = "đủ điểm" if paper.points_most else "điểm"
-            says = f"chưa trừ {what} theo văn bản phê bình, nhắc nhở «{paper.document.printed}»"
+            points_text = "đủ điểm" if paper.points_most else "điểm"
+            says = (
+                f"chưa trừ {points_text} theo văn bản phê bình, nhắc nhở «{paper.document.printed}»"
+            )
             ends.append(LooseEnd(paper.unit, "UNAPPLIED_REPRIMAND", says))
     for row in dispute_rows(ledger, reckoning, season):
         if row.is_unresolved:
-            about = f" về tiêu chí {row.criterion}" if row.criterion else ""
-            says = f"còn ý kiến khác nhau{about} chưa giải quyết"
+            criterion_text = f" về tiêu chí {row.criterion}" if row.criterion else ""
+            says = f"còn ý kiến khác nhau{criterion_text} chưa giải quyết"
             ends.append(LooseEnd(row.unit or row.raised_by, UNDECIDED, says))
-    owed = debts(reckoning, season, ledger.today())
-    return [*dict.fromkeys(ends), *(LooseEnd(d.unit, d.code, d.says, d) for d in owed)]
+    open_debts = debts(reckoning, season, ledger.today())
+    return [*dict.fromkeys(ends), *(LooseEnd(d.unit, d.code, d.says, d) for d in open_debts)]
 
 
 def left_open(ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView) -> Iterator[str]:
     """Yield in words what a rehearsal's events leave open about the units that they settle."""
-    settled: dict[str, dict[str, None]] = {}
+    units_by_season: dict[str, dict[str, None]] = {}
     for event in events:
         if isinstance(event.facts, _SETTLING) and not is_early(event.facts):
             kind = STREAMS[kind_of(event.stream)]
             season, unit = kind.part(event.stream, "season"), kind.part(event.stream, "unit")
-            settled.setdefault(season, {})[unit] = None
-    for season, units in settled.items():
+            units_by_season.setdefault(season, {})[unit] = None
+    for season, units in units_by_season.items():
         _, after = before_and_after(ledger, events)
         papers = reprimands_in(after, season, units)
         for end in _ends(ledger, after, season, papers):
             if end.unit in units and end.code != "MOVED_AFTER_AWARD":  # the preview has the flags
                 yield f"{names.get(end.unit, end.unit)}: {end.says}"
-        if unrated := [names.get(unit, unit) for unit in _unrated(ledger, season, units)]:
-            yield f"{', '.join(unrated)}: chưa có xếp loại tổ chức đảng để xét khen thưởng"
+        if unrated_names := [
+            names.get(unit, unit) for unit in _units_awaiting_rating(ledger, season, units)
+        ]:
+            yield f"{', '.join(unrated_names)}: chưa có xếp loại tổ chức đảng để xét khen thưởng"
 
 
-def _unrated(ledger: Ledger, season: str, units: Collection[str]) -> Iterator[str]:
+def _units_awaiting_rating(ledger: Ledger, season: str, units: Collection[str]) -> Iterator[str]:
     """Yield the units of which some verdict waits for the party rating."""
     for unit in units:
         with suppress(Unknown):

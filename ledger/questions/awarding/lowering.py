@@ -50,13 +50,13 @@ def lowering(
     With a `day`, scores and facts that happened later are left out.
     """
     season, unit = award.code(1), award.code(2)
-    known = {}
+    up_to_day = {}
     for stream, history in histories.items():
         if day and STREAMS[kind_of(stream)].review_cause:
-            known[stream] = [r for r in standing(history) if not happened_after(r, day)]
+            up_to_day[stream] = [r for r in standing(history) if not happened_after(r, day)]
     year = Season.folded(Season.stream_id(season), histories[Season.stream_id(season)])
     members = places(cluster, year, day)
-    result = result_of(season, cluster.code(1), members, rules, {**histories, **known})
+    result = result_of(season, cluster.code(1), members, rules, {**histories, **up_to_day})
     return _lowering_in(result, unit, level) or unconfirmed_lowering(result, unit, level)
 
 
@@ -100,12 +100,12 @@ def lost_place(
         number = 0
     if number is None or not (grounds.lowers and grounds.admits(higher)):
         return None
-    dropped = dropped_in(result)
+    endings = dropped_in(result)
     nominees = [
-        one.unit
-        for one in result.staying
-        if one.award.is_nominated(higher)
-        and (placing.grounds[one.unit].lowers or (one.unit, higher) not in dropped)
+        member.unit
+        for member in result.staying
+        if member.award.is_nominated(higher)
+        and (placing.grounds[member.unit].lowers or (member.unit, higher) not in endings)
     ]
     if _lowering_in(result, unit, level) or (unit in nominees and len(nominees) <= number):
         return None
@@ -136,32 +136,43 @@ def _histories_by_day(
 def lowered_once(
     award: Award,
     cluster: Cluster,
-    read: Callable[[], Histories],
+    load_histories: Callable[[], Histories],
     rules_of: Callable[[str], Regulation],
 ) -> Award:
     """Return a unit's awards, with the right verdicts in the steps that lowered it twice.
 
     Releases before 0.8.0 recorded such steps. One also arises if a paper that gives the unit its
-    place is entered after it. `read` gives the histories of the cluster's result.
+    place is entered after it. `load_histories` gives the histories of the cluster's result.
     """
-    mended = {}
+    corrected_steps = {}
     for step in award.judged():
-        e = step.facts
-        if not (e.against_rules and e.verdict.headline == "DOWNGRADED"):
+        facts = step.facts
+        if not (facts.against_rules and facts.verdict.headline == "DOWNGRADED"):
             continue
-        rules, day = rules_of(e.verdict.regulation or DEFAULT), step.on if step.dated else None
-        valid = {stream: standing(history) for stream, history in read().items()}
-        before = {s: [r for r in h if r.order < step.order] for s, h in valid.items()}
+        rules, day = rules_of(facts.verdict.regulation or DEFAULT), step.on if step.dated else None
+        valid = {stream: standing(history) for stream, history in load_histories().items()}
+        before = {
+            stream: [r for r in history if r.order < step.order]
+            for stream, history in valid.items()
+        }
         by_day = _histories_by_day(valid, award, step.on)
-        found = lowering(before, cluster, award, e.level, rules, day)
-        if found := found or lowering(before | by_day, cluster, award, e.level, rules, step.on):
-            right = {"requested": found.higher, "merit": found.higher, "award": found.lower}
-            verdict = e.verdict.model_copy(update=right)
-            wording = Wording.of(rules).stored(e.level, *verdict.awards)
+        downgrade = lowering(before, cluster, award, facts.level, rules, day)
+        if downgrade := downgrade or lowering(
+            before | by_day, cluster, award, facts.level, rules, step.on
+        ):
+            right = {
+                "requested": downgrade.higher,
+                "merit": downgrade.higher,
+                "award": downgrade.lower,
+            }
+            verdict = facts.verdict.model_copy(update=right)
+            wording = Wording.of(rules).stored(facts.level, *verdict.awards)
             update = {"verdict": verdict, "contradicts": False, "wording": wording}
-            mended[step.position] = step.model_copy(update={"facts": e.model_copy(update=update)})
+            corrected_steps[step.position] = step.model_copy(
+                update={"facts": facts.model_copy(update=update)}
+            )
     return (
-        Award.folded(award.stream, [mended.get(r.position, r) for r in award.past])
-        if mended
+        Award.folded(award.stream, [corrected_steps.get(r.position, r) for r in award.past])
+        if corrected_steps
         else award
     )

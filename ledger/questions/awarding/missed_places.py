@@ -1,11 +1,11 @@
-"""The papers without which a unit would get more than it does.
+"""The documents (papers) without which a unit would get more than it does.
 
-Only the valid events, their own days and the corrections of self-scores are read, and never what
-the ledger knew at some moment. So the order in which the papers were typed changes nothing.
+Such a document is a deduction from the unit's own points, a rival's raise or revised fact, or a
+decision on quotas or ties. Its `claim` is conditional, and equals the what-if without it. If no
+document suffices alone, a set from which none can be spared is claimed together.
 
-Such a document is a cut of the unit's own points, a rival's raise or revised fact, or a decision on
-quotas or ties. Its `claim` is conditional, and equals the what-if without it. If no document
-suffices alone, a set from which none can be spared is claimed together.
+Only the valid events, their effective dates and the corrections of self-scores are read, and never
+what the ledger knew at some moment. So the order of data entry changes nothing.
 """
 
 from collections import defaultdict
@@ -61,61 +61,63 @@ def costly_papers(
     """Return each paper without which the unit would get more, and what it would then have."""
     now = Contender(cluster_result(reckoning, season, cluster).as_asked, unit)
     ranks = now.placing.ranks
-    lacks_place = any(one.kind == "POINTS" or one.fact == "quota" for one in obstacles)
+    lacks_place = any(
+        obstacle.kind == "POINTS" or obstacle.fact == "quota" for obstacle in obstacles
+    )
     if unit not in ranks or not (lacks_place or now.placing.may_give(unit)):
         return []
     from ledger.questions.supposing.effect import effect  # noqa: PLC0415 — `explain` seldom needs it
 
-    threshold = next((one.threshold for one in obstacles if one.threshold), None)
+    threshold = next((obstacle.threshold for obstacle in obstacles if obstacle.threshold), None)
 
     def claim(papers: Sequence[CostlyPaper]) -> CauseClaim | None:
         # A later figure stands in a what-if, so it would hide a paper that it only trimmed.
-        named = [paper.positions for paper in papers]
-        gone = frozenset(chain(*named))
-        trims = frozenset(chain(*(paper.later for paper in papers))) - gone
+        paper_positions = [paper.positions for paper in papers]
+        omissions = frozenset(chain(*paper_positions))
+        trims = frozenset(chain(*(paper.later for paper in papers))) - omissions
         for later in dict.fromkeys((frozenset[int](), trims)):
-            supposed = effect(reckoning, season, cluster, gone | later, ()).after
-            if is_gain(supposed):
-                states = StatePair(unit, award_state(now.result, unit), award_state(supposed, unit))
-                return cause_claim(named, states, now.rules, supposed.rules, later=later)
+            what_if = effect(reckoning, season, cluster, omissions | later, ()).after
+            if is_gain(what_if):
+                states = StatePair(unit, award_state(now.result, unit), award_state(what_if, unit))
+                return cause_claim(paper_positions, states, now.rules, what_if.rules, later=later)
         return None
 
-    def is_gain(supposed: ClusterResult) -> bool:
-        if unit not in supposed.placing.ranks:
+    def is_gain(what_if: ClusterResult) -> bool:
+        if unit not in what_if.placing.ranks:
             return False
-        if (more := _gets_more(now, Contender(supposed, unit))) or not supposed.ceilings:
-            return more
+        if (gets_more := _gets_more(now, Contender(what_if, unit))) or not what_if.ceilings:
+            return gets_more
         # An award may have lapsed only because this unit fell below its threshold. Today's ceilings
         # then give nobody that place, so the claim shows only that it would meet the conditions.
-        points = supposed.placing.grounds[unit].facts.points or 0
-        uncapped = replace(supposed, ceilings={})
+        points = what_if.placing.grounds[unit].facts.points or 0
+        without_ceilings = replace(what_if, ceilings={})
         is_reached = threshold is not None and points >= threshold
-        return is_reached and _gets_more(now, Contender(uncapped, unit))
+        return is_reached and _gets_more(now, Contender(without_ceilings, unit))
 
     rivals = {other for other, rank in ranks.items() if rank <= ranks[unit] and other != unit}
     rivals = rivals if now.result.is_placed else set()
-    every = _papers(reckoning, season, cluster)
-    harms = [p for p in every if (p.points < 0 if p.unit == unit else p.points > 0)]
+    all_papers = _papers(reckoning, season, cluster)
+    harms = [p for p in all_papers if (p.points < 0 if p.unit == unit else p.points > 0)]
     harms = [paper for paper in harms if paper.unit == unit or paper.unit in rivals]
-    facts = [paper for paper in every if not paper.points and paper.unit in {None, *rivals}]
+    facts = [paper for paper in all_papers if not paper.points and paper.unit in {None, *rivals}]
     # A fact may as well have helped the unit, so facts are tried only one by one.
     causes: list[Sequence[CostlyPaper]] = [[paper] for paper in facts if claim([paper])]
     causes += causes_among(harms, lambda papers: bool(claim(papers)), only_singly=bool(causes))
-    return [(paper, said) for papers in causes if (said := claim(papers)) for paper in papers]
+    return [(paper, cause) for papers in causes if (cause := claim(papers)) for paper in papers]
 
 
-def _gets_more(now: Contender, supposed: Contender) -> bool:
+def _gets_more(now: Contender, what_if: Contender) -> bool:
     """Return whether a unit would get a higher rung or be tied for one, and holds none above it."""
     unit, ladder = now.unit, [*now.ladder]
 
     def reach(contender: Contender) -> tuple[int, bool]:
         """Return the index of the unit's highest rung, and whether it is only tied for it."""
-        tied = ((ladder.index(c), True) for c in contender.placing.may_give(unit) if c in ladder)
+        ties = ((ladder.index(c), True) for c in contender.placing.may_give(unit) if c in ladder)
         return min(
-            [(ladder.index(sure) if (sure := contender.sure) else len(ladder), False), *tied]
+            [(ladder.index(sure) if (sure := contender.sure) else len(ladder), False), *ties]
         )
 
-    index, is_tied = reach(supposed)
+    index, is_tied = reach(what_if)
     holds_more = {*ladder[:index]} & {*now.result.units[unit].entrant.facts.holds}
     return (index, is_tied) < reach(now) and not holds_more
 
@@ -133,11 +135,11 @@ def _papers(reckoning: Reckoning, season: str, cluster: str) -> Sequence[CostlyP
         if any(kind.owns(stream) for kind in (Scorecard, Award, UnitGrade, Season)):
             continue
         # Without the first rating or quota paper there would be no fact at all, not another one.
-        for n, event in enumerate(standing(history)):
+        for index, event in enumerate(standing(history)):
             if Guidance.owns(stream):
                 if type(event.facts) is not AnnualGuidanceIssued or event.facts.replaces:
                     papers.append(CostlyPaper(None, (event,)))
-            elif n and (units := [unit for unit in units_of(event) if unit in result.units]):
+            elif index and (units := [unit for unit in units_of(event) if unit in result.units]):
                 papers.append(CostlyPaper(units[0], (event,)))
     return sorted(papers, key=lambda p: (p.events[0].on, p.unit or "", p.points))
 
@@ -152,7 +154,7 @@ def _changes_of_points(unit: str, card: Sequence[AnyRecorded]) -> Iterator[Costl
     for row in rows:
         event, facts = row.event, row.event.facts
         reprimand = facts.reprimand_code if type(facts) is ReprimandApplied else None
-        paper = entry_of(event), event.on, reprimand, *(one.printed for one in documents_of(facts))
+        paper = entry_of(event), event.on, reprimand, *(doc.printed for doc in documents_of(facts))
         events[paper][event.position] = event
         points[paper] += row.amount
     for key, net in points.items():
@@ -174,13 +176,13 @@ def _corrections_of_self_score(unit: str, card: Sequence[AnyRecorded]) -> Iterat
 
     A what-if takes the position of a correction's error declaration for the whole correction.
     """
-    sent = [r for r in standing(card) if type(r.facts) is SelfScoreSubmitted]
-    if not (sent and sent[-1].corrects):
+    submissions = [r for r in standing(card) if type(r.facts) is SelfScoreSubmitted]
+    if not (submissions and submissions[-1].corrects):
         return
-    replaced, now = sent[-1].corrects.replaced, sent[-1].facts.total
-    totals = {r.position: r.facts.total for r in card if r.position in replaced}
+    old_positions, now = submissions[-1].corrects.replaced, submissions[-1].facts.total
+    totals = {r.position: r.facts.total for r in card if r.position in old_positions}
     declarations = [r for r in card if is_correction(r) and r.facts.position in totals]
-    for n, declaration in enumerate(declarations):
-        if (was := totals[declaration.facts.position]) != now:
-            says = f"Sửa tổng điểm tự chấm từ {viet(was)} thành {viet(now)} điểm"
-            yield CostlyPaper(unit, (*declarations[n:],), now - was, says=says)
+    for index, declaration in enumerate(declarations):
+        if (old_total := totals[declaration.facts.position]) != now:
+            says = f"Sửa tổng điểm tự chấm từ {viet(old_total)} thành {viet(now)} điểm"
+            yield CostlyPaper(unit, (*declarations[index:],), now - old_total, says=says)

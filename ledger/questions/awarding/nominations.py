@@ -43,7 +43,7 @@ def dropped_in(result: ClusterResult) -> Dropped:
 
 
 def dropped_among(units: ClusterResult, placing: Placing | None) -> Dropped:
-    """Return those of some units; `placing` is their cluster's, if the regulation goes by rank."""
+    """Return the ended nominations of `units`; pass `placing` if the regulation goes by rank."""
     return {
         (member.unit, level): ENDINGS[ending]
         for member in units.staying
@@ -57,17 +57,17 @@ def ended_by_event(award: Award, level: Level) -> str | None:
     """Return in Vietnamese how an event ended a nomination, if the award has not gone on since."""
     if award.status(level) != "PREPARED" or level == award.lowered_to:
         return None
-    why, is_nominated = None, False
+    reason, is_nominated = None, False
     for event in (r.facts for r in award.past):
         if type(event) is AwardNominated and event.level == level:
-            why, is_nominated = None, True
+            reason, is_nominated = None, True
         elif is_nominated and type(event) is NominationEnded and event.level == level:
-            why, is_nominated = "Hội đồng đã quyết định thôi suy tôn", False
+            reason, is_nominated = "Hội đồng đã quyết định thôi suy tôn", False
         elif is_nominated and type(event) is AwardNominated and not event.beside:
-            why = "cụm, khối đã suy tôn đơn vị ở mức khác"
+            reason = "cụm, khối đã suy tôn đơn vị ở mức khác"
         elif type(event) is AwardBallotRecorded and event.level == level:
-            why = None
-    return why
+            reason = None
+    return reason
 
 
 def was_nominated(past: Sequence[AnyRecorded], level: Level, rules: Regulation) -> bool:
@@ -75,19 +75,19 @@ def was_nominated(past: Sequence[AnyRecorded], level: Level, rules: Regulation) 
 
     A grant keeps that nomination. A proposal keeps it only if the cluster now asks for more.
     """
-    nominated, last_step = None, None
+    nominated_level, last_step = None, None
     for event in (r.facts for r in past):
         if type(event) is AwardNominated and not event.beside:
-            nominated = event.level
+            nominated_level = event.level
         elif type(event) is NominationEnded and event.level == level:
-            nominated, last_step = None, None
+            nominated_level, last_step = None, None
         elif type(event) in {AwardProposed, AwardDecided} and event.level == level:
-            last_step = event if nominated == level else None
-    if not last_step or not nominated or nominated == level:
+            last_step = event if nominated_level == level else None
+    if not last_step or not nominated_level or nominated_level == level:
         return False
-    is_higher = {nominated, level} <= rules.rank.keys() and rules.rank[nominated] < rules.rank[
-        level
-    ]
+    is_higher = {nominated_level, level} <= rules.rank.keys() and rules.rank[
+        nominated_level
+    ] < rules.rank[level]
     return is_higher or (type(last_step) is AwardDecided and last_step.outcome == "GRANTED")
 
 
@@ -102,19 +102,19 @@ def _ending(
     """
     award, rules = member.award, member.rules
     nomination = [r for r in award.judged(level) if type(r.facts) is AwardNominated][-1]
-    wanted = rules.award(level)
-    first = {a.code for a in rules.awards if wanted and a.may_precede(wanted)}
+    rule = rules.award(level)
+    first = {a.code for a in rules.awards if rule and a.may_precede(rule)}
 
-    def pursued_since(one: Award) -> set[Level]:
-        later = {r.facts.level for r in one.judged() if r.order > nomination.order}
+    def pursued_since(unit_award: Award) -> set[Level]:
+        later = {r.facts.level for r in unit_award.judged() if r.order > nomination.order}
         rivals = later & {level} if level in rules.titles else later - {*rules.titles}
-        return {code for code in rivals if one.stages(code) - {"NOMINATED"}}
+        return {code for code in rivals if unit_award.stages(code) - {"NOMINATED"}}
 
     others = pursued_since(award)
     if others - first or (others and _is_hopeless(member, level, units, placing)):
         return "OTHER_AWARD"
     grounds = AwardGrounds(member, nomination)
-    went_on = any(pursued_since(one.award) - first for one in units.staying)
+    went_on = any(pursued_since(rival.award) - first for rival in units.staying)
     if grounds.is_unmet and (now := grounds.now):
         gets_nothing = now.award is None and now.headline not in {"PENDING", "DEFERRED"}
         if went_on or (gets_nothing and not _is_chosen(award, level)):
@@ -132,9 +132,9 @@ def _is_replaced(
     """Return whether better nominees fill the quota, one of them since a later day."""
     level = nomination.facts.level
     later = {
-        one.unit
-        for one in units.staying
-        if one.award.is_nominated(level) and one.award.judged(level)[0].on > nomination.on
+        rival.unit
+        for rival in units.staying
+        if rival.award.is_nominated(level) and rival.award.judged(level)[0].on > nomination.on
     }
     if not later or _is_chosen(member.award, level) or not _is_fit(member, level):
         return False
@@ -151,7 +151,7 @@ def _is_hopeless(
 
 def _fitting(level: Level, units: ClusterResult, placing: Placing | None) -> set[str]:
     """Return the fit nominees that the quota has room for, with those in an open tie."""
-    unfit = {one.unit for one in units.staying if not _is_fit(one, level)}
+    unfit = {member.unit for member in units.staying if not _is_fit(member, level)}
     fitting = units.within(level, _number(level, units, placing), without=unfit)
     return {*fitting.inside, *(fitting.tied if fitting.state == "OPEN" else ())}
 
@@ -171,7 +171,7 @@ def is_passed_over(
     number = _number(level, units, placing)
     if not number or award.status(level) != "NOMINATED" or _is_chosen(award, level):
         return False
-    return sum(_is_chosen(one.award, level) for one in units.staying) >= number
+    return sum(_is_chosen(member.award, level) for member in units.staying) >= number
 
 
 def came_too_late(award: Award, level: Level, units: ClusterResult, number: int) -> bool:
@@ -180,13 +180,15 @@ def came_too_late(award: Award, level: Level, units: ClusterResult, number: int)
     It must also be recorded after them, since its day may be only that on which it was typed.
     """
     nomination = award.judged(level)[-1]
-    chosen = (one.award for one in units.staying if one.award.stages_in_quota(level))
+    awards_in_quota = (
+        member.award for member in units.staying if member.award.stages_in_quota(level)
+    )
 
     def is_earlier_choice(step: AnyRecorded) -> bool:
         is_nomination = type(step.facts) is AwardNominated
         return not is_nomination and step.on <= nomination.on and step.order < nomination.order
 
-    rivals = (rival for rival in chosen if rival.stream != award.stream)
+    rivals = (rival for rival in awards_in_quota if rival.stream != award.stream)
     return number <= sum(any(map(is_earlier_choice, rival.judged(level))) for rival in rivals)
 
 
@@ -196,6 +198,7 @@ def _number(level: Level, units: ClusterResult, placing: Placing | None) -> int 
 
 
 def _is_chosen(award: Award, level: Level) -> bool:
+    """Return whether an award passed the council's ballot, or went further than nomination."""
     ballot = award.procedure.of(level).ballots.get("COUNCIL")
     has_passed = bool(ballot and ballot[0]) and level not in award.decisions
     return has_passed or bool(award.stages_in_quota(level) - {"NOMINATED"})
