@@ -16,7 +16,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
-from ledger.kernel.events import STREAMS, Histories, standing
+from ledger.kernel.events import STREAMS, AnyRecorded, Histories, standing
 from ledger.projections.cluster_result import ClusterResult, result_of
 from ledger.projections.inversions import days_of, happened_after
 from ledger.projections.projection import kind_of

@@ -221,7 +221,9 @@ class Contender:
 
         An open tie for it names all its units. Once the places went to others, so are they named.
         """
-        ranks, places, gap = self.placing.ranks, self.placing.awards.get(wanted), self._gap(last)
+        ranks = self.placing.ranks
+        places = self.placing.awards.get(wanted)
+        gap = self._gap(last)
         ahead = f"hơn đơn vị {viet(gap)} điểm"
 
         def short(who: str) -> str:

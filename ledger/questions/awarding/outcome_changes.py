@@ -403,14 +403,16 @@ def _moved(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[Mo
 @reckoned
 def _undone(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[str]:
     moved = _moved(reckoning, season, cluster, on)
-    return [
-        unit
-        for unit, history in cluster_outcomes(reckoning, season, cluster, on).items()
-        if (notice := history.baseline("NOTICE"))
-        and not changed_traits(notice.outcome, history.outcome)
-        and any(changed_traits(notice.outcome, step.after) for step in history.since(notice))
-        and (unit, "NOTICE") not in {(m.history.unit, m.baseline.kind) for m in moved}
-    ]
+    still_changed = {m.history.unit for m in moved if m.baseline.kind == "NOTICE"}
+    units = []
+    for unit, history in cluster_outcomes(reckoning, season, cluster, on).items():
+        notice = history.baseline("NOTICE")
+        if not notice or changed_traits(notice.outcome, history.outcome):
+            continue
+        had_changed = any(changed_traits(notice.outcome, s.after) for s in history.since(notice))
+        if had_changed and unit not in still_changed:
+            units.append(unit)
+    return units
 
 
 def moved_said(count: int, since: BaselineKind) -> str:
@@ -447,13 +449,12 @@ def winners_and_losers(rows: Sequence[OutcomeRow], names: Mapping[str, str] | No
 def _cancelled(since: Baseline, history: OutcomeHistory, rules: Sequence[Regulation]) -> list[str]:
     """Return in words the awards that were both granted and cancelled after a baseline."""
     held = {*since.outcome.granted, *history.outcome.granted}
-    levels = dict.fromkeys(
-        r.facts.level
-        for step in history.since(since)
-        for r in step.events
-        if type(r.facts) is AwardCancelled and is_about(history.unit, r)
-        if r.facts.level in {*step.before.granted} - held
-    )
+    levels: dict[str, None] = {}
+    for step in history.since(since):
+        for event in step.events:
+            is_cancellation = type(event.facts) is AwardCancelled and is_about(history.unit, event)
+            if is_cancellation and event.facts.level in {*step.before.granted} - held:
+                levels[event.facts.level] = None
     return [
         phrase("được tặng rồi bị hủy {award}", award=_award_name(level, rules)) for level in levels
     ]
@@ -521,13 +522,15 @@ def _compared(history: OutcomeHistory) -> list[Baseline]:
     A change undone after a notice or an agreement counts too: the undoing may be dishonest. So does
     a difference from what was known then, which a compared baseline may hide.
     """
-    return [
-        one
-        for one in history.baselines
-        if history.outcome != one.outcome
-        or history.outcome != history.moments[one.position].outcome(history.unit)
-        or (one.kind != "FIRST_SCORE" and any(step.moved for step in history.since(one)))
-    ]
+
+    def differs(baseline: Baseline) -> bool:
+        if history.outcome != baseline.outcome:
+            return True
+        if history.outcome != history.moments[baseline.position].outcome(history.unit):
+            return True
+        return baseline.kind != "FIRST_SCORE" and any(s.moved for s in history.since(baseline))
+
+    return [*filter(differs, history.baselines)]
 
 
 def _rank(history: OutcomeHistory) -> int:

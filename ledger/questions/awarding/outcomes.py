@@ -184,7 +184,8 @@ class KnownYear:
     def after(self, changed: Histories, cards: Mapping[str, CardDraft] | None = None) -> KnownYear:
         """Return the same with other histories of some streams; untouched members are reused."""
         season, histories = self.season, {**self.histories, **changed}
-        stream, guided = Season.stream_id(season), Guidance.stream_id(season)
+        stream = Season.stream_id(season)
+        guided = Guidance.stream_id(season)
         year = Season.folded(stream, histories[stream])
         rules = self.regulations.of(year, year.within(self.on))
         names = {*changed}
@@ -358,7 +359,8 @@ def compared_outcomes(
     had a place with either figure.
     """
     year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003 — with reviews
-    ratings, rated = first_ratings(year.events), dict[int, KnownYear]()
+    ratings = first_ratings(year.events)
+    rated: dict[int, KnownYear] = {}
 
     def as_rated(
         baseline: Baseline, year_state: KnownYear, unit: str
@@ -385,13 +387,8 @@ def compared_outcomes(
 def first_ratings(events: Histories) -> list[AnyRecorded]:
     """Return the party ratings, as first typed, that cover only units with no older rating."""
     firsts, covered = [], set[str]()
-    typed = (
-        r
-        for stream, history in events.items()
-        if PartyRating.owns(stream)
-        for r in history
-        if type(r.facts) is PartyRatingRecorded and not r.corrects
-    )
+    rating_events = (r for s, history in events.items() if PartyRating.owns(s) for r in history)
+    typed = (r for r in rating_events if type(r.facts) is PartyRatingRecorded and not r.corrects)
     for rating in sorted(typed, key=attrgetter("on", "order")):
         if covered.isdisjoint(rating.facts.covers):
             firsts.append(rating)
@@ -535,7 +532,8 @@ class _Replay:
         card = self.cards.get(stream) or CardDraft(stream)
         card = cast("CardDraft", carry_on(card, self.seen[stream], new))
         card.finish()
-        now, row = card.latest(), card.rows[SCORE.name].get((card.season, card.unit))
+        now = card.latest()
+        row = card.rows[SCORE.name].get((card.season, card.unit))
         score = SCORE.by_name(row) if row and card.at else None
         by_lines = any(rules.tie_criteria for rules in self.applied.values())
         ties = now if score and by_lines else None
@@ -622,7 +620,8 @@ def _chances(facts: Facts, rules: Regulation) -> AwardOutcome:
     """Return the awards that are open to a unit, and its grades; without points there are none."""
     if facts.points is None:
         return AwardOutcome(graded=facts.grade)
-    grounds, sure, possible = UnitGrounds(facts, rules), set(), set()
+    grounds = UnitGrounds(facts, rules)
+    sure, possible = set(), set()
     grade = grounds.grade().highest if rules.grades else None
     for requested in rules.requestable:
         verdict = grounds.verdict(requested)

@@ -37,16 +37,19 @@ class PartyBases:
             cited = both(clause if rules.is_shipped else rules.cited(clause), clause)
             accepted = phrase("{accepted} ({clause})", accepted=ACCEPTED, clause=cited)
         first, last = year.starts_on, year.ends_on
-        covering = [
-            phrase(
-                "{organisation} bao gồm đơn vị {days}",
-                organisation=organisation.name,
-                days=both(b.days(), f"from {b.from_day}" + f" to {b.to_day}" * bool(b.to_day)),
-            )
-            for organisation in organisations
-            for b in organisation.coverages
-            if b.what == unit and (first is None or b.overlaps(first, last))
-        ]
+        covering = []
+        for organisation in organisations:
+            for span in organisation.coverages:
+                if span.what != unit or not (first is None or span.overlaps(first, last)):
+                    continue
+                english_days = f"from {span.from_day}" + f" to {span.to_day}" * bool(span.to_day)
+                covering.append(
+                    phrase(
+                        "{organisation} bao gồm đơn vị {days}",
+                        organisation=organisation.name,
+                        days=both(span.days(), english_days),
+                    )
+                )
         if not covering:
             return phrase(
                 "Chưa ghi nhận tổ chức đảng nào bao gồm đơn vị trong năm; {accepted}",
