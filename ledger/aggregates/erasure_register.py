@@ -60,9 +60,9 @@ class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        which = ", ".join(map(str, self.positions))
+        positions = ", ".join(map(str, self.positions))
         return (
-            f"Xóa theo luật phần nội dung và người liên quan của sự kiện số {which}: theo "
+            f"Xóa theo luật phần nội dung và người liên quan của sự kiện số {positions}: theo "
             f"{self.law}, theo {self.document.printed}; theo lời người ghi, "
             f"{self.approver.role.viet} {self.approver.body} ({self.approver.person}) đã phê duyệt"
         )
@@ -100,12 +100,12 @@ class ErasureRegister(
         approver is the person who gives the order (`by`).
         """
         faults = Faults()
-        for n, position in enumerate(positions):
-            where, event = ("positions", n), f"sự kiện số {position}"
+        for index, position in enumerate(positions):
+            path, event = ("positions", index), f"sự kiện số {position}"
             if position in self.ordered:
-                faults.check(False, f"{event} đã có lệnh xóa theo luật", path=where)  # noqa: FBT003
+                faults.check(False, f"{event} đã có lệnh xóa theo luật", path=path)  # noqa: FBT003
             else:
-                faults.check(position in erasable, f"{event} không có phần được xóa", path=where)
+                faults.check(position in erasable, f"{event} không có phần được xóa", path=path)
         basis = faults.given(law, "xóa theo luật phải nêu căn cứ pháp luật", field="law")
         paper = faults.basis(
             document, "xóa theo luật phải dẫn văn bản quyết định", field="document"

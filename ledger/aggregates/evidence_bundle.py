@@ -79,10 +79,10 @@ class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập g
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         subject = f" về ý kiến khác nhau {self.dispute}" if self.dispute else ""
-        kept = ", không kèm phần ghi lý do" if self.without_reasons else ""
+        omission = ", không kèm phần ghi lý do" if self.without_reasons else ""
         return (
             f"Lập gói chứng cứ{subject}: điểm của đơn vị {self.unit}, năm {self.season}, từ "
-            f"{len(self.streams)} chuỗi sự kiện{kept}"
+            f"{len(self.streams)} chuỗi sự kiện{omission}"
         )
 
 

@@ -132,9 +132,9 @@ class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loạ
         """
         names = {rule.code: rule.name for rule in rules.grades}
         faults = Faults(DECISION)
-        accepted = ", ".join(f"{code} ({name})" for code, name in names.items())
+        choices = ", ".join(f"{code} ({name})" for code, name in names.items())
         faults.check(
-            grade in names, f"không có mức xếp loại {grade}; quy định có: {accepted}", field="grade"
+            grade in names, f"không có mức xếp loại {grade}; quy định có: {choices}", field="grade"
         )
         paper = faults.paper(document, "quyết định xếp loại")
         if self.decided and self.decided.grade == grade:

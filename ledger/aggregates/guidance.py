@@ -92,7 +92,8 @@ class AnnualGuidanceIssued(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         quotas = "; ".join(
-            f"{q.cluster} {q.number} {self.said.award(q.level)}" for q in self.quotas
+            f"{quota.cluster} {quota.number} {self.said.award(quota.level)}"
+            for quota in self.quotas
         )
         items = ", ".join(item.name for item in self.dossier_items)
         until = (
@@ -131,10 +132,10 @@ class QuotaTieDecided(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         return (
             "Hội đồng TĐKT quyết định thứ tự xét "
-            f"{self.said.award(self.level)} của {self.cluster}{at}: "
+            f"{self.said.award(self.level)} của {self.cluster}{at_meeting}: "
             f"{', '.join(self.units)}, theo {self.document.printed}"
         )
 
@@ -225,11 +226,11 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
         two entries, or if the document or reason is missing.
         """
         faults = Faults(STRUCTURE)
-        said = Wording.of(rules)
+        wording = Wording.of(rules)
         award = rules.award(level) if rules else None
         faults.check(
             (cluster, level) in self.quotas or (award and award.is_limited),
-            f"hướng dẫn hằng năm chưa nêu số lượng {said.award(level)} của {cluster}",
+            f"hướng dẫn hằng năm chưa nêu số lượng {wording.award(level)} của {cluster}",
             field="level",
         )
         faults.check(
@@ -238,7 +239,7 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
             field="units",
         )
         paper = faults.paper(document, "quyết định thứ tự")
-        why = faults.reason(reason, "quyết định thứ tự")
+        stated_reason = faults.reason(reason, "quyết định thứ tự")
         faults.refuse()
         return QuotaTieDecided(
             cluster=cluster,
@@ -246,8 +247,8 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
             units=tuple(units),
             meeting=meeting,
             document=paper,
-            reason=why,
-            wording=said.stored(level),
+            reason=stated_reason,
+            wording=wording.stored(level),
         )
 
     def after(self, recorded: AnyRecorded) -> Self:

@@ -175,8 +175,10 @@ class Inquiries(
         says = f"hạn trả lời không được trước ngày hỏi {viet_day(on)}"
         faults.check(due is None or due >= on, says, field="due")
         faults.refuse()
-        named = tuple(sorted({*events}))
-        return InquiryPut(about=about, as_head=as_head, events=named, due=due, question=question)
+        positions = tuple(sorted({*events}))
+        return InquiryPut(
+            about=about, as_head=as_head, events=positions, due=due, question=question
+        )
 
     def answer(
         self, inquiry: int, answer: str | None, *, on: date, document: DocumentRef | None = None
@@ -190,10 +192,10 @@ class Inquiries(
         faults.check(inquiry in self.asked, says, field="inquiry")
         faults.given(answer, "phải ghi nội dung giải trình", field="answer")
         faults.refuse()
-        about, due, earlier = self.asked[inquiry]
-        late = 0 if earlier else days_late(due, on)
+        unit, due, earlier_answers = self.asked[inquiry]
+        late = 0 if earlier_answers else days_late(due, on)
         return InquiryAnswered(
-            inquiry=inquiry, about=about, late=late or None, document=document, answer=answer
+            inquiry=inquiry, about=unit, late=late or None, document=document, answer=answer
         )
 
     def volunteer(self, signal: str, title: str, reason: str) -> ReasonVolunteered:
@@ -210,7 +212,9 @@ class Inquiries(
                 return replace(
                     self, asked={**self.asked, recorded.position: Inquiry(about, due, {})}
                 )
-            case InquiryAnswered(inquiry=at) if asked := self.asked.get(at):
-                answered = asked._replace(answers={**asked.answers, recorded.position: recorded.on})
-                return replace(self, asked={**self.asked, at: answered})
+            case InquiryAnswered(inquiry=position) if inquiry := self.asked.get(position):
+                with_answer = inquiry._replace(
+                    answers={**inquiry.answers, recorded.position: recorded.on}
+                )
+                return replace(self, asked={**self.asked, position: with_answer})
         return self

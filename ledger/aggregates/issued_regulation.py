@@ -92,10 +92,10 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
         old = f"quy định {self.replaces}" if self.replaces in SHIPPED else "bản đã ban hành trước"
         instead = f", thay thế {old}" if self.replaces else ""
         if self.taken_from:
-            whose = f"«{self.title}» từ {self.taken_from}"
-            return f"Tiếp nhận nguyên văn {whose}{instead}, theo {self.document.printed}"
-        done = "Tạm dùng" if self.stand_ins else "Ban hành"
-        return f"{done} «{self.title}»{instead}, theo {self.document.printed}"
+            source = f"«{self.title}» từ {self.taken_from}"
+            return f"Tiếp nhận nguyên văn {source}{instead}, theo {self.document.printed}"
+        verb = "Tạm dùng" if self.stand_ins else "Ban hành"
+        return f"{verb} «{self.title}»{instead}, theo {self.document.printed}"
 
 
 @dataclass(frozen=True, kw_only=True)

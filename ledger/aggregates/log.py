@@ -80,10 +80,10 @@ class EntriesBegun(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        who = " (chương trình tự làm khi khởi động)" if self.by_itself else ""
+        automatic_note = " (chương trình tự làm khi khởi động)" if self.by_itself else ""
         return (
             f"Ký mục cho {self.last - self.first + 1} sự kiện đã ghi từ trước, số {self.first} đến "
-            f"{self.last}{who}; các sự kiện đó được chứng thực từ lúc này"
+            f"{self.last}{automatic_note}; các sự kiện đó được chứng thực từ lúc này"
         )
 
 
@@ -191,8 +191,8 @@ class SuccessorBegun(
             return phrase("khóa của nhật ký cũ hoặc của nhân chứng tại chỗ đã mất")
         if not self.seen:
             return phrase("sổ được phục hồi từ {copy}, có thể thiếu những gì ghi sau đó", copy=copy)
-        first, last = self.position + 1, max(one.size for one in self.seen)
-        which = (
+        first, last = self.position + 1, max(sighting.size for sighting in self.seen)
+        missing_range = (
             phrase("số {first} đến {last}", first=first, last=last)
             if last > first
             else phrase("số {first}", first=first)
@@ -200,7 +200,7 @@ class SuccessorBegun(
         return phrase(
             "sổ được phục hồi từ {copy}, thiếu sự kiện {which} của nhật ký cũ ({seen})",
             copy=copy,
-            which=which,
+            which=missing_range,
             seen=viet_seen(self.seen),
         )
 
@@ -260,18 +260,18 @@ _OBSERVERS = {
 }
 
 
-def viet_seen(seen: Iterable[Seen]) -> str:
+def viet_seen(sightings: Iterable[Seen]) -> str:
     """Describe in Vietnamese how many events of the transparency log each observer has seen."""
     return joined(
         "; ",
         (
             phrase(
-                "{who} có {size} sự kiện ngày {day}" if one.day else "{who} có {size} sự kiện",
-                who=both(one.who, _OBSERVERS.get(one.who)),
-                size=one.size,
-                day=one.day,
+                "{who} có {size} sự kiện ngày {day}" if sighting.day else "{who} có {size} sự kiện",
+                who=both(sighting.who, _OBSERVERS.get(sighting.who)),
+                size=sighting.size,
+                day=sighting.day,
             )
-            for one in seen
+            for sighting in sightings
         ),
     )
 
@@ -370,9 +370,9 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
             raise Refused("khóa của ứng dụng vừa được thay; hãy xem lại rồi thử lại")
         faults = Faults()
         with faults.at():
-            new = self._new_key(app, signing, has_signed=has_signed)
+            new = self._validate_new_key(app, signing, has_signed=has_signed)
         with faults.at():
-            paper = _grounds(document, reason)
+            paper = _require_justification(document, reason)
         faults.refuse()
         return AppKeyReplaced(app=new, before=key_id(signing), document=paper, reason=reason)
 
@@ -395,9 +395,9 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
             raise Refused("khóa đang dùng vẫn là khóa mà sổ biết; không có khóa nào mất")
         faults = Faults()
         with faults.at():
-            new = self._new_key(app, None, has_signed=has_signed)
+            new = self._validate_new_key(app, None, has_signed=has_signed)
         with faults.at():
-            paper = _grounds(document, reason)
+            paper = _require_justification(document, reason)
         faults.refuse()
         return AppKeyRecovered(app=new, before=lost, document=paper, reason=reason)
 
@@ -415,13 +415,13 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         `origin` and `log` are the new log's name and public key. Raises Refused if the old log can
         still continue, or if the document or reason is missing.
         """
-        lacks = any(one.size > behind.position for one in behind.seen)
-        if not (lacks or behind.copied_at or behind.keyless):
+        lacks_events = any(sighting.size > behind.position for sighting in behind.seen)
+        if not (lacks_events or behind.copied_at or behind.keyless):
             raise Refused(
                 "sổ không thiếu sự kiện nào mà nhật ký đã có; nhật ký đang dùng đi tiếp được, "
                 "không mở nhật ký mới"
             )
-        paper = _grounds(document, reason)
+        paper = _require_justification(document, reason)
         return SuccessorBegun(
             before=behind.before,
             position=behind.position,
@@ -461,8 +461,15 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
             in_order = (first or 0) <= last <= head
             faults.check(in_order, f"phải từ số {first or 1} đến số {head}", field="last")
         faults.refuse()
-        named = [first, last or head] if first else []
-        ends = [*named, *(n for n in ahead if not any(n in known for known in self.doubtful))]
+        stated_ends = [first, last or head] if first else []
+        ends = [
+            *stated_ends,
+            *(
+                position
+                for position in ahead
+                if not any(position in span for span in self.doubtful)
+            ),
+        ]
         return ClockConfirmed(
             first=min(ends, default=None),
             last=max(ends, default=None),
@@ -471,7 +478,7 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
             reason=reason,
         )
 
-    def _new_key(self, app: str, signing: str | None, *, has_signed: bool) -> str:
+    def _validate_new_key(self, app: str, signing: str | None, *, has_signed: bool) -> str:
         """Validate the new signing public key `app`, and return it in its normal form.
 
         Raises Refused if it is malformed, is not an Ed25519 key with this ledger's key name, or was
@@ -487,8 +494,8 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
                 f"khóa {key.name} không phải khóa ứng dụng của sổ này{f', {name}' if name else ''}",
                 field="app",
             )
-        used = {*self.retired, *(key_id(known) for known in (self.app, signing) if known)}
-        if has_signed or key_id(app) in used:
+        used_ids = {*self.retired, *(key_id(vkey) for vkey in (self.app, signing) if vkey)}
+        if has_signed or key_id(app) in used_ids:
             raise Refused("khóa này đã dùng; mỗi lần thay phải là một khóa mới", field="app")
         return key.text()
 
@@ -507,7 +514,7 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
                 return self
 
 
-def _grounds(document: DocumentRef | None, reason: str | None) -> DocumentRef:
+def _require_justification(document: DocumentRef | None, reason: str | None) -> DocumentRef:
     """Return the supporting document. Raise Refused if it or the reason is missing."""
     faults = Faults()
     faults.basis(reason, "phải nêu lý do", field="reason")

@@ -82,9 +82,9 @@ class MatterConcluded(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        found = "có vi phạm" if self.violation else "không vi phạm"
+        outcome = "có vi phạm" if self.violation else "không vi phạm"
         return (
-            f"{self.body} kết luận vụ việc {self.code} ({self.name}): {found}, "
+            f"{self.body} kết luận vụ việc {self.code} ({self.name}): {outcome}, "
             f"theo {self.document.printed}"
         )
 

@@ -32,8 +32,8 @@ class PersonNamed(Event, topic="name-register.person-named.v1", called="ghi tên
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        what = "Ghi lại" if self.again else "Ghi"
-        return f"{what} tên của một người vào kho tên; tên không nằm trong sổ cái"
+        verb = "Ghi lại" if self.again else "Ghi"
+        return f"{verb} tên của một người vào kho tên; tên không nằm trong sổ cái"
 
 
 class NameErased(Event, topic="name-register.name-erased.v1", called="xóa tên theo quy định"):
@@ -89,10 +89,10 @@ class NameRegister(State, kind="name-register", key=("council",), called="sổ t
             raise Refused(f"kho tên không có tên của người mang mã {person}", field="person")
         faults = Faults()
         basis = faults.given(law, "xóa tên phải nêu căn cứ pháp luật", field="law")
-        why = faults.reason(reason, "xóa tên")
+        stated_reason = faults.reason(reason, "xóa tên")
         paper = faults.paper(document, "xóa tên")
         faults.refuse()
-        return NameErased(law=basis, document=paper, person=person, reason=why)
+        return NameErased(law=basis, document=paper, person=person, reason=stated_reason)
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the state unchanged, because no command depends on this stream's events."""

@@ -460,7 +460,9 @@ class Conduct(
     ) -> ConditionsConfirmed:
         """Record manual answers on the disqualifying conditions that the ledger cannot check.
 
-        `conditions` maps the code of each such condition to its name. `applies` lists those that hold against the unit; the rest are answered "no". A reason is required if any condition applies now, or applied according to its previous answer.
+        `conditions` maps the code of each such condition to its name. `applies` lists those that
+        hold against the unit; the rest are answered "no". A reason is required if any condition
+        applies now, or applied according to its previous answer.
         """
         faults = Faults(CONDITIONS)
         choices = ", ".join(f"{code} ({name})" for code, name in conditions.items())

@@ -162,8 +162,8 @@ class Origin(Value):
     def words(self) -> str:
         """Describe in Vietnamese who originally issued the table that was carried over."""
         paper = f" theo {self.document.printed}" if self.document else ""
-        changed = ", có sửa," if self.changed else ""
-        return f"Dùng tiếp{changed} bộ tiêu chí do {self.issuer} ban hành{paper}"
+        change_note = ", có sửa," if self.changed else ""
+        return f"Dùng tiếp{change_note} bộ tiêu chí do {self.issuer} ban hành{paper}"
 
 
 class CriteriaSetIssued(
@@ -199,25 +199,27 @@ class CriteriaSetIssued(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        leaves = sum(1 for c in self.criteria if c.type is not None and c.code != TARIFF_LINE)
+        leaves = sum(1 for row in self.criteria if row.type is not None and row.code != TARIFF_LINE)
         place = "trong" if self.bonus_inside else "ngoài"
         units = f"cho {', '.join(self.units)}" if self.units else "cho mọi đơn vị"
-        cloned = (
+        source = (
             f", chép từ {self.origin.criteria} lần {self.origin.version}" if self.origin else ""
         )
-        spared = (
+        exemptions = (
             f"tiêu chí không áp dụng thì {VIET_TREATMENT[self.not_applicable]}"
             if self.not_applicable
             else "không có tiêu chí nào được miễn áp dụng"
         )
-        issued = f"Ban hành bộ tiêu chí lần {self.version}"
+        opening = f"Ban hành bộ tiêu chí lần {self.version}"
         if self.origin and self.origin.issuer:
-            issued = f"{self.origin.words()},"
-        added = "".join(f" và dòng «{c.name}»" for c in self.criteria if c.code == TARIFF_LINE)
+            opening = f"{self.origin.words()},"
+        tariff_note = "".join(
+            f" và dòng «{row.name}»" for row in self.criteria if row.code == TARIFF_LINE
+        )
         return (
-            f"{issued} {units}: {leaves} tiêu chí{added}, "
+            f"{opening} {units}: {leaves} tiêu chí{tariff_note}, "
             f"điểm chuẩn {viet(self.base_total)}, điểm thưởng {viet(self.bonus_total)} "
-            f"({place} thang điểm); {spared}{cloned}{as_per(self.document)}"
+            f"({place} thang điểm); {exemptions}{source}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -244,8 +246,8 @@ class CriteriaSetReported(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        to = ", ".join(COUNCIL_OR_DISTRICT[addressee] for addressee in self.to)
-        return f"Báo cáo bộ tiêu chí lần {self.version} với {to}{as_per(self.document)}"
+        addressees = ", ".join(COUNCIL_OR_DISTRICT[addressee] for addressee in self.to)
+        return f"Báo cáo bộ tiêu chí lần {self.version} với {addressees}{as_per(self.document)}"
 
 
 class CriterionMarkedNotApplicable(
@@ -282,9 +284,9 @@ class CriterionMarkedNotApplicable(
         return (self.unit,)
 
 
-def line_names(issued: CriteriaSetIssued | None) -> dict[str, str]:
+def line_names(table: CriteriaSetIssued | None) -> dict[str, str]:
     """Return the name of every criterion and heading in a set, by code, for labelling scorecards.
 
     It always includes the pseudo-criterion for a scorecard that has only a total.
     """
-    return {TOTAL_LINE: TOTAL_NAME} | {c.code: c.name for c in (issued.criteria if issued else ())}
+    return {TOTAL_LINE: TOTAL_NAME} | {c.code: c.name for c in (table.criteria if table else ())}

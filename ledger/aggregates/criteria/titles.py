@@ -11,18 +11,24 @@ Titles = Mapping[str, tuple[str, str]]
 """The name of each criterion and that of the heading above it, by code."""
 
 
-def successors(then: Titles, now: Titles) -> dict[str, str]:
-    """Map criterion codes in an old version of a table (`then`) to those in the new one (`now`).
+def successors(old_titles: Titles, new_titles: Titles) -> dict[str, str]:
+    """Map the criterion codes in an old version of a table to those in the new version.
 
     Match by unique name and heading, then by unique name, then by the same code if no other
     criterion has been matched to it. Criteria without a match are omitted.
     """
-    found: dict[str, str] = {}
+    matches: dict[str, str] = {}
     for parts in (2, 1):
-        old = {c: title[:parts] for c, title in then.items() if c not in found}
-        new = {c: title[:parts] for c, title in now.items() if c not in found.values()}
+        old = {code: title[:parts] for code, title in old_titles.items() if code not in matches}
+        new = {
+            code: title[:parts]
+            for code, title in new_titles.items()
+            if code not in matches.values()
+        }
         before, after = Counter(old.values()), Counter(new.values())
         codes = {title: code for code, title in new.items()}
-        found |= {c: codes[title] for c, title in old.items() if before[title] == after[title] == 1}
-    left = now.keys() - found.values()
-    return {code: code for code in then if code in left} | found
+        matches |= {
+            code: codes[title] for code, title in old.items() if before[title] == after[title] == 1
+        }
+    left = new_titles.keys() - matches.values()
+    return {code: code for code in old_titles if code in left} | matches

@@ -87,14 +87,14 @@ class DisputeMatter(Value):
 
     def words(self) -> str:
         """Describe the dispute in Vietnamese: who raised it, and about what."""
-        whose = f" của {self.unit}" if self.unit and self.kind != "CRITERION" else ""
+        target = f" của {self.unit}" if self.unit and self.kind != "CRITERION" else ""
         if self.kind == "RANKING":
-            whose = whose or " trong cụm, khối"
+            target = target or " trong cụm, khối"
         elif self.instead and self.unit:
-            whose = f" (đề nghị {self.instead} thay {self.unit})"
+            target = f" (đề nghị {self.instead} thay {self.unit})"
         elif self.instead or self.level:
-            whose = f" (đề nghị {self.instead})" if self.instead else f" {self.unit}"
-        return f"ý kiến khác nhau của {self.raised_by} về {self.subject}{whose}"
+            target = f" (đề nghị {self.instead})" if self.instead else f" {self.unit}"
+        return f"ý kiến khác nhau của {self.raised_by} về {self.subject}{target}"
 
 
 class Effect(Value):
@@ -169,7 +169,7 @@ class DisputeEvent(Event):
         return self.matter.parties
 
 
-def _conflict(conflict: Conflicted) -> str:
+def _conflict_note(conflict: Conflicted) -> str:
     """Return a Vietnamese suffix that notes a conflict of interest, or "" if there is none."""
     return " (có đơn vị trong cuộc tham gia)" if conflict else ""
 
@@ -208,9 +208,9 @@ class DisagreementRaised(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         figure = f": hiện {viet(self.figure)} điểm" if self.figure is not None else ""
-        claimed = f", đề nghị {viet(self.claimed)} điểm" if self.claimed is not None else ""
+        claim = f", đề nghị {viet(self.claimed)} điểm" if self.claimed is not None else ""
         event = f" (sự kiện số {self.disputed})" if self.disputed else ""
-        return f"Nêu {self.matter.words()}{event}{figure}{claimed}"
+        return f"Nêu {self.matter.words()}{event}{figure}{claim}"
 
 
 IN_ITS_ROUND = needs(
@@ -271,9 +271,9 @@ class DisagreementSettled(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        where = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         points = "" if self.points is None else f", tính {viet(self.points)} điểm"
-        return f"Thống nhất được trong cụm, khối{where}: {self.matter.words()}{points}"
+        return f"Thống nhất được trong cụm, khối{at_meeting}: {self.matter.words()}{points}"
 
 
 class DisagreementWithdrawn(
@@ -316,8 +316,8 @@ class OpinionReserved(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        where = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
-        return f"{self.unit} bảo lưu ý kiến{where} đối với {self.matter.words()}"
+        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        return f"{self.unit} bảo lưu ý kiến{at_meeting} đối với {self.matter.words()}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the dispute's parties and of the dissenting unit."""
@@ -346,7 +346,7 @@ class DisagreementEscalated(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        matter = f"{self.matter.words()}{as_per(self.document)}{_conflict(self.conflict)}"
+        matter = f"{self.matter.words()}{as_per(self.document)}{_conflict_note(self.conflict)}"
         if self.escalated_by_role == "HEAD":
             return f"Cụm trưởng, khối trưởng báo cáo Hội đồng quyết định {matter}"
         return f"Thường trực Hội đồng ghi nhận việc xin ý kiến Hội đồng {matter}"
@@ -431,19 +431,20 @@ class CouncilDecisionIssued(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        moves = "; ".join(
-            f"{e.unit} tiêu chí {e.criterion} từ {viet(e.before)} thành {viet(e.after)} điểm"
-            + (" (đã tính trong điểm chưa chia theo tiêu chí)" if e.itemises else "")
-            for e in self.effects
+        changes = "; ".join(
+            f"{effect.unit} tiêu chí {effect.criterion} "
+            f"từ {viet(effect.before)} thành {viet(effect.after)} điểm"
+            + (" (đã tính trong điểm chưa chia theo tiêu chí)" if effect.itemises else "")
+            for effect in self.effects
         )
-        moves = moves or (f"chọn {self.chosen}" if self.chosen else "")
+        changes = changes or (f"chọn {self.chosen}" if self.chosen else "")
         ballot = f"; biểu quyết {self.ballot.words()}" if self.ballot else ""
         task = "thực hiện quyết định" if self.matter.level else "xem xét lại"
         task = "xem xét lại việc khen thưởng" if self.applies_fact else task
         return (
             f"Hội đồng quyết định theo {self.document.printed} đối với {self.matter.words()}: "
-            f"{OUTCOMES[self.outcome]}{': ' + moves if moves else ''}{ballot}"
-            f"{_conflict(self.conflict)}"
+            f"{OUTCOMES[self.outcome]}{': ' + changes if changes else ''}{ballot}"
+            f"{_conflict_note(self.conflict)}"
             + (f"; đề nghị {self.referred_to} {task}" if self.referred_to else "")
         )
 

@@ -249,7 +249,7 @@ class HearingFile(Value):
     def positions(self) -> set[int]:
         """Return the positions of the events that the file cites, apart from its findings."""
         parts = self.steps, self.evidence, self.sides, self.sessions, self.open
-        return {one.position for part in parts for one in part}
+        return {entry.position for part in parts for entry in part}
 
 
 class HearingFileFrozen(
@@ -281,13 +281,15 @@ class HearingFileFrozen(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        f = self.file
-        found = f", {len(f.procedure.findings)} phát hiện về trình tự" if f.procedure else ""
+        file = self.file
+        findings = (
+            f", {len(file.procedure.findings)} phát hiện về trình tự" if file.procedure else ""
+        )
         return (
             f"Chốt hồ sơ giải quyết {self.matter.words()} khi báo cáo Hội đồng "
-            f"(sự kiện số {self.escalated}): {len(f.card.lines) if f.card else 0} tiêu chí, "
-            f"{len(f.steps)} bước của điểm đang có ý kiến, {len(f.sides)} quan điểm, "
-            f"{len(f.sessions)} phiên họp, {len(f.evidence)} tài liệu{found}; "
+            f"(sự kiện số {self.escalated}): {len(file.card.lines) if file.card else 0} tiêu chí, "
+            f"{len(file.steps)} bước của điểm đang có ý kiến, {len(file.sides)} quan điểm, "
+            f"{len(file.sessions)} phiên họp, {len(file.evidence)} tài liệu{findings}; "
             f"mã kiểm SHA-256 {self.sha256[:12]}…"
         )
 
@@ -343,10 +345,12 @@ class Motion(Value):
         disputed criterion's points before the decision, used if the decision did not change them.
         """
         line = (decision.matter.unit, decision.matter.criterion)
-        decided = next(
+        final_points = next(
             (e.after for e in decision.effects if (e.unit, e.criterion) == line), standing
         )
-        return self.outcome == decision.outcome if self.points is None else self.points == decided
+        return (
+            self.outcome == decision.outcome if self.points is None else self.points == final_points
+        )
 
 
 CouncilMotion = Annotated[
@@ -419,9 +423,13 @@ class CouncilBallotRecorded(
 
         Empty if the motion failed, or would have passed without the votes of those members.
         """
-        theirs = [v.unit for v in self.votes if v.opinion == "FOR" and v.unit and v.unit in units]
-        needed = 2 * (self.ballot.votes_for - len(theirs)) <= self.ballot.members
-        return tuple(dict.fromkeys(theirs)) if self.ballot.carried and needed else ()
+        their_votes = [
+            vote.unit
+            for vote in self.votes
+            if vote.opinion == "FOR" and vote.unit and vote.unit in units
+        ]
+        is_decisive = 2 * (self.ballot.votes_for - len(their_votes)) <= self.ballot.members
+        return tuple(dict.fromkeys(their_votes)) if self.ballot.carried and is_decisive else ()
 
     def is_contradicted_by(self, decision: CouncilDecisionIssued) -> bool:
         """Return whether a decision departs from a passed motion, or adopts one that failed."""
@@ -442,25 +450,28 @@ class CouncilBallotRecorded(
         Derived values are cleared: totals counted from individual votes, and members' units filled
         in from the meeting's attendance record.
         """
-        given = super().asked() | ({"ballot": None} if self.votes else {})
-        if taken := self.from_session:
-            given["votes"] = [
-                v.model_copy(update={"unit": None}) if v.member in taken else v for v in self.votes
+        arguments = super().asked() | ({"ballot": None} if self.votes else {})
+        if filled_members := self.from_session:
+            arguments["votes"] = [
+                vote.model_copy(update={"unit": None}) if vote.member in filled_members else vote
+                for vote in self.votes
             ]
-        return given
+        return arguments
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         motion = f"; {self.motion_words()}" if self.motion else ""
         writing = f", {self.ballot.in_writing} bằng văn bản" if self.ballot.in_writing else ""
         writing += f", {len(self.aside)} không biểu quyết" if self.aside else ""
-        kept = f"; bảo lưu ý kiến: {', '.join(self.reserved_by)}" if self.reserved_by else ""
-        noted = "; ".join(flaw_words(flaw, self) for flaw in self.flaws)
-        flaws = f"; lưu ý: {noted}" if noted else ""
-        who = f" ({', '.join(self.interested)})" if self.interested else ""
+        reservations = (
+            f"; bảo lưu ý kiến: {', '.join(self.reserved_by)}" if self.reserved_by else ""
+        )
+        flaw_notes = "; ".join(flaw_words(flaw, self) for flaw in self.flaws)
+        flaws = f"; lưu ý: {flaw_notes}" if flaw_notes else ""
+        parties = f" ({', '.join(self.interested)})" if self.interested else ""
         return (
             f"Hội đồng biểu quyết về {self.matter.words()}: {self.ballot.words()}{writing}"
-            f"{motion}{kept}{flaws}{who}"
+            f"{motion}{reservations}{flaws}{parties}"
         )
 
 
@@ -515,18 +526,18 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
     )
     faults.refuse()
     roster = session.members if session else voters
-    count = ballot or _counted(votes, max(len(roster), len(voters)))
+    count = ballot or _count_votes(votes, max(len(roster), len(voters)))
     check_ballot(count)
     units = {v.member: session.units.get(v.member) for v in votes if session and not v.unit}
     votes = [v.model_copy(update={"unit": units.get(v.member, v.unit)}) for v in votes]
     cast = [v for v in votes if v.opinion != "ASIDE"]
-    interested = tuple(u for u in matter.parties if u in {v.unit for v in cast})
-    found: list[tuple[BallotFlaw, bool]] = [
+    voting_parties = tuple(u for u in matter.parties if u in {v.unit for v in cast})
+    checks: list[tuple[BallotFlaw, bool]] = [
         ("NO_MEETING", session is None),
         ("NO_QUORUM", session is not None and not session.quorate),
         ("NOT_ALL_MEMBERS", count.most_votes + len(votes) - len(cast) < count.members),
         ("NOT_A_MEMBER", session is not None and not {*voters} <= {*session.members}),
-        ("OWN_UNIT", bool(interested)),
+        ("OWN_UNIT", bool(voting_parties)),
     ]
     short_of = session.quorum_of if session and not session.quorate else None
     return CouncilBallotRecorded(
@@ -537,10 +548,10 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
         figure=figure,
         ballot=count,
         votes=tuple(votes),
-        flaws=tuple(flaw for flaw, stands in found if stands),
+        flaws=tuple(flaw for flaw, applies in checks if applies),
         quorum_of=None if short_of == share_needed(regulation()) else short_of,
-        interested=interested,
-        conflict="OWN_UNIT" if interested else None,
+        interested=voting_parties,
+        conflict="OWN_UNIT" if voting_parties else None,
         document=document,
         from_session=tuple(member for member, unit in units.items() if unit) or None,
         dissent=dissent,
@@ -548,23 +559,25 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
 
 
 def decision_flaws(
-    decision: CouncilDecisionIssued, ballot: CouncilBallotRecorded | None, notified: Sequence[str]
+    decision: CouncilDecisionIssued,
+    ballot: CouncilBallotRecorded | None,
+    informed_parties: Sequence[str],
 ) -> tuple[Flaw, ...]:
     """Return the procedural flaws of a council decision, such as a missing ballot.
 
-    `notified` lists the units and organisations that know of the decision. A missed quorum at the
-    decision's own meeting is not reported here: it is recorded with that meeting.
+    `informed_parties` lists the units and organisations that know of the decision. A missed quorum
+    at the decision's own meeting is not reported here: it is recorded with that meeting.
     """
     count = decision.ballot
-    found: list[tuple[Flaw, bool]] = [
+    checks: list[tuple[Flaw, bool]] = [
         ("NO_BALLOT", ballot is None and count is None),
         ("NOT_AS_VOTED", ballot is not None and ballot.is_contradicted_by(decision)),
         ("NO_MEETING", decision.meeting is None and not (ballot and ballot.meeting)),
         ("NOT_ALL_MEMBERS", count is not None and count.most_votes < count.members),
         ("OWN_UNIT", bool(decision.interested)),
-        ("PARTY_NOT_TOLD", not {*decision.matter.parties} <= {*notified}),
+        ("PARTY_NOT_TOLD", not {*decision.matter.parties} <= {*informed_parties}),
     ]
-    return tuple(flaw for flaw, stands in found if stands)
+    return tuple(flaw for flaw, applies in checks if applies)
 
 
 def check_ballot(ballot: Ballot) -> None:
@@ -590,7 +603,7 @@ def check_ballot(ballot: Ballot) -> None:
     faults.refuse()
 
 
-def _counted(votes: Sequence[Vote], members: int) -> Ballot:
+def _count_votes(votes: Sequence[Vote], members: int) -> Ballot:
     """Count individual votes into ballot totals, leaving out members who recused themselves."""
     opinions = [v.opinion for v in votes]
     return Ballot(

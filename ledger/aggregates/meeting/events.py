@@ -65,7 +65,7 @@ class MeetingProposed(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         return (
-            f"Báo cáo Hội đồng về {self.kind.viet}{_of(self.cluster)}, "
+            f"Báo cáo Hội đồng về {self.kind.viet}{_of_cluster(self.cluster)}, "
             f"dự kiến ngày {viet_day(self.on_day)}{as_per(self.document)}"
         )
 
@@ -147,9 +147,9 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
         These are the assumed fields, the values computed from an assumed attendance, and
         `standing_body_present` when false, since the minutes may simply not mention it.
         """
-        counted = ("present_count", "quorate") if self.is_attendance_assumed else ()
+        derived_fields = ("present_count", "quorate") if self.is_attendance_assumed else ()
         return super().stand_ins.union(
-            counted, () if self.standing_body_present else ("standing_body_present",)
+            derived_fields, () if self.standing_body_present else ("standing_body_present",)
         )
 
     def asked(self) -> dict[str, Any]:
@@ -162,23 +162,30 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         until = f" đến ngày {viet_day(self.ended_on)}" if self.ended_on else ""
-        part, whole = self.quorum_of
-        enough = f", {'đủ' if self.quorate else 'không đủ'} {part}/{whole}" if part else ""
-        appointed = f"; thành viên theo {self.appointment.printed}" if self.appointment else ""
+        numerator, denominator = self.quorum_of
+        quorum = (
+            f", {'đủ' if self.quorate else 'không đủ'} {numerator}/{denominator}"
+            if numerator
+            else ""
+        )
+        appointment = f"; thành viên theo {self.appointment.printed}" if self.appointment else ""
         of_council = self.kind is MeetingKind.COUNCIL  # The secretariat is no guest there.
-        came = self.standing_body_present and not of_council  # False also where minutes are silent
-        standing = "; có đại diện Thường trực Hội đồng" if came else ""
+        secretariat_came = (
+            self.standing_body_present and not of_council
+        )  # False also where minutes are silent
+        standing = "; có đại diện Thường trực Hội đồng" if secretariat_came else ""
         writing = (
             f"; vắng, gửi ý kiến bằng văn bản: {', '.join(self.absent_in_writing)}"
             if self.absent_in_writing
             else ""
         )
         chair = "" if "chair" in self.stand_ins else f", {self.chair} chủ trì"
-        count = f"{self.present_count} trên {self.members_count} thành viên dự{enough}"
+        count = f"{self.present_count} trên {self.members_count} thành viên dự{quorum}"
         return (
-            f"Tổ chức {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}{until}"
+            f"Tổ chức {self.kind.viet}{_of_cluster(self.cluster)} "
+            f"ngày {viet_day(self.held_on)}{until}"
             f"{chair}: {NO_ATTENDANCE if self.is_attendance_assumed else count}{standing}{writing}"
-            f"{as_per(self.minutes)}{appointed}"
+            f"{as_per(self.minutes)}{appointment}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -241,7 +248,7 @@ class MeetingArranged(
             *([f"{self.host} đăng cai"] if self.host else []),
             *([f"mời thêm {', '.join(self.guests)}"] if self.guests else []),
         ]
-        meeting = f"{self.kind.viet}{_of(self.cluster)}"
+        meeting = f"{self.kind.viet}{_of_cluster(self.cluster)}"
         return f"Chuẩn bị {meeting}: {'; '.join(parts)}{as_per(self.document)}"
 
     def concerns(self) -> tuple[str, ...]:
@@ -265,10 +272,10 @@ class UnitDelegates(Value):
         """Describe the unit's delegates in plain Vietnamese."""
         if not self.came:
             return f"{self.unit} vắng"
-        who = ", ".join(VIET_PART[part] for part in self.came)
+        roles = ", ".join(VIET_PART[part] for part in self.came)
         fit = "đúng thành phần" if self.right else "không đúng thành phần"
         lacking = ", ".join(VIET_PART[part] for part in self.lacking)
-        return f"{self.unit} có {who} ({fit}{f'; thiếu {lacking}' if lacking else ''})"
+        return f"{self.unit} có {roles} ({fit}{f'; thiếu {lacking}' if lacking else ''})"
 
 
 _HELD = needs(MeetingHeld, why="về cuộc họp ghi ở sự kiện số {}")
@@ -304,7 +311,8 @@ class AttendanceDetailed(
         """Describe the event in plain Vietnamese."""
         observer = "có" if self.council_observer else "không có"
         return (
-            f"Thành phần dự {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}: "
+            f"Thành phần dự {self.kind.viet}{_of_cluster(self.cluster)} "
+            f"ngày {viet_day(self.held_on)}: "
             f"{'; '.join(d.words() for d in self.delegates)}; "
             f"{observer} thành viên Hội đồng theo dõi{as_per(self.document)}"
         )
@@ -333,7 +341,7 @@ class AbsenceExplained(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         return (
-            f"Đơn vị {self.unit} nêu lý do vắng {self.kind.viet}{_of(self.cluster)} "
+            f"Đơn vị {self.unit} nêu lý do vắng {self.kind.viet}{_of_cluster(self.cluster)} "
             f"ngày {viet_day(self.held_on)}{as_per(self.document)}"
         )
 
@@ -371,7 +379,7 @@ class ContentRecorded(
         """Describe the event in plain Vietnamese."""
         items = "; ".join(VIET_ITEM[item] for item in self.items)
         return (
-            f"Nội dung {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}: "
+            f"Nội dung {self.kind.viet}{_of_cluster(self.cluster)} ngày {viet_day(self.held_on)}: "
             f"{items}{as_per(self.document)}"
         )
 
@@ -380,6 +388,6 @@ class ContentRecorded(
         return self.units
 
 
-def _of(cluster: str | None) -> str:
+def _of_cluster(cluster: str | None) -> str:
     """Return the Vietnamese phrase " of <cluster>", or "" if there is no cluster."""
     return f" của {cluster}" if cluster else ""

@@ -229,13 +229,13 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         with faults.at():
             in_order(held_on, ended_on, under=kind.clause, field="ended_on")
         with faults.at():
-            _one_place_each(attendance)
+            _check_attendance(attendance)
         faults.check(cluster or not assumed, "chỉ ghi với cuộc họp của cụm, khối", field="assumed")
         faults.refuse()
-        members, came, chair, in_writing, standing_body, secretary, workplaces = attendance
-        present = tuple(m for m in members if m in came)
-        part, whole = quorum_of
-        marks = {*assumed} - ({"present"} if len(present) < len(members) else set())
+        members, attendees, chair, in_writing, standing_body, secretary, workplaces = attendance
+        present = tuple(m for m in members if m in attendees)
+        numerator, denominator = quorum_of
+        assumptions = {*assumed} - ({"present"} if len(present) < len(members) else set())
         return MeetingHeld(
             kind=kind,
             cluster=cluster,
@@ -245,17 +245,17 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             members=tuple(members),
             present=present,
             absent_in_writing=tuple(in_writing),
-            guests=tuple(c for c in came if c not in members),
+            guests=tuple(c for c in attendees if c not in members),
             standing_body_present=standing_body,
             present_count=len(present),
             members_count=len(members),
             quorum_of=quorum_of,
-            quorate=whole * len(present) >= part * len(members),
+            quorate=denominator * len(present) >= numerator * len(members),
             minutes=minutes,
             secretary=secretary,
             appointment=appointment,
             workplaces=tuple(workplaces) or None,
-            assumed=tuple(sorted(marks)) or None,
+            assumed=tuple(sorted(assumptions)) or None,
         )
 
     def detail(
@@ -273,18 +273,18 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         Raises Refused if it has no cluster, a unit is repeated or contradicts the recorded
         attendance, or `right` is missing for a unit that attended.
         """
-        kind, cluster, held_on = self._was_held(PARTICIPATION)
-        under = DELEGATES.get(kind.value, PARTICIPATION)
+        kind, cluster, held_on = self._require_held(PARTICIPATION)
+        clause = DELEGATES.get(kind.value, PARTICIPATION)
         faults = Faults()
-        faults.once((d.unit for d in delegates), under=under, field="delegates")
-        for n, (unit, came, right) in enumerate(delegates):
-            with faults.at("delegates", n):
-                self._as_in_minutes(unit, came, under)
+        faults.once((row.unit for row in delegates), under=clause, field="delegates")
+        for index, (unit, came, right) in enumerate(delegates):
+            with faults.at("delegates", index):
+                self._check_against_minutes(unit, came, clause)
             faults.check(
                 not came or right is not None,
                 f"phải ghi đại biểu của {unit} đúng hay không đúng thành phần",
-                under=under,
-                path=("delegates", n, "right"),
+                under=clause,
+                path=("delegates", index, "right"),
             )
         faults.refuse()
         return AttendanceDetailed(
@@ -294,16 +294,16 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             host=self.host,
             delegates=tuple(
                 UnitDelegates(
-                    unit=d.unit,
-                    came=tuple(dict.fromkeys(d.came)),
-                    right=d.right if d.came else None,
+                    unit=row.unit,
+                    came=tuple(dict.fromkeys(row.came)),
+                    right=row.right if row.came else None,
                     lacking=lacking(
-                        kind.value, d.unit, d.came, head=head, host=self.host, rules=rules
+                        kind.value, row.unit, row.came, head=head, host=self.host, rules=rules
                     )
-                    if d.came
+                    if row.came
                     else (),
                 )
-                for d in delegates
+                for row in delegates
             ),
             council_observer=council_observer,
             document=document,
@@ -317,12 +317,12 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         Raises WrongStage if the meeting was not held. Raises Refused if the unit was not a member,
         is recorded as present, or gives no reason.
         """
-        kind, cluster, held_on = self._was_held(PARTICIPATION)
+        kind, cluster, held_on = self._require_held(PARTICIPATION)
         faults = Faults(PARTICIPATION)
-        member = unit in self.members
-        faults.check(member, f"đơn vị {unit} không phải là thành viên ngày họp", field="unit")
-        came = member and unit in self.present
-        faults.check(not came, self._in_minutes(unit), field="unit")
+        is_member = unit in self.members
+        faults.check(is_member, f"đơn vị {unit} không phải là thành viên ngày họp", field="unit")
+        was_present = is_member and unit in self.present
+        faults.check(not was_present, self._describe_presence(unit), field="unit")
         faults.basis(reason, "phải nêu lý do vắng", field="reason")
         faults.refuse()
         return AbsenceExplained(
@@ -347,17 +347,17 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         and Refused if neither `content` nor `document` gives the results.
         """
         kind = self.kind
-        under = kind and CONTENTS.get(kind.value, kind.clause)
+        clause = kind and CONTENTS.get(kind.value, kind.clause)
         if kind is None or self.held_on is None:
             raise WrongStage(
                 "cuộc họp chưa được ghi nhận đã họp",
-                under=under or COLLECTIVE,
+                under=clause or COLLECTIVE,
                 first_act="meeting.hold",
             )
         if not content and document is None:
             raise Refused(
                 "phải ghi kết quả hoặc dẫn văn bản, biên bản có kết quả",
-                under=under,
+                under=clause,
                 field="content",
             )
         return ContentRecorded(
@@ -370,47 +370,47 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             content=content,
         )
 
-    def _was_held(self, under: str) -> tuple[MeetingKind, str, date]:
+    def _require_held(self, clause: str) -> tuple[MeetingKind, str, date]:
         """Return the kind, cluster and date of a cluster's meeting that has been held.
 
-        Raises WrongStage if it was not held, and Refused if it has no cluster. `under` is the
+        Raises WrongStage if it was not held, and Refused if it has no cluster. `clause` is the
         clause that the error cites.
         """
         if self.kind is None or self.held_on is None:
             raise WrongStage(
-                "cuộc họp chưa được ghi nhận đã họp", under=under, first_act="meeting.hold"
+                "cuộc họp chưa được ghi nhận đã họp", under=clause, first_act="meeting.hold"
             )
         if self.cluster is None:
-            raise Refused(f"{self.kind.viet} không có đại biểu của đơn vị thành viên", under=under)
+            raise Refused(f"{self.kind.viet} không có đại biểu của đơn vị thành viên", under=clause)
         return self.kind, self.cluster, self.held_on
 
-    def _as_in_minutes(self, unit: str, came: Sequence[Part], under: str) -> None:
+    def _check_against_minutes(self, unit: str, came: Sequence[Part], clause: str) -> None:
         """Raise Refused unless `unit` was a member and its delegates match the minutes.
 
         The delegates, `came`, must be empty exactly when the unit is recorded as absent.
         """
         if unit not in self.members:
-            raise Refused(f"đơn vị {unit} không phải là thành viên ngày họp", under=under)
+            raise Refused(f"đơn vị {unit} không phải là thành viên ngày họp", under=clause)
         if bool(came) != (unit in self.present):
-            raise Refused(self._in_minutes(unit), under=under)
+            raise Refused(self._describe_presence(unit), under=clause)
 
-    def _in_minutes(self, unit: str) -> str:
+    def _describe_presence(self, unit: str) -> str:
         """Return a Vietnamese error message stating what the minutes say of a unit's presence."""
         if self.attendance_assumed:
             return f"{NO_ATTENDANCE}; hãy sửa sai cuộc họp để ghi đơn vị {unit} vắng"
         return f"biên bản ghi đơn vị {unit} {'có' if unit in self.present else 'không'} dự họp"
 
-    def _same(self, kind: MeetingKind, cluster: str | None, under: str) -> None:
+    def _same(self, kind: MeetingKind, cluster: str | None, clause: str) -> None:
         """Raise Refused unless `kind` and `cluster` match what is already recorded, if anything.
 
         Every kind of meeting except the council's must also name a cluster.
         """
         if cluster is None and kind is not MeetingKind.COUNCIL:
-            raise Refused(f"{kind.viet} phải ghi cụm, khối thi đua", under=under, field="cluster")
+            raise Refused(f"{kind.viet} phải ghi cụm, khối thi đua", under=clause, field="cluster")
         if self.kind is not None and (self.kind, self.cluster) != (kind, cluster):
             raise Refused(
-                f"cuộc họp này đã được báo cáo là {self.kind.viet}{_of(self.cluster)}",
-                under=under,
+                f"cuộc họp này đã được báo cáo là {self.kind.viet}{_of_cluster(self.cluster)}",
+                under=clause,
                 field="kind",
             )
 
@@ -450,33 +450,35 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
                 return self
 
 
-def _one_place_each(attendance: Attendance) -> None:
+def _check_attendance(attendance: Attendance) -> None:
     """Raise Refused if a meeting's attendance is inconsistent.
 
     The roster must not be empty, and no list may repeat a code. Only absent members may send
     written opinions. The chair must be present, and so must a secretary who is a member.
     """
-    members, came, chair, in_writing, _, secretary, _ = attendance
+    members, attendees, chair, in_writing, _, secretary, _ = attendance
     if not members:
         raise Refused("danh sách thành viên ngày họp để trống", under=COLLECTIVE, field="members")
     faults = Faults()
     faults.once(members, under=COLLECTIVE, field="members")
-    faults.once(came, under=COLLECTIVE, field="present")
+    faults.once(attendees, under=COLLECTIVE, field="present")
     faults.once(in_writing, under=COLLECTIVE, field="absent_in_writing")
-    for n, code in enumerate(in_writing):
-        where = ("absent_in_writing", n)
+    for index, code in enumerate(in_writing):
+        path = ("absent_in_writing", index)
         faults.check(
             code in members,
             f"{code} không phải là thành viên nên không gửi ý kiến thay dự họp",
             under=COLLECTIVE,
-            path=where,
+            path=path,
         )
         faults.check(
-            code not in came, f"{code} vừa dự họp vừa ghi vắng", under=COLLECTIVE, path=where
+            code not in attendees, f"{code} vừa dự họp vừa ghi vắng", under=COLLECTIVE, path=path
         )
-    faults.check(chair in came, f"{chair} chủ trì mà không dự họp", under=COLLECTIVE, field="chair")
     faults.check(
-        secretary not in members or secretary in came,
+        chair in attendees, f"{chair} chủ trì mà không dự họp", under=COLLECTIVE, field="chair"
+    )
+    faults.check(
+        secretary not in members or secretary in attendees,
         f"{secretary} làm thư ký mà không dự họp",
         under=COLLECTIVE,
         field="secretary",
@@ -484,6 +486,6 @@ def _one_place_each(attendance: Attendance) -> None:
     faults.refuse()
 
 
-def _of(cluster: str | None) -> str:
+def _of_cluster(cluster: str | None) -> str:
     """Return the Vietnamese phrase " of <cluster>", or "" if there is no cluster."""
     return f" của {cluster}" if cluster else ""

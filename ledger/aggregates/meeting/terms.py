@@ -185,8 +185,8 @@ def member_called(code: str) -> str | None:
     >>> member_called(member_code(3)), member_called("PA")
     ('Thành viên số 3', None)
     """
-    numbered = re.fullmatch(r"TVHD-0*([1-9][0-9]*)", code)
-    return f"Thành viên số {numbered[1]}" if numbered else None
+    match = re.fullmatch(r"TVHD-0*([1-9][0-9]*)", code)
+    return f"Thành viên số {match[1]}" if match else None
 
 
 NotInMinutes = Literal["present", "chair"]
