@@ -142,14 +142,12 @@ class Regulations:
 
     def successors(self, histories: Histories, council: str | None) -> dict[str, Regulation]:
         """Return by id what replaces issued regulations for a council, given all their streams."""
-        return {
-            state.issued.replaces: self.by_id(state.code(1))
-            for state in _standing(histories)
-            if state.issued
-            and state.issued.replaces
-            and state.issued.replaces not in SHIPPED
-            and state.council in {None, council}
-        }
+        successors = {}
+        for state in _standing(histories):
+            old_id = state.issued.replaces if state.issued else None
+            if old_id and old_id not in SHIPPED and state.council in {None, council}:
+                successors[old_id] = self.by_id(state.code(1))
+        return successors
 
     def status(self, rules: Regulation, season: Season, day: date, cut: Cut | None = None) -> str:
         """Return the status of a season's regulation on the season's day nearest to a day."""
