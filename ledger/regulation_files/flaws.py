@@ -67,30 +67,34 @@ def quoted(value: object) -> str:
 
 def printable(text: str, most: int) -> str:
     """Return the beginning of a text, safe for a terminal."""
-    shown = "".join(c if c.isprintable() else " " for c in text[:most])
-    return f"{shown}…" if len(text) > most else shown
+    start = "".join(c if c.isprintable() else " " for c in text[:most])
+    return f"{start}…" if len(text) > most else start
 
 
-def nearest(given: object, known: Collection[str]) -> str | None:
+def nearest(spelling: object, known_codes: Collection[str]) -> str | None:
     """Return the known name that a misspelt one is most like; None if none is near."""
-    by_lower = {name.lower(): name for name in islice(known, _COMPARED)}
-    near = get_close_matches(str(given)[:_QUOTED].lower(), by_lower, 1, 0.7)
+    by_lower = {name.lower(): name for name in islice(known_codes, _COMPARED)}
+    near = get_close_matches(str(spelling)[:_QUOTED].lower(), by_lower, 1, 0.7)
     return by_lower[near[0]] if near else None
 
 
-def choices(given: object, known: Collection[str]) -> str:
+def choices(spelling: object, known_codes: Collection[str]) -> str:
     """Return what was probably meant, and what is accepted; a mapping gives the codes' names.
 
     >>> choices("CO-T", {"CO-TP": "Cờ", "BK": "Bằng khen"})
     'có phải là «CO-TP»? Chấp nhận: CO-TP (Cờ), BK (Bằng khen)'
     """
-    if not known:
+    if not known_codes:
         return "quy định chưa ghi mục nào như thế"
-    names = known if isinstance(known, Mapping) else {}
-    listed = ", ".join(
+    names = known_codes if isinstance(known_codes, Mapping) else {}
+    listing = ", ".join(
         f"{code} ({printable(names[code], _QUOTED)})" if names.get(code) else code
-        for code in islice(known, _LISTED)
+        for code in islice(known_codes, _LISTED)
     )
-    listed += ", …" if len(known) > _LISTED else ""
-    meant = nearest(given, known)
-    return f"có phải là «{meant}»? Chấp nhận: {listed}" if meant else f"chấp nhận: {listed}"
+    listing += ", …" if len(known_codes) > _LISTED else ""
+    suggestion = nearest(spelling, known_codes)
+    return (
+        f"có phải là «{suggestion}»? Chấp nhận: {listing}"
+        if suggestion
+        else f"chấp nhận: {listing}"
+    )

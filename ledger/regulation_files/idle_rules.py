@@ -1,6 +1,6 @@
 """Rules that a file may state and that do nothing, because of what else it says or lacks.
 
-They are no faults: the letter may well have them. The summary names each, so none is lost unseen.
+They are no faults: the letter may well have them. The summary lists each of them.
 """
 
 from collections.abc import Iterator
@@ -20,10 +20,13 @@ def idle_rules(rules: Regulation) -> _Lines:
 
 def _of_awards(rules: Regulation) -> _Lines:
     for award in rules.awards:
-        shared = award.at_most and award.at_most.with_higher
+        counts_higher = award.at_most and award.at_most.with_higher
         for idle, says in (
             (award.beside and award.lowered_only, "danh hiệu xét riêng không có do hạ mức"),
-            (award.beside and shared, "danh hiệu xét riêng không tính chung với mức cao hơn"),
+            (
+                award.beside and counts_higher,
+                "danh hiệu xét riêng không tính chung với mức cao hơn",
+            ),
             (
                 award.cluster_ballot_percent and not has_meeting(rules, "YEAREND"),
                 "có tỷ lệ phiếu của cụm, khối, nhưng không có hội nghị tổng kết để bỏ phiếu",
@@ -64,24 +67,24 @@ def _of_steps(rules: Regulation) -> _Lines:
     scoring, no_head = rules.scoring, "không có cụm trưởng, khối trưởng"
     if rules.leadership and not scoring.review:
         yield f"Nhiệm kỳ: {no_head}", rules.leadership.clause
-    lacking = {
+    idle_reasons = {
         "SELF_SCORE": not scoring.self and "không có bước đơn vị tự chấm điểm",
         "NOTICE": not scoring.review and no_head,
         "PREPARATORY": not scoring.agreed and "không có bước thống nhất điểm",
     }
     if agrees_at_conference(rules):
-        lacking["PREPARATORY"] = "điểm được thống nhất tại hội nghị tổng kết"
+        idle_reasons["PREPARATORY"] = "điểm được thống nhất tại hội nghị tổng kết"
     elif scoring.at_conference:
         yield "Thống nhất điểm tại hội nghị tổng kết: không có bước thống nhất điểm", None
     for row in rules.deadlines + rules.leads:
-        if why := lacking.get(row.code):
-            yield f"{row.name}: {why}", row.clause
+        if reason := idle_reasons.get(row.code):
+            yield f"{row.name}: {reason}", row.clause
 
 
 def _of_tariffs(rules: Regulation) -> _Lines:
-    dated = any(deadline.code in REPORTS for deadline in rules.deadlines)
+    has_report_deadline = any(deadline.code in REPORTS for deadline in rules.deadlines)
     for row in rules.tariffs:
-        if row.on == "LATE_REPORT" and not dated:
+        if row.on == "LATE_REPORT" and not has_report_deadline:
             yield "Mức trừ do báo cáo chậm: quy định không đặt hạn cho báo cáo nào", row.clause
         if row.on != "DISCIPLINE" and row.who != "LEADERS":
             yield "Người bị kỷ luật là ai: chỉ dùng cho mức trừ do kỷ luật", row.clause

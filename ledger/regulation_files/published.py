@@ -31,8 +31,8 @@ class Publication(Value):
 def publish(directory: Path, publication: Publication) -> None:
     """Offer a regulation, or mend its damaged copy. Refused: another one is offered by its id."""
     file = directory / f"{publication.id}.json"
-    if (there := _read(file)) and there.digest != publication.digest:
-        raise Refused(f"{there.source} đã công bố một quy định khác với mã {there.id}")
+    if (existing := _read(file)) and existing.digest != publication.digest:
+        raise Refused(f"{existing.source} đã công bố một quy định khác với mã {existing.id}")
     durable.replace(file, publication.model_dump_json(indent=1, exclude_none=True).encode())
 
 
@@ -52,9 +52,9 @@ def publications(directory: Path | None) -> dict[str, Publication | None]:
 
 def _read(file: Path) -> Publication | None:
     try:
-        read = Publication.model_validate_json(file.read_bytes())
-        is_whole = sha256(read.text.encode()).hexdigest() == read.digest
-        is_whole = is_whole and read.rules.id == read.id == file.stem
+        publication = Publication.model_validate_json(file.read_bytes())
+        is_intact = sha256(publication.text.encode()).hexdigest() == publication.digest
+        is_intact = is_intact and publication.rules.id == publication.id == file.stem
     except OSError, ValueError, TypeError:
         return None
-    return read if is_whole else None
+    return publication if is_intact else None

@@ -51,14 +51,14 @@ def keys_of(model: type[BaseModel]) -> Mapping[str, FieldInfo]:
 def sound_part(model: type[BaseModel], table: object, path: Path, faults: FaultList) -> Any:  # noqa: ANN401 — as TOML has it
     """Return a table without its faulty values, which are added to the faults."""
     if not isinstance(table, dict):
-        faults.add(f"ghi {_shown(table)}; cần một bảng có {', '.join(keys_of(model))}", *path)
+        faults.add(f"ghi {_quote_toml(table)}; cần một bảng có {', '.join(keys_of(model))}", *path)
         return {}
     fields = keys_of(model)
     sound = {}
     misspelt = set()
     for key, value in table.items():
         if field := fields.get(key):
-            sound[key] = _sound(field.annotation, field.metadata, value, (*path, key), faults)
+            sound[key] = _valid(field.annotation, field.metadata, value, (*path, key), faults)
         elif key in SHIPPED_ONLY:
             says = f"«{key}» chỉ có trong quy định kèm chương trình; hãy xóa đi"
             faults.add(says, *path, key)
@@ -67,7 +67,7 @@ def sound_part(model: type[BaseModel], table: object, path: Path, faults: FaultL
             faults.add(f"ở đây không có mục {quoted(key)}; {choices(key, [*fields])}", *path, key)
     for key, field in fields.items():
         if key not in table and key not in misspelt and field.is_required():
-            faults.add(f"chưa ghi «{key}»: cần {_wanted(field.annotation)}", *path, key)
+            faults.add(f"chưa ghi «{key}»: cần {_describe_type(field.annotation)}", *path, key)
     return {key: value for key, value in sound.items() if value is not None}
 
 
@@ -79,24 +79,26 @@ def add_refused(invalid: ValidationError, path: Path, faults: FaultList) -> None
 
 
 @cache
-def _bare(hint: Any) -> tuple[Any, tuple[Any, ...], tuple[object, ...]]:  # noqa: ANN401 — any annotation
+def _unwrap_annotation(hint: Any) -> tuple[Any, tuple[Any, ...], tuple[object, ...]]:  # noqa: ANN401 — any annotation
     """Return a type without None, the codes that may stand in its place, and its marks."""
     if get_origin(hint) is Annotated:
         inner, *marks = get_args(hint)
-        kind, codes, more = _bare(inner)
+        kind, codes, inner_marks = _unwrap_annotation(inner)
         limits = [limit for m in marks if isinstance(m, FieldInfo) for limit in m.metadata]
-        return kind, codes, (*more, *limits)
+        return kind, codes, (*inner_marks, *limits)
     if get_origin(hint) in {Union, UnionType}:
-        first, *others = (_bare(one) for one in get_args(hint) if one is not NoneType)
-        return first[0], (*first[1], *(code for one in others for code in one[1])), first[2]
+        first, *others = (
+            _unwrap_annotation(member) for member in get_args(hint) if member is not NoneType
+        )
+        return first[0], (*first[1], *(code for member in others for code in member[1])), first[2]
     if get_origin(hint) is Literal:
         return Literal, get_args(hint), ()
     return hint, (), ()
 
 
-def _sound(hint: Any, marks: Sequence[object], value: Any, path: Path, faults: FaultList) -> Any:  # noqa: ANN401 — likewise
+def _valid(hint: Any, marks: Sequence[object], value: Any, path: Path, faults: FaultList) -> Any:  # noqa: ANN401 — likewise
     """Return a value as far as it is sound; None if it is not."""
-    kind, codes, own_marks = _bare(hint)
+    kind, codes, own_marks = _unwrap_annotation(hint)
     origin = get_origin(kind)
     is_fraction = isinstance(value, str) and re.fullmatch(FRACTION, value) and hint == _SHARE
     if kind is Any or is_fraction or (isinstance(value, str) and value in codes):
@@ -105,21 +107,25 @@ def _sound(hint: Any, marks: Sequence[object], value: Any, path: Path, faults: F
         return sound_part(kind, value, path, faults)
     if origin is tuple and isinstance(value, list):
         item = get_args(kind)[0]
-        return [_sound(item, (), one, (*path, n), faults) for n, one in enumerate(value)]
+        return [
+            _valid(item, (), element, (*path, index), faults) for index, element in enumerate(value)
+        ]
     if origin is Mapping and isinstance(value, dict):
         of_key, of_value = get_args(kind)
         return {
-            key: _sound(of_value, (), one, (*path, key), faults)
-            for key, one in value.items()
-            if _sound(of_key, (), key, (*path, key), faults) is not None
+            key: _valid(of_value, (), element, (*path, key), faults)
+            for key, element in value.items()
+            if _valid(of_key, (), key, (*path, key), faults) is not None
         }
     if kind is Literal:
-        says: str | None = f"không có {_shown(value)}; {choices(value, _named(hint, codes))}"
+        says: str | None = (
+            f"không có {_quote_toml(value)}; {choices(value, _names_by_code(hint, codes))}"
+        )
     elif type(value) is kind or (kind is Decimal and type(value) in {str, int, float}):
         says = _value_fault(kind, (*marks, *own_marks), value, path[-1])
         says = says and says + "".join(f', hoặc "{code}"' for code in codes)
     else:
-        says = f"ghi {_shown(value)}; cần {_wanted(hint)}"
+        says = f"ghi {_quote_toml(value)}; cần {_describe_type(hint)}"
         says += ', hoặc phân số như "2/3"' if hint == _SHARE else ""
     if says is None:
         return Decimal(value) if kind is Decimal else value
@@ -141,7 +147,7 @@ def _value_fault(kind: type, marks: Sequence[object], value: Any, key: str | int
     if kind is int:
         least, most = _limit(marks, "ge", 0), _limit(marks, "le", _LARGEST)
         if not least <= value <= most:
-            return f"ghi {_shown(value)}; chấp nhận từ {least} đến {most}"
+            return f"ghi {_quote_toml(value)}; chấp nhận từ {least} đến {most}"
     if kind is date and value.year not in _YEARS:
         return f"ghi năm {value.year}; chấp nhận từ năm {_YEARS[0]} đến năm {_YEARS[-1]}"
     return None
@@ -152,9 +158,9 @@ def _number_fault(value: object) -> str | None:
         return f'số lẻ phải đặt trong dấu nháy để khỏi bị làm tròn: "{value}"'
     if _NUMBER.fullmatch(str(value)):
         return None
-    if _NUMBER.fullmatch(pointed := with_point(str(value))):
-        how = " có dấu phẩy; viết với dấu chấm thập phân:" if "," in str(value) else ": hãy viết"
-        return f'{quoted(value)}{how} "{pointed}"'
+    if _NUMBER.fullmatch(with_dot := with_point(str(value))):
+        advice = " có dấu phẩy; viết với dấu chấm thập phân:" if "," in str(value) else ": hãy viết"
+        return f'{quoted(value)}{advice} "{with_dot}"'
     if re.fullmatch(r"[0-9]{1,3}\.[0-9]{3}", str(value)):
         return f'{quoted(value)}: dấu chấm là dấu thập phân; một nghìn thì viết "1000.00"'
     return f"ghi {quoted(value)}; cần {_KINDS[Decimal]}"
@@ -177,20 +183,20 @@ def _limit(marks: Sequence[object], name: str, default: Any) -> Any:  # noqa: AN
     return next((limit for m in marks if (limit := getattr(m, name, None)) is not None), default)
 
 
-def _named(hint: Any, codes: Sequence[str]) -> Mapping[str, str]:  # noqa: ANN401 — any annotation
+def _names_by_code(hint: Any, codes: Sequence[str]) -> Mapping[str, str]:  # noqa: ANN401 — any annotation
     return {code: names_of(hint).get(code, "") for code in codes}
 
 
-def _wanted(hint: Any) -> str:  # noqa: ANN401 — any annotation
+def _describe_type(hint: Any) -> str:  # noqa: ANN401 — any annotation
     """Return in words what a field accepts."""
-    kind, codes, _ = _bare(hint)
+    kind, codes, _ = _unwrap_annotation(hint)
     if kind is Literal:
         return f"một trong {', '.join(codes)}"
     if isinstance(kind, type) and get_origin(kind) is None and issubclass(kind, BaseModel):
-        needed = [key for key, field in keys_of(kind).items() if field.is_required()]
-        return f"một bảng có {', '.join(needed or keys_of(kind))}"
+        required_keys = [key for key, field in keys_of(kind).items() if field.is_required()]
+        return f"một bảng có {', '.join(required_keys or keys_of(kind))}"
     return _KINDS.get(get_origin(kind) or kind, "một bảng")
 
 
-def _shown(value: object) -> str:
+def _quote_toml(value: object) -> str:
     return quoted(value if isinstance(value, str) else written(value))

@@ -75,9 +75,9 @@ def read(text: str, lists: Collection[str], faults: FaultList) -> ReadFile:
         try:
             return ReadFile(tomllib.loads(text), reader.lines)
         except _UNREADABLE as error:
-            at = re.search(r"line (\d+)", str(error))
+            line_match = re.search(r"line (\d+)", str(error))
             says = "dòng này có ký tự lạ, hoặc ghi lại điều đã ghi ở trên; hãy xóa hoặc gõ lại"
-            faults.add(says, line=int(at[1]) if at else text.count("\n") + 1)
+            faults.add(says, line=int(line_match[1]) if line_match else text.count("\n") + 1)
     return ReadFile(reader.tables, reader.lines)
 
 
@@ -95,21 +95,23 @@ class _Reader:
     def heading(self, heading: re.Match[str], line: int) -> None:
         """Begin a table or a row, also if its brackets are wrong."""
         name, *inner = _parts(heading[2])
-        written = name
+        original_name = name
         if heading[1] == "[[" and name not in self._lists:
             name = nearest(name, self._lists) or name  # so that its rows are checked too
-        many = name in self._lists and not inner
-        self._rows[name] += many
+        is_list = name in self._lists and not inner
+        self._rows[name] += is_list
         row = (max(self._rows[name] - 1, 0),) if name in self._lists else ()
         self._place = place = (name, *row, *inner)
-        if name != written:
-            self._faults.add(f"không có bảng {quoted(written)}; có phải là [[{name}]]?", line=line)
-        elif _parsed(heading.string) is None or (heading[1] == "[[") != many:
-            right = f"[[{name}]]" if many else f"[{heading[2]}]"
+        if name != original_name:
+            self._faults.add(
+                f"không có bảng {quoted(original_name)}; có phải là [[{name}]]?", line=line
+            )
+        elif _try_parse(heading.string) is None or (heading[1] == "[[") != is_list:
+            right = f"[[{name}]]" if is_list else f"[{heading[2]}]"
             self._faults.add(f"tên bảng phải viết là {right}, riêng một dòng", line=line)
         elif place in self.lines:
             self._faults.add(f"bảng này đã có ở dòng {self.lines[place]}; chỉ giữ một", line=line)
-        self._table = {} if place in self.lines else _opened(self.tables, place)
+        self._table = {} if place in self.lines else _open_table(self.tables, place)
         self.lines.setdefault(place, line)
         self.lines.setdefault((name,), line)
 
@@ -123,41 +125,43 @@ class _Reader:
                 "hoặc thêm dòng tên bảng nếu đây là một mục mới"
             )
             self._faults.add(says, line=line)
-        elif (parsed := _parsed(key.string)) is None:
+        elif (parsed_pair := _try_parse(key.string)) is None:
             self._faults.add(_advice(key[1], key.string[key.end() :]), *path, line=line)
         else:
-            _opened(self._table, (*outer,))[last] = _opened(parsed, (*outer,)).get(last)
+            _open_table(self._table, (*outer,))[last] = _open_table(parsed_pair, (*outer,)).get(
+                last
+            )
         self.lines.setdefault(path, line)
 
 
 def _statements(text: str) -> Iterator[_Statement]:
     """Yield the statements; a long text and a list that is still open go on in the next lines."""
-    line, counted, end = 1, 0, 0
-    while found := _FILLED_LINE.search(text, end):
-        start, end = found.span()
-        key = _KEY.match(found[0])
-        value = found[0][key.end() :] if key else ""
+    line, counted_to, end = 1, 0, 0
+    while line_match := _FILLED_LINE.search(text, end):
+        start, end = line_match.span()
+        key = _KEY.match(line_match[0])
+        value = line_match[0][key.end() :] if key else ""
         if value.startswith(('"""', "'''")):
-            closed = text.find(value[:3], end - len(value) + 3)
-            while value[0] == '"' and _escaped(text, closed):
-                closed = text.find(value[:3], closed + 1)
-            if closed >= 0:
-                end = max(end, _line_end(text, closed))
+            closing_quote = text.find(value[:3], end - len(value) + 3)
+            while value[0] == '"' and _is_escaped(text, closing_quote):
+                closing_quote = text.find(value[:3], closing_quote + 1)
+            if closing_quote >= 0:
+                end = max(end, _line_end(text, closing_quote))
         elif "[" in value and _is_open(value):
             following = _NEXT_STATEMENT.search(text, end)
             end = following.start() - 1 if following else len(text)
-        line += text.count("\n", counted, start)
-        counted = start
+        line += text.count("\n", counted_to, start)
+        counted_to = start
         yield _Statement(line, text[start:end].rstrip("\r"))
 
 
-def _escaped(text: str, at: int) -> bool:
-    before = text[max(at - 64, 0) : max(at, 0)]
+def _is_escaped(text: str, offset: int) -> bool:
+    before = text[max(offset - 64, 0) : max(offset, 0)]
     return (len(before) - len(before.rstrip("\\"))) % 2 == 1
 
 
-def _line_end(text: str, at: int) -> int:
-    end = text.find("\n", at)
+def _line_end(text: str, offset: int) -> int:
+    end = text.find("\n", offset)
     return len(text) if end < 0 else end
 
 
@@ -170,7 +174,7 @@ def _parts(name: str) -> list[str]:
     return [part.strip("\"'") for part in re.findall(_PART, name)]
 
 
-def _parsed(statement: str) -> dict[str, Any] | None:
+def _try_parse(statement: str) -> dict[str, Any] | None:
     many_dots = statement.count(".") >= _DEEPEST and "{" in statement
     if many_dots and _DOTTED.search(_NO_STRUCTURE.sub("", statement)):
         return None
@@ -179,7 +183,7 @@ def _parsed(statement: str) -> dict[str, Any] | None:
     return None
 
 
-def _opened(tables: dict[str, Any], place: Path) -> dict[str, Any]:
+def _open_table(tables: dict[str, Any], place: Path) -> dict[str, Any]:
     """Return the table at a place, made if need be; a spare one if something else stands there."""
     table: Any = tables
     for step, following in zip(place, (*place[1:], None), strict=False):

@@ -122,7 +122,7 @@ def level_name(rules: Regulation, code: str) -> str:
     return grades.get(code) or next((a.name for a in rules.awards if a.code == code), code)
 
 
-def _listed(parts: Iterable[object], between: str = "; ") -> str:
+def _join_parts(parts: Iterable[object], between: str = "; ") -> str:
     return between.join(str(part) for part in parts if part)
 
 
@@ -139,13 +139,13 @@ def _paper(rules: Regulation) -> _Lines:
         number = f"số {with_symbol(paper.number or '…', paper.symbol)}"
         day = f"ngày {viet_day(paper.date)}" if paper.date else f"năm {paper.year}"
         yield f"Văn bản {number} {day} của {paper.issuer}: {paper.subject}", None
-        for what, given in (
+        for label, text in (
             ("Soạn", paper.author),
             ("Ký", paper.signer),
             ("Mục đích", paper.purpose),
         ):
-            if given:
-                yield f"{what}: {given}", None
+            if text:
+                yield f"{label}: {text}", None
     else:
         yield rules.status, None
     last = f" đến hết ngày {viet_day(rules.valid_to)}" if rules.valid_to else ""
@@ -170,19 +170,19 @@ def _scale(rules: Regulation) -> _Lines:
     def stating(key: str) -> str:
         return scale.clause if rules.is_shipped or key in scale.model_fields_set else _BY_DEFAULT
 
-    fixed = isinstance(scale.total, Decimal)
+    is_fixed = isinstance(scale.total, Decimal)
     total = f"{viet(scale.total)} điểm" if isinstance(scale.total, Decimal) else ""
     yield f"Thang điểm: {total or 'tổng điểm của từng bộ tiêu chí'}", scale.clause
-    where = "trong" if scale.bonus_inside else "ngoài"
-    yield f"Điểm thưởng nằm {where} thang điểm", stating("bonus_inside")
-    for what, limit in (
+    placement = "trong" if scale.bonus_inside else "ngoài"
+    yield f"Điểm thưởng nằm {placement} thang điểm", stating("bonus_inside")
+    for label, limit in (
         ("Điểm thưởng do vượt chỉ tiêu", scale.surplus_highest),
         ("Điểm thưởng", scale.bonus_highest),
         ("Điểm trừ", scale.penalty_highest),
     ):
         if limit is not None:
-            yield f"{what} cộng lại không quá {viet(limit)} điểm", scale.clause
-    top = f"{viet(scale.highest)} điểm" if scale.highest else total if fixed else "thang điểm"
+            yield f"{label} cộng lại không quá {viet(limit)} điểm", scale.clause
+    top = f"{viet(scale.highest)} điểm" if scale.highest else total if is_fixed else "thang điểm"
     yield (
         f"Sau khi cộng thưởng và trừ điểm, tổng không dưới 0 và không quá {top}",
         stating("highest"),
@@ -190,24 +190,24 @@ def _scale(rules: Regulation) -> _Lines:
     when = "sau" if scale.ranked else "trước"
     yield f"Xếp thứ tự theo tổng điểm {when} khi chặn ở mức cao nhất", stating("ranked")
     if {*scale.leaf_types} != {*KINDS}:
-        kinds = _listed((KINDS[kind] for kind in scale.leaf_types), ", ")
+        kinds = _join_parts((KINDS[kind] for kind in scale.leaf_types), ", ")
         yield f"Chỉ dùng các loại tiêu chí: {kinds}", scale.clause
     if scale.outside != ("penalty",):
-        kinds = _listed((KINDS[kind] for kind in scale.outside), ", ")
+        kinds = _join_parts((KINDS[kind] for kind in scale.outside), ", ")
         yield f"Loại tiêu chí không tính vào thang điểm: {kinds}", scale.clause
 
 
 def _scoring(rules: Regulation) -> _Lines:
-    stated = {key.replace("agreed", "agree") for key in rules.scoring.model_fields_set}
-    where = " tại hội nghị tổng kết" if rules.scoring.at_conference else ""
-    stated |= {"agree"} if where else set()
+    stated_steps = {key.replace("agreed", "agree") for key in rules.scoring.model_fields_set}
+    venue = " tại hội nghị tổng kết" if rules.scoring.at_conference else ""
+    stated_steps |= {"agree"} if venue else set()
     for has, step, topic in (
         (rules.scoring.self, "đơn vị tự chấm điểm", "score.self"),
         (rules.scoring.review, "cụm trưởng, khối trưởng rà soát điểm", "score.review"),
-        (rules.scoring.agreed, f"cụm, khối họp thống nhất điểm{where}", "score.agree"),
+        (rules.scoring.agreed, f"cụm, khối họp thống nhất điểm{venue}", "score.agree"),
         (True, "Hội đồng quyết định điểm", "score.council"),
     ):
-        is_stated = rules.is_shipped or topic.partition(".")[2] in stated
+        is_stated = rules.is_shipped or topic.partition(".")[2] in stated_steps
         clause = rules.cite(clause_about(topic)) or (None if is_stated else _BY_DEFAULT)
         yield (step, clause) if has else (f"Không có bước {step}", None)
     if not rules.scoring.review:
@@ -225,10 +225,10 @@ def _threshold(level: AwardRule | GradeRule) -> str | None:
 def _share(rules: Regulation, share: ShareLimit | None) -> str | None:
     if share is None:
         return None
-    whole = "của cụm, khối" if share.of == "CLUSTER" else f"đạt {level_name(rules, share.of)}"
-    return _listed(
+    base = "của cụm, khối" if share.of == "CLUSTER" else f"đạt {level_name(rules, share.of)}"
+    return _join_parts(
         [
-            f"không quá {share.share} số đơn vị {whole}",
+            f"không quá {share.share} số đơn vị {base}",
             "tính riêng trong từng cụm, khối và làm tròn xuống",
             share.with_higher and "tính cả các mức cao hơn",
             share.least and f"ít nhất được {share.least}",
@@ -282,10 +282,10 @@ def _awards(rules: Regulation) -> _Lines:
             _ballot(award),
             f"do {rules.grantor_name(award.granted_by)} quyết định",
             award.publication_law and f"công khai theo {award.publication_law}",
-            award.before and f"trước đó: {_listed((_STEPS[s] for s in award.before), ', ')}",
+            award.before and f"trước đó: {_join_parts((_STEPS[s] for s in award.before), ', ')}",
         ]
         short = f" (gọi tắt: {award.short})" if award.short not in {None, award.name} else ""
-        yield f"{award.name}{short}: {_listed(parts)}", award.clause
+        yield f"{award.name}{short}: {_join_parts(parts)}", award.clause
 
 
 def _grades(rules: Regulation) -> _Lines:
@@ -296,7 +296,7 @@ def _grades(rules: Regulation) -> _Lines:
             grade.no_zero and "không có tiêu chí nào bị 0 điểm",
             _share(rules, grade.at_most),
         ]
-        yield f"{grade.name}: {_listed(parts)}", grade.clause
+        yield f"{grade.name}: {_join_parts(parts)}", grade.clause
     if rules.grades and (least := _threshold(rules.grades[-1])):
         yield f"Đơn vị không đạt {least}: không thuộc loại nào", None
 
@@ -309,14 +309,14 @@ def _ties(rules: Regulation) -> _Lines:
         "CRITERIA": f"ưu tiên đơn vị cao điểm hơn ở tiêu chí {', rồi '.join(rules.tie_criteria)}",
     }
     if rules.ties and "ties" in rules.model_fields_set:
-        yield _listed((ways[tie] for tie in rules.ties), "; sau đó "), None
+        yield _join_parts((ways[tie] for tie in rules.ties), "; sau đó "), None
     yield from ((f"Căn cứ: {source}", None) for source in rules.tie_sources.values())
 
 
 def _effect(
     rules: Regulation, row: PartyRung | DisciplineRung | ShortcomingName | Condition
 ) -> str:
-    return _listed(
+    return _join_parts(
         [
             row.excludes and exclusion(rules),
             row.ceiling and f"cao nhất là {level_name(rules, row.ceiling)}",
@@ -345,7 +345,7 @@ def _prosecution(rules: Regulation) -> _Lines:
         effect = exclusion(rules)
         if rule.ceiling:
             effect = f"cao nhất là {level_name(rules, rule.ceiling)}"
-        yield f"Có người bị {_listed(rule.stages.values(), ', ')}: {effect}", rule.clause
+        yield f"Có người bị {_join_parts(rule.stages.values(), ', ')}: {effect}", rule.clause
         lifting = {outcome: PROSECUTION_ENDINGS[outcome] for outcome in rule.lifted_by}
         for outcome, name in {**lifting, **rule.outcomes}.items():
             yield (
@@ -371,10 +371,14 @@ def _deferrals(rules: Regulation) -> _Lines:
 
 def _conditions(rules: Regulation) -> _Lines:
     for row in rules.conditions:
-        extent = _listed([row.count and f"{row.count} lần", row.years and f"{row.years} năm"], ", ")
-        who = "sổ tự biết khi đơn vị không tự chấm" if row.fact else "người phụ trách xác nhận"
+        extent = _join_parts(
+            [row.count and f"{row.count} lần", row.years and f"{row.years} năm"], ", "
+        )
+        confirmer = (
+            "sổ tự biết khi đơn vị không tự chấm" if row.fact else "người phụ trách xác nhận"
+        )
         name = f"{row.name} ({extent})" if extent else row.name
-        yield f"{name}: {_effect(rules, row)}; {who}", row.clause
+        yield f"{name}: {_effect(rules, row)}; {confirmer}", row.clause
 
 
 def _tariffs(rules: Regulation) -> _Lines:
@@ -428,7 +432,7 @@ def _deadlines(rules: Regulation) -> _Lines:
             f"{'chậm nhất' if row.inclusive else 'trước'} {_day(row)}{after}",
             row.special and f"trường hợp đặc biệt đến {_day(row.special)}",
         ]
-        yield f"{row.name}{_SEASONS[row.applies_to]}: {_listed(parts, ', ')}", row.clause
+        yield f"{row.name}{_SEASONS[row.applies_to]}: {_join_parts(parts, ', ')}", row.clause
     if rules.deadlines and rules.year.days == "AS_PRINTED":
         yield "Ngày, tháng là theo lịch, kể cả trong năm học", None
     elif rules.deadlines:
@@ -453,16 +457,16 @@ def _by_hand(rules: Regulation) -> _Lines:
 def _named_topics(rules: Regulation) -> _Lines:
     for part, title in PARTS.items():
         of_part = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
-        if named := [says for name, says in of_part.items() if rules.asks_for(name)]:
-            yield f"{title}: {_listed(named)}", None
+        if subjects := [says for name, says in of_part.items() if rules.asks_for(name)]:
+            yield f"{title}: {_join_parts(subjects)}", None
 
 
-def _uncited(rules: Regulation) -> _Lines:
+def _uncited_topics(rules: Regulation) -> _Lines:
     for part, title in PARTS.items():
         of_part = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
         silent = [says for name, says in of_part.items() if not rules.cite(clause_about(name))]
         if silent:
-            yield title if len(silent) == len(of_part) else f"{title}: {_listed(silent)}", None
+            yield title if len(silent) == len(of_part) else f"{title}: {_join_parts(silent)}", None
 
 
 _SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ...] = (
@@ -490,6 +494,11 @@ _SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ..
     ("idle", "Có ghi nhưng không có tác dụng", idle_rules, None),
     ("by_hand", "Điều khoản do người phụ trách xác nhận", _by_hand, None),
     ("topics", "Việc có điều khoản nói riêng", _named_topics, None),
-    ("uncited", "Việc không có điều khoản: sổ vẫn ghi được, không viện dẫn gì", _uncited, None),
+    (
+        "uncited",
+        "Việc không có điều khoản: sổ vẫn ghi được, không viện dẫn gì",
+        _uncited_topics,
+        None,
+    ),
 )
 """Key, title, sentences, and what follows from silence; None: an empty section says nothing."""

@@ -45,7 +45,7 @@ from ledger.rulebook.regulation import DisciplineForm, Duty, Lead, Regulation
 from ledger.rulebook.scale import NOTHING, Scale
 from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
 
-_Found = dict[str, Any]
+_Answer = dict[str, Any]
 _Faults = Iterator[tuple[str, Path]]
 _Count = Annotated[int, Field(ge=1)]
 _UNDECIDED = "undecided"
@@ -86,7 +86,7 @@ class WorkedCase(Value):
     says: str
     expect: Any
 
-    def expected(self) -> _Found:
+    def expected(self) -> _Answer:
         """Return the parts of the answer that the case states."""
         return dict(self.expect.model_dump(exclude_unset=True))
 
@@ -95,15 +95,15 @@ class WorkedCase(Value):
         del rules
         yield from ()
 
-    def run(self, rules: Regulation) -> _Found:
+    def run(self, rules: Regulation) -> _Answer:
         """Return the whole answer of the rules; `grounds` are sentences that explain it."""
         raise NotImplementedError
 
 
-def _unknown(code: str | None, rows: Collection[Any], what: str, *path: str | int) -> _Faults:
-    known = {row.code: row.name for row in rows}
-    if code and code not in known:
-        yield f"quy định không có {what} {quoted(code)}; {choices(code, known)}", path
+def _unknown(code: str | None, rows: Collection[Any], label: str, *path: str | int) -> _Faults:
+    names_by_code = {row.code: row.name for row in rows}
+    if code and code not in names_by_code:
+        yield f"quy định không có {label} {quoted(code)}; {choices(code, names_by_code)}", path
 
 
 def _faults_of_facts(facts: AssessmentRequest, rules: Regulation, *path: str | int) -> _Faults:
@@ -140,16 +140,16 @@ class _FactsCase(WorkedCase):
         if self.expected().keys() - {"grade"} and not self.facts.requested:
             yield "chưa ghi đơn vị được đề nghị hình thức nào (requested)", ("facts",)
 
-    def run(self, rules: Regulation) -> _Found:
+    def run(self, rules: Regulation) -> _Answer:
         facts = self.facts.facts()
-        graded = grade_of(facts, rules)
-        found: _Found = {"grade": graded.grade or ""}
-        findings = [*graded.findings]
+        grading = grade_of(facts, rules)
+        answer: _Answer = {"grade": grading.grade or ""}
+        findings = [*grading.findings]
         if self.facts.requested:
             verdict = assess(facts, rules)
-            found |= {"headline": verdict.headline, "award": verdict.award or ""}
+            answer |= {"headline": verdict.headline, "award": verdict.award or ""}
             findings += verdict.findings
-        return found | {"grounds": [finding.says for finding in findings]}
+        return answer | {"grounds": [finding.says for finding in findings]}
 
 
 class _Figures(Value):
@@ -193,9 +193,9 @@ class _Criterion(Value):
     def parts(self) -> dict[str, Decimal]:
         """Return its points, as the parts of a total to which they go."""
         if leaf := self.leaf():
-            entered = self.result if self.each is None else str(self.count)
+            measurement = self.result if self.each is None else str(self.count)
             part = leaf.type if leaf.type in OUTSIDE_BASE else "base"
-            return {part: leaf.settled("", None, Measured("", entered))[0]}
+            return {part: leaf.settled("", None, Measured("", measurement))[0]}
         rule = Quantitative(
             kind="quantitative",
             formula="LINEAR_CAPPED",
@@ -230,29 +230,29 @@ class _FiguresCase(WorkedCase):
             yield 'điểm trừ viết là số âm, như "-1.25"', ("figures", "penalty")
         if self.figures.reach is not None and self.figures.reach <= 0:
             yield "số điểm các tiêu chí áp dụng phải lớn hơn 0", ("figures", "reach")
-        for n, row in enumerate(self.criteria):
+        for index, row in enumerate(self.criteria):
             leaf = row.leaf()
             if leaf and leaf.rule and (row.type or row.bands):
-                for says in rule_problems(f"thứ {n + 1}", leaf.type, leaf.max, leaf.rule):
-                    yield says, ("criteria", n)
+                for says in rule_problems(f"thứ {index + 1}", leaf.type, leaf.max, leaf.rule):
+                    yield says, ("criteria", index)
             elif row.type:
-                yield "loại (type) chỉ dùng cùng each hoặc bands", ("criteria", n, "type")
+                yield "loại (type) chỉ dùng cùng each hoặc bands", ("criteria", index, "type")
             elif not leaf and not (row.result and Decimal(row.target or 0) > 0):
                 says = (
                     "cần chỉ tiêu (target) lớn hơn 0 và kết quả (result), hoặc điểm mỗi lần (each)"
                 )
-                yield says, ("criteria", n)
+                yield says, ("criteria", index)
 
-    def run(self, rules: Regulation) -> _Found:
+    def run(self, rules: Regulation) -> _Answer:
         sums = self.figures.model_dump(include={"base", "bonus", "penalty"}) | {"surplus": NOTHING}
         for criterion in self.criteria:
             for part, points in criterion.parts().items():
                 sums[part] += points
         scale = Scale.under(rules.scale, self.figures.scale)
         tally = scale.tally(**sums, reach=self.figures.reach, bonus_inside=rules.scale.bonus_inside)
-        graded = grade_of(Facts("", tally.total, scale=scale.total), rules)
+        grading = grade_of(Facts("", tally.total, scale=scale.total), rules)
         grounds = [limit.says for limit in tally.limits]
-        return tally._asdict() | {"grade": graded.grade or "", "grounds": grounds}
+        return tally._asdict() | {"grade": grading.grade or "", "grounds": grounds}
 
 
 class _Season(Value):
@@ -293,12 +293,12 @@ class _DueCase(WorkedCase):
         ):
             yield "chưa ghi ngày làm việc đó (done_on)", ("expect",)
 
-    def run(self, rules: Regulation) -> _Found:
+    def run(self, rules: Regulation) -> _Answer:
         when = self._when(rules)
         if when is None:
             return {"grounds": ["thời hạn này không rơi vào năm thi đua đã ghi"]}
-        found = {"first": when.opens, "last": when.last}
-        return found | (timeliness(self.done_on, when)._asdict() if self.done_on else {})
+        answer = {"first": when.opens, "last": when.last}
+        return answer | (timeliness(self.done_on, when)._asdict() if self.done_on else {})
 
     def _when(self, rules: Regulation) -> Due | None:
         match self.due, self.season:
@@ -334,7 +334,7 @@ class _MeetingCase(WorkedCase):
         if self.meeting.present > self.meeting.members:
             yield "số dự họp nhiều hơn số thành viên", ("meeting", "present")
 
-    def run(self, rules: Regulation) -> _Found:
+    def run(self, rules: Regulation) -> _Answer:
         count = quorum(**self.meeting.model_dump(), regulation=rules)
         return {"quorate": count.met, "grounds": [f"cần {count.needed} thành viên dự"]}
 
@@ -359,10 +359,10 @@ class _BallotCase(WorkedCase):
     def faults(self, rules: Regulation) -> _Faults:
         yield from _unknown(self.ballot.award, rules.awards, "hình thức", "ballot", "award")
 
-    def run(self, rules: Regulation) -> _Found:
+    def run(self, rules: Regulation) -> _Answer:
         ballot = self.ballot
-        needed = votes_needed(ballot.award, ballot.members, rules, of_cluster=ballot.cluster)
-        return {"passed": ballot.votes >= needed, "grounds": [f"cần {needed} phiếu"]}
+        min_votes = votes_needed(ballot.award, ballot.members, rules, of_cluster=ballot.cluster)
+        return {"passed": ballot.votes >= min_votes, "grounds": [f"cần {min_votes} phiếu"]}
 
 
 class _Charge(Value):
@@ -383,7 +383,7 @@ class _TariffCase(WorkedCase):
     tariff: _Charge
     expect: _OfTariff
 
-    def run(self, rules: Regulation) -> _Found:
+    def run(self, rules: Regulation) -> _Answer:
         charge = self.tariff
         row = {
             "REPRIMAND": for_reprimand(rules),
@@ -410,15 +410,15 @@ class _UnitsCase(WorkedCase):
     places: Mapping[str, int] = {}
     expect: Mapping[str, tuple[str, ...]]
 
-    def expected(self) -> _Found:
+    def expected(self) -> _Answer:
         return {code: sorted(units) for code, units in self.expect.items()}
 
     def faults(self, rules: Regulation) -> _Faults:
         codes = Counter(unit.code for unit in self.units)
         if len(self.units) > _MOST_UNITS:
             yield f"có {len(self.units)} đơn vị; chấp nhận tối đa {_MOST_UNITS}", ("units",)
-        for n, unit in enumerate(self.units):
-            yield from _faults_of_facts(unit, rules, "units", n)
+        for index, unit in enumerate(self.units):
+            yield from _faults_of_facts(unit, rules, "units", index)
             if codes[unit.code] > 1:
                 yield f"đơn vị {quoted(unit.code)} ghi hai lần", ("units",)
         for code in self.places:
@@ -427,24 +427,28 @@ class _UnitsCase(WorkedCase):
             if code != _UNDECIDED:
                 levels = (*rules.awards, *rules.grades)
                 yield from _unknown(code, levels, "hình thức hay bậc xếp loại", "expect", code)
-            for named in (named for named in units if named not in codes):
-                says = f"trường hợp này không có đơn vị {quoted(named)}; {choices(named, [*codes])}"
+            for unit_code in (unit_code for unit_code in units if unit_code not in codes):
+                says = (
+                    f"trường hợp này không có đơn vị {quoted(unit_code)}; "
+                    f"{choices(unit_code, [*codes])}"
+                )
                 yield says, ("expect", code)
 
-    def run(self, rules: Regulation) -> _Found:
+    def run(self, rules: Regulation) -> _Answer:
         entrants = [
-            Entrant(u.code, u.facts(), u.women, u.people, criteria=u.criteria) for u in self.units
+            Entrant(unit.code, unit.facts(), unit.women, unit.people, criteria=unit.criteria)
+            for unit in self.units
         ]
-        omitted = dict.fromkeys(omitted_awards(rules, self.places) if self.places else (), ())
-        placing = fill_places(entrants, rules, quotas=self.places, requests=omitted)
-        found: dict[str, list[str]] = {code: [] for code in (*rules.rank, *rules.grade_rank)}
-        for unit, graded in placing.grades.items():
-            found.get(graded.grade or "", []).append(unit)
-        found |= {code: [*places.inside] for code, places in placing.awards.items()}
-        found[_UNDECIDED] = [
+        no_requests = dict.fromkeys(omitted_awards(rules, self.places) if self.places else (), ())
+        placing = fill_places(entrants, rules, quotas=self.places, requests=no_requests)
+        answer: dict[str, list[str]] = {code: [] for code in (*rules.rank, *rules.grade_rank)}
+        for unit, grading in placing.grades.items():
+            answer.get(grading.grade or "", []).append(unit)
+        answer |= {code: [*places.inside] for code, places in placing.awards.items()}
+        answer[_UNDECIDED] = [
             *{unit for places in placing.awards.values() for unit in places.contending}
         ]
-        return {code: sorted(units) for code, units in found.items()}
+        return {code: sorted(units) for code, units in answer.items()}
 
 
 _KINDS: Mapping[str, type[WorkedCase]] = {
@@ -461,56 +465,57 @@ _KINDS: Mapping[str, type[WorkedCase]] = {
 
 
 def work_case(
-    table: Mapping[str, Any], n: int, rules: Regulation | None, faults: FaultList
+    table: Mapping[str, Any], index: int, rules: Regulation | None, faults: FaultList
 ) -> CaseOutcome | None:
     """Read the case at an index of `[[cases]]`, and run it; None if it or the rules are faulty."""
-    here = ("cases", n)
+    case_path = ("cases", index)
     keys = chain(table, (nearest(key, _KINDS) or "" for key in table))
     kind = next((_KINDS[key] for key in keys if key in _KINDS), None)
     if kind is None:
-        if not faults.touches(*here):
+        if not faults.touches(*case_path):
             faults.add(
-                f"trường hợp tính thử chưa có dữ kiện; cần một trong: {', '.join(_KINDS)}", *here
+                f"trường hợp tính thử chưa có dữ kiện; cần một trong: {', '.join(_KINDS)}",
+                *case_path,
             )
         return None
-    sound_part(kind, table, here, faults)
+    sound_part(kind, table, case_path, faults)
     if table.get("expect") == {}:
-        faults.add("chưa ghi kết quả đúng của trường hợp tính thử", *here, "expect")
-    if rules is None or faults.touches(*here):
+        faults.add("chưa ghi kết quả đúng của trường hợp tính thử", *case_path, "expect")
+    if rules is None or faults.touches(*case_path):
         return None
     try:
         case = kind.model_validate(table)
         for says, path in case.faults(rules):
-            faults.add(says, *here, *path)
-        if faults.touches(*here):
+            faults.add(says, *case_path, *path)
+        if faults.touches(*case_path):
             return None
-        found = case.run(rules)
+        full_answer = case.run(rules)
     except ValidationError as invalid:
-        add_refused(invalid, here, faults)
+        add_refused(invalid, case_path, faults)
         return None
     except LedgerError as refused:
-        faults.add(f"trường hợp tính thử không tính được: {refused.says}", *here)
+        faults.add(f"trường hợp tính thử không tính được: {refused.says}", *case_path)
         return None
     expected = case.expected()
-    answer = {key: found.get(key) for key in expected}
-    grounds = tuple(dict.fromkeys(found.get("grounds", ())))
+    answer = {key: full_answer.get(key) for key in expected}
+    grounds = tuple(dict.fromkeys(full_answer.get("grounds", ())))
     outcome = CaseOutcome(
         case.says, _in_words(expected, rules), _in_words(answer, rules), answer == expected, grounds
     )
     if not outcome.passed:
-        faults.add(outcome.failure, *here, "expect")
+        faults.add(outcome.failure, *case_path, "expect")
     return outcome
 
 
-def _in_words(answer: _Found, rules: Regulation) -> str:
+def _in_words(answer: _Answer, rules: Regulation) -> str:
     return "; ".join(_part_in_words(key, value, rules) for key, value in answer.items())
 
 
 def _part_in_words(key: str, value: Any, rules: Regulation) -> str:  # noqa: ANN401 — a part of an answer
     match value:
         case list():
-            what = "bằng điểm, chưa phân định" if key == _UNDECIDED else level_name(rules, key)
-            says = f"{what}: {', '.join(value) or 'không đơn vị nào'}"
+            label = "bằng điểm, chưa phân định" if key == _UNDECIDED else level_name(rules, key)
+            says = f"{label}: {', '.join(value) or 'không đơn vị nào'}"
         case bool():
             says = _YES_NO[key][not value]
         case int():

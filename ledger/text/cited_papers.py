@@ -47,7 +47,7 @@ _SPARED = re.compile(
 _DEDUCTED = re.compile(r"(?<!khong )(?<!chua )(?<!mien )(?<!khong bi )(?<!con )\btru:? \d")
 _LOOKED_BACK = 60
 """How many letters before a figure may say what it is."""
-_Place = tuple[int, int | None]
+_Span = tuple[int, int | None]
 """Where a clause or a sentence begins and ends."""
 
 
@@ -65,7 +65,7 @@ class Mention:
 
     @property
     def may_reprimand(self) -> bool:
-        """Tell it from a report, a plan or minutes."""
+        """Whether it could be a reprimand: it is not a report, a plan, minutes or the like."""
         return not _NO_REPRIMAND.search(self.number)
 
     def may_cost(self, cut: Decimal) -> bool:
@@ -103,52 +103,58 @@ def parse_note(note: str) -> CellNote:
     >>> [(one.number, str(one.amount)) for one in said.mentions]
     [('305/UBND-VP', '5'), ('412/UBND-VP', '2.5')]
     """
-    written = re.sub(r"[^\S\n]+", " ", unicodedata.normalize("NFC", note))
-    written = re.sub(r"(?<=[A-ZĐ]{2}) ?[-–] ?(?=[A-ZĐ]{2,}\b)", "-", written)  # «UBND - VP»
-    text = "".join(fold_marks(letter)[:1] or " " for letter in written)
-    tokens = sorted(_tokens(written, text))
-    masked = _blanked(text, (token[:2] for token in tokens), " ")
-    breaks = [found.start() for found in _BREAK.finditer(masked)]
-    stops = [at for at in breaks if text[at] in ";\n."]
-    clause, sentence = ({t: _around(t, marks) for t in tokens} for marks in (breaks, stops))
+    original = re.sub(r"[^\S\n]+", " ", unicodedata.normalize("NFC", note))
+    original = re.sub(r"(?<=[A-ZĐ]{2}) ?[-–] ?(?=[A-ZĐ]{2,}\b)", "-", original)  # «UBND - VP»
+    text = "".join(fold_marks(letter)[:1] or " " for letter in original)
+    tokens = sorted(_tokens(original, text))
+    masked_text = _blank_out(text, (token[:2] for token in tokens), " ")
+    breaks = [match.start() for match in _BREAK.finditer(masked_text)]
+    stops = [index for index in breaks if text[index] in ";\n."]
+    clause, sentence = (
+        {token: _span_around(token, marks) for token in tokens} for marks in (breaks, stops)
+    )
 
     @cache
-    def says(pattern: re.Pattern[str], place: _Place) -> bool:
+    def says(pattern: re.Pattern[str], place: _Span) -> bool:
         return bool(pattern.search(text[slice(*place)]))
 
     papers = {
-        t: Mention(t.value, written[slice(*sentence[t])].strip(";.\n "))
-        for t in tokens
-        if isinstance(t.value, str)
+        token: Mention(token.value, original[slice(*sentence[token])].strip(";.\n "))
+        for token in tokens
+        if isinstance(token.value, str)
     }
-    in_sentence = _grouped(papers, sentence)
+    in_sentence = _group_by_span(papers, sentence)
     for token, mention in papers.items():
         is_alone = len(in_sentence[sentence[token]]) == 1
         mention.is_spared = says(_SPARED, (sentence if is_alone else clause)[token])
-    if any(one.may_reprimand for one in papers.values()):
-        tokens = [t for t in tokens if t not in papers or papers[t].may_reprimand]
+    if any(mention.may_reprimand for mention in papers.values()):
+        tokens = [token for token in tokens if token not in papers or papers[token].may_reprimand]
 
-    each = dict.fromkeys(t for t in tokens if t not in papers and says(_EACH, clause[t]))
-    tokens = [t for t in tokens if t not in each]
-    owners = _owners(tokens, masked, clause)
-    places = {t: n for n, t in enumerate(tokens)}
+    per_paper_amounts = dict.fromkeys(
+        token for token in tokens if token not in papers and says(_EACH, clause[token])
+    )
+    tokens = [token for token in tokens if token not in per_paper_amounts]
+    owners = _owners(tokens, masked_text, clause)
+    token_indexes = {token: n for n, token in enumerate(tokens)}
     owning = {*owners.values()}
     for amount, paper in [*owners.items()]:
-        at = places[paper] + (1 if amount < paper else -1)
-        rival = tokens[at] if 0 <= at < len(tokens) else None
+        offset = token_indexes[paper] + (1 if amount < paper else -1)
+        rival = tokens[offset] if 0 <= offset < len(tokens) else None
         is_own = paper < amount and sentence[amount] == sentence[paper]
         is_shared = rival in papers and rival not in owning and not papers[rival].is_spared
         if rival and is_shared and not (is_own and sentence[rival] != sentence[paper]):
             owning.remove(owners.pop(amount))  # «305 và 412 (trừ 7 điểm)»
         else:
             papers[paper].amount = Decimal(amount.value)
-    for amount in each:
-        own = in_sentence.pop(sentence[amount], [])  # a sentence's first amount counts
-        targets = own if own[1:] or len(each) > 1 else papers
-        for one in (papers[t] for t in targets if t in places):
-            one.amount = Decimal(amount.value) if one.amount is None else one.amount
+    for amount in per_paper_amounts:
+        sentence_papers = in_sentence.pop(sentence[amount], [])  # a sentence's first amount counts
+        targets = sentence_papers if sentence_papers[1:] or len(per_paper_amounts) > 1 else papers
+        for citation in (papers[token] for token in targets if token in token_indexes):
+            citation.amount = Decimal(amount.value) if citation.amount is None else citation.amount
 
-    loose = (Decimal(t.value) for t in tokens if t not in papers and t not in owners)
+    loose = (
+        Decimal(token.value) for token in tokens if token not in papers and token not in owners
+    )
     return CellNote(_merge_mentions(papers.values()), tuple(loose))
 
 
@@ -162,70 +168,78 @@ def _merge_mentions(mentions: Iterable[Mention]) -> tuple[Mention, ...]:
     return tuple(by_number.values())
 
 
-def _tokens(written: str, text: str) -> Iterator[_Token]:
+def _tokens(original: str, text: str) -> Iterator[_Token]:
     """Yield the numbers of documents, and the amounts; days, totals and other figures are none."""
-    numbers, last = [*_NUMBER.finditer(written)], -1
-    for found in numbers:
-        start, end = found.span()
+    numbers, last = [*_NUMBER.finditer(original)], -1
+    for match in numbers:
+        start, end = match.span()
         if last < 0 or not _SUBJECT.search(_BREAK.split(text[last:start])[-1]):
-            yield _Token(start, end, f"{found[1]}/{found[2].upper()}")
+            yield _Token(start, end, f"{match[1]}/{match[2].upper()}")
         last = end
-    rest = _blanked(text, (found.span() for found in numbers), "_")
+    rest = _blank_out(text, (match.span() for match in numbers), "_")
     rest, last = _DAY.sub(lambda day: "_" * len(day[0]), rest), -1
-    for found in _FIGURE.finditer(rest):
-        start, figure = found.start(), found["figure"]
+    for match in _FIGURE.finditer(rest):
+        start, figure = match.start(), match["figure"]
         before = rest, max(start - _LOOKED_BACK, 0), start
-        if found["verb"] or found["minus"] or found["unit"]:
-            if not (_TOTAL.search(*before) or (_NO_AMOUNT.search(*before) and not found["verb"])):
-                yield _Token(*found.span(), Decimal(figure.replace(",", ".")))
+        if match["verb"] or match["minus"] or match["unit"]:
+            if not (_TOTAL.search(*before) or (_NO_AMOUNT.search(*before) and not match["verb"])):
+                yield _Token(*match.span(), Decimal(figure.replace(",", ".")))
         elif figure.isdecimal() and (
             _BEFORE_NUMBER.search(*before) or (last > 0 and rest[last:start] in {", ", " va "})
         ):
-            yield _Token(*found.span(), figure.lstrip("0"))
-            last = found.end()
+            yield _Token(*match.span(), figure.lstrip("0"))
+            last = match.end()
 
 
-def _blanked(text: str, spans: Iterable[tuple[int, int]], blank: str) -> str:
+def _blank_out(text: str, spans: Iterable[tuple[int, int]], blank: str) -> str:
     letters = [*text]
     for start, end in spans:
         letters[start:end] = blank * (end - start)
     return "".join(letters)
 
 
-def _around(token: _Token, breaks: Sequence[int]) -> _Place:
+def _span_around(token: _Token, breaks: Sequence[int]) -> _Span:
     """Return the place of the clause or sentence that has a token."""
     before, after = bisect_left(breaks, token.start), bisect_left(breaks, token.end)
     return breaks[before - 1] + 1 if before else 0, breaks[after] if after < len(breaks) else None
 
 
-def _grouped(
-    tokens: Iterable[_Token], place: Mapping[_Token, _Place]
-) -> dict[_Place, list[_Token]]:
-    groups = defaultdict[_Place, list[_Token]](list)
+def _group_by_span(
+    tokens: Iterable[_Token], place: Mapping[_Token, _Span]
+) -> dict[_Span, list[_Token]]:
+    groups = defaultdict[_Span, list[_Token]](list)
     for token in tokens:
         groups[place[token]].append(token)
     return groups
 
 
 def _owners(
-    tokens: Sequence[_Token], masked: str, clause: Mapping[_Token, _Place]
+    tokens: Sequence[_Token], masked_text: str, clause: Mapping[_Token, _Span]
 ) -> dict[_Token, _Token]:
     """Return the document of each amount: its neighbour in the clause, or else beside it.
 
-    `masked` is the text with blanks for all tokens.
+    `masked_text` is the text with blanks for all tokens.
     """
     pairs: list[tuple[bool, bool, _Token, _Token]] = []
-    in_clause = _grouped(tokens, clause)
+    in_clause = _group_by_span(tokens, clause)
     for left, right in pairwise(tokens):
         if isinstance(left.value, str) == isinstance(right.value, str):
             continue
         paper, amount = (left, right) if isinstance(left.value, str) else (right, left)
-        own = in_clause[clause[amount]]
+        clause_tokens = in_clause[clause[amount]]
         is_apart = clause[amount] != clause[paper]
-        is_subject = _SUBJECT.search(gap := masked[paper.end : amount.start]) and ";" not in gap
-        if not is_apart or is_subject or _ONLY_AMOUNT.fullmatch(masked[slice(*clause[amount])]):
+        is_subject = (
+            _SUBJECT.search(gap := masked_text[paper.end : amount.start]) and ";" not in gap
+        )
+        if (
+            not is_apart
+            or is_subject
+            or _ONLY_AMOUNT.fullmatch(masked_text[slice(*clause[amount])])
+        ):
             # The clause has its amounts before their documents.
-            leads = isinstance(own[-1].value, str) and not isinstance(own[0].value, str)
+            leads = isinstance(clause_tokens[-1].value, str) and not isinstance(
+                clause_tokens[0].value, str
+            )
             pairs.append((is_apart, (amount is left) != leads, amount, paper))
     owners: dict[_Token, _Token] = {}
     owning: set[_Token] = set()
