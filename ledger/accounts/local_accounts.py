@@ -141,7 +141,9 @@ def invite(ledger: Ledger, person: str, *, by: Actor, phone_lost: bool = False) 
     account of a ledger also ends every session: until then, anybody may have been anybody.
     NotAllowed: only an ADMIN may. Refused: the ledger knows no such person.
     """
-    first, earlier, email = not ever_linked(ledger), own(ledger, person), email_of(ledger, person)
+    first = not ever_linked(ledger)
+    earlier = own(ledger, person)
+    email = email_of(ledger, person)
     id = secrets.token_hex(16)  # noqa: A001 — the word that fits
     # The link comes first, so that the last administrator is never without an account. One that an
     # interrupted invitation left behind ends with the others.
@@ -174,7 +176,8 @@ def invitations_for(
     until = datetime.now(UTC) + timedelta(days=INVITED_DAYS)
     made = [Invitation(account.person, secrets.token_urlsafe(32), until) for account in accounts]
     linked = columns((*account, addresses.get(account.person) or None) for account in accounts)
-    ids, hashes = [a.subject for a in accounts], [_hash(one.secret) for one in made]
+    ids = [a.subject for a in accounts]
+    hashes = [_hash(one.secret) for one in made]
     return made, [(_LINK_ALL, linked), (_INVITE_ALL, (until, ids, hashes))]
 
 
@@ -226,7 +229,9 @@ def accept(
     Refused: with everything that is wrong with the name, the password or the address; then, if the
     one-time code is wrong. TooSoon: too many codes were tried.
     """
-    faults, chosen, email = Faults(), known_as(name), email.strip()
+    faults = Faults()
+    chosen = known_as(name)
+    email = email.strip()
     _check_chosen(faults, chosen, password, again, email)
     faults.refuse()
     if (guest := invited(ledger, secret)) is None:
@@ -259,7 +264,8 @@ def with_password(
 
     Refused: with the faults given, and all that is wrong with the name, password or address.
     """
-    chosen, email = known_as(name), email.strip()
+    chosen = known_as(name)
+    email = email.strip()
     _check_chosen(faults, chosen, password, again, email)
     faults.refuse()
     account = IssuerAccount.new(LOCAL, secrets.token_hex(16), person)
@@ -449,7 +455,8 @@ def _check_email(faults: Faults, email: str) -> None:
 
 def _proven(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, Faults]:
     """Return a person's account, and a fault if this is not its password."""
-    account, faults = own(ledger, person), Faults()
+    account = own(ledger, person)
+    faults = Faults()
     faults.check(account and account.ready, "anh/chị không có mật khẩu ở sổ cái này", field="now")
     faults.refuse()
     if account is None or account.name is None:

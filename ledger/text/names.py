@@ -84,13 +84,12 @@ class Namesakes:
 
     def of(self, name: str) -> dict[str, str]:
         """Return by code the names that may be the same as this one."""
-        return {
-            code: called
-            for own in _abbreviable(name)
-            for code, called, other in self._by_initials.get(own.initials, ())
-            if own.is_whole or other.is_whole
-            if all(a == b or not a or not b for a, b in zip(own.words, other.words, strict=True))
-        }
+        matches = {}
+        for reading in _abbreviable(name):
+            for code, other_name, other in self._by_initials.get(reading.initials, ()):
+                if (reading.is_whole or other.is_whole) and _words_agree(reading, other):
+                    matches[code] = other_name
+        return matches
 
 
 class _Reading(NamedTuple):
@@ -99,6 +98,11 @@ class _Reading(NamedTuple):
     initials: tuple[str, ...]
     words: tuple[str, ...]
     is_whole: bool
+
+
+def _words_agree(reading: _Reading, other: _Reading) -> bool:
+    """Return whether two readings have the same word wherever neither abbreviates it."""
+    return all(a == b or not a or not b for a, b in zip(reading.words, other.words, strict=True))
 
 
 @lru_cache(maxsize=16_384)
@@ -215,7 +219,8 @@ def units_mentioned(text: str, units: Mapping[str, str]) -> set[str]:
     forms = {
         (loose_spelling(form), code) for code, _, of in written_forms(units) for form in of[:-1]
     }
-    rest, found = loose_spelling(spelling(text)), set[str]()
+    rest = loose_spelling(spelling(text))
+    found: set[str] = set()
     for name in sorted({name for name, _ in forms if name}, key=lambda name: (-len(name), name)):
         if _has(rest, name):
             found |= {code for form, code in forms if form == name}
@@ -325,7 +330,8 @@ def _hamlet(spelt: str) -> str:
 def _forms(name: str) -> tuple[str, ...]:
     """Return a name whole, without «UBND», and then without its brackets, its kind, or both."""
     whole = spelling(name)
-    bare, short = _without_body(whole), _without_body(spelling(_IN_BRACKETS.sub(" ", name)))
+    bare = _without_body(whole)
+    short = _without_body(spelling(_IN_BRACKETS.sub(" ", name)))
     return whole, bare, short, _without_kind(bare), _without_kind(short)
 
 

@@ -58,7 +58,8 @@ def revoke_own(ledger: Ledger, number: int, person: str) -> None:
 
 
 def _rows(ledger: Ledger, person: str | None = None) -> list[ListedPass]:
-    today, passes = ledger.today(), passes_of(ledger)
+    today = ledger.today()
+    passes = passes_of(ledger)
     shown = [r for r in passes.issued if not person or (r.facts.acting and r.by.person == person)]
     valid = {r.facts.number for r in passes.valid(today)}
     lapsed = {r.facts.number for r in shown if r.facts.number in valid and has_lapsed(ledger, r)}

@@ -66,7 +66,8 @@ def issue_acting(
     `on_trial`: the person was chosen without credentials. NotAllowed: the role is the
     administrator's, or not held today. Refused: the name is in use, or the day is out of range.
     """
-    today, secret = ledger.today(), PREFIX + secrets.token_hex(32)
+    today = ledger.today()
+    secret = PREFIX + secrets.token_hex(32)
     if by.role is Role.ADMIN:
         raise NotAllowed(phrase("không cấp khóa ghi sổ cho vai trò quản trị"))
     if not held_since(ledger, by, today, ledger.journal.head()[0]):

@@ -38,7 +38,8 @@ def held_since(ledger: Ledger, actor: Actor, first_day: date, position: int) -> 
     Every version of the person's roles since `position` must say so. Thus neither a backdated grant
     nor an ending that is taken back revives a pass.
     """
-    today, held = ledger.today(), Held(actor.body, granted_role(actor.role))
+    today = ledger.today()
+    held = Held(actor.body, granted_role(actor.role))
     stream = RoleBinding.stream_id(actor.person)
     history = ledger.journal.history(stream)
     for version in range(sum(r.position <= position for r in history), len(history) + 1):
