@@ -264,7 +264,8 @@ def _opened(conninfo: str, parameters: dict[str, Any]) -> WatchedConnection:
     address = conninfo_to_dict(conninfo)
     more = {name: value for name, value in _NETWORK.items() if name not in address} | parameters
     whole, began = address | more, monotonic()
-    hosts, (first, until) = _hosts(whole), _FIRST.get(_host_list(whole), ({}, 0.0))
+    hosts = _hosts(whole)
+    first, until = _FIRST.get(_host_list(whole), ({}, 0.0))
     if began < until:
         hosts.sort(key=lambda host: host != first)
         more |= {name: ",".join(host[name] for host in hosts) for name in first}
@@ -300,9 +301,8 @@ def _place(connection: Connection[Any]) -> dict[str, str]:
 def _hosts(address: Mapping[str, Any]) -> list[dict[str, str]]:
     """Return for each host of an address the parameters that single it out."""
     lists = {name: address[name].split(",") for name in _PLACE if "," in str(address.get(name))}
-    return [dict(zip(lists, host, strict=True)) for host in zip(*lists.values(), strict=False)] or [
-        {}
-    ]
+    hosts = [dict(zip(lists, host, strict=True)) for host in zip(*lists.values(), strict=False)]
+    return hosts or [{}]
 
 
 def _host_list(address: Mapping[str, Any]) -> tuple[object, ...]:

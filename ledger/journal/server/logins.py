@@ -53,7 +53,8 @@ def service_login(owner: str, data: Path) -> Service:
             return service
     with connect(owner, autocommit=True) as connection:
         connection.execute("select pg_advisory_lock(%s)", (_LOCK,))  # two starts at once create one
-        login, own = kept(data), role_of(_database(connection))
+        login = kept(data)
+        own = role_of(_database(connection))
         before = [role for role in serving(connection) if role.startswith(APP_ROLE)]
         refusals = []
         for role in dict.fromkeys([*([login.role] if login else []), own, *before]):
@@ -86,7 +87,8 @@ def renew_password(owner: str, data: Path) -> list[str]:
     """
     with connect(owner, autocommit=True) as connection:
         connection.execute("select pg_advisory_lock(%s)", (_LOCK,))
-        login, role = kept(data), role_of(_database(connection))
+        login = kept(data)
+        role = role_of(_database(connection))
         if login and exists(connection, login.role):
             service = _service(owner, data, login.role, login)
             role = login.role if _refused(service) is None else role

@@ -123,9 +123,8 @@ class Pool:
 
     def counts(self) -> dict[str, int]:
         """Return how many connections are allowed, how many exist, and how many are idle."""
-        made = [
-            known() for known in self._made.keyrefs()
-        ]  # in one step, as other threads add to it
+        # `keyrefs` copies the keys in one step, as other threads add to the dictionary.
+        made = [known() for known in self._made.keyrefs()]
         there = sum(connection is not None and not connection.closed for connection in made)
         return {"most": self.size, "open": there, "idle": len(self._idle)}
 
