@@ -379,7 +379,7 @@ def _decide_in_place(
     """Run the corrected command at the wrong entry's position, recording nothing.
 
     Returns the later event that it has to follow (or None), its receipt, and its other writes. An
-    entry that moves to a scorecard entered later is tried after each event there, up to its own day.
+    entry that moves to a card entered later is tried after each event there, up to its own day.
     """
     first, past = wrong[0], Past(ledger, {r.position for r in wrong})
     past.read = present.read
@@ -449,7 +449,7 @@ class Rewriting:
     def pair(
         self, wrong: Steps, right: Steps, after: AnyRecorded | None, *, keep_files: bool = False
     ) -> None:
-        """Match each corrected event to a wrong one, by subject or else kind, and queue it there."""
+        """Match each corrected event to a wrong one, by subject or kind, and queue it there."""
         streams = {r.stream for r in wrong}
         if any(isinstance(r.facts, HearingFileFrozen) and r.stream not in streams for r in right):
             raise Refused("hồ sơ đã chốt không chuyển sang việc khác được; hãy bỏ rồi ghi lại")
@@ -708,7 +708,7 @@ class Rewriting:
         return self._is_locked
 
     def _derived(self, step: AnyRecorded) -> Event | None:
-        """Return the new data of an event that the ledger derived, or None if it no longer arises."""
+        """Return the new data of a derived event, or None if it no longer arises."""
         facts = step.facts
         if isinstance(facts, _COMPUTED) and self._comparing:
             dues = (
