@@ -75,7 +75,12 @@ class RollCall:
 
 
 def roll_calls(
-    ledger: Ledger, season: str, to: Seer, cut: Cut | None = None, *, named_at: int | None = None
+    ledger: Ledger,
+    season: str,
+    viewer: Seer,
+    cut: Cut | None = None,
+    *,
+    named_at: int | None = None,
 ) -> tuple[RollCall, ...]:
     """Return the council's sessions in a season, the earliest first.
 
@@ -83,87 +88,101 @@ def roll_calls(
     """
     streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
     events = chain.from_iterable(map(standing, ledger.journal.histories(streams, cut).values()))
-    held = [
-        _roll_call(ledger, recorded, recorded.facts, to, named_at, cut)
+    sessions = [
+        _roll_call(ledger, recorded, recorded.facts, viewer, named_at, cut)
         for recorded in sorted(events, key=lambda r: r.order)
         if isinstance(recorded.facts, MeetingHeld) and recorded.facts.kind is MeetingKind.COUNCIL
     ]
-    return tuple(sorted(held, key=lambda one: one.held_on))
+    return tuple(sorted(sessions, key=lambda session: session.held_on))
 
 
 def roll_call(
     ledger: Ledger,
     season: str,
     meeting: str,
-    to: Seer,
+    viewer: Seer,
     cut: Cut | None = None,
     *,
     named_at: int | None = None,
 ) -> RollCall:
     """Return one session of the council. Unknown: it was not held by then."""
-    for one in roll_calls(ledger, season, to, cut, named_at=named_at):
-        if one.meeting == meeting:
-            return one
+    for session in roll_calls(ledger, season, viewer, cut, named_at=named_at):
+        if session.meeting == meeting:
+            return session
     raise Unknown(f"chưa ghi phiên họp {meeting} của Hội đồng trong năm thi đua {season}")
 
 
-def last_roll_call(ledger: Ledger, council: str, to: Seer) -> RollCall | None:
+def last_roll_call(ledger: Ledger, council: str, viewer: Seer) -> RollCall | None:
     """Return the last session of a council, in whichever season; its members sit in the next."""
     seasons = ledger.states_of(Season, ledger.journal.streams(Season.stream_prefix()))
-    own = [season for season in seasons if season.council == council]
-    held = chain.from_iterable(roll_calls(ledger, season.code(1), to) for season in own)
-    return max(reversed([*held]), key=lambda one: one.held_on, default=None)
+    council_seasons = [season for season in seasons if season.council == council]
+    sessions = chain.from_iterable(
+        roll_calls(ledger, season.code(1), viewer) for season in council_seasons
+    )
+    return max(reversed([*sessions]), key=lambda session: session.held_on, default=None)
 
 
 def member_names(
-    ledger: Ledger, season: str, to: Seer, cut: Cut | None = None, vote: int | None = None
+    ledger: Ledger, season: str, viewer: Seer, cut: Cut | None = None, vote: int | None = None
 ) -> dict[str, str]:
     """Return the names of the persons who sat in a season's sessions, if they may be seen.
 
     They are today's, or those under which the event at `vote` was first recorded.
     """
-    at = ledger.journal.at(vote).stands_at if vote else None
-    seats = (seat for one in roll_calls(ledger, season, to, cut, named_at=at) for seat in one.seats)
+    position = ledger.journal.at(vote).stands_at if vote else None
+    seats = (
+        seat
+        for session in roll_calls(ledger, season, viewer, cut, named_at=position)
+        for seat in session.seats
+    )
     return {seat.code: seat.name for seat in seats if seat.is_named}
 
 
 def _roll_call(
     ledger: Ledger,
     recorded: AnyRecorded,
-    held: MeetingHeld,
-    to: Seer,
-    at: int | None,
+    session: MeetingHeld,
+    viewer: Seer,
+    named_at: int | None,
     cut: Cut | None,
 ) -> RollCall:
     _, season, meeting = recorded.stream.split("/")
     council = ledger.state(Season, season).council
     bodies = names_over_time(ledger, None, None)
-    codes = [*held.members, held.chair, *filter(None, [held.secretary])]
-    stored = ledger.names(council, codes) if to.sees(council) else {}
+    codes = [*session.members, session.chair, *filter(None, [session.secretary])]
+    stored_names = ledger.names(council, codes) if viewer.sees(council) else {}
     with ledger.glancing() as connection:
-        known = names_replaced(connection, council, cut.position) if stored and cut else {}
-        then = names_replaced(connection, council, at) if stored and at else known
-    came: dict[str, Presence] = dict.fromkeys(held.members, "ABSENT")
-    came |= dict.fromkeys(held.absent_in_writing, "IN_WRITING")
-    came |= dict.fromkeys(held.present, "PRESENT")
+        names_at_cut = (
+            names_replaced(connection, council, cut.position) if stored_names and cut else {}
+        )
+        names_at_vote = (
+            names_replaced(connection, council, named_at)
+            if stored_names and named_at
+            else names_at_cut
+        )
+    presence: dict[str, Presence] = dict.fromkeys(session.members, "ABSENT")
+    presence |= dict.fromkeys(session.absent_in_writing, "IN_WRITING")
+    presence |= dict.fromkeys(session.present, "PRESENT")
 
     def seat(code: str) -> Attendee:
-        own = stored.get(code)
-        attendance = came.get(code)
-        if own and own.name:
-            title = own.title or ""
-            was = then.get(code, own.name)
-            now = known.get(code, own.name)
-            name = was if was == now else f"{was} (sau sửa là {now})"
+        person = stored_names.get(code)
+        attendance = presence.get(code)
+        if person and person.name:
+            title = person.title or ""
+            old_name = names_at_vote.get(code, person.name)
+            new_name = names_at_cut.get(code, person.name)
+            name = old_name if old_name == new_name else f"{old_name} (sau sửa là {new_name})"
             return Attendee(code=code, name=name, title=title, attendance=attendance, is_named=True)
         if code in bodies:
-            return Attendee(code=code, name=bodies.on(code, held.held_on), attendance=attendance)
+            return Attendee(code=code, name=bodies.on(code, session.held_on), attendance=attendance)
         name = member_called(code) or official_called(ledger, code, "") or code
-        name += f" (tên {ERASED})" if own else ""
-        return Attendee(code=code, name=name, attendance=attendance, is_erased=own is not None)
+        name += f" (tên {ERASED})" if person else ""
+        return Attendee(code=code, name=name, attendance=attendance, is_erased=person is not None)
 
-    def placed(code: str) -> Attendee:
-        units = (one.unit for one in held.workplaces or () if one.member == code)
+    def seat_with_unit(code: str) -> Attendee:
+        units = (
+            workplace.unit for workplace in session.workplaces or () if workplace.member == code
+        )
         return replace(seat(code), unit=next(units, None))
 
     return RollCall(
@@ -171,14 +190,14 @@ def _roll_call(
         meeting=meeting,
         council=council,
         position=recorded.position,
-        held_on=held.held_on,
-        members=tuple(map(placed, held.members)),
-        chair=placed(held.chair),
-        secretary=placed(held.secretary) if held.secretary else None,
-        present=held.present_count,
-        quorate=held.quorate,
-        quorum_of=held.quorum_of,
-        minutes=held.minutes,
+        held_on=session.held_on,
+        members=tuple(map(seat_with_unit, session.members)),
+        chair=seat_with_unit(session.chair),
+        secretary=seat_with_unit(session.secretary) if session.secretary else None,
+        present=session.present_count,
+        quorate=session.quorate,
+        quorum_of=session.quorum_of,
+        minutes=session.minutes,
     )
 
 

@@ -111,9 +111,15 @@ def supposed_parts(reckoning: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyR
     for part in parts:
         with suppress(LedgerError):
             [history] = reckoning.histories([part.stream], undated=True).values()
-            made = part.decision(part.kind.folded(part.stream, history))
-            events += ((part.stream, e) for e in (made if isinstance(made, list) else [made]))
-    return [imagined(*event, at) for at, event in enumerate(events, reckoning.cut.position + 1)]
+            new_events = part.decision(part.kind.folded(part.stream, history))
+            events += (
+                (part.stream, facts)
+                for facts in (new_events if isinstance(new_events, list) else [new_events])
+            )
+    return [
+        imagined(*event, position)
+        for position, event in enumerate(events, reckoning.cut.position + 1)
+    ]
 
 
 def ruling_of(
@@ -127,15 +133,17 @@ def ruling_of(
         return None
     remedy = remedy_in(reckoning, state, matter, cluster, reckoning.valid_on or ledger.today())
     if state.decision:
-        return _recorded(ledger, remedy, cluster)
+        return _recorded_ruling(ledger, remedy, cluster)
     motion = state.ballot.motion if state.ballot and state.ballot.ballot.carried else None
     if motion and motion.points is not None:
         unit, criterion, points = remedy.unit, matter.criterion or "", motion.points
         now = cluster.figure(unit, criterion)
         effects = [Effect(unit=unit, criterion=criterion, before=now, after=points)]
-        voted = Ruling(remedy.outcome_by_points(effects), effects)
-        decided = {**cluster.result.units, unit: cluster.member(unit, {(unit, criterion): points})}
-        return _view(remedy, voted, (), None, (cluster, replace(cluster.result, units=decided)))
+        voted_ruling = Ruling(remedy.outcome_by_points(effects), effects)
+        members = {**cluster.result.units, unit: cluster.member(unit, {(unit, criterion): points})}
+        return _view(
+            remedy, voted_ruling, (), None, (cluster, replace(cluster.result, units=members))
+        )
     ruling = Ruling((motion and motion.outcome) or "ACCEPTED")
     if ruling.outcome == "STANDS" or (matter.kind == "SCORE" and not remedy.fact):
         return None
@@ -154,27 +162,27 @@ def decided_ruling(ledger: Ledger, season: str, code: str, cut: Cut) -> RulingVi
     return ruling_of(ledger, reckoning, state, cluster)
 
 
-def _recorded(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
-    read, decision, result = remedy.read, remedy.decision, cluster.result
+def _recorded_ruling(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
+    reckoning, decision, result = remedy.read, remedy.decision, cluster.result
     histories = {
-        **histories_of(read, remedy.season, result.cluster, result.members),
-        **read.histories([Cluster.stream_id(result.cluster)]),
+        **histories_of(reckoning, remedy.season, result.cluster, result.members),
+        **reckoning.histories([Cluster.stream_id(result.cluster)]),
     }
-    events = (r for history in histories.values() for r in standing(history))
+    events = (event for history in histories.values() for event in standing(history))
     versions = {decision.position, *(decision.corrects.replaced if decision.corrects else ())}
     parts = [
-        r
-        for r in sorted(events, key=lambda r: r.position)
-        if r.causation in versions
-        or (vars(r.facts).get("dispute") == decision.stream and r.order > decision.order)
+        event
+        for event in sorted(events, key=lambda event: event.position)
+        if event.causation in versions
+        or (vars(event.facts).get("dispute") == decision.stream and event.order > decision.order)
     ]
     before, after = cluster, cluster
-    if parts and decision.position > read.cut.position:  # it is only rehearsed
-        before = SupposedCluster(read.supposing(), remedy.season, remedy.unit)
+    if parts and decision.position > reckoning.cut.position:  # it is only rehearsed
+        before = SupposedCluster(reckoning.supposing(), remedy.season, remedy.unit)
     elif parts:
-        then = ledger.reckoning(Cut(parts[-1].position, read.valid_on))
-        before = SupposedCluster(then, remedy.season, remedy.unit, without=parts)
-        after = SupposedCluster(then, remedy.season, remedy.unit)
+        at_decision = ledger.reckoning(Cut(parts[-1].position, reckoning.valid_on))
+        before = SupposedCluster(at_decision, remedy.season, remedy.unit, without=parts)
+        after = SupposedCluster(at_decision, remedy.season, remedy.unit)
     sides = before, after.result
     return _view(remedy, remedy.ruled, parts, decision.facts.referred_to, sides)
 
@@ -188,32 +196,44 @@ def _view(
 ) -> RulingView:
     """Return the view; `sides` are the cluster without the ruling, and its result with it."""
     before, after = sides
-    moved = shifts(before.result.placing, after.placing)
+    unit_shifts = shifts(before.result.placing, after.placing)
     rules = before.rules
-    said = effect_table(state_pairs(before.result, after, (s.unit for s in moved)), rules).lines()
-    handed = tuple(handovers(moved, after.placing, rules))
-    ended = [(units_of(r)[0], r.facts.level) for r in parts if type(r.facts) is NominationEnded]
-    awards = {unit: remedy.award_then(unit) for unit in before.result.units if handed or ended}
-    does = (says for r in parts if (says := _operative(remedy, r.facts, units_of(r))))
+    effect_lines = effect_table(
+        state_pairs(before.result, after, (s.unit for s in unit_shifts)), rules
+    ).lines()
+    award_handovers = tuple(handovers(unit_shifts, after.placing, rules))
+    ended_nominations = [
+        (units_of(part)[0], part.facts.level)
+        for part in parts
+        if type(part.facts) is NominationEnded
+    ]
+    awards = {
+        unit: remedy.award_then(unit)
+        for unit in before.result.units
+        if award_handovers or ended_nominations
+    }
+    does = (
+        says for part in parts if (says := _operative_sentence(remedy, part.facts, units_of(part)))
+    )
     issuers = {paper.issuer for paper in remedy.reprimands(ruling)} if body else set()
-    ordered = {r.facts.level for r in parts if type(r.facts) is QuotaTieDecided}
+    broken_ties = {part.facts.level for part in parts if type(part.facts) is QuotaTieDecided}
     return RulingView(
         outcome=ruling.outcome,
         does=(*does, *remedy.declares(ruling)),
         referred_to=body,
         asks=remedy.request(ruling) if body else None,
-        shifts=tuple(moved),
-        changes=(*said, *(one.says for one in handed)),
-        handovers=handed,
-        follow_ups=follow_ups(remedy, handed, ended, awards, ordered),
+        shifts=tuple(unit_shifts),
+        changes=(*effect_lines, *(handover.says for handover in award_handovers)),
+        handovers=award_handovers,
+        follow_ups=follow_ups(remedy, award_handovers, ended_nominations, awards, broken_ties),
         is_partial=remedy.is_partial(ruling),
-        is_order=bool(ordered),
+        is_order=bool(broken_ties),
         issuer=issuers.pop() if len(issuers) == 1 else None,
     )
 
 
-def _operative(remedy: DisputeRemedy, part: Event, units: Sequence[str]) -> str | None:
-    """Return the sentence by which a paper orders a part."""
+def _operative_sentence(remedy: DisputeRemedy, part: Event, units: Sequence[str]) -> str | None:
+    """Return the sentence of the decision's document that orders one of its events, or None."""
     match part:
         case ShortcomingWithdrawn() if remedy.fact:
             paper = remedy.fact.facts.document.printed

@@ -110,7 +110,7 @@ class DisputeStake(Value):
     def distinct(self) -> tuple[StakeSupposition, ...]:
         """Return the suppositions; only one, if the other claims make no difference."""
         best, *worst = self.suppositions or [None]
-        if best and worst and worst[0] and _as_told(best) == _as_told(worst[0]):
+        if best and worst and worst[0] and _band_texts(best) == _band_texts(worst[0]):
             has_figures = any(claim.best != claim.worst for claim in self.claims)
             return (replace(best, says="Dù các ý kiến có nêu điểm ra sao" if has_figures else ""),)
         return self.suppositions
@@ -119,27 +119,27 @@ class DisputeStake(Value):
 def figures_spoken_of(dispute: Dispute, standing: Decimal) -> Iterator[tuple[Decimal, str]]:
     """Yield the figures that somebody has named, each with why."""
     motion = dispute.ballot.motion if dispute.ballot else None
-    stated = (r for r in dispute.past if dispute.arose and r.order > dispute.arose.order)
-    proposed = {r.facts.stated_by: r.facts.points for r in stated if _proposes(r)}
-    named = (
+    statements = (r for r in dispute.past if dispute.arose and r.order > dispute.arose.order)
+    proposals = {r.facts.stated_by: r.facts.points for r in statements if _proposes(r)}
+    figures = (
         (standing, "mức đang có giá trị"),
         (dispute.figure, "mức khi nêu ý kiến"),
         (dispute.claimed, "mức đơn vị đề nghị"),
-        *((points, "mức được đề xuất") for points in {*proposed.values()}),
+        *((points, "mức được đề xuất") for points in {*proposals.values()}),
         (motion.points if motion else None, "mức đã đưa ra biểu quyết"),
     )
-    return ((points, why) for points, why in named if points is not None)
+    return ((points, reason) for points, reason in figures if points is not None)
 
 
 def pending_claims(
     reckoning: Reckoning, dispute: Dispute, cluster: SupposedCluster
 ) -> tuple[PendingClaim, ...]:
     """Return the cluster's other open disagreements, with their best and worst ends for a unit."""
-    own = dispute.matter
-    found = []
+    this_matter = dispute.matter
+    claims = []
     for code, other in reckoning.states(Dispute, dispute.code(1)).items():
         matter = other.matter
-        if not (matter and own) or other.is_closed or other.stream == dispute.stream:
+        if not (matter and this_matter) or other.is_closed or other.stream == dispute.stream:
             continue
         is_on_places = matter.kind not in {"NOMINATION", "LEADERSHIP", "OTHER"}
         if not is_on_places or (matter.unit or matter.raised_by) not in cluster.result.units:
@@ -147,29 +147,35 @@ def pending_claims(
         unit, criterion = matter.unit or "", matter.criterion or ""
         figure = cluster.figure(unit, criterion)
         valid: list[Decimal] = []
-        voted = _voted_for(other, figure)
+        voted_points = _voted_for(other, figure)
         if figure is not None:
-            named = {points for points, _ in figures_spoken_of(other, figure)}
-            ends = {voted} if voted is not None else named if len(named) > 1 else set()
-            valid = _possible(cluster, unit, criterion, ends)
-        best, worst = (max, min) if unit == own.unit else (min, max)
-        found.append(
+            named_points = {points for points, _ in figures_spoken_of(other, figure)}
+            ends = (
+                {voted_points}
+                if voted_points is not None
+                else named_points
+                if len(named_points) > 1
+                else set()
+            )
+            valid = _allowed_points(cluster, unit, criterion, ends)
+        best, worst = (max, min) if unit == this_matter.unit else (min, max)
+        claims.append(
             PendingClaim(
                 dispute=code, raised_by=matter.raised_by, unit=matter.unit,
-                criterion=matter.criterion, figure=figure, voted=voted is not None,
+                criterion=matter.criterion, figure=figure, voted=voted_points is not None,
                 best=best(valid, default=None), worst=worst(valid, default=None),
             )
         )  # fmt: skip
-    return tuple(found)
+    return tuple(claims)
 
 
 def stake_of(
     reckoning: Reckoning,
     dispute: Dispute,
-    tried: Decimal | None = None,
+    trial_points: Decimal | None = None,
     cluster: SupposedCluster | None = None,
 ) -> DisputeStake:
-    """Return the stake of an open disagreement; `tried` is one more figure to include."""
+    """Return the stake of an open disagreement; `trial_points` is one more figure to include."""
     if (matter := dispute.matter) is None or dispute.is_closed:
         return DisputeStake()
     season, unit = dispute.code(1), matter.unit or matter.raised_by
@@ -179,11 +185,13 @@ def stake_of(
     cases = {case: _lines(claims, case, unit) for case in _CASES}
     remedy = remedy_in(reckoning, dispute, matter, cluster)
     if (standing := cluster.figure(matter.unit, criterion)) is not None:
-        named = {points for points, _ in figures_spoken_of(dispute, standing)}
-        if len(named) == 1:  # nobody has named another, so any may be decided
-            most = cluster.card(unit, criterion).leaf_or_group(criterion).max
-            named |= {-most, Decimal(0), most}
-        figures = _possible(cluster, unit, criterion, [*named, tried]) or [standing]
+        named_points = {points for points, _ in figures_spoken_of(dispute, standing)}
+        if len(named_points) == 1:  # nobody has named another, so any may be decided
+            maximum = cluster.card(unit, criterion).leaf_or_group(criterion).max
+            named_points |= {-maximum, Decimal(0), maximum}
+        figures = _allowed_points(cluster, unit, criterion, [*named_points, trial_points]) or [
+            standing
+        ]
         for lines in cases.values():
             lines.pop((unit, criterion), None)
 
@@ -192,21 +200,21 @@ def stake_of(
         unit = upheld.winner or unit
         bands = _two_ends(reckoning, remedy, upheld, cluster)
     else:
-        chosen = (matter.unit, matter.instead) if matter.level else ()
+        candidates = (matter.unit, matter.instead) if matter.level else ()
         levels = (matter.level,) if matter.level else ()
-        return DisputeStake(claims=claims, awards=levels, units=(*filter(None, chosen),))
+        return DisputeStake(claims=claims, awards=levels, units=(*filter(None, candidates),))
     best = bands(cases["BEST"])
     by_case = best, best if cases["BEST"] == cases["WORST"] else bands(cases["WORST"])
     suppositions = [
-        StakeSupposition(case=case, says=_supposed(cluster, cases, case), bands=(*found,))
-        for case, found in zip(_CASES, by_case, strict=True)
+        StakeSupposition(case=case, says=_describe_case(cluster, cases, case), bands=(*case_bands,))
+        for case, case_bands in zip(_CASES, by_case, strict=True)
     ]
     member = cluster.result.units.get(unit)
-    unrated = bool(
+    is_unrated = bool(
         cluster.rules.party_levels and member and not case_of(member.known).facts.party_rating
     )
     stake = _with_differences(suppositions, {**by_case[0], **by_case[1]}, claims, unit)
-    return stake.model_copy(update={"unrated": unrated})
+    return stake.model_copy(update={"unrated": is_unrated})
 
 
 def _two_ends(
@@ -215,27 +223,30 @@ def _two_ends(
     """Return the bands of a matter without a figure: it is rejected, or upheld."""
     unit = remedy.unit
     coming = supposed_parts(reckoning, upheld.parts)
-    changed = SupposedCluster(reckoning, remedy.season, unit, coming, upheld.without)
+    if_upheld = SupposedCluster(reckoning, remedy.season, unit, coming, upheld.without)
 
     def bands(lines: Lines) -> Bands:
         if winner := upheld.winner:
-            lost, won = (cluster.tie_broken(lines, winner, wins=wins) for wins in (False, True))
+            losing, winning = (
+                cluster.tie_broken(lines, winner, wins=wins) for wins in (False, True)
+            )
         else:
-            back = {
+            restored_lines = {
                 (unit, line): (cluster.figure(unit, line) or 0) + points
                 for line, points in upheld.returned.items()
             }
-            lost = cluster.placing(lines)
-            won = changed.placing({**lines, **back})
-        ends = {"nếu xếp sau" if winner else "nếu giữ nguyên": lost, upheld.label: won}
+            losing = cluster.placing(lines)
+            winning = if_upheld.placing({**lines, **restored_lines})
+        ends = {"nếu xếp sau" if winner else "nếu giữ nguyên": losing, upheld.label: winning}
         return {
-            StakeBand(label=say, holdings=_held(cluster, end)): end for say, end in ends.items()
+            StakeBand(label=label, holdings=_holdings(cluster, end)): end
+            for label, end in ends.items()
         }
 
     return bands
 
 
-def _held(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]:
+def _holdings(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]:
     """Return who would get each award, the highest first, and then each grade."""
     rules = cluster.rules
     awards = (
@@ -247,10 +258,10 @@ def _held(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]:
         for code, places in placing.awards.items()
     )  # fmt: skip
     grades = (
-        Holding(award=grade.code, name=f"xếp loại «{grade.name}»", units=(*sorted(graded),))
+        Holding(award=grade.code, name=f"xếp loại «{grade.name}»", units=(*sorted(units),))
         for grade in rules.grades
-        for graded in [
-            [u for u, verdict in placing.grades.items() if verdict.highest == grade.code]
+        for units in [
+            [unit for unit, verdict in placing.grades.items() if verdict.highest == grade.code]
         ]
     )
     return *awards, *grades
@@ -261,13 +272,13 @@ def agenda_order(stakes: dict[str, DisputeStake]) -> list[str]:
 
     Those of one cluster are linked, and stand together. What an award hangs on comes first.
     """
-    place = {code: (not stake.awards, n) for n, (code, stake) in enumerate(stakes.items())}
+    sort_keys = {code: (not stake.awards, n) for n, (code, stake) in enumerate(stakes.items())}
 
     def first_linked(code: str) -> tuple[bool, int]:
-        linked = (code, *(claim.dispute for claim in stakes[code].claims))
-        return min(place[one] for one in linked if one in place)
+        codes = (code, *(claim.dispute for claim in stakes[code].claims))
+        return min(sort_keys[other] for other in codes if other in sort_keys)
 
-    return sorted(stakes, key=lambda code: (first_linked(code), place[code]))
+    return sorted(stakes, key=lambda code: (first_linked(code), sort_keys[code]))
 
 
 _CASES: tuple[Case, ...] = ("BEST", "WORST")
@@ -284,13 +295,15 @@ def _voted_for(dispute: Dispute, figure: Decimal | None) -> Decimal | None:
     return {"STANDS": figure, "ACCEPTED": dispute.claimed}.get(motion.outcome or "", motion.points)
 
 
-def _possible(
+def _allowed_points(
     cluster: SupposedCluster, unit: str, criterion: str, figures: Iterable[Decimal | None]
 ) -> list[Decimal]:
     """Return those figures that a line can have; its maximum stands in for a higher one."""
-    most = cluster.card(unit, criterion).leaf_or_group(criterion).max
-    within = (max(-most, min(points, most)) for points in figures if points is not None)
-    return [points for points in within if not cluster.refusal(unit, criterion, points)]
+    maximum = cluster.card(unit, criterion).leaf_or_group(criterion).max
+    clamped_points = (
+        max(-maximum, min(points, maximum)) for points in figures if points is not None
+    )
+    return [points for points in clamped_points if not cluster.refusal(unit, criterion, points)]
 
 
 def _lines(claims: Sequence[PendingClaim], case: Case, unit: str) -> dict[tuple[str, str], Decimal]:
@@ -305,21 +318,24 @@ def _lines(claims: Sequence[PendingClaim], case: Case, unit: str) -> dict[tuple[
     return lines
 
 
-def _supposed(
+def _describe_case(
     cluster: SupposedCluster, cases: dict[Case, dict[tuple[str, str], Decimal]], case: Case
 ) -> str:
     """Return a supposition in words: the totals of up to two units, or else whom it favours."""
     best, worst = cases.values()
     units = [*dict.fromkeys(unit for unit, line in best if best[unit, line] != worst[unit, line])]
-    totals = {u: [cluster.member(u, at).score.figure for at in ({}, cases[case])] for u in units}
-    said = []
-    for unit, (now, then) in totals.items():
-        if now is not None and then is not None:
-            verb = "giữ" if now == then else "lên" if then > now else "còn"
-            said.append(f"{unit} {verb} {viet(then)} điểm")
-    if units[2:] or len(said) < len(units):
+    totals = {
+        unit: [cluster.member(unit, lines).score.figure for lines in ({}, cases[case])]
+        for unit in units
+    }
+    clauses = []
+    for unit, (before, after) in totals.items():
+        if before is not None and after is not None:
+            verb = "giữ" if before == after else "lên" if after > before else "còn"
+            clauses.append(f"{unit} {verb} {viet(after)} điểm")
+    if units[2:] or len(clauses) < len(units):
         return f"Nếu các ý kiến khác {'có' if case == 'BEST' else 'bất'} lợi nhất cho đơn vị"
-    return f"Nếu {', '.join(said)}" if said else ""
+    return f"Nếu {', '.join(clauses)}" if clauses else ""
 
 
 def _bands(
@@ -328,11 +344,11 @@ def _bands(
     """Return the bands between a line's figures, by halving; more points never undo a change."""
     lowest = min(figures)
     highest = max(figures)
-    at = cache(lambda points: cluster.placing({**others, line: points}))
-    held = cache(lambda points: _held(cluster, at(points)))
+    placing_at = cache(lambda points: cluster.placing({**others, line: points}))
+    holdings_at = cache(lambda points: _holdings(cluster, placing_at(points)))
 
     def tips(low: Decimal, high: Decimal) -> list[Decimal]:
-        if held(low) == held(high):
+        if holdings_at(low) == holdings_at(high):
             return []
         middle = ((low + high) / 2).quantize(CENT, ROUND_FLOOR)
         return [high] if middle == low else [*tips(low, middle), *tips(middle, high)]
@@ -351,8 +367,8 @@ def _bands(
 
     return {
         StakeBand(
-            label=f"{label(low, high)} điểm", lowest=low, highest=high, holdings=held(low)
-        ): at(low)
+            label=f"{label(low, high)} điểm", lowest=low, highest=high, holdings=holdings_at(low)
+        ): placing_at(low)
         for low, high in spans
     }
 
@@ -369,49 +385,58 @@ def _with_differences(
     """
 
     def at_stake(bands: Sequence[StakeBand]) -> set[tuple[str, str]]:
-        moved = (shift for b in bands[1:] for shift in shifts(placings[bands[0]], placings[b]))
-        return {(code, shift.unit) for shift in moved for code in shift.at_stake}
+        unit_shifts = (
+            shift for band in bands[1:] for shift in shifts(placings[bands[0]], placings[band])
+        )
+        return {(code, shift.unit) for shift in unit_shifts for code in shift.at_stake}
 
-    groups = [one.bands for one in suppositions]
-    every = (*chain(*groups),)
-    if every[2:] or every[0].lowest != every[0].highest:
-        groups += [every] * any(one == unit for _, one in at_stake(every))
+    groups = [case.bands for case in suppositions]
+    all_bands = (*chain(*groups),)
+    if all_bands[2:] or all_bands[0].lowest != all_bands[0].highest:
+        groups += [all_bands] * any(code == unit for _, code in at_stake(all_bands))
     differing = {pair for bands in groups for pair in at_stake(bands)}
     awards = {code for code, _ in differing}
 
     def says(band: StakeBand) -> str:
-        def whose(held: Holding, units: Sequence[str]) -> str:
-            return ", ".join(one for one in units if (held.award, one) in differing)
+        def differing_units(holding: Holding, units: Sequence[str]) -> str:
+            return ", ".join(code for code in units if (holding.award, code) in differing)
 
         parts = []
-        for held in band.holdings:
-            if inside := whose(held, held.units):
+        for holding in band.holdings:
+            if winners := differing_units(holding, holding.units):
                 parts.append(
-                    f"{inside} được xét {held.name}"
-                    if held.unlimited
-                    else f"{held.name} về {inside}"
+                    f"{winners} được xét {holding.name}"
+                    if holding.unlimited
+                    else f"{holding.name} về {winners}"
                 )
-            if tied := whose(held, held.tied):
-                parts.append(f"{tied} bằng điểm ở suất {held.name}")
-        has_any = any(any(held.has(unit)) for held in band.holdings)
+            if contenders := differing_units(holding, holding.tied):
+                parts.append(f"{contenders} bằng điểm ở suất {holding.name}")
+        has_any = any(any(holding.has(unit)) for holding in band.holdings)
         lacks = "không có suất" if placings[band].has_places else "không được xét"
         return "; ".join(parts if has_any else [*parts, f"{unit} {lacks} khen thưởng"])
 
     return DisputeStake(
         suppositions=tuple(
-            replace(one, bands=tuple(replace(band, says=says(band)) for band in one.bands))
-            for one in suppositions
+            replace(case, bands=tuple(replace(band, says=says(band)) for band in case.bands))
+            for case in suppositions
         ),
         claims=claims,
-        awards=tuple(held.award for held in every[0].holdings if held.award in awards),
-        units=tuple(sorted({one for _, one in differing}, key=lambda one: (one != unit, one))),
+        awards=tuple(holding.award for holding in all_bands[0].holdings if holding.award in awards),
+        units=tuple(sorted({code for _, code in differing}, key=lambda code: (code != unit, code))),
         tips=tuple(
-            sorted({b.lowest for s in suppositions for b in s.bands[1:] if b.lowest is not None})
+            sorted(
+                {
+                    band.lowest
+                    for case in suppositions
+                    for band in case.bands[1:]
+                    if band.lowest is not None
+                }
+            )
         ),
     )
 
 
-def _as_told(supposition: StakeSupposition) -> list[tuple[str, str]]:
+def _band_texts(supposition: StakeSupposition) -> list[tuple[str, str]]:
     return [(band.label, band.says) for band in supposition.bands]
 
 

@@ -11,14 +11,14 @@ from ledger.questions.disagreements.stake import DisputeStake, Holding, StakeBan
 
 def top_award(stake: DisputeStake, band: StakeBand) -> Holding:
     """Return who gets, in a band, the highest award that hangs on the decision."""
-    return next(held for held in band.holdings if held.award == stake.awards[0])
+    return next(holding for holding in band.holdings if holding.award == stake.awards[0])
 
 
 def rivals(stake: DisputeStake) -> list[str]:
-    """Return the units that get that award in only some bands, the disputed one first."""
-    held = [top_award(stake, band) for one in stake.suppositions for band in one.bands]
-    units = [unit for unit in stake.units if len({one.has(unit) for one in held}) > 1]
-    return units[:1] if held[0].unlimited else units
+    """Return the units that get the top award at stake in only some bands, the disputed first."""
+    holdings = [top_award(stake, band) for case in stake.suppositions for band in case.bands]
+    units = [unit for unit in stake.units if len({holding.has(unit) for holding in holdings}) > 1]
+    return units[:1] if holdings[0].unlimited else units
 
 
 def question_of(sheet: HearingSheet) -> str | None:
@@ -29,12 +29,12 @@ def question_of(sheet: HearingSheet) -> str | None:
     units = rivals(stake)
     if not units[1:]:
         return f"{units[0]} có được xét {award.name} không?"
-    which = f"Suất {award.name}" if award.number else award.name[:1].upper() + award.name[1:]
-    return f"{which} về {', '.join(units[:-1])} hay {units[-1]}?"
+    subject = f"Suất {award.name}" if award.number else award.name[:1].upper() + award.name[1:]
+    return f"{subject} về {', '.join(units[:-1])} hay {units[-1]}?"
 
 
 def answer_of(sheet: HearingSheet) -> str:
-    """Return where that question tips, and how many claims without a figure it leaves out."""
+    """Describe the points at which `question_of` tips, and count the claims without points."""
     says = _tipping(sheet.stake) if sheet.stake.suppositions else ""
     if sheet.stake.awards and sheet.stake.unrated:
         says = f"{says} Tạm tính: đơn vị chưa có xếp loại tổ chức đảng.".lstrip()
@@ -63,19 +63,19 @@ def at_figure(stake: DisputeStake, points: Decimal) -> str:
     """Return who gets the highest award at stake if a figure is decided; empty if none hangs."""
     if not (stake.awards and stake.suppositions):
         return ""
-    bands = (b for one in stake.suppositions for b in one.bands if b.highest is not None)
-    there = (b for b in bands if (b.lowest or 0) <= points <= (b.highest or 0))
-    winners = {winner(stake, band) for band in there}
+    bands = (b for case in stake.suppositions for b in case.bands if b.highest is not None)
+    matching = (b for b in bands if (b.lowest or 0) <= points <= (b.highest or 0))
+    winners = {winner(stake, band) for band in matching}
     return winners.pop() if len(winners) == 1 else "tùy ý kiến khác"
 
 
 def winner(stake: DisputeStake, band: StakeBand) -> str:
     """Return who gets the highest award at stake in a band."""
-    held = top_award(stake, band)
+    holding = top_award(stake, band)
     units = rivals(stake)
-    if any(unit in held.tied for unit in units):
+    if any(unit in holding.tied for unit in units):
         return "bằng điểm"
-    named = [unit for unit in units if unit in held.units]
-    if named and held.unlimited:
+    winners = [unit for unit in units if unit in holding.units]
+    if winners and holding.unlimited:
         return "được xét"
-    return f"về {', '.join(named)}" if named else "không ai được" if units[1:] else "không được"
+    return f"về {', '.join(winners)}" if winners else "không ai được" if units[1:] else "không được"

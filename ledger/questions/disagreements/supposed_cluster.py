@@ -75,16 +75,16 @@ class SupposedCluster:
         """Return a member as it would be if the council set its lines so."""
         figures = tuple(
             Figure(criterion=criterion, before=before, after=points)
-            for (of, criterion), points in sorted(lines.items())
-            if of == unit and (before := self.figure(of, criterion)) != points
+            for (owner, criterion), points in sorted(lines.items())
+            if owner == unit and (before := self.figure(owner, criterion)) != points
         )
         if figures and (unit, figures) not in self._members:
-            decided = self._decision(self.result.units[unit].card, figures)
-            at = self._read.cut.position + len(self._coming) + 1
-            event = imagined(Scorecard.stream_id(self._season, unit), decided, at)
-            read = self._read.supposing([*self._coming, event], self._without)
+            decision = self._decision(self.result.units[unit].card, figures)
+            position = self._read.cut.position + len(self._coming) + 1
+            event = imagined(Scorecard.stream_id(self._season, unit), decision, position)
+            reckoning = self._read.supposing([*self._coming, event], self._without)
             alone = [MemberPlace(unit, None)]
-            result = result_among(read, self._season, self.result.cluster, alone, self.rules)
+            result = result_among(reckoning, self._season, self.result.cluster, alone, self.rules)
             self._members[unit, figures] = result.units[unit]
         return self._members.get((unit, figures), self.result.units[unit])
 
@@ -94,22 +94,24 @@ class SupposedCluster:
             card = with_group(self._read, card, figure.criterion)
         if not card.groups:
             return supposed_decision(card, figures)
-        known = card.figures(Layer.COUNCIL)
-        decided = []
-        for figure in sorted(figures, key=lambda one: inner_first(card.groups, one.criterion)):
+        points = card.figures(Layer.COUNCIL)
+        decided_figures = []
+        for figure in sorted(
+            figures, key=lambda figure: inner_first(card.groups, figure.criterion)
+        ):
             code, after = figure.criterion, figure.after
             if covers := card.groups.get(code):
-                after += (card.group_figure(code, known) or 0) - (figure.before or 0)
-            known |= card.as_line(code, after, known)
-            decided.append(figure.model_copy(update={"after": after, "covers": covers}))
-        return supposed_decision(card, decided)
+                after += (card.group_figure(code, points) or 0) - (figure.before or 0)
+            points |= card.as_line(code, after, points)
+            decided_figures.append(figure.model_copy(update={"after": after, "covers": covers}))
+        return supposed_decision(card, decided_figures)
 
     def placing(self, lines: Lines) -> Placing:
         """Return the ranks, grades and awards that would follow."""
         return self.result.placing_with({u: self.member(u, lines).entrant for u, _ in lines})
 
     def tie_broken(self, lines: Lines, unit: str, *, wins: bool) -> Placing:
-        """Return the same if a unit came first or last in its open tie; its rivals stay tied."""
+        """Return the placing if a unit came first or last in its open tie; rivals stay tied."""
         placing = self.placing(lines)
         ahead: set[str] = set()
         for places in placing.awards.values():
@@ -120,8 +122,8 @@ class SupposedCluster:
             return placing
         leads = dict.fromkeys(ahead, 2) | dict.fromkeys(places.contending, 0)
         leads[unit] = 1 if wins else -1
-        entrants = {u: self.member(u, lines).entrant for u in placing.ranks}
-        for u, one in entrants.items():
-            lead = leads.get(u, -2) * _HAIR * (one.facts.scale or 1)
-            entrants[u] = one._replace(ranks_by=(one.ranks_by or 0) + lead)
+        entrants = {code: self.member(code, lines).entrant for code in placing.ranks}
+        for code, entrant in entrants.items():
+            lead = leads.get(code, -2) * _HAIR * (entrant.facts.scale or 1)
+            entrants[code] = entrant._replace(ranks_by=(entrant.ranks_by or 0) + lead)
         return self.result.placing_with(entrants)

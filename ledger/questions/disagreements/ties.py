@@ -20,15 +20,15 @@ def tied_units(result: ClusterResult | None, matter: DisputeMatter | None) -> tu
         return ()
     awards = result.as_asked.placing.awards.values()
     ties = [p.order or tuple(u for u in p.tied if u in p.contending) for p in awards]
-    own = [tie for tie in ties if {*tie} & {*matter.parties}]
-    return next(filter(None, own if own or matter.unit else ties), ())
+    party_ties = [tie for tie in ties if {*tie} & {*matter.parties}]
+    return next(filter(None, party_ties if party_ties or matter.unit else ties), ())
 
 
 def open_levels(result: ClusterResult | None, matter: DisputeMatter | None) -> list[str]:
-    """Return the awards for which that tie is not yet ordered, the highest first."""
-    tied = {*tied_units(result, matter)}
-    awards = result.as_asked.placing.awards if result and tied else {}
-    return [code for code, places in awards.items() if tied & {*places.contending}]
+    """Return the awards for which the disputed tie is not yet ordered, the highest first."""
+    units = {*tied_units(result, matter)}
+    awards = result.as_asked.placing.awards if result and units else {}
+    return [code for code, places in awards.items() if units & {*places.contending}]
 
 
 def has_open_tie(reckoning: Reckoning, season: str, code: str) -> bool:
@@ -49,9 +49,15 @@ def has_open_tie(reckoning: Reckoning, season: str, code: str) -> bool:
 def orders_by_award(result: ClusterResult, order: tuple[str, ...]) -> dict[str, tuple[str, ...]]:
     """Return the ties that an order breaks: its losers may tie again for the next award."""
     everywhere = {(result.cluster, award.code): order for award in result.rules.awards}
-    others = {at: units for at, units in result.guidance.ties.items() if not {*units} & {*order}}
-    ordered = replace(result.as_asked, guidance=result.guidance.but(ties=everywhere | others))
-    return {code: p.order for code, p in ordered.placing.awards.items() if {*p.order} & {*order}}
+    others = {key: units for key, units in result.guidance.ties.items() if not {*units} & {*order}}
+    ordered_result = replace(
+        result.as_asked, guidance=result.guidance.but(ties=everywhere | others)
+    )
+    return {
+        code: slots.order
+        for code, slots in ordered_result.placing.awards.items()
+        if {*slots.order} & {*order}
+    }
 
 
 def outcome_by_order(matter: DisputeMatter, order: Sequence[str]) -> Outcome:

@@ -27,62 +27,70 @@ def absent_voters(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator[str
     The sentences have the members' names: only the council and its standing body record these acts.
     """
     for recorded in coming:
-        e = recorded.facts
-        if isinstance(e, CouncilBallotRecorded) and e.meeting:
-            sessions, ballots = _facts(ledger, [e.meeting]), [e]
-        elif isinstance(e, MeetingHeld) and e.kind is MeetingKind.COUNCIL:
+        facts = recorded.facts
+        if isinstance(facts, CouncilBallotRecorded) and facts.meeting:
+            sessions, ballots = _facts(ledger, [facts.meeting]), [facts]
+        elif isinstance(facts, MeetingHeld) and facts.kind is MeetingKind.COUNCIL:
             disputes = ledger.journal.streams(Dispute.stream_prefix(recorded.stream.split("/")[1]))
-            sessions = [e]
+            sessions = [facts]
             ballots = [
-                one
-                for one in _facts(ledger, disputes)
-                if isinstance(one, CouncilBallotRecorded) and one.meeting == recorded.stream
+                ballot
+                for ballot in _facts(ledger, disputes)
+                if isinstance(ballot, CouncilBallotRecorded) and ballot.meeting == recorded.stream
             ]
         else:
             continue
-        aside = {vote.member for one in ballots for vote in one.aside}
-        voters = {v.member for one in ballots for v in one.votes if not v.in_writing} - aside
-        for held in (one for one in sessions if isinstance(one, MeetingHeld)):
-            absent = [code for code in held.members if code in voters - {*held.present}]
+        aside = {vote.member for ballot in ballots for vote in ballot.aside}
+        voters = {
+            vote.member for ballot in ballots for vote in ballot.votes if not vote.in_writing
+        } - aside
+        for session in (meeting for meeting in sessions if isinstance(meeting, MeetingHeld)):
+            absent = [code for code in session.members if code in voters - {*session.present}]
             for name in _names(ledger, recorded.stream.split("/")[1], absent):
                 yield f"{name} được ghi vắng mà có phiếu biểu quyết tại phiên họp"
-            left_out = [code for code in held.present if code not in voters | aside]
-            if voters and left_out and held is not e:
-                named = ", ".join(_names(ledger, recorded.stream.split("/")[1], left_out))
-                yield f"Có mặt mà chưa ghi phiếu biểu quyết: {named}"
+            left_out = [code for code in session.present if code not in voters | aside]
+            if voters and left_out and session is not facts:
+                names = ", ".join(_names(ledger, recorded.stream.split("/")[1], left_out))
+                yield f"Có mặt mà chưa ghi phiếu biểu quyết: {names}"
 
 
 def interested_voters(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield a sentence for each voter whose unit is a party, or has an award at stake."""
     for recorded in (r for r in coming if isinstance(r.facts, CouncilBallotRecorded)):
         cast = [vote for vote in recorded.facts.votes if vote.unit and vote.opinion != "ASIDE"]
-        read = ledger.reckoning()
+        reckoning = ledger.reckoning()
         season, code = recorded.stream.split("/")[1:]
         points = recorded.facts.motion and recorded.facts.motion.points
-        hanging = stake_of(read, read.state(Dispute, season, code), points).units if cast else ()
-        rows = dispute_rows(ledger, read, season, code) if cast else ()
-        interested = {*(party.code for row in rows for party in row.parties), *hanging}
-        for vote in (one for one in cast if one.unit in interested):
+        hanging = (
+            stake_of(reckoning, reckoning.state(Dispute, season, code), points).units
+            if cast
+            else ()
+        )
+        rows = dispute_rows(ledger, reckoning, season, code) if cast else ()
+        interested_units = {*(party.code for row in rows for party in row.parties), *hanging}
+        for vote in (vote for vote in cast if vote.unit in interested_units):
             unit = names_now(ledger).get(vote.unit)
             [name] = _names(ledger, season, [vote.member])
-            hung = "; kết quả nhờ phiếu này, nên sẽ là dấu hiệu để thanh tra xem"
-            counts = hung if vote.unit in recorded.facts.hung_on(interested) else ""
+            decisive_note = "; kết quả nhờ phiếu này, nên sẽ là dấu hiệu để thanh tra xem"
+            counts = decisive_note if vote.unit in recorded.facts.hung_on(interested_units) else ""
             yield f"{name} công tác tại {unit}, nơi có quyền lợi ở đây{counts}"
 
 
 def off_the_session(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield a sentence if an act is dated before the session that it cites, or a vote after it."""
-    cited = {
-        (r.facts.meeting, r.on, isinstance(r.facts, CouncilBallotRecorded))
-        for r in coming
-        if isinstance(r.facts, _AT_SESSION) and r.facts.meeting
+    citations = {
+        (event.facts.meeting, event.on, isinstance(event.facts, CouncilBallotRecorded))
+        for event in coming
+        if isinstance(event.facts, _AT_SESSION) and event.facts.meeting
     }
-    for meeting, on, is_vote in sorted(cited):
-        for held in (one for one in _facts(ledger, [meeting]) if isinstance(one, MeetingHeld)):
-            day, session = viet_day(on), f"phiên họp ngày {viet_day(held.held_on)}"
-            if on < held.held_on:
+    for meeting, on, is_vote in sorted(citations):
+        for sitting in (
+            facts for facts in _facts(ledger, [meeting]) if isinstance(facts, MeetingHeld)
+        ):
+            day, session = viet_day(on), f"phiên họp ngày {viet_day(sitting.held_on)}"
+            if on < sitting.held_on:
                 yield f"Việc này đề ngày {day}, trước {session}; hãy xem lại ngày của văn bản"
-            elif on > held.held_on and is_vote:
+            elif on > sitting.held_on and is_vote:
                 yield f"Biểu quyết đề ngày {day}, sau {session}; hãy xem lại ngày ở «Ghi thêm»"
 
 
@@ -90,17 +98,21 @@ def against_the_vote(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator[
     """Yield a sentence for each decision that departs from the council's vote."""
     for recorded in coming:
         if isinstance(recorded.facts, CouncilDecisionIssued):
-            voted = ledger.state(Dispute, *recorded.stream.split("/")[1:]).ballot
-            if voted and voted.is_contradicted_by(recorded.facts):
-                yield f"Dự thảo khác với kết quả biểu quyết: {voted.motion_words()}"
+            ballot = ledger.state(Dispute, *recorded.stream.split("/")[1:]).ballot
+            if ballot and ballot.is_contradicted_by(recorded.facts):
+                yield f"Dự thảo khác với kết quả biểu quyết: {ballot.motion_words()}"
 
 
 def _facts(ledger: Ledger, streams: Sequence[str]) -> list[object]:
-    return [r.facts for one in ledger.journal.histories(streams).values() for r in standing(one)]
+    return [
+        event.facts
+        for history in ledger.journal.histories(streams).values()
+        for event in standing(history)
+    ]
 
 
 def _names(ledger: Ledger, season: str, members: Sequence[str]) -> Iterator[str]:
-    stored = ledger.names(ledger.state(Season, season).council, members) if members else {}
+    stored_names = ledger.names(ledger.state(Season, season).council, members) if members else {}
     for code in members:
-        own = stored[code].name if code in stored else None
-        yield own or member_called(code) or names_now(ledger).get(code) or "Một thành viên"
+        name = stored_names[code].name if code in stored_names else None
+        yield name or member_called(code) or names_now(ledger).get(code) or "Một thành viên"

@@ -45,13 +45,13 @@ def awaited_scores(
     cards: Iterable[Scorecard], actor: Actor, rules: Regulation | None = None
 ) -> list[AwaitedScore]:
     """Return what somebody has to score on some cards, criterion by criterion."""
-    awaited = [
+    scores = [
         AwaitedScore(card.code(2), code, card.own.get(code), card.leaves[code].rule is not None)
         for card in cards
         for code in card.awaits(scores_as(actor, rules or regulation()))
     ]
-    order = {code: n for n, code in enumerate(dict.fromkeys(a.criterion for a in awaited))}
-    return sorted(awaited, key=lambda a: order[a.criterion])
+    order = {code: n for n, code in enumerate(dict.fromkeys(a.criterion for a in scores))}
+    return sorted(scores, key=lambda a: order[a.criterion])
 
 
 def stages_after(ledger: Ledger, events: Iterable[AnyRecorded]) -> set[CardStage]:
@@ -63,7 +63,7 @@ def stages_after(ledger: Ledger, events: Iterable[AnyRecorded]) -> set[CardStage
 def clusters_with_criteria(reckoning: Reckoning, season: str) -> list[str]:
     """Return the clusters that have issued criteria in a season."""
     sets = reckoning.states(CriteriaSet, season).values()
-    return [*dict.fromkeys(one.code(2) for one in sets if one.latest)]
+    return [*dict.fromkeys(table.code(2) for table in sets if table.latest)]
 
 
 def has_scoring_begun(ledger: Ledger) -> bool:

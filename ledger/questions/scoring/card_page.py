@@ -105,10 +105,10 @@ def card_page(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> CardPage:
     """Return a card with what stands around it. Unknown: there was no card by then."""
-    of = card(ledger, season, unit, as_of, valid_on, whole=True)
-    of_season = Season.stream_id(season)
-    of_award = Award.stream_id(season, unit)
-    until = Cut(of.cut.position)
+    reading = card(ledger, season, unit, as_of, valid_on, whole=True)
+    season_stream = Season.stream_id(season)
+    award_stream = Award.stream_id(season, unit)
+    until = Cut(reading.cut.position)
     around = ledger.kept.cached(
         ("around cards", season),
         lambda: ledger.journal.below(
@@ -120,31 +120,31 @@ def card_page(
         at=until.position,
     )
     awards = ledger.kept.cached(
-        of_award,
-        lambda: ledger.journal.histories([of_award], until)[of_award],
+        award_stream,
+        lambda: ledger.journal.histories([award_stream], until)[award_stream],
         at=until.position,
     )
     papers, disagreements = ledger.kept.cached(
         ("around a card", season, unit, valid_on),
         lambda: (
-            reprimands_of_card(ledger, season, unit, of.history, around, of.cut),
-            _disagreements(around, unit, of.cut),
+            reprimands_of_card(ledger, season, unit, reading.history, around, reading.cut),
+            _disagreements(around, unit, reading.cut),
         ),
         at=until.position,
-        source=(len(of.history), around),
+        source=(len(reading.history), around),
     )
-    year = Season.folded(of_season, around.get(of_season, ()))
+    year = Season.folded(season_stream, around.get(season_stream, ()))
     rules = ledger.regulations.of(year, valid_on or ledger.today())
-    award = Award.folded(of_award, [r for r in awards if of.cut.keeps(r)])
-    shown = explained(ledger, of, season, unit, valid_on=valid_on, around=around)
+    award = Award.folded(award_stream, [r for r in awards if reading.cut.keeps(r)])
+    view = explained(ledger, reading, season, unit, valid_on=valid_on, around=around)
     return CardPage(
-        charged=charges_of(ledger, season, unit, of.cut) if rules.tariffs else None,
-        explained=in_its_cluster(ledger.reckoning(Cut(of.cut.position, valid_on)), shown),
+        charged=charges_of(ledger, season, unit, reading.cut) if rules.tariffs else None,
+        explained=in_its_cluster(ledger.reckoning(Cut(reading.cut.position, valid_on)), view),
         papers=papers,
         disagreements=disagreements,
-        awards=_awards(award, rules, [r for r in of.history if of.cut.keeps(r)]),
+        awards=_awards(award, rules, [r for r in reading.history if reading.cut.keeps(r)]),
         names=names_in_season(ledger, season, as_of, valid_on, known=year),
-        history=of.history,
+        history=reading.history,
     )
 
 
@@ -152,27 +152,29 @@ def card_alone(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> CardPage:
     """Return a card without what stands around it, for when one of those streams is damaged."""
-    shown = explanation(ledger, season, unit, as_of=as_of, valid_on=valid_on)
-    return CardPage(shown, (), (), (), names_in_season(ledger, season, as_of, valid_on))
+    view = explanation(ledger, season, unit, as_of=as_of, valid_on=valid_on)
+    return CardPage(view, (), (), (), names_in_season(ledger, season, as_of, valid_on))
 
 
 def verdicts_on_card(
-    ledger: Ledger, shown: Explanation, *, as_of: Moment = None, valid_on: date | None = None
+    ledger: Ledger, view: Explanation, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Eligibility | None:
     """Return the unit's verdicts at the position of a card's explanation; None if it has none.
 
     They are cached, so their `as_of` may be another position with the same verdicts.
     """
-    season, unit, at = shown.season, shown.unit, shown.as_of.position
+    season, unit, position = view.season, view.unit, view.as_of.position
 
     def ask() -> Eligibility | None:
-        found = eligibilities_at(ledger, season, [unit], at, as_of=as_of, valid_on=valid_on)
-        return found[0] if found else None
+        verdicts = eligibilities_at(
+            ledger, season, [unit], position, as_of=as_of, valid_on=valid_on
+        )
+        return verdicts[0] if verdicts else None
 
-    found = ledger.kept.cached(("verdicts", season, unit, valid_on), ask, at=at)
-    if found and depends_on_cluster(ledger.regulations.by_id(found.regulation)):
+    verdicts = ledger.kept.cached(("verdicts", season, unit, valid_on), ask, at=position)
+    if verdicts and depends_on_cluster(ledger.regulations.by_id(verdicts.regulation)):
         return ask()
-    return found
+    return verdicts
 
 
 def awards_on_card(
@@ -189,49 +191,53 @@ def awards_on_card(
 def _disagreements(
     around: Mapping[str, Sequence[AnyRecorded]], unit: str, cut: Cut
 ) -> tuple[DisagreementOnCard, ...]:
-    found: list[DisagreementOnCard] = []
+    disagreements: list[DisagreementOnCard] = []
     for stream, history in around.items():
         if not Dispute.owns(stream):
             continue
-        counted = [recorded for recorded in history if cut.keeps(recorded)]
-        state = Dispute.folded(stream, counted)
+        events = [recorded for recorded in history if cut.keeps(recorded)]
+        state = Dispute.folded(stream, events)
         if state.matter is None or state.matter.unit != unit:
             continue
-        found.append(
+        disagreements.append(
             DisagreementOnCard(
                 dispute=state.code(2),
                 criterion=state.matter.criterion,
                 figure=state.figure,
                 claimed=state.claimed,
                 stage_name=state.stage.viet,
-                raised=counted[0].position,
+                raised=events[0].position,
             )
         )
-    return tuple(found)
+    return tuple(disagreements)
 
 
 def _awards(
     award: Award, rules: Regulation, card: Sequence[AnyRecorded]
 ) -> tuple[AwardOnCard, ...]:
     """Return a unit's awards by level, each with the last step that its status comes from."""
-    found: dict[str, AwardOnCard] = {}
-    closed = award.closed_flags
+    by_level: dict[str, AwardOnCard] = {}
+    closed_flags = award.closed_flags
     for recorded in award.past:
-        facts, at, on = recorded.facts, recorded.position, recorded.on
+        facts, position, on = recorded.facts, recorded.position, recorded.on
         level, status = facts.level, cast("AwardStatus", award.status(facts.level))
         if status != "PREPARED" and type(facts) is _STEP_TO.get(status, AwardDecided):
             points = recorded.facts.verdict.points
             right = corrected_total(points, recorded.stands_at, card)
-            found[level] = AwardOnCard(
-                level=level, status=status, position=at, on=on, points=points, corrected=right
+            by_level[level] = AwardOnCard(
+                level=level, status=status, position=position, on=on, points=points, corrected=right
             )
-        elif level in found and isinstance(facts, AwardReviewFlagged) and at not in closed:
-            found[level] = replace(found[level], flagged=at, why=facts.why())
-        elif level in found and isinstance(facts, AwardReviewClosed) and not facts.complaint:
-            found[level] = replace(found[level], reviewed=True)
-        elif level in found and isinstance(facts, AwardCancelled):
-            found[level] = replace(found[level], position=at, on=on)
-    return tuple(found[level] for level in rules.in_order(found))
+        elif (
+            level in by_level
+            and isinstance(facts, AwardReviewFlagged)
+            and position not in closed_flags
+        ):
+            by_level[level] = replace(by_level[level], flagged=position, why=facts.why())
+        elif level in by_level and isinstance(facts, AwardReviewClosed) and not facts.complaint:
+            by_level[level] = replace(by_level[level], reviewed=True)
+        elif level in by_level and isinstance(facts, AwardCancelled):
+            by_level[level] = replace(by_level[level], position=position, on=on)
+    return tuple(by_level[level] for level in rules.in_order(by_level))
 
 
 _STEP_TO: dict[str, type] = {"NOMINATED": AwardNominated, "PROPOSED": AwardProposed}

@@ -46,24 +46,24 @@ def card_results(
     valid_on: date | None = None,
 ) -> dict[str, CardResult]:
     """Return the cards of those units that had one by then, by unit."""
-    found = cards(ledger, season, units, as_of, valid_on)
+    readings = cards(ledger, season, units, as_of, valid_on)
     return {
         unit: CardResult(
-            scorecard_view(of, season, unit, valid_on),
-            of.rescaling,
-            _changes(FactVersions(of.history, ledger.journal)),
-            of.summing,
+            scorecard_view(reading, season, unit, valid_on),
+            reading.rescaling,
+            _changes(FactVersions(reading.history, ledger.journal)),
+            reading.summing,
         )
-        for unit, of in found.items()
+        for unit, reading in readings.items()
     }
 
 
 def _changes(versions: FactVersions) -> tuple[PointsChange, ...]:
     """Return the changes that count: a self-score sent again leaves only the council's."""
-    found: list[PointsChange] = []
+    changes: list[PointsChange] = []
     for row in statement([*versions.events.values()]):
         if row.criterion is None:
-            found = [change for change in found if change.layer == "COUNCIL"]
+            changes = [change for change in changes if change.layer == "COUNCIL"]
         elif row.kind != "REMAINDER" and (row.amount or row.is_first):
             change = PointsChange(
                 criterion=row.criterion, layer=row.layer, after=row.after,
@@ -71,5 +71,5 @@ def _changes(versions: FactVersions) -> tuple[PointsChange, ...]:
                 event=version_view(row.event, versions),
                 restates=restated(row.event.facts, row.criterion),
             )  # fmt: skip
-            found.append(change)
-    return tuple(found)
+            changes.append(change)
+    return tuple(changes)

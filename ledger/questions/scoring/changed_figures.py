@@ -1,4 +1,4 @@
-"""Query: which figures of which scorecards did others than the unit itself change in a while?"""
+"""Query: which points did others than the unit itself change between two journal positions?"""
 
 from collections.abc import Iterator
 from decimal import Decimal
@@ -43,49 +43,51 @@ def changed_cards(ledger: Ledger, after: int, upto: int) -> Iterator[ChangedCard
     streams = ledger.column(_CARDS, (after, upto))
     for stream, history in ledger.journal.histories(streams, Cut(upto)).items():
         _, season, unit = stream.split("/")
-        if figures := tuple(_changed(ledger, stream, unit, history, after)):
+        if figures := tuple(_changed_figures(ledger, stream, unit, history, after)):
             yield ChangedCard(season, unit, figures)
 
 
-def _changed(
+def _changed_figures(
     ledger: Ledger, stream: str, unit: str, history: tuple[AnyRecorded, ...], after: int
 ) -> Iterator[ChangedFigure]:
     now = Scorecard.folded(stream, history)
-    then = Scorecard.folded(stream, [r for r in history if r.position <= after])
+    earlier = Scorecard.folded(stream, [r for r in history if r.position <= after])
     # A self-score sent meanwhile is the unit's own change: others changed what it says.
-    place = {r.position: r.stands_at for r in history}
-    own = place.get(then.submitted_at) != place.get(now.submitted_at)
-    before = now.figures(Layer.SELF) if own else then.figures(Layer.COUNCIL)
+    sort_positions = {r.position: r.stands_at for r in history}
+    is_resubmitted = sort_positions.get(earlier.submitted_at) != sort_positions.get(
+        now.submitted_at
+    )
+    before = now.figures(Layer.SELF) if is_resubmitted else earlier.figures(Layer.COUNCIL)
     figures = now.figures(Layer.COUNCIL)
     by_others = _touched_by_others(history, unit, after)
-    stated = dict[str, tuple[Decimal | None, Decimal | None]]()
-    groups = {**then.groups, **now.groups}
+    group_changes = dict[str, tuple[Decimal | None, Decimal | None]]()
+    groups = {**earlier.groups, **now.groups}
     for group, covers in groups.items():
         card = now.knowing(group, covers)
         if figures.get(rest_of(group), 0) != before.get(rest_of(group), 0):
-            was, points = card.group_figure(group, before), card.group_figure(group, figures)
-            stated |= {group: (was, points)} if was != points else {}
-    moved = [c for c in now.leaves if c in by_others and before.get(c) != figures.get(c)]
-    if not (moved or stated):
+            old_points, points = card.group_figure(group, before), card.group_figure(group, figures)
+            group_changes |= {group: (old_points, points)} if old_points != points else {}
+    changed_codes = [c for c in now.leaves if c in by_others and before.get(c) != figures.get(c)]
+    if not (changed_codes or group_changes):
         return
     names = line_names(ledger.issued(now.criteria, now.criteria_version, now.submitted_at))
-    for criterion in moved:
+    for criterion in changed_codes:
         yield ChangedFigure(
             criterion, names.get(criterion, ""), before.get(criterion), figures.get(criterion)
         )
-    for group in (group for group in stated if group in by_others):
-        yield ChangedFigure(group, UNITEMISED, *stated[group])
+    for group in (group for group in group_changes if group in by_others):
+        yield ChangedFigure(group, UNITEMISED, *group_changes[group])
 
 
 def _touched_by_others(history: tuple[AnyRecorded, ...], unit: str, after: int) -> set[str]:
     """Return the criteria that others set, or whose setting others declared an error."""
-    at = {recorded.position: recorded for recorded in history}
-    found: set[str] = set()
+    by_position = {recorded.position: recorded for recorded in history}
+    criteria: set[str] = set()
     for recorded in history:
         if recorded.position <= after or recorded.author.body == unit:
             continue
         facts = recorded.facts
         while isinstance(facts, EnteredInError):
-            facts = at[facts.position].facts
-        found.update(line.criterion for line in lines_set(facts))
-    return found
+            facts = by_position[facts.position].facts
+        criteria.update(line.criterion for line in lines_set(facts))
+    return criteria

@@ -21,8 +21,8 @@ def score_changes(
     """Return all events that changed points. Unknown: there is no such season or cluster."""
     if cluster is not None and not ledger.state(Cluster, cluster).version:
         raise no_cluster(cluster, "cluster")
-    wanted = Wanted(change="ANY", cluster=cluster)
-    return whole_list(ledger, season, wanted, as_of=as_of, valid_on=valid_on)
+    filters = Wanted(change="ANY", cluster=cluster)
+    return whole_list(ledger, season, filters, as_of=as_of, valid_on=valid_on)
 
 
 def by_author(events: Iterable[ListedEvent]) -> dict[str, list[ListedEvent]]:

@@ -16,5 +16,5 @@ def charges_of(
     if not rules_at_hand(ledger, season, on).tariffs:
         return None
     years = dossiers_of_season(ledger, season, cut, on, unit=unit)
-    found = (card for of in years for card in charged_cards(of) if card.unit == unit)
-    return max(found, key=lambda card: len(card.charges), default=None)
+    cards = (card for year in years for card in charged_cards(year) if card.unit == unit)
+    return max(cards, key=lambda card: len(card.charges), default=None)
