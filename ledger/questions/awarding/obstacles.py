@@ -69,21 +69,21 @@ class Contender:
         if not self.ladder or unit not in placing.ranks:
             return None
         facts = placing.grounds[unit].facts
-        lost = tuple(one._replace(tied=False) for one in facts.beyond)
-        return UnitGrounds(facts._replace(beyond=lost), self.rules).grade().highest
+        lost_ties = tuple(limit._replace(tied=False) for limit in facts.beyond)
+        return UnitGrounds(facts._replace(beyond=lost_ties), self.rules).grade().highest
 
-    def covers(self, rung: str | None, wanted: str) -> bool:
+    def covers(self, rung: str | None, target: str) -> bool:
         """Return whether a rung is the wanted one, or a higher."""
         codes = [*self.ladder]
-        return rung in codes[: codes.index(wanted) + 1]
+        return rung in codes[: codes.index(target) + 1]
 
     def above(self, rung: str | None) -> str | None:
         """Return the next higher rung; one that a quota paper omits or sets to zero is skipped."""
         higher = [code for code in reversed(self.ladder) if not self.covers(rung, code)]
         if self.rules.awards:
-            offered = {*self.rules.requestable} - self.result.omitted | self._ranked_for
-            offered |= {code for code, units in self.result.requests.items() if self.unit in units}
-            higher = [c for c in higher if c in offered and self.result.quotas.get(c) != 0]
+            on_offer = {*self.rules.requestable} - self.result.omitted | self._ranked_for
+            on_offer |= {code for code, units in self.result.requests.items() if self.unit in units}
+            higher = [c for c in higher if c in on_offer and self.result.quotas.get(c) != 0]
         return next(iter(higher), None)
 
     @property
@@ -91,31 +91,31 @@ class Contender:
         """The awards that nobody requests, but that go by rank because they have a number."""
         return {a.code for a in self.rules.awards if a.at_discretion} & self.result.numbered
 
-    def obstacles(self, wanted: str) -> list[Obstacle]:
+    def obstacles(self, target: str) -> list[Obstacle]:
         """Return the unit's own unmet conditions for a rung; without any, its gap to a place.
 
         A unit that is lowered to that rung and beaten there has both the lowering and the gap.
         """
         fell, grounds = self.placing.lowered.get(self.unit), self.placing.grounds[self.unit]
-        is_left = fell and self.covers(grounds.at_best(fell)[1], wanted) and grounds.admits(wanted)
-        if not (fell and is_left and (beaten := [*self._outranked(wanted)])):
-            return self.unmet(wanted) or [*self._outranked(wanted)]
+        is_left = fell and self.covers(grounds.at_best(fell)[1], target) and grounds.admits(target)
+        if not (fell and is_left and (beaten := [*self._rank_obstacles(target)])):
+            return self.unmet(target) or [*self._rank_obstacles(target)]
         name = award_label(self.rules, fell)
         lowering = (
             replace(
-                one,
-                gist=phrase("bị hạ mức từ {award} ({why})", award=name, why=one.gist),
-                says=f"{one.says} từ {name}",
+                obstacle,
+                gist=phrase("bị hạ mức từ {award} ({why})", award=name, why=obstacle.gist),
+                says=f"{obstacle.says} từ {name}",
             )
-            for one in self.unmet(fell, ("LOWERS",))
+            for obstacle in self.unmet(fell, ("LOWERS",))
         )
         return [*lowering, *beaten]
 
-    def misses(self, wanted: str) -> list[Obstacle]:
+    def misses(self, target: str) -> list[Obstacle]:
         """Return `obstacles`, and the gap to a slot if that would remain once they were met."""
-        obstacles = self.obstacles(wanted)
+        obstacles = self.obstacles(target)
         has_gap = any(obstacle.holder or obstacle.fact == "quota" for obstacle in obstacles)
-        places, total = self.placing.awards.get(wanted), self.result.units[self.unit].score.figure
+        places, total = self.placing.awards.get(target), self.result.units[self.unit].score.figure
         if has_gap or not (obstacles and places and places.number) or total is None:
             return obstacles
         holders = [*places.inside, *places.contending]
@@ -125,19 +125,22 @@ class Contender:
         if not is_full or (gap is not None and gap < shortfall):
             return obstacles
         behind = _short_of_last_place(gap) if gap else ""
-        return [*obstacles, *(replace(o, gist=behind or o.gist) for o in self._outranked(wanted))]
+        return [
+            *obstacles,
+            *(replace(o, gist=behind or o.gist) for o in self._rank_obstacles(target)),
+        ]
 
-    def unmet(self, wanted: str, effects: Collection[str] = AGAINST) -> list[Obstacle]:
+    def unmet(self, target: str, effects: Collection[str] = AGAINST) -> list[Obstacle]:
         """Return the conditions alone, each by its gravest finding."""
         grounds, bars = self.placing.grounds[self.unit], dict[str, Obstacle]()
-        found = (f for f in grounds.against(wanted) if f.effect in effects)
-        for finding in sorted(found, key=lambda f: AGAINST.index(f.effect)):
+        findings = (f for f in grounds.against(target) if f.effect in effects)
+        for finding in sorted(findings, key=lambda f: AGAINST.index(f.effect)):
             fact = {"rated_by": "party_rating", "requested": "lacks"}.get(
                 finding.fact, finding.fact
             )
             if fact != "points" and (self.rules.awards or fact != "beyond"):
                 bars.setdefault(fact, self._bar(fact, finding))
-        total, mark = grounds.facts.points, grounds.mark(wanted)
+        total, mark = grounds.facts.points, grounds.mark(target)
         if total is not None and total < mark and "UNMET" in effects:
             bars["points"] = Obstacle(
                 kind="POINTS", fact="points", needed=mark, threshold=mark,
@@ -146,7 +149,7 @@ class Contender:
                     gap=whole_points(mark - total), mark=whole_points(mark),
                 ),
                 says=f"Tổng điểm {viet(total)}: chưa đạt mốc {viet(mark)} điểm",
-                clauses=(self.ladder[wanted].clause,),
+                clauses=(self.ladder[target].clause,),
             )  # fmt: skip
         return [*bars.values()]
 
@@ -156,53 +159,61 @@ class Contender:
         return (grounds.verdict(rung) if self.rules.awards else grounds.grade()).findings
 
     def _bar(self, fact: str, ground: VerdictFinding) -> Obstacle:
-        so = {"EXCLUDES": exclusion(self.rules), "DEFERS": "chưa được xét", "LOWERS": "bị hạ mức"}
+        consequences = {
+            "EXCLUDES": exclusion(self.rules),
+            "DEFERS": "chưa được xét",
+            "LOWERS": "bị hạ mức",
+        }
         gist = ground.gist or ground.says
         gist = gist if fact in {"grade", "lacks"} else gist[0].lower() + gist[1:]
-        about = "shortcoming" if ground.ground == "LIMITATION" else ground.ground.replace("_", " ")
+        subject = (
+            "shortcoming" if ground.ground == "LIMITATION" else ground.ground.replace("_", " ")
+        )
         return Obstacle(
             kind="RATING" if fact == "party_rating" else "BAR",
             fact=fact,
-            gist=both(gist, f"{about} ({english(EFFECTS[ground.effect])})".lower()),
-            says=f"{ground.says}, nên {so[ground.effect]}" if ground.effect in so else ground.says,
+            gist=both(gist, f"{subject} ({english(EFFECTS[ground.effect])})".lower()),
+            says=f"{ground.says}, nên {consequences[ground.effect]}"
+            if ground.effect in consequences
+            else ground.says,
             clauses=(ground.clause,) if ground.clause else (),
             positions=ground.positions,
         )
 
-    def _outranked(self, wanted: str) -> Iterator[Obstacle]:
+    def _rank_obstacles(self, target: str) -> Iterator[Obstacle]:
         """Yield how far the unit is from the last holder of a place, or that there is no place."""
-        placing, unit, places = self.placing, self.unit, self.placing.awards.get(wanted)
+        placing, unit, places = self.placing, self.unit, self.placing.awards.get(target)
         facts = placing.grounds[unit].facts
         if places:
-            number = None if places.unasked or wanted in self.unnumbered else places.number
+            number = None if places.unasked or target in self.unnumbered else places.number
             holders = [*places.inside, *places.contending]
         else:
-            number = next((one.number for one in facts.beyond if one.grade == wanted), None)
-            holders = [u for u in placing.ranks if placing.grades[u].highest == wanted]
+            number = next((limit.number for limit in facts.beyond if limit.grade == target), None)
+            holders = [u for u in placing.ranks if placing.grades[u].highest == target]
         is_tiny = places and places.rounded_away
-        if number is None or facts.points is None or (is_tiny and wanted in facts.holds):
+        if number is None or facts.points is None or (is_tiny and target in facts.holds):
             return
-        guided = wanted in self.result.quotas and self.rules.cite(clause_about("award.quota"))
-        clauses = (guided or self.ladder[wanted].clause,)
-        used = f", {used_places(places)}" if places and places.used_by else ""
+        quota_clause = target in self.result.quotas and self.rules.cite(clause_about("award.quota"))
+        clauses = (quota_clause or self.ladder[target].clause,)
+        used_text = f", {used_places(places)}" if places and places.used_by else ""
         if not (holders := [other for other in holders if other != unit]):
             gist = phrase("cụm, khối không có suất")
             if is_tiny:
                 gist = phrase("tỷ lệ tính riêng trong cụm, khối chưa đủ một suất")
-            elif used:
-                gist = both(f"cụm, khối đã hết suất{used}", "its cluster's places are used up")
+            elif used_text:
+                gist = both(f"cụm, khối đã hết suất{used_text}", "its cluster's places are used up")
             says = gist[0].upper() + gist[1:]
             yield Obstacle(kind="BAR", fact="quota", gist=gist, says=says, clauses=clauses)
             return
         last = max(reversed(holders), key=placing.ranks.__getitem__)
-        gist, says = self._behind(last, wanted, number)
-        says = f"có {number} suất{used}; {says}"
+        gist, says = self._behind(last, target, number)
+        says = f"có {number} suất{used_text}; {says}"
         if not (gap := self._gap(last)):
             gist = says = phrase("ngang điểm ở suất cuối ({unit})", unit=last)
         if places and unit in {*places.tied} - {*places.contending}:
-            why = why_outside(placing, unit, wanted)
+            reason = why_outside(placing, unit, target)
             gist = phrase("ngang điểm nhưng xếp sau ở suất cuối ({unit})", unit=last)
-            says = why[0].lower() + why[1:]
+            says = reason[0].lower() + reason[1:]
         yield Obstacle(
             kind="POINTS", fact="points", gist=gist, needed=facts.points + gap + CENT, holder=last,
             says=f"Tổng điểm {viet(facts.points)}: {says}", clauses=clauses,
@@ -210,41 +221,43 @@ class Contender:
 
     def _gap(self, rival: str) -> Decimal:
         """Return by how many points of the unit's own scale a rival is ahead."""
-        own, its = (self.result.units[one].entrant for one in (self.unit, rival))
-        mine, theirs = (one.ranks_by or one.facts.points or Decimal(0) for one in (own, its))
-        if self.placing.in_per_cent and own.facts.scale and its.facts.scale:
-            theirs = theirs * own.facts.scale / its.facts.scale
-        return (theirs - mine).quantize(CENT, ROUND_CEILING)
+        entrant, opponent = (self.result.units[code].entrant for code in (self.unit, rival))
+        own_points, rival_points = (
+            side.ranks_by or side.facts.points or Decimal(0) for side in (entrant, opponent)
+        )
+        if self.placing.in_per_cent and entrant.facts.scale and opponent.facts.scale:
+            rival_points = rival_points * entrant.facts.scale / opponent.facts.scale
+        return (rival_points - own_points).quantize(CENT, ROUND_CEILING)
 
-    def _behind(self, last: str, wanted: str, number: int) -> tuple[str, str]:
+    def _behind(self, last: str, target: str, number: int) -> tuple[str, str]:
         """Return the gap to the last place in a few words, and in full.
 
         An open tie for it names all its units. Once the places went to others, so are they named.
         """
         ranks = self.placing.ranks
-        places = self.placing.awards.get(wanted)
+        places = self.placing.awards.get(target)
         gap = self._gap(last)
         ahead = f"hơn đơn vị {viet(gap)} điểm"
 
-        def short(who: str) -> str:
-            return phrase("{gap} ({who})", gap=_short_of_last_place(gap), who=who)
+        def short(holder_text: str) -> str:
+            return phrase("{gap} ({who})", gap=_short_of_last_place(gap), who=holder_text)
 
-        tied = [u for u in places.contending if ranks[u] == ranks[last]] if places else []
-        if last in tied and len(tied) > 1:
-            gist = short(phrase("{units} ngang nhau ở suất đó", units=tied))
-            return gist, f"{', '.join(tied)} ngang nhau ở suất cuối, {ahead}"
-        its, granted = self.placing.grounds[last].facts, self.placing.granted(wanted)
+        tied_units = [u for u in places.contending if ranks[u] == ranks[last]] if places else []
+        if last in tied_units and len(tied_units) > 1:
+            gist = short(phrase("{units} ngang nhau ở suất đó", units=tied_units))
+            return gist, f"{', '.join(tied_units)} ngang nhau ở suất cuối, {ahead}"
+        its, grantees = self.placing.grounds[last].facts, self.placing.granted(target)
         says = f"{last} ở suất cuối, {ahead}"
         by_rank = phrase("theo thứ hạng, suất đó là của {unit}", unit=last)
-        if not places or last in granted:
+        if not places or last in grantees:
             return short(last), says
-        if len(granted) < max(number, 1) or self.unit in granted:
-            return short(by_rank if its.holds or wanted in its.lacks else last), says
-        given = phrase("đã tặng cho {units}", units=[*granted])
-        says = f"{given}; theo số liệu hiện nay thì {says}"
-        if not all(unit in ranks and ranks[unit] < ranks[self.unit] for unit in granted):
-            return short(joined("; ", (by_rank, given))), says
-        holder = max(granted, key=ranks.__getitem__)
+        if len(grantees) < max(number, 1) or self.unit in grantees:
+            return short(by_rank if its.holds or target in its.lacks else last), says
+        grant_text = phrase("đã tặng cho {units}", units=[*grantees])
+        says = f"{grant_text}; theo số liệu hiện nay thì {says}"
+        if not all(unit in ranks and ranks[unit] < ranks[self.unit] for unit in grantees):
+            return short(joined("; ", (by_rank, grant_text))), says
+        holder = max(grantees, key=ranks.__getitem__)
         return phrase(
             "kém đơn vị đã được tặng {gap} điểm ({unit})",
             gap=whole_points(self._gap(holder)),

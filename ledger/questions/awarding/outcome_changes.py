@@ -136,8 +136,8 @@ class CitedAct(Value):
     @property
     def telling(self) -> list[EventTold]:
         """The events to show. An act may fill a whole table; the unit's own rows tell enough."""
-        done = [event for event in self.events if not event.implied] or self.events
-        return [event for event in done if event.position in self.own] or [*done[:3]]
+        explicit = [event for event in self.events if not event.implied] or self.events
+        return [event for event in explicit if event.position in self.own] or [*explicit[:3]]
 
 
 class DecidingAct(CitedAct):
@@ -189,8 +189,8 @@ class OutcomeAct(CitedAct):
     @property
     def telling(self) -> list[EventTold]:
         """The unit's own events, and those of rivals that are known to have decided."""
-        shown = {*self.decisive, *(event.position for event in super().telling)}
-        return [event for event in self.events if event.position in shown]
+        positions = {*self.decisive, *(event.position for event in super().telling)}
+        return [event for event in self.events if event.position in positions]
 
     @property
     def effect(self) -> str:
@@ -244,18 +244,29 @@ def outcome_changes(
     cluster: str | None = None,
 ) -> OutcomeChanges:
     """Return who gained and who lost. Unknown: there is no such season or cluster by then."""
-    asked = SeasonOutcomes(ledger, season, as_of, valid_on, cluster)
-    read, on = asked.read, asked.on
-    histories = (h for c in asked.clusters for h in _as_in_standings(read, season, c, on))
-    changed = sorted(filter(_compared, histories), key=lambda h: (_rank(h), h.unit))
-    acts = [step.events for history in changed for step in history.steps]
-    acts += (act.events for h in changed for one in _compared(h) for act in asked.causes(h, one))
-    events = asked.views(acts)
-    units = read.histories([Unit.stream_id(history.unit) for history in changed])
-    names = (Unit.folded(*unit).names.on(asked.day) for unit in units.items())
+    outcomes = SeasonOutcomes(ledger, season, as_of, valid_on, cluster)
+    reckoning, on = outcomes.read, outcomes.on
+    histories = (
+        history for c in outcomes.clusters for history in _as_in_standings(reckoning, season, c, on)
+    )
+    to_list = sorted(
+        filter(_differing_baselines, histories), key=lambda history: (_rank(history), history.unit)
+    )
+    acts = [step.events for history in to_list for step in history.steps]
+    acts += (
+        act.events
+        for history in to_list
+        for base in _differing_baselines(history)
+        for act in outcomes.causes(history, base)
+    )
+    events = outcomes.views(acts)
+    units = reckoning.histories([Unit.stream_id(history.unit) for history in to_list])
+    names = (Unit.folded(*unit).names.on(outcomes.day) for unit in units.items())
     return OutcomeChanges(
-        as_of=asked.answer.as_of, valid_on=valid_on, season=season, cluster=cluster,
-        units=tuple(_unit(*one, events, asked) for one in zip(changed, names, strict=True)),
+        as_of=outcomes.answer.as_of, valid_on=valid_on, season=season, cluster=cluster,
+        units=tuple(
+            _unit_change_view(*pair, events, outcomes) for pair in zip(to_list, names, strict=True)
+        ),
     )  # fmt: skip
 
 
@@ -266,10 +277,13 @@ def _as_in_standings(
 
     Places shift when an award that nobody asked for lapses. That is no gain or loss, but is shown.
     """
-    shown = moves_in_standings(reckoning, season, cluster, on)
+    standings_steps = moves_in_standings(reckoning, season, cluster, on)
     for unit, history in compared_outcomes(reckoning, season, cluster, on).items():
-        moved = (step for step in history.steps if step.moved)
-        steps = {step.position: step for step in (*history.steps, *shown.get(unit, ()), *moved)}
+        moving_steps = (step for step in history.steps if step.moved)
+        steps = {
+            step.position: step
+            for step in (*history.steps, *standings_steps.get(unit, ()), *moving_steps)
+        }
         yield replace(history, steps=[steps[position] for position in sorted(steps)])
 
 
@@ -282,7 +296,7 @@ class MovedUnit(NamedTuple):
 
 
 class OutcomeRow(NamedTuple):
-    """The same with its states then and now, and its causes. `notice`: where the first one is."""
+    """A `MovedUnit` with both states and its causes; `notice` is its first notice's position."""
 
     unit: str
     cluster: str
@@ -299,42 +313,48 @@ class SeasonOutcomes:
         self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None, cluster: str | None
     ) -> None:
         """Raise Unknown if there is no such season or cluster by then."""
-        cut, at = ledger.cut(as_of, valid_on)
+        cut, point = ledger.cut(as_of, valid_on)
         self.season, self.read, self._ledger = season, ledger.reckoning(cut), ledger
-        self.answer = Answer(as_of=cut_view(at), valid_on=valid_on)
+        self.answer = Answer(as_of=cut_view(point), valid_on=valid_on)
         year = self.read.state(Season, season)
         if year.ends_on is None:
             raise unknown_season(ledger, season)
         if cluster is not None and not self.read.state(Cluster, cluster, undated=True).version:
             raise no_cluster(cluster, "cluster")
-        every = self.read.streams(Cluster.stream_prefix())
-        self.clusters = [cluster] if cluster else [Cluster.part(s, "cluster") for s in every]
+        streams = self.read.streams(Cluster.stream_prefix())
+        self.clusters = [cluster] if cluster else [Cluster.part(s, "cluster") for s in streams]
         self.on = valid_on or year.ends_on  # as in the standings, which count a coming leaving
         self.day = year.within(self.on)
         self.rules = ledger.regulations.of(year, self.day)
 
     def moved(self, since: BaselineKind) -> list[MovedUnit]:
         """Return who gained or lost since their first baseline of a kind; late changes first."""
-        every = (m for c in self.clusters for m in _moved(self.read, self.season, c, self.on))
-        return sorted(moved for moved in every if moved.baseline.kind == since)
+        moves = (m for c in self.clusters for m in _moved_units(self.read, self.season, c, self.on))
+        return sorted(move for move in moves if move.baseline.kind == since)
 
     def undone(self) -> list[str]:
         """Return the units whose outcome changed after their notice, and is as it was again."""
-        return [unit for c in self.clusters for unit in _undone(self.read, self.season, c, self.on)]
+        return [
+            unit
+            for cluster in self.clusters
+            for unit in _units_changed_back(self.read, self.season, cluster, self.on)
+        ]
 
     def rows(self, units: Sequence[MovedUnit]) -> list[OutcomeRow]:
-        """Return the rows of some of those."""
+        """Return a row for each of `units`, with its award states and the causes of the change."""
         deciding = [self.causes(history, baseline) for _, history, baseline in units]
         events, rows = self.views(act.events for acts in deciding for act in acts), []
         for (_, history, baseline), acts in zip(units, deciding, strict=True):
-            cited = [_decided(history, act, events, self) for act in acts]
+            causes = [_deciding_act_view(history, act, events, self) for act in acts]
             notice = history.baseline("NOTICE")
             rules = (*history.regulations.values(), self.rules)
-            gained = has_gained(baseline.outcome, history.outcome, rules)
-            then = history.compared[baseline].state(history.unit)
-            states = StatePair(history.unit, then, self.state(history))
-            notified = notice.position if notice else None
-            rows.append(OutcomeRow(history.unit, history.cluster, gained, states, cited, notified))
+            is_gain = has_gained(baseline.outcome, history.outcome, rules)
+            old_state = history.compared[baseline].state(history.unit)
+            states = StatePair(history.unit, old_state, self.state(history))
+            notice_at = notice.position if notice else None
+            rows.append(
+                OutcomeRow(history.unit, history.cluster, is_gain, states, causes, notice_at)
+            )
         return rows
 
     def state(self, history: OutcomeHistory) -> AwardState:
@@ -344,8 +364,8 @@ class SeasonOutcomes:
 
     def table(self, rows: Iterable[OutcomeRow]) -> EffectTable:
         """Return the table of some rows: each unit at the baseline, and now."""
-        moved = (m for c in self.clusters for m in _moved(self.read, self.season, c, self.on))
-        earlier = {id_: rules for m in moved for id_, rules in m.history.regulations.items()}
+        moves = (m for c in self.clusters for m in _moved_units(self.read, self.season, c, self.on))
+        earlier = {id_: rules for m in moves for id_, rules in m.history.regulations.items()}
         return effect_table([row.states for row in rows], self.rules, *earlier.values())
 
     def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[DecidingPaper]:
@@ -364,12 +384,12 @@ class SeasonOutcomes:
         The standings of its day then do not show that move. They cannot tell of a correction, nor
         of several moves in one day.
         """
-        day, was, now = step.day, {*step.before.inside}, {*step.after.inside}
-        if was == now or step.corrector or type(step.events[0].facts) is EnteredInError:
+        day, old, new = step.day, {*step.before.inside}, {*step.after.inside}
+        if old == new or step.corrector or type(step.events[0].facts) is EnteredInError:
             return False
         moves = [s for s in history.steps if s.day == day and s.before.inside != s.after.inside]
         histories = cluster_outcomes(self.read, self.season, history.cluster, self.on).values()
-        others = (s for one in histories for s in one.steps if s.day != day and not s.corrector)
+        others = (s for other in histories for s in other.steps if s.day != day and not s.corrector)
         if moves[1:] or all((s.day < day) == (s.position < step.position) for s in others):
             return False
 
@@ -379,19 +399,27 @@ class SeasonOutcomes:
             return {*result.placing.gives(history.unit)} if result.has_places else set()
 
         before, after = places_on(day - timedelta(days=1)), places_on(day)
-        return not (now - was <= after - before and was - now <= before - after)
+        return not (new - old <= after - before and old - new <= before - after)
 
     def views(self, acts: Iterable[ActEvents]) -> dict[int, EventTold]:
         """Return the events of acts by position; they are read again, now with their reasons."""
-        cited = {recorded.position: recorded.stream for act in acts for recorded in act}
-        streams = self.read.histories([*{*cited.values()}]).values()
+        stream_at = {recorded.position: recorded.stream for act in acts for recorded in act}
+        streams = self.read.histories([*{*stream_at.values()}]).values()
         wrong = set[int]().union(*map(mistaken, streams))
-        void = {at: by for history in streams for at, by in voiders(history).items() if at in wrong}
-        return {r.position: _view(r, void.get(r.position)) for r in self.read.chosen(sorted(cited))}
+        void = {
+            position: voider
+            for history in streams
+            for position, voider in voiders(history).items()
+            if position in wrong
+        }
+        return {
+            event.position: _view(event, void.get(event.position))
+            for event in self.read.chosen(sorted(stream_at))
+        }
 
 
 @reckoned
-def _moved(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[MovedUnit]:
+def _moved_units(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[MovedUnit]:
     return [
         MovedUnit((_rank(history), unit), history, baseline)
         for unit, history in compared_outcomes(reckoning, season, cluster, on).items()
@@ -401,9 +429,9 @@ def _moved(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[Mo
 
 
 @reckoned
-def _undone(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[str]:
-    moved = _moved(reckoning, season, cluster, on)
-    still_changed = {m.history.unit for m in moved if m.baseline.kind == "NOTICE"}
+def _units_changed_back(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[str]:
+    moves = _moved_units(reckoning, season, cluster, on)
+    still_changed = {m.history.unit for m in moves if m.baseline.kind == "NOTICE"}
     units = []
     for unit, history in cluster_outcomes(reckoning, season, cluster, on).items():
         notice = history.baseline("NOTICE")
@@ -438,22 +466,28 @@ def baseline_named(kind: BaselineKind) -> str:
 
 def winners_and_losers(rows: Sequence[OutcomeRow], names: Mapping[str, str] | None = None) -> str:
     """Return in one line the first units that gained and that lost, by name or else by code."""
-    said = []
-    for gained in (True, False):
-        if units := [(names or {}).get(row.unit, row.unit) for row in rows if row.gained == gained]:
-            who = with_others(", ".join(units[:2]), len(units) - 2)
-            said.append(phrase("Được: {units}." if gained else "Mất: {units}.", units=who))
-    return joined(" ", said)
+    sentences = []
+    for is_gain in (True, False):
+        if units := [
+            (names or {}).get(row.unit, row.unit) for row in rows if row.gained == is_gain
+        ]:
+            unit_names = with_others(", ".join(units[:2]), len(units) - 2)
+            sentences.append(
+                phrase("Được: {units}." if is_gain else "Mất: {units}.", units=unit_names)
+            )
+    return joined(" ", sentences)
 
 
-def _cancelled(since: Baseline, history: OutcomeHistory, rules: Sequence[Regulation]) -> list[str]:
+def _describe_cancellations(
+    since: Baseline, history: OutcomeHistory, rules: Sequence[Regulation]
+) -> list[str]:
     """Return in words the awards that were both granted and cancelled after a baseline."""
-    held = {*since.outcome.granted, *history.outcome.granted}
+    held_awards = {*since.outcome.granted, *history.outcome.granted}
     levels: dict[str, None] = {}
     for step in history.since(since):
         for event in step.events:
             is_cancellation = type(event.facts) is AwardCancelled and is_about(history.unit, event)
-            if is_cancellation and event.facts.level in {*step.before.granted} - held:
+            if is_cancellation and event.facts.level in {*step.before.granted} - held_awards:
                 levels[event.facts.level] = None
     return [
         phrase("được tặng rồi bị hủy {award}", award=_award_name(level, rules)) for level in levels
@@ -462,7 +496,7 @@ def _cancelled(since: Baseline, history: OutcomeHistory, rules: Sequence[Regulat
 
 def _award_name(code: str, rules: Sequence[Regulation]) -> str:
     """Return what the first of some regulations that has an award calls it."""
-    return award_name(next((one for one in rules if one.award(code)), rules[0]), code)
+    return award_name(next((edition for edition in rules if edition.award(code)), rules[0]), code)
 
 
 def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
@@ -470,8 +504,8 @@ def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
     if not ((corrects := recorded.corrects) and corrects.changes):
         return event_view(recorded, voided_by)
     day = recorded.recorded_at.astimezone(VIETNAM).date()
-    own = {"by": corrects.by, "on": day, "on_behalf_of": None, "represented": None}
-    view = event_view(recorded.model_copy(update=own), voided_by)
+    as_corrector = {"by": corrects.by, "on": day, "on_behalf_of": None, "represented": None}
+    view = event_view(recorded.model_copy(update=as_corrector), voided_by)
     return replace(view, says=f"Sửa sai ({'; '.join(corrects.changes)}): {view.says}")
 
 
@@ -480,34 +514,39 @@ def differences(
     before: AwardOutcome, after: AwardOutcome, *rules: Regulation
 ) -> Sequence[tuple[bool | None, str]]:
     """Return the cells that differ, each with whether it is a gain; None: it is neither."""
-    said: list[tuple[bool | None, str]] = []
+    entries: list[tuple[bool | None, str]] = []
     for fields in _COLUMNS:
-        changed = before._replace(**{field: getattr(after, field) for field in fields})
-        was, now = (height_of(side, fields[:1], rules) for side in (before, changed))
-        is_first_grade = fields[0] in {"grade", "graded"} and not (was and now)
-        gained = None if was == now or is_first_grade else now > was
-        if fields[0] == "open" and was == now and {*after.waiting} - {*before.waiting}:
-            gained = False
-        cells = changed_cells(_as_state(before, rules), _as_state(changed, rules), *rules)
-        said += ((gained, cell) for cell in cells)
+        partly_new = before._replace(**{field: getattr(after, field) for field in fields})
+        old, new = (height_of(side, fields[:1], rules) for side in (before, partly_new))
+        is_first_grade = fields[0] in {"grade", "graded"} and not (old and new)
+        is_gain = None if old == new or is_first_grade else new > old
+        if fields[0] == "open" and old == new and {*after.waiting} - {*before.waiting}:
+            is_gain = False
+        cells = changed_cells(_as_state(before, rules), _as_state(partly_new, rules), *rules)
+        entries += ((is_gain, cell) for cell in cells)
     if before.left != after.left:
         move = (
             both("rời cụm, khối", "left its cluster")
             if after.left
             else both("vào lại cụm, khối", "rejoined a cluster")
         )
-        said.append((before.left, move))
-    return said or [  # only a number was set or lifted, or Giấy khen was opened or closed
-        (a in before.outside, joined(" ", (_OUTSIDE[a in before.outside], _award_name(a, rules))))
-        if a in after.open
-        else (None, joined(" ", (_IN_CONTEST[a in before.outside], _award_name(a, rules))))
-        for a in sorted({*before.outside} ^ {*after.outside})
+        entries.append((before.left, move))
+    return entries or [  # only a number was set or lifted, or Giấy khen was opened or closed
+        (
+            code in before.outside,
+            joined(" ", (_OUTSIDE[code in before.outside], _award_name(code, rules))),
+        )
+        if code in after.open
+        else (None, joined(" ", (_IN_CONTEST[code in before.outside], _award_name(code, rules))))
+        for code in sorted({*before.outside} ^ {*after.outside})
     ]
 
 
 def _as_state(outcome: AwardOutcome, rules: Sequence[Regulation]) -> AwardState:
     """Return the parts of an award state that an outcome has."""
-    titles = tuple(code for code in outcome.open if any(code in one.titles for one in rules))
+    titles = tuple(
+        code for code in outcome.open if any(code in edition.titles for edition in rules)
+    )
     meets = next((code for code in outcome.open if code not in titles), None)
     return AwardState(
         meets=meets, waits=meets in outcome.waiting, titles=titles, places=outcome.inside,
@@ -516,7 +555,7 @@ def _as_state(outcome: AwardOutcome, rules: Sequence[Regulation]) -> AwardState:
     )  # fmt: skip
 
 
-def _compared(history: OutcomeHistory) -> list[Baseline]:
+def _differing_baselines(history: OutcomeHistory) -> list[Baseline]:
     """Return the baselines that the present differs from.
 
     A change undone after a notice or an agreement counts too: the undoing may be dishonest. So does
@@ -539,15 +578,15 @@ def _rank(history: OutcomeHistory) -> int:
     return 0 if kinds - {"FIRST_SCORE"} else 1 if kinds else 2
 
 
-def _follows(then: AwardOutcome, now: AwardOutcome) -> bool:
+def _follows(before: AwardOutcome, now: AwardOutcome) -> bool:
     """Return whether the unit's chances are the same, and nothing was taken back."""
     return (
-        (then.open, then.inside, then.tied, then.grade, then.outside, then.left)
+        (before.open, before.inside, before.tied, before.grade, before.outside, before.left)
         == (now.open, now.inside, now.tied, now.grade, now.outside, now.left)
-        and then.graded in {None, now.graded}
-        and {*now.waiting} <= {*then.waiting}
-        and {*then.nominated} <= {*now.nominated}
-        and {*then.granted} <= {*now.granted}
+        and before.graded in {None, now.graded}
+        and {*now.waiting} <= {*before.waiting}
+        and {*before.nominated} <= {*now.nominated}
+        and {*before.granted} <= {*now.granted}
     )
 
 
@@ -555,88 +594,108 @@ def _outcome_view(side: Baseline | OutcomeHistory) -> OutcomeView:
     return OutcomeView(total=side.total, **side.outcome._asdict())
 
 
-def _cited(unit: str, act: ActEvents, events: Mapping[int, EventTold]) -> CitedAct:
-    own = tuple(r.position for r in act if is_about(unit, r))
+def _cite_act(unit: str, act: ActEvents, events: Mapping[int, EventTold]) -> CitedAct:
+    own_positions = tuple(r.position for r in act if is_about(unit, r))
     # A cluster's events begin with their unit's name.
-    others = (r for r in act if not (r.position in own or Cluster.owns(r.stream)))
+    others = (r for r in act if not (r.position in own_positions or Cluster.owns(r.stream)))
     rivals = tuple((r.position, units[0]) for r in others if len(units := units_of(r)) == 1)
-    return CitedAct(events=tuple(events[r.position] for r in act), own=own, rivals=rivals)
+    return CitedAct(events=tuple(events[r.position] for r in act), own=own_positions, rivals=rivals)
 
 
-def _decided(
+def _deciding_act_view(
     history: OutcomeHistory,
     cause: DecidingPaper,
     events: Mapping[int, EventTold],
-    asked: SeasonOutcomes,
+    outcomes: SeasonOutcomes,
 ) -> DecidingAct:
-    states = StatePair(history.unit, asked.state(history), cause.supposed)
-    rules = (asked.rules, *history.regulations.values())
+    states = StatePair(history.unit, outcomes.state(history), cause.supposed)
+    rules = (outcomes.rules, *history.regulations.values())
     claim = cause_claim(cause.without, states, *rules, later=cause.later)
-    if not cause.is_correction and (mended := [r.position for r in cause.events if r.corrects]):
+    if not cause.is_correction and (
+        corrected_at := [r.position for r in cause.events if r.corrects]
+    ):
         # The paper is its author's, though a correction recorded its present version.
-        events = {**events, **{r.position: event_view(r, None) for r in asked.read.chosen(mended)}}
-    cited = _cited(history.unit, cause.events, events)
-    return DecidingAct(**vars(cited), decisive=cause.decisive, claim=claim)
+        events = {
+            **events,
+            **{r.position: event_view(r, None) for r in outcomes.read.chosen(corrected_at)},
+        }
+    act = _cite_act(history.unit, cause.events, events)
+    return DecidingAct(**vars(act), decisive=cause.decisive, claim=claim)
 
 
-def _unit(
-    history: OutcomeHistory, name: str, events: Mapping[int, EventTold], asked: SeasonOutcomes
+def _unit_change_view(
+    history: OutcomeHistory, name: str, events: Mapping[int, EventTold], outcomes: SeasonOutcomes
 ) -> UnitOutcomeChange:
-    rules = (asked.rules, *history.regulations.values())
+    rules = (outcomes.rules, *history.regulations.values())
 
     def between(before: AwardOutcome, after: AwardOutcome) -> Iterator[OutcomeDifference]:
-        for gained, says in differences(before, after, *rules):
-            yield OutcomeDifference(gained=gained, says=says)
+        for is_gain, says in differences(before, after, *rules):
+            yield OutcomeDifference(gained=is_gain, says=says)
 
-    own = cluster_outcomes(asked.read, asked.season, history.cluster, asked.on)[history.unit]
-    known = {(one.kind, one.position): one for one in own.baselines}
+    raw_history = cluster_outcomes(outcomes.read, outcomes.season, history.cluster, outcomes.on)[
+        history.unit
+    ]
+    raw_baselines = {
+        (baseline.kind, baseline.position): baseline for baseline in raw_history.baselines
+    }
 
-    def changed(since: Baseline) -> Iterator[OutcomeDifference]:
+    def differences_since(since: Baseline) -> Iterator[OutcomeDifference]:
         # What only a first rating or an early typo changed is told, but is no gain or loss.
-        filled_in = differences(known[since.kind, since.position].outcome, history.outcome, *rules)
+        filled_in = differences(
+            raw_baselines[since.kind, since.position].outcome, history.outcome, *rules
+        )
         yield from [*between(since.outcome, history.outcome)] or (
             OutcomeDifference(gained=None, says=says) for _, says in filled_in
         )
-        for says in _cancelled(since, history, rules):
+        for says in _describe_cancellations(since, history, rules):
             yield OutcomeDifference(gained=None, says=says)
 
-    def unchanged(since: Baseline) -> OutcomeDifference:
-        return _UNDONE if any(step.moved for step in own.since(since)) else _UNASKED
+    def no_change_note(since: Baseline) -> OutcomeDifference:
+        return _UNDONE if any(step.moved for step in raw_history.since(since)) else _UNASKED
 
-    def cited(causes: Sequence[DecidingPaper]) -> tuple[DecidingAct, ...]:
-        return tuple(_decided(history, cause, events, asked) for cause in causes)
+    def deciding_views(causes: Sequence[DecidingPaper]) -> tuple[DecidingAct, ...]:
+        return tuple(_deciding_act_view(history, cause, events, outcomes) for cause in causes)
 
-    baselines = _compared(history)
+    baselines = _differing_baselines(history)
     comparisons = (
         OutcomeComparison(
-            baseline=one.kind, position=one.position, on=one.on,
-            then=_outcome_view(known[one.kind, one.position]), compared=_outcome_view(one),
-            differences=tuple(changed(one)) or (unchanged(one),),
-            deciding=cited(asked.deciding(history, one)), causes=cited(asked.causes(history, one)),
+            baseline=baseline.kind, position=baseline.position, on=baseline.on,
+            then=_outcome_view(raw_baselines[baseline.kind, baseline.position]),
+            compared=_outcome_view(baseline),
+            differences=tuple(differences_since(baseline)) or (no_change_note(baseline),),
+            deciding=deciding_views(outcomes.deciding(history, baseline)),
+            causes=deciding_views(outcomes.causes(history, baseline)),
         )
-        for one in baselines
+        for baseline in baselines
     )  # fmt: skip
-    decisive = {at for b in baselines for act in asked.causes(history, b) for at in act.decisive}
+    decisive = {
+        position
+        for baseline in baselines
+        for act in outcomes.causes(history, baseline)
+        for position in act.decisive
+    }
 
-    def told(step: OutcomeStep) -> OutcomeAct:
-        cited, was, now = _cited(history.unit, step.events, events), step.before, step.after
-        is_placed = (was.inside, was.tied) != (now.inside, now.tied)
-        said = tuple(between(was, now))
-        is_valid = not any(event.voided_by for event in cited.events)
-        if is_valid and asked.is_due_to_typing_order(history, step):
-            unmoved = now._replace(inside=was.inside, tied=was.tied, outside=was.outside)
-            said, is_placed = (*between(was, unmoved), _OUT_OF_ORDER), False
+    def step_view(step: OutcomeStep) -> OutcomeAct:
+        act, before, now = _cite_act(history.unit, step.events, events), step.before, step.after
+        is_placed = (before.inside, before.tied) != (now.inside, now.tied)
+        step_differences = tuple(between(before, now))
+        is_valid = not any(event.voided_by for event in act.events)
+        if is_valid and outcomes.is_due_to_typing_order(history, step):
+            same_places = now._replace(
+                inside=before.inside, tied=before.tied, outside=before.outside
+            )
+            step_differences, is_placed = (*between(before, same_places), _OUT_OF_ORDER), False
         return OutcomeAct(
-            **vars(cited), total_before=step.total_before, total_after=step.total_after,
-            after_notice=step.late, differences=said,
+            **vars(act), total_before=step.total_before, total_after=step.total_after,
+            after_notice=step.late, differences=step_differences,
             decisive=tuple(r.position for r in step.events if r.position in decisive)[:3],
-            is_shared=is_placed and bool(cited.own and cited.rivals),
+            is_shared=is_placed and bool(act.own and act.rivals),
         )  # fmt: skip
 
-    acts = map(told, history.since(baselines[0]))
+    acts = map(step_view, history.since(baselines[0]))
     return UnitOutcomeChange(
         unit=history.unit, name=name, cluster=history.cluster,
         now=_outcome_view(history),
-        routine=all(_follows(one.outcome, history.outcome) for one in baselines),
+        routine=all(_follows(baseline.outcome, history.outcome) for baseline in baselines),
         comparisons=tuple(comparisons), acts=tuple(acts),
     )  # fmt: skip

@@ -153,7 +153,7 @@ class OutcomeHistory:
 
     def baseline(self, kind: BaselineKind) -> Baseline | None:
         """Return the first baseline of a kind."""
-        return next((one for one in self.baselines if one.kind == kind), None)
+        return next((baseline for baseline in self.baselines if baseline.kind == kind), None)
 
     def since(self, baseline: Baseline) -> list[OutcomeStep]:
         """Return the steps after a baseline."""
@@ -181,38 +181,48 @@ class KnownYear:
     results: Sequence[ClusterResult] = ()
     ceilings: Mapping[str, Mapping[str, int]] | None = field(default_factory=dict)
 
-    def after(self, changed: Histories, cards: Mapping[str, CardDraft] | None = None) -> KnownYear:
-        """Return the same with other histories of some streams; untouched members are reused."""
-        season, histories = self.season, {**self.histories, **changed}
+    def after(self, updates: Histories, cards: Mapping[str, CardDraft] | None = None) -> KnownYear:
+        """Return a copy with updated histories of some streams; untouched members are reused."""
+        season, histories = self.season, {**self.histories, **updates}
         stream = Season.stream_id(season)
-        guided = Guidance.stream_id(season)
+        guidance_stream = Guidance.stream_id(season)
         year = Season.folded(stream, histories[stream])
         rules = self.regulations.of(year, year.within(self.on))
-        names = {*changed}
-        touched = [
-            u for u, own in self.streams.items() if stream in names or not names.isdisjoint(own)
+        names = {*updates}
+        touched_units = [
+            unit
+            for unit, unit_streams in self.streams.items()
+            if stream in names or not names.isdisjoint(unit_streams)
         ]
-        own = {s: histories.get(s, ()) for unit in touched for s in (stream, *self.streams[unit])}
-        alone = [MemberPlace(unit, None) for unit in touched]
-        units = {**self.units, **result_of(season, "", alone, rules, own, cards=cards).units}
+        unit_histories = {
+            key: histories.get(key, ())
+            for unit in touched_units
+            for key in (stream, *self.streams[unit])
+        }
+        alone = [MemberPlace(unit, None) for unit in touched_units]
+        units = {
+            **self.units,
+            **result_of(season, "", alone, rules, unit_histories, cards=cards).units,
+        }
         results = self.results
-        if any(kind.owns(s) for s in changed for kind in (Season, Cluster, Guidance)):
-            guidance = Guidance.folded(guided, histories.get(guided, ()))
-            clusters = (Cluster.folded(s, h) for s, h in histories.items() if Cluster.owns(s))
+        if any(kind.owns(key) for key in updates for kind in (Season, Cluster, Guidance)):
+            guidance = Guidance.folded(guidance_stream, histories.get(guidance_stream, ()))
+            clusters = (Cluster.folded(key, h) for key, h in histories.items() if Cluster.owns(key))
             ceilings = self.ceilings or {}
             results = [
                 ClusterResult(
-                    cluster=c.code(1), rules=rules, guidance=guidance, units=units,
-                    members=places(c, year, self.on), ceilings=ceilings.get(c.code(1), {}),
+                    cluster=cluster.code(1), rules=rules, guidance=guidance, units=units,
+                    members=places(cluster, year, self.on),
+                    ceilings=ceilings.get(cluster.code(1), {}),
                 )
-                for c in clusters
-                if c.council == year.council
+                for cluster in clusters
+                if cluster.council == year.council
             ]  # fmt: skip
         results = [
-            replace(r, units={u: units[u] for u, _ in r.members})
-            if r.units is units or not r.units.keys().isdisjoint(touched)
-            else r
-            for r in results
+            replace(result, units={unit: units[unit] for unit, _ in result.members})
+            if result.units is units or not result.units.keys().isdisjoint(touched_units)
+            else result
+            for result in results
         ]
         return replace(self, histories=histories, units=units, results=results)
 
@@ -222,8 +232,8 @@ class KnownYear:
         if ne(*rosters):
             return self.units
         units = {u for u, member in self.units.items() if member is not earlier.units.get(u)}
-        for result, was in zip(self.results, earlier.results, strict=True):
-            if result is not was and (result.is_placed or was.is_placed):
+        for result, old_result in zip(self.results, earlier.results, strict=True):
+            if result is not old_result and (result.is_placed or old_result.is_placed):
                 units.update(result.units)
         return units
 
@@ -244,22 +254,34 @@ class KnownYear:
         stays = home is not None and home.left_on[unit] is None
         if home and stays and home.is_placed:
             home = home.as_asked if self.ceilings is None else home
-            own, filled = _chances(home.placing.grounds[unit].facts, rules), home.placing.awards
-            grounds, ranks = home.placing.grounds[unit], home.placing.ranks
-            unrequested = (
-                a.code for a in rules.awards if a.at_discretion and a.code not in own.open
+            chances, slots_by_award = (
+                _chances(home.placing.grounds[unit].facts, rules),
+                home.placing.awards,
             )
-            sought = (*own.open, *filter(grounds.admits, unrequested if unit in ranks else ()))
-            own = own._replace(
+            grounds, ranks = home.placing.grounds[unit], home.placing.ranks
+            discretionary = (
+                rule.code
+                for rule in rules.awards
+                if rule.at_discretion and rule.code not in chances.open
+            )
+            sought = (
+                *chances.open,
+                *filter(grounds.admits, discretionary if unit in ranks else ()),
+            )
+            chances = chances._replace(
                 inside=tuple(
-                    a for a, p in filled.items() if unit in p.inside and p.number is not None
+                    code
+                    for code, slots in slots_by_award.items()
+                    if unit in slots.inside and slots.number is not None
                 ),
-                tied=tuple(a for a, p in filled.items() if unit in p.contending),
+                tied=tuple(
+                    code for code, slots in slots_by_award.items() if unit in slots.contending
+                ),
                 outside=_outside(unit, sought, home.placing, rules.titles),
             )
         else:
-            own = _chances(member.entrant.facts, rules)
-        return own._replace(
+            chances = _chances(member.entrant.facts, rules)
+        return chances._replace(
             nominated=tuple(sorted(filter(award.is_nominated, award.levels))),
             granted=tuple(sorted(member.entrant.facts.holds)),
             left=not stays,
@@ -306,33 +328,45 @@ def replayed_year(
     on: date,
     reviews: bool,  # noqa: FBT001
 ) -> ReplayedYear:
-    """Return the same with what it came from."""
-    named = dict(_neighbours(reckoning, cluster))
+    """Replay a cluster's season; return `cluster_outcomes` with the events behind them."""
+    neighbours = dict(_neighbours(reckoning, cluster))
     streams = {
         unit: [kind.stream_id(season, unit) for kind in OF_A_UNIT]
-        for units in named.values()
+        for units in neighbours.values()
         for unit in units
     }
     ratings = {
-        s for c in named for s in bearing_on(reckoning, c, PartyRating.stream_prefix(season))
+        stream
+        for code in neighbours
+        for stream in bearing_on(reckoning, code, PartyRating.stream_prefix(season))
     }
     for stream, history in reckoning.histories(sorted(ratings)).items():
         for unit in streams.keys() & {unit for r in history for unit in r.facts.concerns()}:
             streams[unit].append(stream)
-    shared = Season.stream_id(season), Guidance.stream_id(season), *map(Cluster.stream_id, named)
-    stored = reckoning.histories(sorted({*shared}.union(*streams.values())))
-    events = sorted((r for past in stored.values() for r in past), key=attrgetter("position"))
+    shared_streams = (
+        Season.stream_id(season),
+        Guidance.stream_id(season),
+        *map(Cluster.stream_id, neighbours),
+    )
+    all_histories = reckoning.histories(sorted({*shared_streams}.union(*streams.values())))
+    events = sorted(
+        (r for past in all_histories.values() for r in past), key=attrgetter("position")
+    )
 
     of_cards = [r for r in events if Scorecard.owns(r.stream)]
-    known = KnownYear(season, on, reckoning.regulations, streams)
-    if awards := {s: past for s, past in stored.items() if past and Award.owns(s)}:
-        today = known.after({s: stored[s] for s in shared} | awards).results
-        known = replace(known, ceilings={r.cluster: r.as_asked.ceilings for r in today})
-    replay = _Replay(known)
+    year_state = KnownYear(season, on, reckoning.regulations, streams)
+    if awards := {
+        stream: past for stream, past in all_histories.items() if past and Award.owns(stream)
+    }:
+        today = year_state.after(
+            {stream: all_histories[stream] for stream in shared_streams} | awards
+        ).results
+        year_state = replace(year_state, ceilings={r.cluster: r.as_asked.ceilings for r in today})
+    replay = _Replay(year_state)
     if not of_cards:
         return ReplayedYear({}, {}, (), replay.known)
     begins = of_cards[0].position if reviews else _end_of_reviews(of_cards)
-    older = _older_quotas(stored[shared[1]], begins, min(r.on for r in of_cards))
+    older = _older_quotas(all_histories[shared_streams[1]], begins, min(r.on for r in of_cards))
     # The guidance comes first, since a baseline takes its position from the last event.
     start = [r for r in events if r.position < begins or r.position in older]
     start.sort(key=lambda r: not Guidance.owns(r.stream))
@@ -345,7 +379,9 @@ def replayed_year(
     for act in (tuple(start), *acts):
         replay.take(act)
     histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
-    return ReplayedYear(histories, stored, acts, replay.known, tuple(start), replay.had_slots)
+    return ReplayedYear(
+        histories, all_histories, acts, replay.known, tuple(start), replay.had_slots
+    )
 
 
 @reckoned
@@ -360,43 +396,49 @@ def compared_outcomes(
     """
     year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003 — with reviews
     ratings = first_ratings(year.events)
-    rated: dict[int, KnownYear] = {}
+    rated_states: dict[int, KnownYear] = {}
 
     def as_rated(
         baseline: Baseline, year_state: KnownYear, unit: str
     ) -> tuple[Baseline, KnownYear]:
-        if id(year_state) not in rated:  # Many baselines share one moment.
+        if id(year_state) not in rated_states:  # Many baselines share one moment.
             missing = {r.stream: (r,) for r in ratings if not year_state.histories.get(r.stream)}
-            rated[id(year_state)] = year_state.after(missing) if missing else year_state
-        total, then = year_state.units[unit].score.figure, rated[id(year_state)]
-        return baseline._replace(outcome=then.outcome(unit), total=total), then
+            rated_states[id(year_state)] = year_state.after(missing) if missing else year_state
+        total, rated_state = year_state.units[unit].score.figure, rated_states[id(year_state)]
+        return baseline._replace(outcome=rated_state.outcome(unit), total=total), rated_state
 
-    def compared(history: OutcomeHistory) -> OutcomeHistory:
+    def with_baselines(history: OutcomeHistory) -> OutcomeHistory:
         unit = history.unit
         first, *later = (as_rated(b, history.moments[b.position], unit) for b in history.baselines)
         if history.retyped and first[0].kind == "FIRST_SCORE":
-            retyped = as_rated(first[0], history.retyped, unit)
-            if not any(one.outcome.inside or one.outcome.tied for one, _ in (first, retyped)):
-                first = retyped
+            correction = as_rated(first[0], history.retyped, unit)
+            if not any(side.outcome.inside or side.outcome.tied for side, _ in (first, correction)):
+                first = correction
         sides = [first, *later]
-        return replace(history, baselines=[one for one, _ in sides], compared=dict(sides))
+        return replace(history, baselines=[side for side, _ in sides], compared=dict(sides))
 
-    return {unit: compared(history) for unit, history in year.histories.items()}
+    return {unit: with_baselines(history) for unit, history in year.histories.items()}
 
 
 def first_ratings(events: Histories) -> list[AnyRecorded]:
     """Return the party ratings, as first typed, that cover only units with no older rating."""
-    firsts, covered = [], set[str]()
-    rating_events = (r for s, history in events.items() if PartyRating.owns(s) for r in history)
-    typed = (r for r in rating_events if type(r.facts) is PartyRatingRecorded and not r.corrects)
-    for rating in sorted(typed, key=attrgetter("on", "order")):
-        if covered.isdisjoint(rating.facts.covers):
+    firsts, covered_units = [], set[str]()
+    rating_events = (
+        event for s, history in events.items() if PartyRating.owns(s) for event in history
+    )
+    originals = (
+        event
+        for event in rating_events
+        if type(event.facts) is PartyRatingRecorded and not event.corrects
+    )
+    for rating in sorted(originals, key=attrgetter("on", "order")):
+        if covered_units.isdisjoint(rating.facts.covers):
             firsts.append(rating)
-        covered.update(rating.facts.covers)
+        covered_units.update(rating.facts.covers)
     return firsts
 
 
-def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, scored: date) -> set[int]:
+def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, first_score_on: date) -> set[int]:
     """Return the positions, from `begins` on, of the quota papers dated before the first score.
 
     A replacement, correction or declaration of error stays an act of its own, as does all after it.
@@ -406,7 +448,7 @@ def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, scored: date) 
         is_first = type(event.facts) is AnnualGuidanceIssued and not (
             event.corrects or event.facts.replaces
         )
-        return is_first and event.on < scored
+        return is_first and event.on < first_score_on
 
     return {r.position for r in takewhile(is_older, (r for r in guidance if r.position >= begins))}
 
@@ -432,9 +474,11 @@ def moves_in_standings(
 @reckoned
 def _neighbours(reckoning: Reckoning, cluster: str) -> tuple[tuple[str, list[str]], ...]:
     """Return a cluster and those in which its units had rivals too, each with its units."""
-    named = _ever_named(reckoning)
-    own = named.get(cluster, set())
-    return tuple((code, sorted(units)) for code, units in named.items() if units & own)
+    units_by_cluster = _ever_named(reckoning)
+    own_units = units_by_cluster.get(cluster, set())
+    return tuple(
+        (code, sorted(units)) for code, units in units_by_cluster.items() if units & own_units
+    )
 
 
 @reckoned
@@ -447,15 +491,20 @@ def _ever_named(reckoning: Reckoning) -> Mapping[str, set[str]]:
 
 def _end_of_reviews(of_cards: Iterable[AnyRecorded]) -> float:
     """Return the position of the first notice, agreement or replaced card."""
-    sent: dict[str, int] = {}
-    for r in of_cards:
-        kind = type(r.facts)
-        again = kind is SelfScoreSubmitted and sent.setdefault(r.stream, r.position) != r.position
-        void = kind is EnteredInError and r.facts.position == sent.get(r.stream)
-        if void and r.corrects:
-            del sent[r.stream]
-        elif again or void or kind is ScorecardReturned or kind in _BASELINES:
-            return r.position
+    first_sent_at: dict[str, int] = {}
+    for event in of_cards:
+        kind = type(event.facts)
+        is_resent = (
+            kind is SelfScoreSubmitted
+            and first_sent_at.setdefault(event.stream, event.position) != event.position
+        )
+        is_voiding = kind is EnteredInError and event.facts.position == first_sent_at.get(
+            event.stream
+        )
+        if is_voiding and event.corrects:
+            del first_sent_at[event.stream]
+        elif is_resent or is_voiding or kind is ScorecardReturned or kind in _BASELINES:
+            return event.position
     return inf
 
 
@@ -484,32 +533,48 @@ class _Replay:
 
     def take(self, act: ActEvents) -> None:
         """Note what an act changed for whom."""
-        changed: dict[str, ActEvents] = {}
+        updates: dict[str, ActEvents] = {}
         lines: dict[str, dict[str, Decimal]] = {}
         by_stream = attrgetter("stream")
         for stream, (*new,) in groupby(sorted(act, key=by_stream), by_stream):
             matters = not Scorecard.owns(stream) or self._fold_card(stream, new, lines)
             self.seen[stream] += tuple(new)
             if matters:
-                changed[stream] = self.seen[stream]
+                updates[stream] = self.seen[stream]
         earlier = self.known
-        if changed:
+        if updates:
             self.known = earlier.after(
-                self.seen if any(map(Season.owns, changed)) else changed, self.cards
+                self.seen if any(map(Season.owns, updates)) else updates, self.cards
             )
             self.had_slots |= any(result.is_placed for result in self.known.results)
 
-        of_cards = [(Scorecard.part(r.stream, "unit"), r) for r in act if Scorecard.owns(r.stream)]
-        returned = {u for u, r in of_cards if type(r.facts) is ScorecardReturned and not r.corrects}
-        scored = {u for u, _ in of_cards if self.known.units[u].score.figure is not None}
-        new_units = {u for u in scored if not self.histories[u].baselines}
-        first = bool(new_units) and lines.keys().isdisjoint(scored - new_units)
+        of_cards = [
+            (Scorecard.part(event.stream, "unit"), event)
+            for event in act
+            if Scorecard.owns(event.stream)
+        ]
+        returned_units = {
+            unit
+            for unit, event in of_cards
+            if type(event.facts) is ScorecardReturned and not event.corrects
+        }
+        scored_units = {
+            unit for unit, _ in of_cards if self.known.units[unit].score.figure is not None
+        }
+        new_units = {unit for unit in scored_units if not self.histories[unit].baselines}
+        first = bool(new_units) and lines.keys().isdisjoint(scored_units - new_units)
         # A place means nothing while the first scores come in, so the history of a unit to which
         # nothing else has happened begins anew.
         anew = self.untouched - {unit for unit in lines if lines[unit]} if first else set()
-        noted = {*returned, *lines, *self.known.changed_since(earlier)}
-        for unit in sorted(noted):
-            self._note(unit, act, lines.get(unit, {}), anew=unit in anew, returned=unit in returned)
+        noted_units = {*returned_units, *lines, *self.known.changed_since(earlier)}
+        for unit in sorted(noted_units):
+            self._note(
+                unit,
+                act,
+                lines.get(unit, {}),
+                anew=unit in anew,
+                is_returned=unit in returned_units,
+            )
         for history in map(self.histories.__getitem__, anew):
             history.counted.add(act[0].position)
             if history.baselines:  # Once the ratings are filled in, this rival may move its place.
@@ -517,33 +582,40 @@ class _Replay:
         for unit, recorded in of_cards:
             kind, history = _BASELINES.get(type(recorded.facts)), self.histories[unit]
             if kind and not (recorded.corrects and history.baseline(kind)):
-                known = history.outcome, history.total
-                history.baselines.append(Baseline(kind, act[-1].position, recorded.on, *known))
+                outcome_and_total = history.outcome, history.total
+                history.baselines.append(
+                    Baseline(kind, act[-1].position, recorded.on, *outcome_and_total)
+                )
                 history.moments[act[-1].position] = self.known
-                noted.add(unit)
-        self.untouched -= noted
-        self.untouched |= {unit for unit in noted if _is_untouched(self.histories[unit])}
+                noted_units.add(unit)
+        self.untouched -= noted_units
+        self.untouched |= {unit for unit in noted_units if _is_untouched(self.histories[unit])}
 
     def _fold_card(
         self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
     ) -> bool:
-        """Note the points that a card gained; tell whether that may change the result."""
-        was, before = self.figures.get(stream, ({}, None))
+        """Note the points that a card gained; return whether that may change the result."""
+        old_points, before = self.figures.get(stream, ({}, None))
         card = self.cards.get(stream) or CardDraft(stream)
         card = cast("CardDraft", carry_on(card, self.seen[stream], new))
         card.finish()
-        now = card.latest()
+        new_points = card.latest()
         row = card.rows[SCORE.name].get((card.season, card.unit))
         score = SCORE.by_name(row) if row and card.at else None
         by_lines = any(rules.tie_criteria for rules in self.applied.values())
-        ties = now if score and by_lines else None
+        ties = new_points if score and by_lines else None
         figures = score and (_FIGURES(score), not score["layer"], ties)
-        self.cards[stream], self.figures[stream] = card, (now, figures)
-        if now != was:
-            gained = ((c, now.get(c, Decimal(0)) - was.get(c, 0)) for c in {**was, **now})
-            lines[card.unit] = moved = {criterion: points for criterion, points in gained if points}
-            if not moved.keys() <= card.card.leaves.keys():
-                lines[card.unit] = _by_group(card.card.groups, moved)
+        self.cards[stream], self.figures[stream] = card, (new_points, figures)
+        if new_points != old_points:
+            deltas = (
+                (code, new_points.get(code, Decimal(0)) - old_points.get(code, 0))
+                for code in {**old_points, **new_points}
+            )
+            lines[card.unit] = changes = {
+                criterion: points for criterion, points in deltas if points
+            }
+            if not changes.keys() <= card.card.leaves.keys():
+                lines[card.unit] = _by_group(card.card.groups, changes)
         return figures != before
 
     def _note(
@@ -553,7 +625,7 @@ class _Replay:
         lines: Mapping[str, Decimal],
         *,
         anew: bool,
-        returned: bool,
+        is_returned: bool,
     ) -> None:
         """Add a step to a unit's history if anything changed, or begin it with the first score.
 
@@ -562,7 +634,7 @@ class _Replay:
         member, history = self.known.units[unit], self.histories[unit]
         outcome, total = self.known.outcome(unit), member.score.figure
         self.applied[member.rules.id] = member.rules
-        if lines or returned or (outcome, total) != (history.outcome, history.total):
+        if lines or is_returned or (outcome, total) != (history.outcome, history.total):
             corrector = next((r.corrects.by for r in act if r.corrects and not r.makes_room), None)
             if corrector and total is None and not history.baselines[1:]:
                 history.baselines, history.steps = [], []  # the card was another unit's
@@ -605,14 +677,14 @@ def _outside(
     unit: str, awards: Iterable[str], placing: Placing, titles: Collection[str]
 ) -> tuple[str, ...]:
     """Return those of some awards whose number a unit misses; a higher award makes up for it."""
-    missed, has_higher = [], False
+    missed_awards, has_higher = [], False
     for award in awards:
-        filled, is_title = placing.awards[award], award in titles
-        if unit in (*filled.inside, *filled.contending):
+        slots, is_title = placing.awards[award], award in titles
+        if unit in (*slots.inside, *slots.contending):
             has_higher |= not is_title
-        elif filled.number is not None and (is_title or not has_higher):
-            missed.append(award)
-    return tuple(missed)
+        elif slots.number is not None and (is_title or not has_higher):
+            missed_awards.append(award)
+    return tuple(missed_awards)
 
 
 @lru_cache(maxsize=256)
@@ -623,24 +695,24 @@ def _chances(facts: Facts, rules: Regulation) -> AwardOutcome:
     grounds = UnitGrounds(facts, rules)
     sure, possible = set(), set()
     grade = grounds.grade().highest if rules.grades else None
-    for requested in rules.requestable:
-        verdict = grounds.verdict(requested)
+    for level in rules.requestable:
+        verdict = grounds.verdict(level)
         sure.add(verdict.award)
         if verdict.headline == "PENDING":
-            possible.add(grounds.at_best(requested)[1])
+            possible.add(grounds.at_best(level)[1])
     codes = tuple(a.code for a in rules.awards if a.code in sure or a.code in possible)
     waiting = tuple(code for code in codes if code not in sure)
     return AwardOutcome(codes, waiting, grade=grade, graded=facts.grade)
 
 
-def _by_group(groups: Groups, gained: Mapping[str, Decimal]) -> dict[str, Decimal]:
+def _by_group(groups: Groups, gains: Mapping[str, Decimal]) -> dict[str, Decimal]:
     """Return gains with each difference under its group's code.
 
     A change below a figure that stands only shifts points within that figure, so both are dropped.
     """
-    left = {line.removesuffix(REST_SUFFIX): points for line, points in gained.items()}
+    left = {line.removesuffix(REST_SUFFIX): points for line, points in gains.items()}
     for group in sorted(left.keys() & groups.keys(), key=lambda code: inner_first(groups, code)):
         for code in sorted(codes_below(groups, group) & left.keys()):
-            _, shifted, _ = sorted((Decimal(0), left[code], -left[group]))
-            left[code], left[group] = left[code] - shifted, left[group] + shifted
+            _, shift, _ = sorted((Decimal(0), left[code], -left[group]))
+            left[code], left[group] = left[code] - shift, left[group] + shift
     return {code: points for code, points in left.items() if points}

@@ -32,10 +32,10 @@ class PartyBases:
         year, organisations = self._known
         rules = rules or regulation()
         clause = rules.cite(PARTY_CONDITION)
-        accepted = ACCEPTED
+        requirement = ACCEPTED
         if clause:
-            cited = both(clause if rules.is_shipped else rules.cited(clause), clause)
-            accepted = phrase("{accepted} ({clause})", accepted=ACCEPTED, clause=cited)
+            citation = both(clause if rules.is_shipped else rules.cited(clause), clause)
+            requirement = phrase("{accepted} ({clause})", accepted=ACCEPTED, clause=citation)
         first, last = year.starts_on, year.ends_on
         covering = []
         for organisation in organisations:
@@ -53,12 +53,12 @@ class PartyBases:
         if not covering:
             return phrase(
                 "Chưa ghi nhận tổ chức đảng nào bao gồm đơn vị trong năm; {accepted}",
-                accepted=accepted,
+                accepted=requirement,
             )
         return phrase(
             "Chưa có xếp loại nào tính cho đơn vị trong năm: {covering}; {accepted}",
             covering=joined("; ", covering),
-            accepted=accepted,
+            accepted=requirement,
         )
 
     @cached_property
@@ -75,7 +75,9 @@ class PartyBases:
         )
         year = Season.folded(of_season, histories.get(of_season, ()))
         return year, [
-            PartyOrganisation.folded(s, h) for s, h in histories.items() if s.startswith("party")
+            PartyOrganisation.folded(stream, history)
+            for stream, history in histories.items()
+            if stream.startswith("party")
         ]
 
 
@@ -86,4 +88,4 @@ def units_covered(ledger: Ledger, organisation: str | None, on: date) -> set[str
 
 def has_party_ratings(ledger: Ledger, season: str) -> bool:
     """Return whether any party organisation is rated in a season."""
-    return any(one.rating for one in ledger.states(PartyRating, season).values())
+    return any(state.rating for state in ledger.states(PartyRating, season).values())
