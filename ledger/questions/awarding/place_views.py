@@ -108,6 +108,8 @@ def grade_of_unit(
 
 def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward, ...]:
     """Return who gets each award, the highest first; not one that is neither offered nor given."""
+    if not placing.has_places:
+        return ()
     return tuple(
         PlacesOfAward(
             level=award.code,
@@ -121,7 +123,7 @@ def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward
             order=places.order,
             says="; ".join(_about_award(placing, award)),
         )
-        for award in (rules.awards if placing.has_places else ())
+        for award in rules.awards
         if (places := placing.awards[award.code]).inside or _is_offered(award, places)
     )
 

@@ -209,11 +209,10 @@ def _costly(placing: Placing, unit: str) -> Iterator[int]:
 
 def _barred_above(placing: Placing, unit: str) -> dict[int, str]:
     """Return by position the facts that keep out the nearest units whose place this one has."""
-    return {
-        position: other
-        for code, places in placing.awards.items()
-        for other in places.moved_up.get(unit, ())[-2:]
-        for finding in placing.grounds[other].verdict(code).findings
-        if finding.effect in AGAINST and finding.ground != "SCORE"
-        for position in finding.positions[-1:]
-    }
+    units_by_position = {}
+    for code, places in placing.awards.items():
+        for other in places.moved_up.get(unit, ())[-2:]:
+            for finding in placing.grounds[other].verdict(code).findings:
+                if finding.effect in AGAINST and finding.ground != "SCORE" and finding.positions:
+                    units_by_position[finding.positions[-1]] = other
+    return units_by_position

@@ -187,10 +187,8 @@ def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     claims = {
         "Ý kiến khác nhau về đơn vị chưa giải quyết xong" for m in pending if m and m.unit == unit
     }
-    says, behind = (
-        own.says + own.provisional_total,
-        [*background(reckoning, own.among, own.award, own.wanted)],
-    )
+    says = own.says + own.provisional_total
+    behind = [*background(reckoning, own.among, own.award, own.wanted)]
     return fields | {
         "rank": own.among.placing.ranks.get(unit) if home else None, "award": own.award,
         "by_rules": own.by_rules, "wanted": own.wanted, "provisional": own.provisional,
@@ -429,10 +427,8 @@ class _Standing:
         unmet = "không đủ điều kiện vì " if is_unmet else ""
         undue = f"theo số liệu hiện có thì {unmet}{_gists(self.undue)}" if self.undue else ""
         undue = undue if self.is_scored else "chưa có điểm"
-        has, is_over = (
-            self._as_granted(held),
-            held in self.ties and excess(self.among.placing, held),
-        )
+        has = self._as_granted(held)
+        is_over = held in self.ties and excess(self.among.placing, held)
         tie = "ngang điểm ở suất cuối" if is_over else ""
         doubts = (self.overruled.get(held), self._lost_ballot(held), undue, tie)
         if any(doubts):

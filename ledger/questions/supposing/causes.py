@@ -36,15 +36,16 @@ def gives(recorded: AnyRecorded) -> Iterator[Key]:
 
 def given_before(events: Sequence[AnyRecorded]) -> dict[Key, int]:
     """Return what late papers need from other streams than cards, though they stand before it."""
-    return {
-        key: giver.position
-        for late in events
-        if late.inserted_at
-        for wanted in [{key for key, _ in (*needs(late, ()), *leanings(late))}]
-        for giver in events
-        if giver.position < late.position and not Scorecard.owns(giver.stream)
-        for key in wanted.intersection(gives(giver))
-    }
+    positions = {}
+    for late in events:
+        if not late.inserted_at:
+            continue
+        wanted = {key for key, _ in (*needs(late, ()), *leanings(late))}
+        for giver in events:
+            if giver.position < late.position and not Scorecard.owns(giver.stream):
+                for key in wanted.intersection(gives(giver)):
+                    positions[key] = giver.position
+    return positions
 
 
 def needs(recorded: AnyRecorded, given: Container[Key]) -> Iterator[Need]:
