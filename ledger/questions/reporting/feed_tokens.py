@@ -55,11 +55,11 @@ class ResumeToken(NamedTuple):
         parts = _WRITTEN.fullmatch(text)
         if not parts or not int(parts[3]) <= int(parts[4]) <= LAST_POSITION:
             raise Refused("mã đọc tiếp không hợp lệ; hãy gửi nguyên mã đã nhận", field="resume")
-        named, version, after, seen, mark, cursor = parts.groups()
+        token_subject, version, after, last_seen, mark, cursor = parts.groups()
         token = cls(
-            named,
+            token_subject,
             int(after),
-            int(seen),
+            int(last_seen),
             bytes.fromhex(mark),
             cursor,
             int(version) if version else None,
@@ -84,9 +84,9 @@ def masked(mark: bytes, mask: int) -> bytes:
     return (int.from_bytes(mark) ^ mask).to_bytes(len(mark)) if mark else mark
 
 
-def subject_of(name: str, season: str | None, cluster: str | None, *more: object) -> str:
-    """Return what stands in a token for a feed with its filters."""
-    return sha256(json.dumps([name, season, cluster, *more]).encode()).hexdigest()[:8]
+def subject_of(name: str, season: str | None, cluster: str | None, *filters: object) -> str:
+    """Return the short hash that identifies a feed and its filters in a token."""
+    return sha256(json.dumps([name, season, cluster, *filters]).encode()).hexdigest()[:8]
 
 
 def reached(ledger: Ledger, connection: Connection[Any], position: int, field: str) -> bytes:

@@ -114,39 +114,43 @@ def feed(  # noqa: PLR0913 — all but two are optional
     if not unverified:
         ledger.expect_verified()
     limit = min(max(limit, 1), LIMIT_MAX)
-    begun, key, started = _read(cursor, shape) if cursor is not None else (after, [], None)
-    with _selecting(ledger, shape, as_of, season, cluster) as (connection, among, at):
-        reached(ledger, connection, begun, "after" if cursor is None else "cursor")
-        if started is None:
-            started = _started_at(after, at)
-        shown: list[FeedRow] = []
+    position, key, reader_start = (
+        _decode_cursor(cursor, shape) if cursor is not None else (after, [], None)
+    )
+    with _selecting(ledger, shape, as_of, season, cluster) as (connection, source, moment):
+        reached(ledger, connection, position, "after" if cursor is None else "cursor")
+        if reader_start is None:
+            reader_start = _started_at(after, moment)
+        page_rows: list[FeedRow] = []
         size = limit
         while True:  # some feeds know only in Python that a row is deleted, so SQL cannot skip it
-            with connection.cursor(row_factory=dict_row) as selected:
-                _select(selected, shape, among, begun, key, size + 1)
-                rows = selected.fetchall()
-            shown += _for_reader(_finished(ledger, connection, shape, rows[:size], among), started)
-            if len(shown) >= limit or len(rows) <= size:
+            with connection.cursor(row_factory=dict_row) as db_cursor:
+                _select(db_cursor, shape, source, position, key, size + 1)
+                rows = db_cursor.fetchall()
+            page_rows += _for_reader(
+                _output_rows(ledger, connection, shape, rows[:size], source), reader_start
+            )
+            if len(page_rows) >= limit or len(rows) <= size:
                 break
-            begun, *key = _sort_key(shape, rows[size - 1])
+            position, *key = _sort_key(shape, rows[size - 1])
             size = LIMIT
-    has_more = len(rows) > size or len(shown) > limit
+    has_more = len(rows) > size or len(page_rows) > limit
     return FeedPage(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         feed=name,
-        rows=tuple(shown[:limit]),
-        next=_written(shape, shown[limit - 1], started) if has_more else None,
+        rows=tuple(page_rows[:limit]),
+        next=_encode_cursor(shape, page_rows[limit - 1], reader_start) if has_more else None,
     )
 
 
-def _started_at(after: int, at: AsOf) -> int:
-    """Return the position from which a reader may hold rows; `at` is that of its first answer."""
-    return after if after > 0 else at.position
+def _started_at(after: int, moment: AsOf) -> int:
+    """Return the position from which a reader may hold rows; it first read at `moment`."""
+    return after if after > 0 else moment.position
 
 
-def _for_reader(rows: Iterable[Selected], started: int) -> Iterator[FeedRow]:
+def _for_reader(rows: Iterable[Selected], reader_start: int) -> Iterator[FeedRow]:
     """Leave out the rows that were already deleted when the reader started."""
-    return (row for row in rows if not row["deleted"] or row["position"] > started)
+    return (row for row in rows if not row["deleted"] or row["position"] > reader_start)
 
 
 @contextmanager
@@ -167,10 +171,14 @@ def whole_feed(
     `valid_on`. Call `ledger.expect_verified` first. Raises `Unknown` and `Refused` as `feed` does.
     """
     shape = shape_of(name)
-    with _selecting(ledger, shape, as_of, season, cluster, valid_on) as (connection, among, at):
+    with _selecting(ledger, shape, as_of, season, cluster, valid_on) as (
+        connection,
+        source,
+        moment,
+    ):
         reached(ledger, connection, after, "after")
-        with closing(_each(ledger, connection, shape, among, after)) as rows:
-            yield WholeFeed(at, shape.columns, _for_reader(rows, _started_at(after, at)))
+        with closing(_stream_rows(ledger, connection, shape, source, after)) as rows:
+            yield WholeFeed(moment, shape.columns, _for_reader(rows, _started_at(after, moment)))
 
 
 def moved_rows(
@@ -182,9 +190,9 @@ def moved_rows(
     starting the next.
     """
     head = head_of(connection).position
-    asked = {"head": head, "only_season": season, "only_cluster": None, "valid_on": None}
-    among = NOW._replace(params=asked | _ruled(ledger, shape, Cut(head)))
-    return _each(ledger, connection, shape, among, after)
+    params = {"head": head, "only_season": season, "only_cluster": None, "valid_on": None}
+    source = NOW._replace(params=params | _outside_params(ledger, shape, Cut(head)))
+    return _stream_rows(ledger, connection, shape, source, after)
 
 
 def shape_of(name: str) -> Feed:
@@ -213,25 +221,31 @@ def _selecting(
     Yields the connection, the source of the tables (live or past) with the query's parameters, and
     the point in time. Raises `Unknown` if the season or cluster does not exist.
     """
-    cut, at = (None, None) if as_of is None and valid_on is None else ledger.cut(as_of)
-    ruled = _ruled(ledger, shape, cut)  # it takes a connection of its own
+    cut, moment = (None, None) if as_of is None and valid_on is None else ledger.cut(as_of)
+    outside_params = _outside_params(ledger, shape, cut)  # it takes a connection of its own
     with ledger.reading() as connection:
         _must_know(connection, "season", season, "năm thi đua")
         _must_know(connection, "cluster", cluster, "cụm, khối")
-        among = NOW
-        if at:
+        source = NOW
+        if moment:
             tables = shape.tables
-            among = stood(connection, PROJECTIONS, tables, at.position, valid_on, ledger.checked)
-        at = at or head_of(connection)
-        only = {"only_season": season, "only_cluster": cluster}
-        asked = {"head": at.position, "valid_on": valid_on, **only}
-        yield connection, among._replace(params={**among.params, **ruled, **asked}), at
+            source = stood(
+                connection, PROJECTIONS, tables, moment.position, valid_on, ledger.checked
+            )
+        moment = moment or head_of(connection)
+        filters = {"only_season": season, "only_cluster": cluster}
+        time_and_filters = {"head": moment.position, "valid_on": valid_on, **filters}
+        yield (
+            connection,
+            source._replace(params={**source.params, **outside_params, **time_and_filters}),
+            moment,
+        )
 
 
-def _must_know(connection: Connection[Any], kind: str, code: str | None, called: str) -> None:
+def _must_know(connection: Connection[Any], kind: str, code: str | None, kind_name: str) -> None:
     """Raise `Unknown` unless the season or cluster `code` was ever recorded, even if voided since.
 
-    A `code` of None means no filter, and passes. `called` names the `kind` in the error message.
+    A `code` of None means no filter, and passes. `kind_name` names the `kind` in the error message.
     """
     recorded = "select from ledger.events where originator_id = %s and originator_version = 1"
     if code is None or (
@@ -239,40 +253,46 @@ def _must_know(connection: Connection[Any], kind: str, code: str | None, called:
     ):
         return
     codes = SQL("select {0} from reading.{0} where name is not null order by 1")
-    known = ", ".join(one for (one,) in connection.execute(codes.format(Identifier(kind))))
-    shown = "".join(filter(str.isprintable, code[:40]))
-    says = f"không có {called} «{shown}»" + (f"; có: {known}" if known else "")
-    raise Unknown(both(says, f"There is no {kind} {shown}. Known: {known or 'none'}."))
+    known_codes = ", ".join(
+        known_code for (known_code,) in connection.execute(codes.format(Identifier(kind)))
+    )
+    printable_code = "".join(filter(str.isprintable, code[:40]))
+    says = f"không có {kind_name} «{printable_code}»" + (
+        f"; có: {known_codes}" if known_codes else ""
+    )
+    raise Unknown(
+        both(says, f"There is no {kind} {printable_code}. Known: {known_codes or 'none'}.")
+    )
 
 
-def _ruled(ledger: Ledger, shape: Feed, cut: Cut | None) -> dict[str, Any]:
+def _outside_params(ledger: Ledger, shape: Feed, cut: Cut | None) -> dict[str, Any]:
     """Return the feed query's parameters from outside the read models.
 
     These are the damaged streams and, if the feed needs them, data about the regulations.
     """
     verdict = ledger.checked.verdicts.read()
     regulations = of_regulations(ledger, cut) if "eligibility_fact" in shape.tables else {}
-    damaged = [*verdict.failures, *verdict.losses, *verdict.deleted_streams]
-    return {"damaged": damaged, **regulations}
+    damaged_streams = [*verdict.failures, *verdict.losses, *verdict.deleted_streams]
+    return {"damaged": damaged_streams, **regulations}
 
 
 def _select(
     cursor: Cursor[Selected],
     shape: Feed,
-    among: Stood,
-    begun: int,
+    source: Stood,
+    position: int,
     key: Sequence[str | int] = (),
     limit: int | None = None,
 ) -> None:
-    """Run a feed's query on `cursor`, for the rows after position `begun`, in the feed's order.
+    """Run a feed's query on `cursor`, for the rows after position `position`, in the feed's order.
 
-    With `key`, start after the row that has this key at position `begun`.
+    With `key`, start after the row that has this key at position `position`.
     """
-    given = {"begun": begun, **{f"after_{n}": part for n, part in enumerate(key)}}
+    start_params = {"begun": position, **{f"after_{n}": part for n, part in enumerate(key)}}
     order = ("position", *shape.columns[: shape.key])
     query = (
-        f"select * from ({shape.select}) f where ({', '.join(order[: len(given)])})"  # noqa: S608 — our own text
-        f" > ({', '.join(f'%({name})s' for name in given)}) order by {', '.join(order)}"
+        f"select * from ({shape.select}) f where ({', '.join(order[: len(start_params)])})"  # noqa: S608 — our own text
+        f" > ({', '.join(f'%({name})s' for name in start_params)}) order by {', '.join(order)}"
         f" limit {limit or 'all'}"
     )
     # The planner has no statistics on `with` clauses, estimates a row or two for each, and would
@@ -281,53 +301,57 @@ def _select(
         "set local enable_nestloop = off; set local jit = off;"
         " set local plan_cache_mode = force_custom_plan"
     )
-    cursor.execute(among.over(query), {**given, **among.params})
+    cursor.execute(source.over(query), {**start_params, **source.params})
     cursor.connection.execute(
         "set local enable_nestloop = default; set local plan_cache_mode = default"
     )
 
 
-def _each(
-    ledger: Ledger, connection: Connection[Any], shape: Feed, among: Stood, after: int
+def _stream_rows(
+    ledger: Ledger, connection: Connection[Any], shape: Feed, source: Stood, after: int
 ) -> Generator[FeedRow]:
     """Stream a feed's output rows after a position, in batches from a server-side cursor."""
     with connection.cursor(name="whole_feed", row_factory=dict_row) as cursor:
-        _select(cursor, shape, among, after)
+        _select(cursor, shape, source, after)
         while rows := cursor.fetchmany(LIMIT):
-            yield from _finished(ledger, connection, shape, rows, among)
+            yield from _output_rows(ledger, connection, shape, rows, source)
 
 
-def _finished(
-    ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], among: Stood
+def _output_rows(
+    ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], source: Stood
 ) -> list[FeedRow]:
     """Turn query rows into output rows: add computed columns and names, and format the values.
 
     A row that is deleted, or outside the requested cluster, keeps only its key and position, and is
     marked as deleted.
     """
-    rows = _filled(ledger, connection, shape, rows, among)
-    cluster = among.params["only_cluster"]
+    rows = _with_computed_columns(ledger, connection, shape, rows, source)
+    cluster = source.params["only_cluster"]
     namings = shape.namings
-    written = [column.name for column in shape.declared if column.type in {"decimal", "date"}]
-    kept = (*shape.columns[: shape.key], "position", "deleted")
-    finished, values = [], itemgetter(*shape.columns)
-    named = cache(lambda naming, rules, code: naming(ledger.regulations.by_id(rules), code))
+    formatted_columns = [
+        column.name for column in shape.declared if column.type in {"decimal", "date"}
+    ]
+    tombstone_columns = (*shape.columns[: shape.key], "position", "deleted")
+    output_rows, values = [], itemgetter(*shape.columns)
+    display_name = cache(lambda naming, rules, code: naming(ledger.regulations.by_id(rules), code))
     for row in rows:
         row["deleted"] = shape.is_deleted(row) or cluster not in {None, row["cluster"]}
         if row["deleted"]:
-            finished.append(dict.fromkeys(shape.columns) | {name: row[name] for name in kept})
+            output_rows.append(
+                dict.fromkeys(shape.columns) | {name: row[name] for name in tombstone_columns}
+            )
             continue
         for name, code, naming in namings:
-            row[name] = row[code] and named(naming, row["rules"], row[code])
-        for name in written:
+            row[name] = row[code] and display_name(naming, row["rules"], row[code])
+        for name in formatted_columns:
             if (value := row[name]) is not None:
                 row[name] = value.isoformat() if isinstance(value, date) else f"{value:.2f}"
-        finished.append(dict(zip(shape.columns, values(row), strict=True)))
-    return finished
+        output_rows.append(dict(zip(shape.columns, values(row), strict=True)))
+    return output_rows
 
 
-def _filled(
-    ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], among: Stood
+def _with_computed_columns(
+    ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], source: Stood
 ) -> list[Selected]:
     """Add the columns that are computed from events to a feed's rows.
 
@@ -336,39 +360,43 @@ def _filled(
     """
     if not (shape.fill and rows):
         return rows
-    filled = [dict(row) for row in rows] if among.params["damaged"] else rows
+    filled_rows = [dict(row) for row in rows] if source.params["damaged"] else rows
     try:
-        shape.fill(ledger, connection, filled, among)
+        shape.fill(ledger, connection, filled_rows, source)
     except Damaged as damage:
         ledger.checked.raise_unless_lost(damage)
         halves = (rows[: len(rows) // 2], rows[len(rows) // 2 :]) if rows[1:] else ()
-        return [row for half in halves for row in _filled(ledger, connection, shape, half, among)]
-    return filled
+        return [
+            row
+            for half in halves
+            for row in _with_computed_columns(ledger, connection, shape, half, source)
+        ]
+    return filled_rows
 
 
 def _sort_key(shape: Feed, row: Selected) -> list[Any]:
     return [row[name] for name in ("position", *shape.columns[: shape.key])]
 
 
-def _written(shape: Feed, row: FeedRow, started: int) -> str:
+def _encode_cursor(shape: Feed, row: FeedRow, reader_start: int) -> str:
     """Encode a page cursor: a row's position and key, and the position where the reader started."""
-    place = [*_sort_key(shape, row), started]
+    place = [*_sort_key(shape, row), reader_start]
     text = json.dumps(place, separators=(",", ":"), ensure_ascii=False)
     return base64.urlsafe_b64encode(text.encode()).decode().rstrip("=")
 
 
-def _read(cursor: str, shape: Feed) -> tuple[int, list[str | int], int | None]:
+def _decode_cursor(cursor: str, shape: Feed) -> tuple[int, list[str | int], int | None]:
     """Decode a page cursor into its three parts. Raises `Refused` if it is malformed."""
     try:
         parts = json.loads(base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4)))
     except ValueError, binascii.Error:
         parts = None
-    sound = (
+    is_valid = (
         isinstance(parts, list)
         and len(parts) == shape.key + 2
         and all(map(_fits, parts, (POSITION, *shape.declared[: shape.key], POSITION), strict=False))
     )
-    if not sound:
+    if not is_valid:
         raise Refused(
             both(
                 "con trỏ trang không hợp lệ; hãy dùng liên kết next nhận được",

@@ -88,50 +88,60 @@ def finding_rows(
     Unknown: there is no such season, or no season has such a cluster.
     """
     seasons = directory(ledger).seasons
-    if season is not None and all(listed.season != season for listed in seasons):
+    if season is not None and all(year.season != season for year in seasons):
         raise unknown_season(ledger, season)
-    having = [s for s in seasons if cluster is None or cluster in {c.cluster for c in s.clusters}]
-    if cluster is not None and not having:
+    matching_seasons = [
+        year for year in seasons if cluster is None or cluster in {c.cluster for c in year.clusters}
+    ]
+    if cluster is not None and not matching_seasons:
         raise Unknown(f"không năm thi đua nào có cụm, khối {cluster}")
-    for listed in reversed(having):
-        if season not in {None, listed.season}:
+    for year in reversed(matching_seasons):
+        if season not in {None, year.season}:
             continue
         try:
             answer = (
-                findings_of_season(ledger, listed.season, as_of=as_of, valid_on=valid_on)
+                findings_of_season(ledger, year.season, as_of=as_of, valid_on=valid_on)
                 if cluster is None
                 else findings_of_cluster(
-                    ledger, listed.season, cluster, as_of=as_of, valid_on=valid_on
+                    ledger, year.season, cluster, as_of=as_of, valid_on=valid_on
                 )
             )
         except Unknown:
             continue  # it was recorded after the point in time
-        yield from _rows(ledger, listed, answer)
+        yield from _rows(ledger, year, answer)
 
 
 def _rows(ledger: Ledger, season: SeasonListed, answer: Findings) -> Iterator[FeedRow]:
     names = names_in_season(ledger, season.season, answer.as_of.position, answer.valid_on)
     duties = dict(_duties(ledger, answer, names))
     no_duty = {column.name: None for column in _OF_DUTY}
-    for number, f in enumerate(answer.findings, 1):
-        kind = kind_by_code(f.finding)
-        title = "Chưa ghi nhận" if f.is_unrecorded_step else TITLES.get(f.finding, kind.name)
-        about = [code for code in (f.unit, f.cluster) if code]
+    for number, finding in enumerate(answer.findings, 1):
+        kind = kind_by_code(finding.finding)
+        title = (
+            "Chưa ghi nhận"
+            if finding.is_unrecorded_step
+            else TITLES.get(finding.finding, kind.name)
+        )
+        subjects = [code for code in (finding.unit, finding.cluster) if code]
         yield {
             "season": season.season, "number": number, "season_name": season.name,
             "valid_on": answer.on.isoformat(),
             "council_code": season.council, "council_name": names.get(season.council),
-            "cluster": f.cluster, "cluster_name": f.cluster and names.get(f.cluster),
-            "unit": f.unit, "unit_name": f.unit and names.get(f.unit),
+            "cluster": finding.cluster,
+            "cluster_name": finding.cluster and names.get(finding.cluster),
+            "unit": finding.unit, "unit_name": finding.unit and names.get(finding.unit),
             "kind": kind.code, "kind_name": kind.name,
-            "finding": f.finding, "finding_name": title,
-            "serious": f.serious, "says": for_officials(f.says, names, about=about),
-            "regulation": answer.regulation, "clause": f.clause,
-            "arose_on": f.arose_on.isoformat(),
-            "cured_on": f.cured_on.isoformat() if f.cured_on else None,
-            "events": _listed(f.positions), "cured_by": _listed(f.cured_by),
-            **duties.get((f.cluster, f.finding, f.says, f.positions), no_duty),
-            "before_ledger": f.before_ledger,
+            "finding": finding.finding, "finding_name": title,
+            "serious": finding.serious, "says": for_officials(finding.says, names, about=subjects),
+            "regulation": answer.regulation, "clause": finding.clause,
+            "arose_on": finding.arose_on.isoformat(),
+            "cured_on": finding.cured_on.isoformat() if finding.cured_on else None,
+            "events": _format_positions(finding.positions),
+            "cured_by": _format_positions(finding.cured_by),
+            **duties.get(
+                (finding.cluster, finding.finding, finding.says, finding.positions), no_duty
+            ),
+            "before_ledger": finding.before_ledger,
         }  # fmt: skip
 
 
@@ -140,22 +150,25 @@ def _duties(
 ) -> Iterator[tuple[object, FeedRow]]:
     """Yield the columns of each missed duty by its finding, with and without its cluster."""
     reckoning = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
-    for of in dossiers_in(ledger, reckoning, answer.season, answer.on):
-        cluster = of.cluster.code(1)
+    for dossier in dossiers_in(ledger, reckoning, answer.season, answer.on):
+        cluster = dossier.cluster.code(1)
         for duty in cluster_duties(reckoning, answer.season, cluster, answer.on):
-            for f in missed([duty]):
+            for finding in missed([duty]):
                 columns: FeedRow = {
                     "duty_state": duty.state, "duty_name": duty.name,
                     "due_on": duty.due.last.isoformat() if duty.due else None,
                     "days_late": duty.days if duty.state in {"LATE", "MISSING"} else None,
                     "owed_by": duty.owed.code,
                     "owed_by_name": names.get(duty.owed.code or "")
-                    or duty.owed.role.called(of.rules.names),
+                    or duty.owed.role.called(dossier.rules.names),
                     "owed_by_role": duty.owed.role.value,
                 }  # fmt: skip
-                yield from (((c, f.code, f.says, f.positions), columns) for c in (cluster, None))
+                yield from (
+                    ((code, finding.code, finding.says, finding.positions), columns)
+                    for code in (cluster, None)
+                )
 
 
-def _listed(positions: tuple[int, ...]) -> str | None:
+def _format_positions(positions: tuple[int, ...]) -> str | None:
     """Return positions so that no spreadsheet reads «12 400» as one number."""
     return " ".join(f"#{position}" for position in positions) or None

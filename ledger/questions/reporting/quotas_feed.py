@@ -37,9 +37,9 @@ def quota_rows(
     ledger: Ledger, as_of: Moment, valid_on: date | None, season: str | None, cluster: str | None
 ) -> Iterator[FeedRow]:
     """Yield the quotas of the rows of the feed `clusters`. Unknown: no such season or cluster."""
-    with whole_feed(ledger, "clusters", as_of=as_of, season=season, cluster=cluster) as whole:
-        clusters = {(str(r["season"]), r["cluster"]): r for r in whole.rows}
-    reckoning = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
+    with whole_feed(ledger, "clusters", as_of=as_of, season=season, cluster=cluster) as snapshot:
+        clusters = {(str(r["season"]), r["cluster"]): r for r in snapshot.rows}
+    reckoning = ledger.reckoning(ledger.cut(snapshot.at.position, valid_on)[0])
     for code in sorted({code for code, _ in clusters}):
         rules = ledger.regulations.of(reckoning.state(Season, code), valid_on or ledger.today())
         for quota in quotas_and_awards(reckoning, code, rules.id)[0]:

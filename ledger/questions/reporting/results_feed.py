@@ -55,12 +55,12 @@ def result_rows(
     ledger: Ledger, as_of: Moment, valid_on: date | None, season: str | None, cluster: str | None
 ) -> Iterator[FeedRow]:
     """Yield a row for each row of the feed `units`. Unknown: no such season or cluster."""
-    with whole_feed(ledger, "units", as_of=as_of, season=season, cluster=cluster) as whole:
-        units = {(str(r["season"]), str(r["unit"])): r for r in whole.rows}
-    reckoning = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
-    names = cache(lambda code: names_in_season(ledger, code, whole.at.position, valid_on))
+    with whole_feed(ledger, "units", as_of=as_of, season=season, cluster=cluster) as snapshot:
+        units = {(str(r["season"]), str(r["unit"])): r for r in snapshot.rows}
+    reckoning = ledger.reckoning(ledger.cut(snapshot.at.position, valid_on)[0])
+    names = cache(lambda code: names_in_season(ledger, code, snapshot.at.position, valid_on))
     for codes, unit in sorted(units.items()):
-        result = result_in(reckoning, cut_view(whole.at), *codes)
+        result = result_in(reckoning, cut_view(snapshot.at), *codes)
         kinds = {obstacle.kind for obstacle in result.obstacles}
         yield {
             "season": result.season, "unit": result.unit,

@@ -119,26 +119,33 @@ def boards(
     `before_ledger`: also what was due before the office began to keep the ledger.
     """
     on = ledger.day_asked(as_of, valid_on)
-    upto, at = ledger.cut(as_of)
+    upto, moment = ledger.cut(as_of)
     season_at(ledger, season, upto)
     reckoning = ledger.reckoning(Cut(upto.position, valid_on))
-    years = dossiers_in(ledger, reckoning, season, on)
-    clusters = tuple(of.cluster.code(1) for of in years)
-    unnamed = [
-        UnnamedConference(cluster=of.cluster.code(1), latest=latest)
-        for of in years
-        if of.rules.leads and (latest := of.unnamed_until) and on >= _month_before(latest)
+    dossiers = dossiers_in(ledger, reckoning, season, on)
+    clusters = tuple(dossier.cluster.code(1) for dossier in dossiers)
+    conferences = [
+        UnnamedConference(cluster=dossier.cluster.code(1), latest=latest)
+        for dossier in dossiers
+        if dossier.rules.leads and (latest := dossier.unnamed_until) and on >= _month_before(latest)
     ]
-    present = ledger.reckoning().states(Cluster) if any(by.role in LEADS for by in roles) else {}
+    present = (
+        ledger.reckoning().states(Cluster) if any(actor.role in LEADS for actor in roles) else {}
+    )
 
     def board_of(actor: Actor) -> Board:
-        own = clusters
+        own_clusters = clusters
         if leads := LEADS.get(actor.role):
-            own = tuple(c for c in clusters if present[c].holder(leads, on, season) == actor.body)
-        owes, is_owed = _work(reckoning, season, own, actor, on, before_ledger)
+            own_clusters = tuple(
+                code for code in clusters if present[code].holder(leads, on, season) == actor.body
+            )
+        owes, is_owed = _work(reckoning, season, own_clusters, actor, on, before_ledger)
         return Board(
-            as_of=cut_view(at), valid_on=valid_on, season=season, on=on, own=owes, others=is_owed,
-            unnamed=tuple(one for one in unnamed if one.cluster in own and actor.role in _OVERSEE),
+            as_of=cut_view(moment), valid_on=valid_on, season=season, on=on,
+            own=owes, others=is_owed,
+            unnamed=tuple(
+                row for row in conferences if row.cluster in own_clusters and actor.role in _OVERSEE
+            ),
         )  # fmt: skip
 
     return tuple(map(board_of, roles))
@@ -157,16 +164,16 @@ def _work(
 
     The Deputy shares what the Head owes.
     """
-    own, others = [], []
+    own_duties, others = [], []
     for cluster in clusters:
         for duty in cluster_duties(reckoning, season, cluster, on):
             if not _is_near(duty, on) or (duty.state == "BEFORE_LEDGER" and not before_ledger):
                 continue
             if actor.role in LEADS if duty.owed.role is Role.HEAD else _is_owed_by(duty, actor):
-                own.append((cluster, duty))
+                own_duties.append((cluster, duty))
             elif duty.state in _PASSED and actor.role in _OVERSEE:
                 others.append((cluster, duty))
-    return tuple(_together(own)), tuple(_together(others))
+    return tuple(_merge_equal_duties(own_duties)), tuple(_merge_equal_duties(others))
 
 
 def _month_before(day: date) -> date:
@@ -188,17 +195,19 @@ def _is_owed_by(duty: Duty, actor: Actor) -> bool:
     """
     if (duty.owed.role, actor.role) == (Role.PARTY_COMMITTEE, Role.PARTY_ORG_COMMITTEE):
         return True
-    ours = actor.role is Role.STANDING_BODY or duty.owed.code in {None, actor.body}
-    return duty.owed.role is actor.role and ours
+    is_our_body = actor.role is Role.STANDING_BODY or duty.owed.code in {None, actor.body}
+    return duty.owed.role is actor.role and is_our_body
 
 
-def _together(found: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:
+def _merge_equal_duties(duties: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:
     """Yield equal duties as one, the most overdue first."""
-    same: dict[tuple[object, ...], list[tuple[str, Duty]]] = defaultdict(list)
-    for cluster, duty in found:
-        own = cluster if duty.unit or duty.owed.code else None
-        same[duty.name, duty.last, duty.owed.role, own, duty.before_ledger].append((cluster, duty))
-    for rows in sorted(same.values(), key=lambda rows: (rows[0][1].last, rows[0][1].name)):
+    groups: dict[tuple[object, ...], list[tuple[str, Duty]]] = defaultdict(list)
+    for cluster, duty in duties:
+        own_cluster = cluster if duty.unit or duty.owed.code else None
+        groups[duty.name, duty.last, duty.owed.role, own_cluster, duty.before_ledger].append(
+            (cluster, duty)
+        )
+    for rows in sorted(groups.values(), key=lambda rows: (rows[0][1].last, rows[0][1].name)):
         first = rows[0][1]
         of_cluster = first.unit is not None or first.owed.code is not None
         reminders = [max(duty.reminded_by, default=0) for _, duty in rows]

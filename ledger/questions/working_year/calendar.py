@@ -113,15 +113,18 @@ class DutyFinding:
 
 
 def unrecorded_steps(
-    found: Iterable[DutyFinding], more: Iterable[tuple[str, str]] = ()
+    all_findings: Iterable[DutyFinding], extra_steps: Iterable[tuple[str, str]] = ()
 ) -> dict[str, str]:
-    """Return one sentence for each cluster that has steps for nobody; `more` are named already."""
+    """Return a sentence for each cluster on the steps that are recorded for none of its units.
+
+    `extra_steps` adds pairs of a cluster and a step's display name.
+    """
     codes: dict[str, set[str]] = {}
-    for one in found:
-        if one.is_unrecorded_step and not one.cured_on:
-            codes.setdefault(one.cluster or "", set()).add(one.finding)
+    for finding in all_findings:
+        if finding.is_unrecorded_step and not finding.cured_on:
+            codes.setdefault(finding.cluster or "", set()).add(finding.finding)
     names = dict(LACKING_NAMES)
-    for cluster, name in more:
+    for cluster, name in extra_steps:
         codes.setdefault(cluster, set()).add(name)
         names[name] = name
     return {cluster: not_recorded(lacking, names) for cluster, lacking in codes.items()}
@@ -167,9 +170,13 @@ class Findings(Answer):
     unrecorded_duties: int = 0
 
 
-def borne_out(found: Iterable[DutyFinding]) -> list[DutyFinding]:
+def borne_out(all_findings: Iterable[DutyFinding]) -> list[DutyFinding]:
     """Return the findings that a summary lists: those that say more than «not recorded»."""
-    return [one for one in found if not (one.before_ledger or one.is_unrecorded_step)]
+    return [
+        finding
+        for finding in all_findings
+        if not (finding.before_ledger or finding.is_unrecorded_step)
+    ]
 
 
 def unrecorded_duties_said(count: int) -> str:
@@ -183,8 +190,8 @@ def unrecorded_duties_said(count: int) -> str:
 def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyTold]], unit: str | None = None) -> int:
     """Count the duties from before the ledger; one that several clusters share counts once."""
     distinct_duties = set[tuple[str, str | None]]()
-    for cluster, owed in by_cluster.items():
-        for duty in owed:
+    for cluster, views in by_cluster.items():
+        for duty in views:
             if duty.before_ledger and unit in {None, duty.unit}:
                 is_shared = duty.unit or duty.owed_by.role == Role.OFFICE
                 distinct_duties.add((duty.duty, None if is_shared else cluster))
@@ -192,12 +199,12 @@ def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyTold]], unit: str | 
 
 
 @reckoned
-def _before_ledger(
+def _duties_before_ledger(
     reckoning: Reckoning, season: str, cluster: str, on: date
 ) -> tuple[DutyTold, ...]:
     rules = cluster_dossier(reckoning, season, cluster, on).rules
-    owed = cluster_duties(reckoning, season, cluster, on)
-    return tuple(_duty_view(duty, rules) for duty in owed if duty.before_ledger)
+    all_duties = cluster_duties(reckoning, season, cluster, on)
+    return tuple(_duty_view(duty, rules) for duty in all_duties if duty.before_ledger)
 
 
 def calendar(
@@ -208,10 +215,12 @@ def calendar(
     `valid_on` is the day the states are worked out for, and up to which facts count: today, if none
     is given.
     """
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, cut)
-    of = cluster_dossier(ledger.reckoning(cut), season, cluster, ledger.day_asked(as_of, valid_on))
-    return _calendar(at, of, valid_on)
+    year = cluster_dossier(
+        ledger.reckoning(cut), season, cluster, ledger.day_asked(as_of, valid_on)
+    )
+    return _calendar(moment, year, valid_on)
 
 
 def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyTold, ...]:
@@ -229,9 +238,9 @@ def subscribed(ledger: Ledger, season: str, cluster: str) -> Calendar:
     is no such season or cluster.
     """
     cut, _ = ledger.cut(None, None)
-    read = _Noting(Upto(ledger.journal, cut))
-    of = dossier(read, season, cluster, ledger.today(), regulations=ledger.regulations)
-    return _calendar(AsOf(read.last.position, read.last.recorded_at), of, None)
+    reader = _Noting(Upto(ledger.journal, cut))
+    year = dossier(reader, season, cluster, ledger.today(), regulations=ledger.regulations)
+    return _calendar(AsOf(reader.last.position, reader.last.recorded_at), year, None)
 
 
 class _Noting:
@@ -239,31 +248,33 @@ class _Noting:
 
     last: AnyRecorded
 
-    def __init__(self, read: Upto) -> None:
-        self._read = read
-        self.streams = read.streams
+    def __init__(self, reader: Upto) -> None:
+        self._read = reader
+        self.streams = reader.streams
 
     def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
         """Return the events of streams by stream."""
-        found = self._read.histories(streams)
-        known = [self.last] if hasattr(self, "last") else []
-        newest = [*known, *(history[-1] for history in found.values() if history)]
+        histories = self._read.histories(streams)
+        previous = [self.last] if hasattr(self, "last") else []
+        newest = [*previous, *(history[-1] for history in histories.values() if history)]
         if newest:
             self.last = max(newest, key=lambda event: event.position)
-        return found
+        return histories
 
 
-def _calendar(at: AsOf, dossier: Dossier, valid_on: date | None) -> Calendar:
-    found = duties(dossier)
+def _calendar(moment: AsOf, dossier: Dossier, valid_on: date | None) -> Calendar:
+    all_duties = duties(dossier)
     successor = dossier.successors.get(dossier.rules.id)
-    at_latest = {duty.key for duty in found if duty.at_latest and duty.done_on is None}
+    at_latest = {duty.key for duty in all_duties if duty.at_latest and duty.done_on is None}
     return Calendar(
-        as_of=cut_view(at), valid_on=valid_on, season=dossier.code, cluster=dossier.cluster.code(1),
+        as_of=cut_view(moment), valid_on=valid_on, season=dossier.code,
+        cluster=dossier.cluster.code(1),
         name=dossier.cluster.names.last, on=dossier.on, regulation=dossier.rules.id,
         regulation_status=status_on(dossier.rules, dossier.season.within(dossier.on), successor),
         conference_on=dossier.conference.day if dossier.conference else None,
         conference_latest=dossier.unnamed_until, at_latest=tuple(sorted(at_latest)),
-        ended_on=dossier.cluster.to_day, duties=tuple(_duty_view(one, dossier.rules) for one in found),
+        ended_on=dossier.cluster.to_day,
+        duties=tuple(_duty_view(duty, dossier.rules) for duty in all_duties),
     )  # fmt: skip
 
 
@@ -271,17 +282,21 @@ def findings_of_cluster(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Findings:
     """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, cut)
     reckoning = ledger.reckoning(cut)
-    of = cluster_dossier(reckoning, season, cluster, ledger.day_asked(as_of, valid_on))
-    of_papers = (_finding_view(f, cluster) for _, f in of_signed_papers(ledger, cut, [of]))
-    found = [
-        *_missed(reckoning, season, cluster, of.on),
-        *_faults(reckoning, season, cluster, of.on),
+    year = cluster_dossier(reckoning, season, cluster, ledger.day_asked(as_of, valid_on))
+    of_papers = (
+        _finding_view(finding, cluster) for _, finding in of_signed_papers(ledger, cut, [year])
+    )
+    views = [
+        *_missed_duty_findings(reckoning, season, cluster, year.on),
+        *_faults(reckoning, season, cluster, year.on),
     ]
-    found = sorted([*found, *of_papers], key=_order)
-    return _answer(ledger, at, reckoning, [of], of.season, of.on, tuple(found), cluster=cluster)
+    views = sorted([*views, *of_papers], key=_order)
+    return _answer(
+        ledger, moment, reckoning, [year], year.season, year.on, tuple(views), cluster=cluster
+    )
 
 
 def findings_of_unit(
@@ -291,10 +306,10 @@ def findings_of_unit(
 
     Unknown: it was in none by then.
     """
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
-    known = dossiers_in(ledger, reckoning, season, ledger.day_asked(as_of, valid_on), unit)
-    if not known:
+    dossiers = dossiers_in(ledger, reckoning, season, ledger.day_asked(as_of, valid_on), unit)
+    if not dossiers:
         if ledger.journal.history(Season.stream_id(season)):  # it may have been recorded later
             season_at(ledger, season, Cut(cut.position))
         raise Unknown(
@@ -304,22 +319,24 @@ def findings_of_unit(
                 season=season,
             )
         ).among(Unit.stream_prefix(), unit)
-    found = tuple(f for f in findings_in(ledger, reckoning, known) if f.unit == unit)
-    last = known[-1]
-    return _answer(ledger, at, reckoning, known, last.season, last.on, found, unit=unit)
+    views = tuple(
+        finding for finding in findings_in(ledger, reckoning, dossiers) if finding.unit == unit
+    )
+    last = dossiers[-1]
+    return _answer(ledger, moment, reckoning, dossiers, last.season, last.on, views, unit=unit)
 
 
 def findings_of_season(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Findings:
     """Return the findings of every cluster of a season. Unknown: there is no such season."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     of_season = season_at(ledger, season, cut)
     reckoning = ledger.reckoning(cut)
     on = ledger.day_asked(as_of, valid_on)
     years = dossiers_in(ledger, reckoning, season, on)
     return _answer(
-        ledger, at, reckoning, years, of_season, on, findings_in(ledger, reckoning, years)
+        ledger, moment, reckoning, years, of_season, on, findings_in(ledger, reckoning, years)
     )
 
 
@@ -331,41 +348,52 @@ def findings_in(
         return ()
     season, on = dossiers[0].code, dossiers[0].on
     clusters = [dossier.cluster.code(1) for dossier in dossiers]
-    found = _of_clusters(reckoning, season, (*clusters,), on)
+    views = _findings_of_clusters(reckoning, season, (*clusters,), on)
     of_papers = of_signed_papers(ledger, reckoning.cut, dossiers)
-    more = _once(reckoning, season, (_finding_view(f, of.cluster.code(1)) for of, f in of_papers))
-    return tuple(sorted((*found, *more), key=_order)) if more else found
+    paper_views = _without_duplicates(
+        reckoning,
+        season,
+        (_finding_view(finding, year.cluster.code(1)) for year, finding in of_papers),
+    )
+    return tuple(sorted((*views, *paper_views), key=_order)) if paper_views else views
 
 
 @reckoned
-def _of_clusters(
+def _findings_of_clusters(
     reckoning: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> tuple[DutyFinding, ...]:
-    parts = (_missed, _faults)
-    found = (
-        f for cluster in clusters for part in parts for f in part(reckoning, season, cluster, on)
+    parts = (_missed_duty_findings, _faults)
+    views = (
+        finding
+        for cluster in clusters
+        for part in parts
+        for finding in part(reckoning, season, cluster, on)
     )
-    return tuple(sorted(_once(reckoning, season, found), key=_order))
+    return tuple(sorted(_without_duplicates(reckoning, season, views), key=_order))
 
 
 @reckoned
-def _missed(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
-    owed = cluster_duties(reckoning, season, cluster, on)
-    of = cluster_dossier(reckoning, season, cluster, on)
-    found = (*missed(owed), *voided_before_ledger(of, owed))
-    return tuple(_finding_view(finding, cluster) for finding in as_of_its_day(of, found))
+def _missed_duty_findings(
+    reckoning: Reckoning, season: str, cluster: str, on: date
+) -> tuple[DutyFinding, ...]:
+    all_duties = cluster_duties(reckoning, season, cluster, on)
+    year = cluster_dossier(reckoning, season, cluster, on)
+    omissions = (*missed(all_duties), *voided_before_ledger(year, all_duties))
+    return tuple(_finding_view(finding, cluster) for finding in as_of_its_day(year, omissions))
 
 
 @reckoned
 def _faults(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
-    of = cluster_dossier(reckoning, season, cluster, on)
-    found = (*findings(of, ()), *impossible_streams(of), *conflicting_grounds(reckoning, of))
+    year = cluster_dossier(reckoning, season, cluster, on)
+    faults = (*findings(year, ()), *impossible_streams(year), *conflicting_grounds(reckoning, year))
     return tuple(
-        _finding_view(finding, cluster) for finding in (*found, *decided_below(reckoning, of))
+        _finding_view(finding, cluster) for finding in (*faults, *decided_below(reckoning, year))
     )
 
 
-def _once(reckoning: Reckoning, season: str, found: Iterable[DutyFinding]) -> list[DutyFinding]:
+def _without_duplicates(
+    reckoning: Reckoning, season: str, views: Iterable[DutyFinding]
+) -> list[DutyFinding]:
     """Return one finding in the place of equal ones of several clusters.
 
     One about a unit that changed its cluster is told where the unit was on that day. One about no
@@ -373,23 +401,42 @@ def _once(reckoning: Reckoning, season: str, found: Iterable[DutyFinding]) -> li
     """
     year = reckoning.state(Season, season)
 
-    def was_there(f: DutyFinding) -> bool:
-        return f.unit in reckoning.state(Cluster, f.cluster or "").roster(year.within(f.arose_on))
+    def was_there(finding: DutyFinding) -> bool:
+        return finding.unit in reckoning.state(Cluster, finding.cluster or "").roster(
+            year.within(finding.arose_on)
+        )
 
-    told: dict[tuple[object, ...], DutyFinding] = {}
-    for f in found:
+    by_key: dict[tuple[object, ...], DutyFinding] = {}
+    for finding in views:
         # What rests on no event is the same thing only where it is no cluster's own.
-        own = None if f.positions or f.finding == "MISSING_REPRIMANDS" else f.cluster
-        key = (f.finding, f.unit, f.positions, f.says, f.arose_on, own)
-        if key in told and f.unit is None:
-            told[key] = replace(told[key], cluster=None)
-        elif key not in told or (was_there(f) and not was_there(told[key])):
-            told[key] = f
-    return [*told.values()]
+        own_cluster = (
+            None
+            if finding.positions or finding.finding == "MISSING_REPRIMANDS"
+            else finding.cluster
+        )
+        key = (
+            finding.finding,
+            finding.unit,
+            finding.positions,
+            finding.says,
+            finding.arose_on,
+            own_cluster,
+        )
+        if key in by_key and finding.unit is None:
+            by_key[key] = replace(by_key[key], cluster=None)
+        elif key not in by_key or (was_there(finding) and not was_there(by_key[key])):
+            by_key[key] = finding
+    return [*by_key.values()]
 
 
-def _order(f: DutyFinding) -> tuple[date, str, str, str, tuple[int, ...]]:
-    return f.arose_on, f.cluster or "", f.finding, f.unit or "", f.positions
+def _order(finding: DutyFinding) -> tuple[date, str, str, str, tuple[int, ...]]:
+    return (
+        finding.arose_on,
+        finding.cluster or "",
+        finding.finding,
+        finding.unit or "",
+        finding.positions,
+    )
 
 
 def dossiers_in(
@@ -400,13 +447,13 @@ def dossiers_in(
     for cluster in clusters_of(ledger, season, unit):
         with suppress(Unknown):  # it was recorded after the point in time
             years.append(cluster_dossier(reckoning, season, cluster, on))
-    return [of for of in years if unit is None or unit in dict(of.members)]
+    return [year for year in years if unit is None or unit in dict(year.members)]
 
 
 def dossiers_of_season(
     ledger: Ledger, season: str, cut: Cut, on: date, *, unit: str | None = None
 ) -> Iterator[Dossier]:
-    """Yield the same at a point in time."""
+    """Yield the dossiers of a season's clusters, or of a unit's, at a point in time."""
     return iter(dossiers_in(ledger, ledger.reckoning(cut), season, on, unit))
 
 
@@ -418,9 +465,9 @@ def cluster_duties(reckoning: Reckoning, season: str, cluster: str, on: date) ->
 
 @reckoned
 def duty_views(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyTold, ...]:
-    """Return the same as answers show them."""
+    """Return the duties of a cluster's year as of a day, in their display form."""
     rules = reckoning.regulations.of(reckoning.state(Season, season), on)
-    return tuple(_duty_view(one, rules) for one in cluster_duties(reckoning, season, cluster, on))
+    return tuple(_duty_view(duty, rules) for duty in cluster_duties(reckoning, season, cluster, on))
 
 
 def duties_by_cluster(
@@ -428,8 +475,12 @@ def duties_by_cluster(
 ) -> Iterator[tuple[str, str, tuple[DutyTold, ...]]]:
     """Yield each cluster of the season with the regulation and the duties in force on a day."""
     reckoning = ledger.reckoning(cut)
-    for of in dossiers_in(ledger, reckoning, season, on):
-        yield of.cluster.code(1), of.rules.id, duty_views(reckoning, season, of.cluster.code(1), on)
+    for year in dossiers_in(ledger, reckoning, season, on):
+        yield (
+            year.cluster.code(1),
+            year.rules.id,
+            duty_views(reckoning, season, year.cluster.code(1), on),
+        )
 
 
 def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[str, ...]:
@@ -452,24 +503,29 @@ def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[s
 
 def _answer(  # noqa: PLR0913 — the parts of the answer
     ledger: Ledger,
-    at: AsOf,
+    moment: AsOf,
     reckoning: Reckoning,
     years: Sequence[Dossier],
     season: Season,
     on: date,
-    found: tuple[DutyFinding, ...],
+    views: tuple[DutyFinding, ...],
     *,
     cluster: str | None = None,
     unit: str | None = None,
 ) -> Findings:
     rules, valid_on = ledger.regulations.of(season, on), reckoning.valid_on
-    clusters = (of.cluster.code(1) for of in years)
-    earlier = {code: _before_ledger(reckoning, season.code(1), code, on) for code in clusters}
+    clusters = (year.cluster.code(1) for year in years)
+    earlier = {
+        code: _duties_before_ledger(reckoning, season.code(1), code, on) for code in clusters
+    }
     return Findings(
-        as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
-        on=on, regulation=rules.id, findings=found,
+        as_of=cut_view(moment), valid_on=valid_on, season=season.code(1),
+        cluster=cluster, unit=unit,
+        on=on, regulation=rules.id, findings=views,
         unrecorded_duties=unrecorded_duties(earlier, unit),
-        regulation_status=ledger.regulations.status(rules, season, on, Cut(at.position, valid_on)),
+        regulation_status=ledger.regulations.status(
+            rules, season, on, Cut(moment.position, valid_on)
+        ),
     )  # fmt: skip
 
 
@@ -499,13 +555,13 @@ def _state_name(template: str, days: int) -> str:
 
 
 def _duty_view(duty: Duty, rules: Regulation) -> DutyTold:
-    due, said = duty.due, DAY_NOT_KNOWN if duty.day_assumed else VIET_STATE[duty.state]
+    due, state_template = duty.due, DAY_NOT_KNOWN if duty.day_assumed else VIET_STATE[duty.state]
     return DutyTold(
         duty=duty.key, name=duty.name, clause=duty.clause,
         owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(rules.names)),
         unit=duty.unit, due=due.last if due else None, boundary=due.boundary if due else None,
         opens=due.opens if due else None, state=duty.state,
-        state_name=_state_name(said, duty.days),
+        state_name=_state_name(state_template, duty.days),
         days=duty.days, done_on=duty.done_on, done_by=duty.done_by, rests_on=duty.rests_on,
         reminded_by=duty.reminded_by, special=due.special if due else None, note=duty.note,
         before_ledger=duty.before_ledger, day_assumed=duty.day_assumed,

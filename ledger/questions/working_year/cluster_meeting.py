@@ -95,23 +95,29 @@ class ClusterMeeting(Answer):
 
 def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind) -> ClusterMeeting:
     """Return what is known for the next meeting of a kind. Unknown: there is no such cluster."""
-    cut, at = ledger.cut(None)
+    cut, moment = ledger.cut(None)
     today = ledger.today()
-    own = Cluster.stream_id(cluster)
-    history = ledger.journal.histories([own], cut)[own]
+    cluster_stream = Cluster.stream_id(cluster)
+    history = ledger.journal.histories([cluster_stream], cut)[cluster_stream]
     if not history:
         raise no_cluster(cluster)
-    state = Cluster.folded(own, history)
+    state = Cluster.folded(cluster_stream, history)
     meetings = {
         stream: (Meeting.folded(stream, events), events)
         for stream, events in ledger.journal.below(Meeting.stream_prefix(season), until=cut).items()
     }
-    ours = {s: m for s, m in meetings.items() if (m[0].kind, m[0].cluster) == (kind, cluster)}
-    planned = next((m for m, _ in reversed(ours.values()) if m.held_on is None), None)
+    own_meetings = {
+        stream: pair
+        for stream, pair in meetings.items()
+        if (pair[0].kind, pair[0].cluster) == (kind, cluster)
+    }
+    next_meeting = next(
+        (meeting for meeting, _ in reversed(own_meetings.values()) if meeting.held_on is None), None
+    )
     yearend = kind is MeetingKind.YEAREND
     duties = duties_of_cluster(ledger, season, cluster)
     return ClusterMeeting(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         season=season,
         cluster=cluster,
         kind=kind,
@@ -128,14 +134,14 @@ def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind
                 quorate=recorded.facts.quorate,
                 attendance_assumed=recorded.facts.is_attendance_assumed,
             )
-            for _, events in ours.values()
+            for _, events in own_meetings.values()
             for recorded in standing(events)
             if isinstance(recorded.facts, MeetingHeld)
         ),
-        planned=planned.code(2) if planned else None,
-        planned_for=planned.proposed_for if planned else None,
-        agreed_for=planned.agreed_for if planned else None,
-        guests=planned.invited if planned else (),
+        planned=next_meeting.code(2) if next_meeting else None,
+        planned_for=next_meeting.proposed_for if next_meeting else None,
+        agreed_for=next_meeting.agreed_for if next_meeting else None,
+        guests=next_meeting.invited if next_meeting else (),
         due=next((duty.due for duty in duties if duty.duty == kind.value), None),
     )
 
@@ -145,20 +151,26 @@ def _members(
 ) -> list[MemberThere]:
     units = cluster.roster(on)
     streams = {unit: Scorecard.stream_id(season, unit) for unit in units}
-    known = ledger.journal.histories(
+    histories = ledger.journal.histories(
         [*streams.values(), *(Award.stream_id(season, u) for u in units)]
     )
-    judged = {one.unit: one for one in eligibilities(ledger, season, units)} if awards else {}
+    by_unit = (
+        {eligibility.unit: eligibility for eligibility in eligibilities(ledger, season, units)}
+        if awards
+        else {}
+    )
     head = cluster.holder("HEAD", on, season)
     rules = rules_at_hand(ledger, season)
     leads = {cluster.holder(role, on, season): says for role, says in VIET_LEADS.items()}
-    found = []
+    members = []
     for unit, stream in streams.items():
-        card = Scorecard.folded(stream, known[stream])
-        agreed = next((r for r in reversed(card.past) if isinstance(r.facts, ScoresAgreed)), None)
-        basis = judged.get(unit)
-        of_award = Award.stream_id(season, unit)
-        found.append(
+        card = Scorecard.folded(stream, histories[stream])
+        agreement = next(
+            (r for r in reversed(card.past) if isinstance(r.facts, ScoresAgreed)), None
+        )
+        eligibility = by_unit.get(unit)
+        award_stream = Award.stream_id(season, unit)
+        members.append(
             MemberThere(
                 unit=unit,
                 leads=leads.get(unit),
@@ -168,24 +180,28 @@ def _members(
                 own=card.sum(Layer.SELF)[0],
                 total=card.total,
                 lacking=card.sum(Layer.COUNCIL)[1],
-                award=_best(basis, rules) if basis else None,
-                by_place=basis.place.awards if basis and basis.place else (),
-                nominated=_nominated(Award.folded(of_award, known[of_award])),
-                agreed=agreed is not None,
-                open=agreed.facts.unsettled if agreed else (),
+                award=_best_award(eligibility, rules) if eligibility else None,
+                by_place=eligibility.place.awards if eligibility and eligibility.place else (),
+                nominated=_nominated_level(Award.folded(award_stream, histories[award_stream])),
+                agreed=agreement is not None,
+                open=agreement.facts.unsettled if agreement else (),
             )
         )
-    return found
+    return members
 
 
-def _best(one: Eligibility, rules: Regulation) -> str | None:
+def _best_award(eligibility: Eligibility, rules: Regulation) -> str | None:
     """Return the highest award for which a unit may be proposed, if there is one."""
     ladder = sorted(rules.rank, key=lambda level: level in rules.titles)
-    may = one.place.awards if one.place else [verdict.award for verdict in one.verdicts]
-    return next((level for level in ladder if level in may), None)
+    open_levels = (
+        eligibility.place.awards
+        if eligibility.place
+        else [verdict.award for verdict in eligibility.verdicts]
+    )
+    return next((level for level in ladder if level in open_levels), None)
 
 
-def _nominated(award: Award) -> str | None:
+def _nominated_level(award: Award) -> str | None:
     """Return the award for which a unit is nominated, or else a title beside the awards."""
     return award.nominated or next(
         (r.facts.level for r in reversed(award.past) if r.facts.level in award.titles), None

@@ -86,21 +86,29 @@ def _further_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]
     """
     journal = ledger.journal
     histories = journal.below(Season.stream_prefix(), Guidance.stream_prefix(), until=cut)
-    for stream, history in ((s, h) for s, h in histories.items() if Season.owns(s)):
-        season, before = stream.partition("/")[2], set[str]()
+    for stream, history in (
+        (stream_id, events) for stream_id, events in histories.items() if Season.owns(stream_id)
+    ):
+        season, earlier_codes = stream.partition("/")[2], set[str]()
         papers = (r.facts for r in histories.get(Guidance.stream_id(season), ()))
-        numbered = {q.level for e in papers if type(e) is AnnualGuidanceIssued for q in e.quotas}
-        for n, recorded in enumerate(history, start=1):
-            adopted = Season.folded(stream, history[:n]).regulations
-            rules = [ledger.regulations.by_id(one.regulation) for one in adopted] or [regulation()]
-            now = {a.code for one in rules for a in open_awards(one)}
-            then = Cut(recorded.position)
-            gone, before = before - now, now
-            if numbered - now:
-                more = {a.code for one in rules for a in open_awards(one, numbered)} - now
-                yield from ((season, code) for code in more)
-            if gone and any(journal.streams(f"{kind}/{season}/", then) for kind in _ON_UNITS):
-                yield from ((season, code) for code in gone)
+        with_quota = {q.level for e in papers if type(e) is AnnualGuidanceIssued for q in e.quotas}
+        for count, recorded in enumerate(history, start=1):
+            adoptions = Season.folded(stream, history[:count]).regulations
+            rules = [ledger.regulations.by_id(adoption.regulation) for adoption in adoptions] or [
+                regulation()
+            ]
+            open_codes = {award.code for version in rules for award in open_awards(version)}
+            at_event = Cut(recorded.position)
+            lost_codes, earlier_codes = earlier_codes - open_codes, open_codes
+            if with_quota - open_codes:
+                quota_codes = {
+                    award.code for version in rules for award in open_awards(version, with_quota)
+                } - open_codes
+                yield from ((season, code) for code in quota_codes)
+            if lost_codes and any(
+                journal.streams(f"{kind}/{season}/", at_event) for kind in _ON_UNITS
+            ):
+                yield from ((season, code) for code in lost_codes)
 
 
 def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
@@ -111,20 +119,20 @@ def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
     `seasons` and `former` pair each season with the awards that it lost through a change of
     regulation or gained through a quota.
     """
-    offered = ledger.regulations.offered()
+    regulations = ledger.regulations.offered()
     former = list(_further_awards(ledger, cut))
-    pairs = [(rules.id, award.code) for rules in offered for award in open_awards(rules)]
+    pairs = [(rules.id, award.code) for rules in regulations for award in open_awards(rules)]
     return {
         "seasons": [season for season, _ in former],
         "former": [code for _, code in former],
-        "capped": [rules.id for rules in offered if rules.scale.ranked == "CAPPED"],
+        "capped": [rules.id for rules in regulations if rules.scale.ranked == "CAPPED"],
         "rules": [rules for rules, _ in pairs],
         "requests": [code for _, code in pairs],
     }
 
 
 def _add_verdicts(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
     """Compute the eligibility verdict of each row's unit and award, and add it to the row.
 
@@ -133,35 +141,48 @@ def _add_verdicts(
     units: dict[str, set[str]] = {}
     for row in rows:
         units.setdefault(row["season"], set()).add(row["unit"])
-    found: dict[tuple[str, str, str], Selected] = {}
-    read = reckoning_on(ledger, connection, among)
-    asked = {row["requested"] for row in rows}
-    for season, named in units.items():
-        if among.params["damaged"]:  # the stored facts of a damaged stream are missing or in doubt
-            read.below(PartyRating.stream_prefix(season))
-            read.histories([stream for unit in named for stream in own_streams(season, unit)])
-        for unit, known in known_now(connection, season, sorted(named), among).known.items():
-            of = case(known, read.valid_on)
-            conflicts = ground_conflicts(lambda: read, season, unit, known)
-            grounds = UnitGrounds(of.facts, ledger.regulations.by_id(of.regulation))
-            needs_paper = any(a.at_discretion and a.code in asked for a in grounds.rules.awards)
-            quotas = read.state(Guidance, season).quotas if needs_paper else {}
-            for requested in (a.code for a in open_awards(grounds.rules, {c for _, c in quotas})):
-                v = grounds.verdict(requested)
-                is_lower = v.headline == "ELIGIBLE" and not v.requested_met
-                found[season, unit, requested] = {
-                    "headline": "LOWER_ONLY" if is_lower else v.headline,
-                    "award": v.award, "merit": v.merit,
-                    "requested_met": v.requested_met, "provisional": v.provisional,
-                    "points": of.facts.points, "layer": of.layer,
-                    "party_rating": of.facts.party_rating, "regulation": v.regulation,
-                    "rules": of.regulation, "by_points": grounds.by_points(requested),
-                    "grounds": _grounds(v, AGAINST), "awaits": _grounds(v, {"PENDING"}),
-                    "conflicts": "; ".join(sorted({one.code for one in conflicts})) or None,
-                    "conflicts_says": ". ".join(one.says for one in conflicts) or None,
+    columns_by_key: dict[tuple[str, str, str], Selected] = {}
+    reckoning = reckoning_on(ledger, connection, source)
+    requested_codes = {row["requested"] for row in rows}
+    for season, unit_codes in units.items():
+        if source.params["damaged"]:  # the stored facts of a damaged stream are missing or in doubt
+            reckoning.below(PartyRating.stream_prefix(season))
+            reckoning.histories(
+                [stream for unit in unit_codes for stream in own_streams(season, unit)]
+            )
+        for unit, unit_facts in known_now(
+            connection, season, sorted(unit_codes), source
+        ).known.items():
+            unit_case = case(unit_facts, reckoning.valid_on)
+            conflicts = ground_conflicts(lambda: reckoning, season, unit, unit_facts)
+            grounds = UnitGrounds(unit_case.facts, ledger.regulations.by_id(unit_case.regulation))
+            needs_paper = any(
+                award.at_discretion and award.code in requested_codes
+                for award in grounds.rules.awards
+            )
+            quotas = reckoning.state(Guidance, season).quotas if needs_paper else {}
+            for award_code in (
+                award.code for award in open_awards(grounds.rules, {c for _, c in quotas})
+            ):
+                verdict = grounds.verdict(award_code)
+                is_lower = verdict.headline == "ELIGIBLE" and not verdict.requested_met
+                columns_by_key[season, unit, award_code] = {
+                    "headline": "LOWER_ONLY" if is_lower else verdict.headline,
+                    "award": verdict.award, "merit": verdict.merit,
+                    "requested_met": verdict.requested_met, "provisional": verdict.provisional,
+                    "points": unit_case.facts.points, "layer": unit_case.layer,
+                    "party_rating": unit_case.facts.party_rating, "regulation": verdict.regulation,
+                    "rules": unit_case.regulation, "by_points": grounds.by_points(award_code),
+                    "grounds": _grounds(verdict, AGAINST), "awaits": _grounds(verdict, {"PENDING"}),
+                    "conflicts": "; ".join(
+                        sorted({conflict.code for conflict in conflicts})
+                    ) or None,
+                    "conflicts_says": ". ".join(conflict.says for conflict in conflicts) or None,
                 }  # fmt: skip
     for row in rows:
-        row.update(found.get((row["season"], row["unit"], row["requested"]), {"headline": None}))
+        row.update(
+            columns_by_key.get((row["season"], row["unit"], row["requested"]), {"headline": None})
+        )
         if row["left_on"] and row["headline"]:
             row.update(headline="LEFT", award=None, merit=None, requested_met=False)
 
@@ -176,23 +197,25 @@ def _ground_names(_: Regulation, codes: str) -> str:
 
 
 def _add_progress(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
     """Add computed columns to rows of the awards feed: rule violations, dropped, still waiting."""
-    read = reckoning_on(ledger, connection, among)
+    reckoning = reckoning_on(ledger, connection, source)
     for row in rows:
         rules = ledger.regulations.by_id(row["rules"])
         award = row["status"] and register_row(
-            read, row["season"], row["unit"], row["level"], rules.id
+            reckoning, row["season"], row["unit"], row["level"], rules.id
         )
-        why, faults = (award.dropped, award.faults) if award else (None, ())
-        row.update(dropped=bool(why), dropped_because=why, breaks_rules=bool(faults))
+        drop_reason, faults = (award.dropped, award.faults) if award else (None, ())
+        row.update(
+            dropped=bool(drop_reason), dropped_because=drop_reason, breaks_rules=bool(faults)
+        )
         row["faults"] = "; ".join(fault.code for fault in faults) or None
         row["faults_says"] = ". ".join(fault.says for fault in faults) or None
         row["not_recorded"] = "; ".join(award.unrecorded if award else ()) or None
         if award and award.verdict_then and row["contradicts"]:  # unless it was lowered twice
             row["contradicts"] = award.verdict_then.against_rules
-        row["waiting"] = not why and row["status"] not in _NOT_WAITING
+        row["waiting"] = not drop_reason and row["status"] not in _NOT_WAITING
         row["document_number"] = document_number(row["document"])
 
 

@@ -41,26 +41,28 @@ _TOPICS = tuple(
 
 
 def _add_counts(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
-    """Add what the events say; a void one, and a decision without a count, say nothing."""
+    """Add each event's vote count; a void event, or a decision without a count, has none."""
     streams = [*{row["stream"] for row in rows}]
-    histories = reckoning_on(ledger, connection, among).histories(streams, undated=True)
+    histories = reckoning_on(ledger, connection, source).histories(streams, undated=True)
     valid = {r.position: r for history in histories.values() for r in standing(history)}
     for row in rows:
         row.update(members=None, level=None, present=None)
         if not (recorded := valid.get(row["event"])):
             continue
-        if isinstance(e := recorded.facts, AwardBallotRecorded):
-            row.update(vars(e))
-        elif count := e.ballot:
+        if isinstance(facts := recorded.facts, AwardBallotRecorded):
+            row.update(vars(facts))
+        elif count := facts.ballot:
             row.update(
                 voters="COUNCIL", members=count.members, in_writing=count.in_writing,
                 in_favour=count.votes_for, against=count.votes_against, blank=count.abstained,
                 needed=count.members // 2 + 1, met=count.carried,
             )  # fmt: skip
-        row.update(day=recorded.on, meeting=e.meeting and Meeting.part(e.meeting, "meeting"))
-        row["document_number"] = e.document and document_number(e.document.printed)
+        row.update(
+            day=recorded.on, meeting=facts.meeting and Meeting.part(facts.meeting, "meeting")
+        )
+        row["document_number"] = facts.document and document_number(facts.document.printed)
 
 
 BALLOTS = declare(

@@ -108,76 +108,95 @@ def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
 
     A resubmitted self-score yields only the criteria whose points differ from the previous one.
     """
-    own: dict[str, Decimal] = {}
-    decided = set[str]()
+    self_points: dict[str, Decimal] = {}
+    early_criteria = set[str]()
     postings = [*statement(history)]
     # A change keeps its row even if the self-score that introduced its criterion was voided.
-    posted = {(row.event.position, row.criterion) for row in postings}
+    posted_keys = {(row.event.position, row.criterion) for row in postings}
     if len(valid := standing(history)) < len(history):
-        for r, set_ in movements(history[0].stream, valid):
-            lost = (move for move in set_ if (r.position, move.criterion) not in posted)
-            yield from ((r, move, NOTHING) for move in lost if r.topic != _SUBMITTED)
+        for event, movements_made in movements(history[0].stream, valid):
+            unposted_moves = (
+                move
+                for move in movements_made
+                if (event.position, move.criterion) not in posted_keys
+            )
+            yield from (
+                (event, move, NOTHING) for move in unposted_moves if event.topic != _SUBMITTED
+            )
     for (_, code), (*rows,) in groupby(postings, lambda p: (p.event.position, p.criterion)):
         act = next(row for row in rows if row.kind != "REMAINDER")
         if code:
             move = LineMovement(act.layer, code, None if act.is_first else act.before, act.after)
             yield act.event, move, sum((row.amount for row in rows if row is not act), NOTHING)
-            own |= {code: act.after} if act.layer == "SELF" else {}
-            decided |= {code} if is_early(act.event.facts) else set()
+            self_points |= {code: act.after} if act.layer == "SELF" else {}
+            early_criteria |= {code} if is_early(act.event.facts) else set()
             continue
         moves = lines_set(act.event.facts)
-        for move in (move for move in moves if move.criterion not in decided):
-            if own and (before := own.get(move.criterion)) != move.after:
+        for move in (move for move in moves if move.criterion not in early_criteria):
+            if self_points and (before := self_points.get(move.criterion)) != move.after:
                 yield act.event, move._replace(before=before), NOTHING
-        own = {move.criterion: move.after for move in moves}
+        self_points = {move.criterion: move.after for move in moves}
 
 
 def _add_changes(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
     """Add the points, author and documents from the journal to rows of the `changes` feed.
 
     Only the part of a scorecard's history that its rows depend on is read.
     """
-    reprimanded = {r["stream"] for r in rows if r["reprimanded"] or r["topic"] in _BY_HISTORY}
-    whole = reprimanded | {row["stream"] for row in rows if row["corrected"]}
-    others = [*{row["stream"] for row in rows} - whole]
-    whole |= {stream for (stream,) in connection.execute(_EARLY, [others], prepare=False)}
-    resent = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - whole
-    first = dict.fromkeys(whole, 0)
-    for row in (row for row in rows if row["stream"] in resent):
+    reprimand_streams = {
+        row["stream"] for row in rows if row["reprimanded"] or row["topic"] in _BY_HISTORY
+    }
+    full_streams = reprimand_streams | {row["stream"] for row in rows if row["corrected"]}
+    others = [*{row["stream"] for row in rows} - full_streams]
+    full_streams |= {stream for (stream,) in connection.execute(_EARLY, [others], prepare=False)}
+    resent_streams = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - full_streams
+    first_positions = dict.fromkeys(full_streams, 0)
+    for row in (row for row in rows if row["stream"] in resent_streams):
         event: int = row["event"]
-        first[row["stream"]] = min(event, first.get(row["stream"], event))
-    single = {row["event"] for row in rows if row["stream"] not in first}
-    asked = [*single], [*first], [*first.values()], among.params["head"]
-    stored = connection.execute(_STORED, asked, binary=True, prepare=False).fetchall()
-    loaded = ledger.checked.events(connection, stored)
+        first_positions[row["stream"]] = min(event, first_positions.get(row["stream"], event))
+    single_events = {row["event"] for row in rows if row["stream"] not in first_positions}
+    params = (
+        [*single_events],
+        [*first_positions],
+        [*first_positions.values()],
+        source.params["head"],
+    )
+    stored_rows = connection.execute(_STORED, params, binary=True, prepare=False).fetchall()
+    loaded_events = ledger.checked.events(connection, stored_rows)
     ledger.checked.expect_undeleted(connection, [*{row["stream"] for row in rows}])
-    missing = {row["event"] for row in rows} - {event.position for event in loaded}
+    missing = {row["event"] for row in rows} - {event.position for event in loaded_events}
     ledger.checked.expect_present(connection, missing)
     changes: list[Change] = []
-    histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in first}
-    for recorded in loaded:
-        if recorded.position in single:
+    histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in first_positions}
+    for recorded in loaded_events:
+        if recorded.position in single_events:
             changes += [(recorded, move, NOTHING) for move in lines_set(recorded.facts)]
         else:
             histories[recorded.stream].append(recorded)
     for history in histories.values():
         changes += _changes(history)
-    moves = {(r.position, move.criterion): (move, remainder) for r, move, remainder in changes}
+    moves = {
+        (recorded.position, move.criterion): (move, remainder)
+        for recorded, move, remainder in changes
+    }
     events = {recorded.position: recorded for recorded, _, _ in changes}
-    versions = FactVersions(r for history in histories.values() for r in history)
-    of_events = {at: event_columns(ledger, r, versions.typed(r)) for at, r in events.items()}
-    read = reckoning_on(ledger, connection, among)
+    versions = FactVersions(recorded for history in histories.values() for recorded in history)
+    columns_by_event = {
+        position: event_columns(ledger, recorded, versions.typed(recorded))
+        for position, recorded in events.items()
+    }
+    reckoning = reckoning_on(ledger, connection, source)
     shares: dict[tuple[int, str], Shares] = {}
-    for stream in reprimanded:
-        shares |= _shares(read, histories[stream])
+    for stream in reprimand_streams:
+        shares |= _shares(reckoning, histories[stream])
     for row in rows:
         move, remainder = moves.get((row["event"], row["criterion"]), (None, NOTHING))
         row["to_points"] = move and move.after
         if move:
             before = None if move.before is None else move.before - remainder
-            row.update(of_events[row["event"]], from_points=before, layer=move.layer)
+            row.update(columns_by_event[row["event"]], from_points=before, layer=move.layer)
             row["difference"] = None if before is None else move.after - before
             row["amount"] = None if move.before is None else move.after - move.before
             row.update(remainder=remainder, reprimand_amount=None, other_reprimands=None)
@@ -196,9 +215,9 @@ def _shares(reckoning: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[
     for ground, account in accounts_on(card, papers).items():
         batch, code = places.get(ground) or ground.places[0]
         for criterion, course in account.course.items():
-            for (_, was), (at, lost) in pairwise([(0, NOTHING), *course.items()]):
-                if lost != was:
-                    shares[at, criterion][batch.rpartition("/")[2], code] = was - lost
+            for (_, loss_before), (position, loss) in pairwise([(0, NOTHING), *course.items()]):
+                if loss != loss_before:
+                    shares[position, criterion][batch.rpartition("/")[2], code] = loss_before - loss
     return shares
 
 
@@ -206,10 +225,17 @@ def _shares(reckoning: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[
 def _reprimands(reckoning: Reckoning, season: str) -> dict[str, list[Listed]]:
     """Return the reprimand documents by unit, from all seasons of this season's council."""
     seasons = reckoning.states(Season)
-    every = reckoning.below(ReprimandBatch.stream_prefix())
-    here = {code: s for code, s in seasons.items() if s.council == seasons[season].council}
+    batches = reckoning.below(ReprimandBatch.stream_prefix())
+    council_seasons = {
+        code: state for code, state in seasons.items() if state.council == seasons[season].council
+    }
     return listed(
-        {s: h for s, h in every.items() if ReprimandBatch.part(s, "season") in here}, here
+        {
+            stream: history
+            for stream, history in batches.items()
+            if ReprimandBatch.part(stream, "season") in council_seasons
+        },
+        council_seasons,
     )
 
 
@@ -234,12 +260,12 @@ def name_author(row: Selected) -> None:
 
 
 def event_columns(
-    ledger: Ledger, recorded: AnyRecorded, typed: AnyRecorded, unit: str = ""
+    ledger: Ledger, recorded: AnyRecorded, typed_version: AnyRecorded, unit: str = ""
 ) -> Selected:
     """Return the column values shared by all feed rows of one event, such as author and clause.
 
-    `typed` is the event's latest version that a person entered, as opposed to a replayed copy. For
-    a batch of reprimands, only the documents that name `unit` are listed.
+    `typed_version` is the event's latest version that a person entered, as opposed to a replayed
+    copy. For a batch of reprimands, only the documents that name `unit` are listed.
     """
     facts = vars(recorded.facts)
     papers = [facts["document"]] if facts.get("document") else facts.get("documents") or ()
@@ -252,7 +278,9 @@ def event_columns(
     corrects = recorded.corrects
     author = recorded.author
     body = recorded.whose
-    implied = Role.MEMBER.value if recorded.topic == _SUBMITTED and not facts["unsent"] else None
+    implied_role = (
+        Role.MEMBER.value if recorded.topic == _SUBMITTED and not facts["unsent"] else None
+    )
     return {
         "topic_name": type(recorded.facts).viet_name,
         "clause": clause,
@@ -261,10 +289,10 @@ def event_columns(
         "reprimand_batch": facts.get("reprimand", "").rpartition("/")[2] or None,
         "reprimand_code": facts.get("reprimand_code"),
         "author": body,
-        "author_role": author.role.value if body == author.body else implied,
+        "author_role": author.role.value if body == author.body else implied_role,
         "replaces": corrects.replaced[-1] if corrects and corrects.replaced else None,
-        "corrected_by": typed.corrects.by.body
-        if typed.corrects and typed.corrects.changes
+        "corrected_by": typed_version.corrects.by.body
+        if typed_version.corrects and typed_version.corrects.changes
         else None,
     }
 

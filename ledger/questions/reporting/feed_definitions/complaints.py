@@ -32,23 +32,24 @@ from ledger.rulebook.complaints import Instance
 
 
 def _add_courses(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
-    histories = reckoning_on(ledger, connection, among).histories([r["stream"] for r in rows])
+    """Add each complaint's stage, dates and outcome to its row."""
+    histories = reckoning_on(ledger, connection, source).histories([r["stream"] for r in rows])
     for row in rows:
         state = Complaint.folded(row["stream"], histories[row["stream"]])
         if not (state.courses and state.matter and state.matter.unit == row["unit"]):
             row["stage"] = None
             continue
-        received, last = state.courses[0].received_on, state.courses[-1]
-        ended = (
+        received_on, last = state.courses[0].received_on, state.courses[-1]
+        ended_on = (
             None if state.is_undecided else last.decided_on or last.refused_on or state.withdrawn_on
         )
         decision = next((r.facts for r in state.past if r.position == state.decided), None)
         row.update(
             stage=state.stage.value, is_open=state.is_undecided, instance=state.instance,
-            complainant=state.matter.complainant, received_on=received, ended_on=ended,
-            days=ended and max((ended - received).days, 0),
+            complainant=state.matter.complainant, received_on=received_on, ended_on=ended_on,
+            days=ended_on and max((ended_on - received_on).days, 0),
             found=decision and decision.found, effect=decision and decision.effect,
         )  # fmt: skip
 

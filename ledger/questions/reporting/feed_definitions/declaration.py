@@ -76,8 +76,8 @@ class Feed(NamedTuple):
 
     def position(self, row: Row) -> int:
         """Return the position of the event that last changed a row."""
-        at: int = row[self.columns.index("position")]
-        return at
+        position: int = row[self.columns.index("position")]
+        return position
 
     def is_deleted(self, row: Mapping[str, object]) -> bool:
         """Return whether a row is a tombstone, which marks its key as deleted."""
@@ -88,11 +88,14 @@ class Feed(NamedTuple):
         """Return (name column, code column, lookup function) for each column of display names."""
         codes = {column.name: column.codes for column in self.declared}
 
-        def fixed(of: str) -> Naming:
-            return lambda _, code: codes[of].get(code, code)
+        def declared_naming(code_column: str) -> Naming:
+            return lambda _, code: codes[code_column].get(code, code)
 
-        named = ((column.name, *column.names) for column in self.declared if column.names)
-        return [(name, of, naming or fixed(of)) for name, of, naming in named]
+        name_columns = ((column.name, *column.names) for column in self.declared if column.names)
+        return [
+            (name, code_column, naming or declared_naming(code_column))
+            for name, code_column, naming in name_columns
+        ]
 
     @property
     def tables(self) -> set[str]:

@@ -74,16 +74,16 @@ _AT_ONCE = 100
 
 
 def _add_facts(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
-    """Add what the events say; a void or replaced one says nothing."""
+    """Add the columns from each row's event; a void or replaced event makes a deleted row."""
     for start in range(0, len(rows), _AT_ONCE):
-        read = reckoning_on(ledger, connection, among)
-        some = rows[start : start + _AT_ONCE]
-        corrected = read.histories([*{row["stream"] for row in some if row["corrected"]}])
-        events = read.chosen({row["event"] for row in some if not row["corrected"]})
-        versions = FactVersions([*events, *(r for h in corrected.values() for r in h)], read)
-        for row in some:
+        reckoning = reckoning_on(ledger, connection, source)
+        batch = rows[start : start + _AT_ONCE]
+        histories = reckoning.histories([*{row["stream"] for row in batch if row["corrected"]}])
+        events = reckoning.chosen({row["event"] for row in batch if not row["corrected"]})
+        versions = FactVersions([*events, *(r for h in histories.values() for r in h)], reckoning)
+        for row in batch:
             recorded, kind = versions.events[row["event"]], row["kind"]
             if recorded.position in versions.voiders:
                 row["kind"] = None

@@ -77,9 +77,9 @@ UNITS = declare(
 
 
 def _add_leaders(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
-    clusters = reckoning_on(ledger, connection, among).states(Cluster)
+    clusters = reckoning_on(ledger, connection, source).states(Cluster)
     for row in (row for row in rows if row["kind"]):
         for role in VIET_LEADS:
             unit = clusters[row["cluster"]].holder(role, row["ends_on"], row["season"])

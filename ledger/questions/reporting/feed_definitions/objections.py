@@ -1,4 +1,4 @@
-"""The feeds of what speaks against points: `disagreements` and `reprimands`."""
+"""The feeds `disagreements` (disputed points) and `reprimands` (documents that cost points)."""
 
 # ruff: noqa: S608 — our own text
 
@@ -48,20 +48,21 @@ from ledger.questions.scoring.reprimands import reprimands_in
 
 
 def _add_endings(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
-    read = reckoning_on(ledger, connection, among)
+    """Add how and when each disagreement ended, and the points that it gave back."""
+    reckoning = reckoning_on(ledger, connection, source)
     live = [row for row in rows if row["stage"]]
-    histories = read.histories([*{stream for row in live for stream in row["on_line"]}])
+    histories = reckoning.histories([*{stream for row in live for stream in row["on_line"]}])
     states = {stream: Dispute.folded(stream, history) for stream, history in histories.items()}
     for row in live:
         stream = Dispute.stream_id(row["season"], row["code"])
-        ending, on, *_ = ending_of(read, states[stream])
-        returned = points_returned(read, (states[other] for other in row["on_line"]))
+        ending, on, *_ = ending_of(reckoning, states[stream])
+        refunds = points_returned(reckoning, (states[other] for other in row["on_line"]))
         row.update(
             ending=ending, ended_on=on, days=on and max((on - row["raised_on"]).days, 0),
             outcome=row["outcome"] if row["outcome"] == ending else None,
-            points_returned=returned.get(stream),
+            points_returned=refunds.get(stream),
         )  # fmt: skip
 
 
@@ -147,21 +148,23 @@ DISAGREEMENTS = declare(
 
 
 def _add_costs(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
     """Add each document's state and points."""
     live = {(r["season"], r["batch"], r["code"], r["unit"]): r for r in rows if r["kind"]}
     for season in {season for season, *_ in live}:
-        read = reckoning_on(ledger, connection, among)
-        for view in reprimands_in(read, season, {unit for of, *_, unit in live if of == season}):
-            applied = None if view.duplicate_of else view.application
+        reckoning = reckoning_on(ledger, connection, source)
+        for view in reprimands_in(
+            reckoning, season, {unit for year, *_, unit in live if year == season}
+        ):
+            application = None if view.duplicate_of else view.application
             if view.season == season and (
                 row := live.get((season, view.batch, view.code, view.unit))
             ):
                 row.update(
                     document_number=document_number(row["printed"], row["number"], row["symbol"]),
                     issuer=view.document.issuer, state=view.state, belongs_to=view.belongs_to,
-                    deducted_by=applied and applied.by,
+                    deducted_by=application and application.by,
                     points_lost=view.points_lost, points_returned=view.points_returned,
                     points_least=view.points_least, points_most=view.points_most,
                 )  # fmt: skip

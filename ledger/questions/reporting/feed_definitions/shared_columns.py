@@ -53,7 +53,7 @@ def criterion_name(code: str) -> str:
 
 
 def document_number(
-    printed: str | None, serial: str | None = None, symbol: str | None = None
+    title: str | None, serial: str | None = None, symbol: str | None = None
 ) -> str | None:
     """Return a document's number and symbol, without the free text around them.
 
@@ -64,8 +64,8 @@ def document_number(
     >>> document_number("Công văn", "12", "UBND-VP")
     '12/UBND-VP'
     """
-    found = _NUMBER.search(printed or "") or _NUMBER.search(f"{serial}/{symbol or ''}")
-    return found[0] if found else None
+    match = _NUMBER.search(title or "") or _NUMBER.search(f"{serial}/{symbol or ''}")
+    return match[0] if match else None
 
 
 OF_SEASON = (

@@ -18,9 +18,9 @@ from ledger.ledger import Ledger
 from ledger.projections.past import Stood
 
 
-def reckoning_on(ledger: Ledger, connection: Connection[Any], among: Stood) -> Reckoning:
+def reckoning_on(ledger: Ledger, connection: Connection[Any], source: Stood) -> Reckoning:
     """Return the events up to a feed's point in time, always without their erasable parts."""
-    cut = Cut(among.params["head"], among.params["valid_on"])
+    cut = Cut(source.params["head"], source.params["valid_on"])
     snapshot = _Snapshot(connection, ledger.checked, cut.position)
     return Reckoning(cast("Journal", snapshot), ledger.regulations, cut)
 
