@@ -106,14 +106,15 @@ def _of_its_time(dossier: Dossier, one: Duty) -> bool:
 
 def _reminded(one: Duty, reminders: Sequence[Recorded[Reminded]]) -> Duty:
     """Return a duty with the reminders that named it, as a whole or by its kind."""
-    named = one.names
-    of_it = tuple(
-        r.position
-        for r in reminders
-        if r.facts.duty in named
-        and (r.facts.whole_cluster or one.unit is None or one.unit in r.facts.units)
-    )
-    return replace(one, reminded_by=of_it) if of_it else one
+    duty_names = one.names
+
+    def applies(facts: Reminded) -> bool:
+        return facts.duty in duty_names and (
+            facts.whole_cluster or one.unit is None or one.unit in facts.units
+        )
+
+    positions = tuple(reminder.position for reminder in reminders if applies(reminder.facts))
+    return replace(one, reminded_by=positions) if positions else one
 
 
 def must_be_named(named: str, known: Sequence[Duty], *, under: str) -> None:
@@ -180,14 +181,20 @@ def leadership(dossier: Dossier) -> Iterator[Duty]:
     for role, name in VIET_LEADS.items():
         if role == "DEPUTY" and not shipped:
             continue
-        terms = [
-            r for r in dossier.of(LeadershipAssigned, "cluster")
-            if r.facts.role == role and r.facts.season in {None, dossier.code}
-            and r.facts.from_day <= dossier.ends_on and r.facts.to_day >= dossier.starts_on
-        ]  # fmt: skip
+        assignments = dossier.of(LeadershipAssigned, "cluster")
+        terms = [r for r in assignments if r.facts.role == role and _is_in_season(r.facts, dossier)]
         done = done_by(terms, lambda e: max(e.from_day, first))
         title = phrase("Phân công {role}", role=phrase(name))
         yield duty(dossier, f"LEADERSHIP_{role}", title, clause, owed, when, done)
+
+
+def _is_in_season(term: LeadershipAssigned, dossier: Dossier) -> bool:
+    """Return whether a term of office overlaps the season, and is not for another season."""
+    return (
+        term.season in {None, dossier.code}
+        and term.from_day <= dossier.ends_on
+        and term.to_day >= dossier.starts_on
+    )
 
 
 def conferences(dossier: Dossier) -> Iterator[Duty]:
@@ -449,9 +456,8 @@ def results(dossier: Dossier) -> Iterator[Duty]:
     }
     council = {unit: [r for r in notices[unit] if _to_council(r)] for unit in members}
     if clause := dossier.notice_clause:
-        lead = (
-            None if dossier.rules.is_shipped else dossier.rules.lead("NOTICE")
-        )  # theirs names two duties
+        # The name in the shipped regulations covers two duties.
+        lead = None if dossier.rules.is_shipped else dossier.rules.lead("NOTICE")
         name = lead.name if lead else phrase("Thông báo kết quả rà soát tới đơn vị thành viên")
         for unit in members:
             done = done_by(
@@ -506,13 +512,21 @@ def next_year(dossier: Dossier) -> Iterator[Duty]:
         return
     conference = dossier.conference
     day = dossier.day_of("YEAREND", conference)
+
+    def is_for_next_year(event: Recorded[LeadershipIntroduced]) -> bool:
+        return (
+            event.facts.season != dossier.code
+            and dossier.starts_on <= event.on
+            and conference is not None
+            and event.facts.meeting in {None, conference.stream}
+        )
+
     for role, name in VIET_LEADS.items():
         introduced = [
-            r for r in dossier.of(LeadershipIntroduced, "cluster")
-            if r.facts.role == role and r.facts.season != dossier.code
-            and dossier.starts_on <= r.on and conference is not None
-            and r.facts.meeting in {None, conference.stream}
-        ]  # fmt: skip
+            event
+            for event in dossier.of(LeadershipIntroduced, "cluster")
+            if event.facts.role == role and is_for_next_year(event)
+        ]
         title = phrase("Giới thiệu {role} năm sau tại hội nghị tổng kết", role=phrase(name))
         yield duty(
             dossier, f"NEXT_{role}", title, clause,
@@ -548,7 +562,8 @@ def verification(dossier: Dossier) -> Iterator[Duty]:
 
 def award_files(dossier: Dossier) -> Iterator[Duty]:
     """The file of each unit that is up for an award, where the regulation sets a day for it."""
-    deadline, when = dossier.deadline("FILE"), dossier.due("FILE")
+    deadline = dossier.deadline("FILE")
+    when = dossier.due("FILE")
     if deadline is None or when is None:
         return
     for unit in dict.fromkeys(place.unit for place in dossier.members):

@@ -186,7 +186,8 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
 
     By B.III.1.1, A.II.2.1.c, B.II.3 and B.III.3.
     """
-    guided, histories = guidance_of(dossier), _awards(dossier)
+    guided = guidance_of(dossier)
+    histories = _awards(dossier)
     firsts: dict[str, AnyRecorded] = {}
     for r in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
         for step in steps_in([r]):
@@ -214,14 +215,15 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
             cases = (
                 case_of_award(state, lv, guided) for lv in dossier.rules.in_order(state.levels)
             )
-            now = {
-                (case.level, c.code): (recorded, case, c.code)
-                for case in cases
-                for c in contradictions(case, dossier.rules)
-                if c.code not in _TOLD_APART
-                if c.code != "NOT_NOMINATED"
-                or not was_nominated(history[:n], case.level, dossier.rules)
-            }
+            now: dict[tuple[Level, str], _Gap] = {}
+            for case in cases:
+                for fault in contradictions(case, dossier.rules):
+                    is_skipped = fault.code in _TOLD_APART or (
+                        fault.code == "NOT_NOMINATED"
+                        and was_nominated(history[:n], case.level, dossier.rules)
+                    )
+                    if not is_skipped:
+                        now[case.level, fault.code] = recorded, case, fault.code
             for key in [k for k in open_ if k not in now]:
                 yield told(open_.pop(key), recorded)
             for key, gap in now.items():
