@@ -280,7 +280,7 @@ def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:
         )
 
 
-def _remainder_rows(card: Sequence[AnyRecorded]) -> list[tuple[str, Decimal, Decimal]]:
+def _remainder_rows(card: Sequence[AnyRecorded]) -> list[tuple[str | None, Decimal, Decimal]]:
     return [
         (posting.criterion, posting.before, posting.after)
         for posting in statement(card)

@@ -85,9 +85,11 @@ def step_verdict(
     desk: ActContext, season: str, unit: str, level: Level, *, nominates: bool = False
 ) -> StepVerdict:
     """Return the verdicts for a nomination, proposal or decision."""
-    histories, on = histories_about(desk, season, unit), desk.mandate.on
-    award, rules = desk.ledger.state(Award, season, unit), desk.scope.rules
-    read, higher = {**versions(histories), award.stream: award.version}, level
+    histories = histories_about(desk, season, unit)
+    on, rules = desk.mandate.on, desk.scope.rules
+    award = desk.ledger.state(Award, season, unit)
+    read = {**versions(histories), award.stream: award.version}
+    higher = level
 
     def without(events: Sequence[AnyRecorded]) -> Relied:
         of = case_without(histories, award, on, events)
@@ -124,7 +126,8 @@ def _lowering(
     day: date | None = None,
 ) -> Lowering | None:
     """Return how the placing lowers a unit with its `own` histories; `read` gets the rivals'."""
-    season, year = award.code(1), desk.ledger.state(Season, award.code(1))
+    season = award.code(1)
+    year = desk.ledger.state(Season, season)
     for cluster in desk.ledger.states(Cluster).values():
         members = places(cluster, year, day)
         if cluster.council == year.council and (award.code(2), None) in members:
@@ -181,7 +184,8 @@ def flags_after(
     if not granted:
         return flags, reliance
     of_acts = desk.ledger.journal.histories([act.stream for act in acts])
-    reliance, made = versions(of_acts) | reliance, imagined(desk, acts)
+    reliance = versions(of_acts) | reliance
+    made = imagined(desk, acts)
     # Lines that a void recomputes have earlier days, but an award is in doubt only from the void.
     voids = {r.position for r in made if isinstance(r.facts, EnteredInError)}
     recomputed = {r.stream for r in made if getattr(r.facts, "because_of", None) in voids}
@@ -221,12 +225,18 @@ def _flags(
     desk: ActContext, award: Award, before: Histories, steps: Iterable[_Step], read: dict[str, int]
 ) -> Iterator[Act[Award]]:
     """Yield the flags on one unit's granted awards, for each step that changes their verdict."""
-    season, unit, today = award.code(1), award.code(2), desk.ledger.today()
+    season = award.code(1)
+    unit = award.code(2)
+    today = desk.ledger.today()
     history = desk.ledger.journal.history(award.stream)
-    days, after, flagged = {r.position: min(r.on, today) for r in history}, before, set[Level]()
+    days = {r.position: min(r.on, today) for r in history}
+    after = before
+    flagged = set[Level]()
     for because, made, on in steps:
-        was, after = case_of(season, unit, after, on), with_events(before, made)
-        now, cause = case_of(season, unit, after, on), CAUSES[kind_of(made[because].stream)]
+        was = case_of(season, unit, after, on)
+        after = with_events(before, made)
+        now = case_of(season, unit, after, on)
+        cause = CAUSES[kind_of(made[because].stream)]
         rules = desk.ledger.regulations.by_id(now.regulation)
         card = after[Scorecard.stream_id(season, unit)]
         left = Award.folded(

@@ -474,13 +474,11 @@ def flag_review(
     `because_of` is that event's position. It must concern the unit and come after the grant.
     """
     must_be_award(desk, level)
-    about = {
-        event.position: event.stands_at if carried_from(event) else event.position
-        for stream, history in histories_about(desk, season, unit).items()
-        if not PartyRating.owns(stream)
-        or any(unit in recorded.facts.concerns() for recorded in history)
-        for event in history
-    }
+    about = {}
+    for stream, history in histories_about(desk, season, unit).items():
+        if not PartyRating.owns(stream) or any(unit in event.facts.concerns() for event in history):
+            for event in history:
+                about[event.position] = event.stands_at if carried_from(event) else event.position
     verdict, relies_on = verdict_now(desk, season, unit, level)
 
     def decision(award: Award) -> AwardReviewFlagged:
@@ -531,7 +529,8 @@ def close_review(
     ruling cancels the grant cannot be closed this way.
     """
     rules, role = rules_of_recorded(desk, season, unit, level), desk.mandate.by.role
-    award, read = desk.ledger.state(Award, season, unit), dict[str, int]()
+    award = desk.ledger.state(Award, season, unit)
+    read: dict[str, int] = {}
     lost = lost_places(desk.ledger.reckoning(), season, desk.scope.cluster or "")
     is_lost = any((one.unit, one.level) == (unit, level) for one in lost)
     if complaint or role in _GRANTORS or not (is_lost or award.is_flagged(level)):
@@ -541,7 +540,8 @@ def close_review(
         if role in _GRANTORS and not (meant and role == award.decisions[level].authority):
             raise NotAllowed("cấp đã tặng chỉ ghi việc sửa đổi quyết định của mình sau khiếu nại")
         if amended := next((one.complaint for one in meant if one.may_stay), None):
-            complaint, read = amended, {s.stream: s.version for s in (award, complaints[amended])}
+            complaint = amended
+            read = {state.stream: state.version for state in (award, complaints[amended])}
         elif meant or complaint:
             says = "chỉ giữ được khen thưởng khi khiếu nại được giải quyết theo hướng sửa đổi"
             desk.faults.add(Refused(says, field="complaint"))

@@ -70,17 +70,18 @@ def _naming_others(
 ) -> Receipt:
     """Add to the receipt of a step on one inspection which others still defer the unit's awards."""
     record = desk.ledger.state(Conduct, season, unit)
-    notices = (
-        both(
-            f"Đơn vị {unit} còn cuộc {other.code} của {other.body} từ {viet_day(other.opened_on)} "
-            f"chưa {'khắc phục xong' if other.awaits_remediation else 'có kết luận'}; "
-            f"nếu ghi trùng thì bỏ sự kiện số {other.positions[0]} ở «Sửa sai»",
-            f"Inspection {other.code} of {unit} is still open. If it was entered twice, void event "
-            f"{other.positions[0]}.",
-        )
-        for other in record.inspections.values()
-        if other.code != inspection and other.counts and other.may_be_excepted
-    )
+    notices = []
+    for other in record.inspections.values():
+        if other.code != inspection and other.counts and other.may_be_excepted:
+            pending = "khắc phục xong" if other.awaits_remediation else "có kết luận"
+            notice = both(
+                f"Đơn vị {unit} còn cuộc {other.code} của {other.body} "
+                f"từ {viet_day(other.opened_on)} chưa {pending}; "
+                f"nếu ghi trùng thì bỏ sự kiện số {other.positions[0]} ở «Sửa sai»",
+                f"Inspection {other.code} of {unit} is still open. If it was entered twice, void "
+                f"event {other.positions[0]}.",
+            )
+            notices.append(notice)
     return receipt._replace(notices=(*receipt.notices, *notices))
 
 
@@ -110,6 +111,7 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Record that a body began an inspection, a check or an audit of the unit."""
     named_in_words(desk, body, "body", under=DEFERRAL)
+    first_day = opened_on or desk.mandate.on
     twins = [
         both(
             f"Đã có cuộc {other.code} của {other.body} từ cùng ngày {viet_day(other.opened_on)}; "
@@ -118,8 +120,9 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
             "this event.",
         )
         for other in desk.state(Conduct, Conduct.stream_id(season, unit)).inspections.values()
-        if other.counts and other.opened_on == (opened_on or desk.mandate.on)
-        if fold_marks(other.body) == fold_marks(body)
+        if other.counts
+        and other.opened_on == first_day
+        and fold_marks(other.body) == fold_marks(body)
     ]
     receipt = on_record(
         desk,
@@ -129,7 +132,7 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
             code,
             body=body,
             signs_of_violation=signs_of_violation,
-            opened_on=opened_on or desk.mandate.on,
+            opened_on=first_day,
             kind=kind,
             document=document,
             subject=subject,

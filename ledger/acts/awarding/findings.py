@@ -265,7 +265,8 @@ def attribute(
     """
     registered_units(desk, [to], "to")
     records = dict(records_of(desk, season, unit, code))
-    (own, history), other = next(iter(records.items())), CONDUCT.format(season=season, unit=to)
+    own, history = next(iter(records.items()))
+    other = CONDUCT.format(season=season, unit=to)
     if other not in records:
         records |= desk.ledger.journal.histories([other])
     acts: list[Act[Any]] = [

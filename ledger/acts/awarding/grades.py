@@ -108,7 +108,8 @@ def _record(
     if desk.scope.cluster is None:
         says = f"đơn vị không thuộc cụm, khối nào trong năm thi đua {season}"
         raise Refused(says, under=clause_about("cluster.members"), field="unit")
-    session, relies_on = council_meeting(desk, season, meeting), dict[str, int]()
+    session = council_meeting(desk, season, meeting)
+    relies_on: dict[str, int] = {}
     for line in lines:  # read before the grades are worked out, so that no later change is missed
         relies_on = versions(histories_about(desk, season, line.unit)) | relies_on
     day = desk.mandate.on if desk.mandate.dated else None

@@ -98,7 +98,8 @@ def decide_tie(
 
 def _of_council(desk: Desk, clusters: Iterable[str]) -> None:
     """Refuse clusters that do not exist or belong to another council."""
-    listed, faults = list(clusters), Faults()
+    listed = list(clusters)
+    faults = Faults()
     known = desk.states(Cluster, [Cluster.stream_id(code) for code in dict.fromkeys(listed)])
     here = {c.code(1) for c in known if c.council == desk.scope.council}
     for n, code in enumerate(listed):

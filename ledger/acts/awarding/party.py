@@ -260,7 +260,9 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
             )
         )
         covered_from = None  # so that the rows are checked too
-    whole, codes, days = Combined(desk), NewCodes(desk.ledger), list[date]()
+    whole = Combined(desk)
+    codes = NewCodes(desk.ledger)
+    days: list[date] = []
     manager = rated_by_body or desk.mandate.on_behalf_of or desk.mandate.by.body
     rated: dict[int, RatedOrganisation] = {}
     first: dict[str, RatedUnit] = {}
@@ -290,15 +292,19 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     with whole.part() as part:
         _all(part, season, rated, paper)
     receipt = whole.record()
-    notices = (
+    return receipt._replace(notices=(*receipt.notices, *_coverage_notices(days)))
+
+
+def _coverage_notices(first_days: list[date]) -> list[str]:
+    """Return a notice for each day from which newly registered organisations cover their units."""
+    return [
         both(
-            f"{many} tổ chức đảng mới được tính cho đơn vị từ ngày {viet_day(first_day)}: "
+            f"{count} tổ chức đảng mới được tính cho đơn vị từ ngày {viet_day(first_day)}: "
             "văn bản xếp loại không nêu ngày này",
             f"New party organisations are assumed to cover their units from {first_day}.",
         )
-        for first_day, many in Counter(days).items()
-    )
-    return receipt._replace(notices=(*receipt.notices, *notices))
+        for first_day, count in Counter(first_days).items()
+    ]
 
 
 def _own_organisation(

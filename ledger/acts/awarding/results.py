@@ -148,7 +148,8 @@ def record(
     registered_units(desk, [line.unit for line in lines], "lines")
     _expect_own(desk, (line.unit for line in lines))
     listed = ResultList(desk.ledger, desk.mandate.on)
-    acts, again = list[Act[UnitResults]](), list[str]()
+    acts: list[Act[UnitResults]] = []
+    again: list[str] = []
     for n, line in enumerate(lines):
         paper = line.document or (None if line.kind == "NOTHING" else document)
         with desk.faults.at("lines", n):

@@ -31,12 +31,12 @@ def records_of(desk: Desk, season: str, unit: str, code: str) -> Records:
     own = Conduct.stream_id(season, unit)
     streams = {own, *desk.ledger.journal.streams(Conduct.stream_prefix(season))}
     histories = desk.ledger.journal.histories(sorted(streams))
-    links = [
-        {stream, *(Conduct.stream_id(season, u) for u in recorded.facts.concerns())}
-        for stream, history in histories.items()
-        for recorded in history
-        if isinstance(recorded.facts, ConductAttributed) and recorded.facts.code == code
-    ]
+    links = []
+    for stream, history in histories.items():
+        for event in history:
+            if isinstance(event.facts, ConductAttributed) and event.facts.code == code:
+                units = event.facts.concerns()
+                links.append({stream, *(Conduct.stream_id(season, other) for other in units)})
     linked = {own}
     while more := set[str]().union(*(link for link in links if link & linked)) - linked:
         linked |= more
@@ -117,7 +117,8 @@ def missed(
         first = after[_first(records, began)]
         lacking[stream] = _difference(desk, code, began, first, after[stream], reason)
     for stream in declared:
-        began, last = _beginning(after[stream], code), _attribution(after[stream], code)
+        began = _beginning(after[stream], code)
+        last = _attribution(after[stream], code)
         if began is None or last is None or stream != _first(records, began):
             continue
         to = stream.rpartition("/")[0] + f"/{last.facts.after}"

@@ -61,7 +61,8 @@ def make(
         raise Refused(
             f"chưa có phiếu chấm điểm của đơn vị {about} trong năm {season}", field="unit"
         )
-    reckoning, today = ledger.reckoning(), ledger.today()
+    reckoning = ledger.reckoning()
+    today = ledger.today()
     story = story_of(
         reckoning,
         season,

@@ -169,7 +169,8 @@ def naming(desk: Desk, council: str, persons: Sequence[NamedMember]) -> Naming:
     desk.faults.once((one.member for one in persons), under=None, field="persons")
     changed, writes = [], []
     for n, one in enumerate(persons):
-        held, at = stored.get(one.member), ("persons", n, "name")
+        held = stored.get(one.member)
+        at = ("persons", n, "name")
         if held is None:
             desk.faults.check(one.name, "phải ghi họ và tên", path=at)
         elif held.name is None:

@@ -76,16 +76,7 @@ def issue(
     With `taken_from` and `digest`, another office's file is taken over: the office's own names
     stand in for those of the file, and it replaces only what was taken over before.
     """
-    if digest and (says := other_digest(text.encode(errors="surrogatepass"), digest)):
-        desk.faults.add(Refused(says, field="digest"))
-    desk.faults.check(
-        bool(digest or not taken_from), "phải ghi mã kiểm mà nơi ban hành đã báo", field="digest"
-    )
-    desk.faults.check(
-        bool(taken_from or not (digest or own_names)),
-        "phải ghi tiếp nhận từ đâu",
-        field="taken_from",
-    )
+    _check_takeover(desk, text, digest, taken_from, own_names)
     checked = check(text)
     wrong = [f"dòng {f.line}: {f.says}" if f.line else f.says for f in checked.faults]
     for says in wrong:
@@ -118,6 +109,22 @@ def issue(
         relies_on={replaced.stream: replaced.version} if replaced else None,
     )
     return receipt._replace(notices=(*receipt.notices, *notices))
+
+
+def _check_takeover(
+    desk: Desk, text: str, digest: str | None, taken_from: str | None, own_names: OwnNames | None
+) -> None:
+    """Add errors unless another office's file comes with its origin and a matching digest."""
+    if digest and (says := other_digest(text.encode(errors="surrogatepass"), digest)):
+        desk.faults.add(Refused(says, field="digest"))
+    desk.faults.check(
+        bool(digest or not taken_from), "phải ghi mã kiểm mà nơi ban hành đã báo", field="digest"
+    )
+    desk.faults.check(
+        bool(taken_from or not (digest or own_names)),
+        "phải ghi tiếp nhận từ đâu",
+        field="taken_from",
+    )
 
 
 def other_digest(file: bytes, digest: str) -> str | None:

@@ -193,7 +193,9 @@ def _sides(
     under: str | None,
 ) -> None:
     """Refuse contradictions about which organisations are new, end, or continue."""
-    old, heirs, faults = given_by(transfers), taken_by(transfers), desk.faults
+    old = given_by(transfers)
+    heirs = taken_by(transfers)
+    faults = desk.faults
     faults.once(new, field="new")
     for n, code in enumerate(new):
         faults.check(
@@ -231,7 +233,8 @@ def _acts[S: Unit | Body](
     paper: DocumentRef,
 ) -> tuple[list[Act[S]], dict[str, int]]:
     """Return the act on each stream concerned, predecessors first, and the versions relied on."""
-    given, taken_over = given_by(transfers), taken_by(transfers)
+    given = given_by(transfers)
+    taken_over = taken_by(transfers)
     relies_on: dict[str, int] = {}
     for n, code in enumerate(starts):
         with desk.faults.at("new", n):

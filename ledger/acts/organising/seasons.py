@@ -67,7 +67,8 @@ def open_season(
     chosen = _to_adopt(desk, regulation, council)
 
     def open_and_adopt(season: Season) -> list[SeasonOpened | RegulationAdopted]:
-        opened, first = opening(season), max(starts_on, chosen.rules.valid_from)
+        opened = opening(season)
+        first = max(starts_on, chosen.rules.valid_from)
         if first > ends_on:
             says = both(
                 f"quy định {regulation} chỉ dùng từ ngày {viet_day(first)}, sau năm thi đua này",
