@@ -85,8 +85,8 @@ def know(ledger: Ledger, account: str, before: str = "") -> str:
 
 def counted_as(ledger: Ledger, name: str, browser: str) -> str:
     """Return what tries for a name are counted by: apart, from a browser that knows the account."""
-    known = ledger.rows(_KNOWN, (_hash(browser), name))
-    return f"{name}\n{browser}" if known else name
+    known_browsers = ledger.rows(_KNOWN, (_hash(browser), name))
+    return f"{name}\n{browser}" if known_browsers else name
 
 
 def _hash(name: str) -> bytes:

@@ -141,17 +141,17 @@ def invite(ledger: Ledger, person: str, *, by: Actor, phone_lost: bool = False) 
     account of a ledger also ends every session: until then, anybody may have been anybody.
     NotAllowed: only an ADMIN may. Refused: the ledger knows no such person.
     """
-    first = not ever_linked(ledger)
+    is_first = not ever_linked(ledger)
     earlier = own(ledger, person)
     email = email_of(ledger, person)
     id = secrets.token_hex(16)  # noqa: A001 — the word that fits
     # The link comes first, so that the last administrator is never without an account. One that an
     # interrupted invitation left behind ends with the others.
-    ending = _ids_of(ledger, person)
+    old_accounts = _ids_of(ledger, person)
     _put(ledger, "account.link", person, by, account=id)
-    code_key, code_step = _stored_codes(ledger, ending)
+    code_key, code_step = _stored_codes(ledger, old_accounts)
     about_codes = _CODES_STAY if code_key else ""
-    if code_key and (phone_lost or _decrypted(ledger, code_key) is None):
+    if code_key and (phone_lost or _decrypt_key(ledger, code_key) is None):
         code_key, code_step, about_codes = None, 0, _PHONE_LOST if phone_lost else _KEY_LOST
     secret = secrets.token_urlsafe(32)
     # The new account has the codes before the old one ends, so a crash cannot switch them off.
@@ -160,11 +160,11 @@ def invite(ledger: Ledger, person: str, *, by: Actor, phone_lost: bool = False) 
         row = connection.execute(_INVITE, (id, _hash(secret), code_key, code_step)).fetchone()
     if row is None:
         raise RuntimeError("an invitation was not stored")
-    for account in ending:
+    for account in old_accounts:
         _put(ledger, "account.unlink", person, by, account=account)
     if earlier:
         ledger.execute(_SET_NAME, (earlier.name, id))
-    if first:
+    if is_first:
         sessions.end_all(ledger)
     return Invitation(person, secret, row[0], about_codes)
 
@@ -174,11 +174,15 @@ def invitations_for(
 ) -> tuple[list[Invitation], list[Write]]:
     """Return invitations to the accounts of new persons, and the rows to write with their links."""
     until = datetime.now(UTC) + timedelta(days=INVITED_DAYS)
-    made = [Invitation(account.person, secrets.token_urlsafe(32), until) for account in accounts]
-    linked = columns((*account, addresses.get(account.person) or None) for account in accounts)
+    invitations = [
+        Invitation(account.person, secrets.token_urlsafe(32), until) for account in accounts
+    ]
+    link_columns = columns(
+        (*account, addresses.get(account.person) or None) for account in accounts
+    )
     ids = [a.subject for a in accounts]
-    hashes = [_hash(one.secret) for one in made]
-    return made, [(_LINK_ALL, linked), (_INVITE_ALL, (until, ids, hashes))]
+    hashes = [_hash(invitation.secret) for invitation in invitations]
+    return invitations, [(_LINK_ALL, link_columns), (_INVITE_ALL, (until, ids, hashes))]
 
 
 def unreachable(address: str) -> str:
@@ -203,8 +207,8 @@ def unreachable(address: str) -> str:
 
 def invited_person(ledger: Ledger, account: LocalAccount) -> str:
     """Return whom an invitation is for; nobody if its account has ended."""
-    linked = account_of(ledger, LOCAL, account.id)
-    return linked.person if linked else ""
+    link = account_of(ledger, LOCAL, account.id)
+    return link.person if link else ""
 
 
 def invited(ledger: Ledger, secret: str) -> LocalAccount | None:
@@ -230,9 +234,9 @@ def accept(
     one-time code is wrong. TooSoon: too many codes were tried.
     """
     faults = Faults()
-    chosen = known_as(name)
+    login = known_as(name)
     email = email.strip()
-    _check_chosen(faults, chosen, password, again, email)
+    _check_credentials(faults, login, password, again, email)
     faults.refuse()
     if (guest := invited(ledger, secret)) is None:
         return None
@@ -243,10 +247,10 @@ def accept(
         is_right = step is not None and _first_use(ledger, guest.id, step)
         faults.check(is_right, "không đúng hoặc đã dùng: hãy nhập mã mới", field="code")
         faults.refuse()
-    stored = passwords.hashed(password)
+    password_hash = passwords.hashed(password)
     with ledger.glancing() as connection:
         try:
-            row = connection.execute(_ACCEPT, (chosen, stored, _hash(secret))).fetchone()
+            row = connection.execute(_ACCEPT, (login, password_hash, _hash(secret))).fetchone()
         except UniqueViolation:
             faults.check(sound=False, says="đã có người dùng tên này", field="name")
             faults.refuse()
@@ -264,25 +268,27 @@ def with_password(
 
     Refused: with the faults given, and all that is wrong with the name, password or address.
     """
-    chosen = known_as(name)
+    login = known_as(name)
     email = email.strip()
-    _check_chosen(faults, chosen, password, again, email)
+    _check_credentials(faults, login, password, again, email)
     faults.refuse()
     account = IssuerAccount.new(LOCAL, secrets.token_hex(16), person)
     return account.mark, [
         (_LINK_ALL, columns([(*account, email or None)])),
-        (_READY, (account.subject, chosen, passwords.hashed(password))),
+        (_READY, (account.subject, login, passwords.hashed(password))),
     ]
 
 
-def _check_chosen(faults: Faults, name: str, password: str, again: str, email: str) -> None:
+def _check_credentials(
+    faults: Faults, name: str, password: str, repetition: str, email: str
+) -> None:
     faults.check(
         len(name) in NAME_LENGTHS and name.isprintable(),
         f"cần từ {NAME_LENGTHS[0]} đến {NAME_LENGTHS[-1]} ký tự",
         field="name",
     )
     _check_email(faults, email)
-    passwords.check_new(faults, password, again, name)
+    passwords.check_new(faults, password, repetition, name)
 
 
 def signed_in(
@@ -298,32 +304,32 @@ def signed_in(
 
     `browser` is what a browser holds of its last sign-in. TooSoon: too many were tried.
     """
-    known = known_as(name)
-    counted = guesses.counted_as(ledger, known, browser)
-    guesses.count(ledger, counted)
-    row = ledger.row(_BY_NAME, (known,))
-    id, stored, key = row or ("", None, None)  # noqa: A001 — the word that fits
-    right = passwords.matches(stored, password)
+    login = known_as(name)
+    guess_key = guesses.counted_as(ledger, login, browser)
+    guesses.count(ledger, guess_key)
+    row = ledger.row(_BY_NAME, (login,))
+    id, password_hash, key = row or ("", None, None)  # noqa: A001 — the word that fits
+    is_right = passwords.matches(password_hash, password)
     step = _step_of(ledger, key, code, clock()) if key else 0
-    if not right or step is None or (key and not _first_use(ledger, id, step)):
+    if not is_right or step is None or (key and not _first_use(ledger, id, step)):
         return None
     account = account_of(ledger, LOCAL, id)
     if account is None:
         return None
-    guesses.forget(ledger, counted)
+    guesses.forget(ledger, guess_key)
     return SignedIn(account.person, guesses.know(ledger, id, browser))
 
 
-def person_called(ledger: Ledger, given: str) -> str:
+def person_called(ledger: Ledger, code_or_login: str) -> str:
     """Return the person with a code or a login; the text itself if there is none.
 
     A code comes first, because people choose their logins and might choose another's code.
     """
-    if is_known(ledger, given):
-        return given
-    row = ledger.row(_BY_NAME, (known_as(given),))
+    if is_known(ledger, code_or_login):
+        return code_or_login
+    row = ledger.row(_BY_NAME, (known_as(code_or_login),))
     account = account_of(ledger, LOCAL, row[0]) if row else None
-    return account.person if account else given
+    return account.person if account else code_or_login
 
 
 def in_use(ledger: Ledger) -> bool:
@@ -333,8 +339,8 @@ def in_use(ledger: Ledger) -> bool:
 
 def own(ledger: Ledger, person: str) -> LocalAccount | None:
     """Return a person's local account."""
-    found = _accounts(ledger, _ids_of(ledger, person))
-    return found[0] if found else None
+    accounts = _accounts(ledger, _ids_of(ledger, person))
+    return accounts[0] if accounts else None
 
 
 def _ids_of(ledger: Ledger, person: str) -> list[str]:
@@ -352,7 +358,7 @@ def change_password(ledger: Ledger, person: str, *, now: str, password: str, aga
 
     Refused: with everything that is wrong. TooSoon: too many were tried.
     """
-    account, faults = _proven(ledger, person, now)
+    account, faults = _check_password(ledger, person, now)
     passwords.check_new(faults, password, again, account.name or "")
     faults.refuse()
     ledger.execute(_SET_PASSWORD, (passwords.hashed(password), account.id))
@@ -374,7 +380,7 @@ def ask_codes(
 
     Refused: the password is wrong, or the app makes other codes. TooSoon: too many were tried.
     """
-    account, faults = _proven(ledger, person, now)
+    account, faults = _check_password(ledger, person, now)
     step = one_time_codes.step_of(key, code, clock())
     faults.check(
         step is not None,
@@ -382,8 +388,8 @@ def ask_codes(
         field="code",
     )
     faults.refuse()
-    encrypted = code_keys.encrypt(key, ledger.journal.recorder.hold_key())
-    ledger.execute(_SET_CODES, (encrypted, step, account.id))
+    encrypted_key = code_keys.encrypt(key, ledger.journal.recorder.hold_key())
+    ledger.execute(_SET_CODES, (encrypted_key, step, account.id))
     sessions.end_all(ledger, person)
 
 
@@ -392,7 +398,7 @@ def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
 
     Refused: the password is wrong. TooSoon: too many were tried.
     """
-    account, faults = _proven(ledger, person, now)
+    account, faults = _check_password(ledger, person, now)
     faults.refuse()
     ledger.execute(_SET_CODES, (None, 0, account.id))
     sessions.end_all(ledger, person)
@@ -401,9 +407,11 @@ def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
 def with_unreadable_codes(ledger: Ledger) -> set[str]:
     """Return the ids of the accounts that a lost application key shuts until a new invitation."""
     with ledger.glancing() as connection:
-        stored = code_keys.stored_keys(connection)
+        encrypted_keys = code_keys.stored_keys(connection)
     app_keys = ledger.journal.recorder.entries.available_keys()
-    return {account for account, key in stored.items() if not code_keys.decrypt(key, app_keys)}
+    return {
+        account for account, key in encrypted_keys.items() if not code_keys.decrypt(key, app_keys)
+    }
 
 
 def email_of(ledger: Ledger, person: str) -> str:
@@ -414,9 +422,13 @@ def email_of(ledger: Ledger, person: str) -> str:
 
 def emails(ledger: Ledger) -> dict[str, str]:
     """Return the address for letters of each person who gave one."""
-    found = dict(ledger.rows(_EMAILS, (LOCAL,)))
-    linked = linked_accounts(ledger) if found else []
-    return {a.person: found[a.subject] for a in linked if a.issuer == LOCAL and a.subject in found}
+    addresses = dict(ledger.rows(_EMAILS, (LOCAL,)))
+    accounts = linked_accounts(ledger) if addresses else []
+    return {
+        account.person: addresses[account.subject]
+        for account in accounts
+        if account.issuer == LOCAL and account.subject in addresses
+    }
 
 
 def change_email(ledger: Ledger, person: str, *, now: str, email: str) -> None:
@@ -424,7 +436,7 @@ def change_email(ledger: Ledger, person: str, *, now: str, email: str) -> None:
 
     Refused: with everything that is wrong. TooSoon: too many passwords were tried.
     """
-    account, faults = _proven(ledger, person, now)
+    account, faults = _check_password(ledger, person, now)
     _check_email(faults, email.strip())
     faults.refuse()
     ledger.execute(_EMAIL, (email.strip() or None, LOCAL, account.id))
@@ -453,7 +465,7 @@ def _check_email(faults: Faults, email: str) -> None:
     )
 
 
-def _proven(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, Faults]:
+def _check_password(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, Faults]:
     """Return a person's account, and a fault if this is not its password."""
     account = own(ledger, person)
     faults = Faults()
@@ -461,13 +473,13 @@ def _proven(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, F
     faults.refuse()
     if account is None or account.name is None:
         raise AssertionError("an account without a name has no password")
-    counted = f"{account.name}\n"  # apart from those who are not signed in
-    guesses.count(ledger, counted)
+    guess_key = f"{account.name}\n"  # apart from those who are not signed in
+    guesses.count(ledger, guess_key)
     row = ledger.row(_BY_NAME, (account.name,))
-    right = passwords.matches(row[1] if row else None, password)
-    if right:
-        guesses.forget(ledger, counted)
-    faults.check(right, "không đúng", field="now")
+    is_right = passwords.matches(row[1] if row else None, password)
+    if is_right:
+        guesses.forget(ledger, guess_key)
+    faults.check(is_right, "không đúng", field="now")
     return account, faults
 
 
@@ -490,13 +502,13 @@ def _stored_codes(ledger: Ledger, accounts: list[str]) -> tuple[bytes | None, in
     return ledger.row(_CODES_OF, (accounts,)) or (None, 0)
 
 
-def _decrypted(ledger: Ledger, code_key: bytes) -> bytes | None:
+def _decrypt_key(ledger: Ledger, code_key: bytes) -> bytes | None:
     return code_keys.decrypt(code_key, ledger.journal.recorder.entries.available_keys())
 
 
 def _step_of(ledger: Ledger, code_key: bytes, code: str, seconds: float) -> int | None:
     """Return the time step of a typed code; None if it is wrong, or its key cannot be decrypted."""
-    key = _decrypted(ledger, code_key)
+    key = _decrypt_key(ledger, code_key)
     return one_time_codes.step_of(key, code, seconds) if key else None
 
 

@@ -34,15 +34,15 @@ def code_at(key: bytes, step: int) -> str:
     return HOTP(key, DIGITS, SHA1()).generate(step).decode()  # noqa: S303 — as the apps do
 
 
-def step_of(key: bytes, typed: str, seconds: float) -> int | None:
+def step_of(key: bytes, code: str, seconds: float) -> int | None:
     """Return the time step whose code was typed, near a moment in POSIX seconds; else None."""
-    given = "".join(typed.split()).encode()
+    digits = "".join(code.split()).encode()
     now = int(seconds // STEP_SECONDS)
-    found = None
+    matching_step = None
     for step in range(now - _STEPS_OFF, now + _STEPS_OFF + 1):
-        if hmac.compare_digest(code_at(key, step).encode(), given):
-            found = step
-    return found
+        if hmac.compare_digest(code_at(key, step).encode(), digits):
+            matching_step = step
+    return matching_step
 
 
 def written(key: bytes) -> str:
@@ -52,7 +52,7 @@ def written(key: bytes) -> str:
     'GEZD GNBV GY3T QOJQ GEZD GNBV GY3T QOJQ'
     """
     text = b32encode(key).decode()
-    return " ".join(text[at : at + 4] for at in range(0, len(text), 4))
+    return " ".join(text[start : start + 4] for start in range(0, len(text), 4))
 
 
 def read_key(text: str) -> bytes | None:

@@ -30,25 +30,27 @@ def plain(password: str) -> str:
     return unicodedata.normalize("NFKC", password)
 
 
-def check_new(faults: Faults, password: str, again: str, *about: str) -> None:
-    """Add what is wrong with a new password; `about` are words that are guessed for this person."""
-    given = plain(password)
-    if not given:
+def check_new(faults: Faults, password: str, repetition: str, *personal_words: str) -> None:
+    """Add what is wrong with a new password; `personal_words` would be guessed first."""
+    plain_password = plain(password)
+    if not plain_password:
         faults.check(sound=False, says="chưa có; hãy đặt một mật khẩu", field="password")
-    elif len(given) < SHORTEST:
+    elif len(plain_password) < SHORTEST:
         says = (
-            f"cần ít nhất {SHORTEST} ký tự, ở đây mới có {len(given)}; một câu ngắn dễ nhớ, có dấu "
-            "cách, là đủ"
+            f"cần ít nhất {SHORTEST} ký tự, ở đây mới có {len(plain_password)}; "
+            "một câu ngắn dễ nhớ, có dấu cách, là đủ"
         )
         faults.check(sound=False, says=says, field="password")
-    elif len(given) > LONGEST:
+    elif len(plain_password) > LONGEST:
         faults.check(sound=False, says=f"dài quá {LONGEST} ký tự", field="password")
     else:
-        words = [word for name in about for word in (name, *name.split()) if word]
-        found = zxcvbn(given[:_JUDGED_LENGTH], user_inputs=[*_NEAR, *words])
+        words = [word for name in personal_words for word in (name, *name.split()) if word]
+        strength = zxcvbn(plain_password[:_JUDGED_LENGTH], user_inputs=[*_NEAR, *words])
         says = "quá dễ đoán: hãy chọn một câu mà chỉ mình anh/chị nghĩ ra"
-        faults.check(found["score"] >= _HARD_TO_GUESS, says, field="password")
-    faults.check(plain(again) == given, "không giống mật khẩu ở ô trên", field="again")
+        faults.check(strength["score"] >= _HARD_TO_GUESS, says, field="password")
+    faults.check(
+        plain(repetition) == plain_password, "không giống mật khẩu ở ô trên", field="again"
+    )
 
 
 def hashed(password: str) -> str:
@@ -56,15 +58,15 @@ def hashed(password: str) -> str:
     return _HASHER.hash(plain(password))
 
 
-def matches(stored: str | None, password: str) -> bool:
+def matches(password_hash: str | None, password: str) -> bool:
     """Return whether a password is the stored one; None takes as long, and is never matched."""
     try:
-        _HASHER.verify(stored or _nobodys(), plain(password))
+        _HASHER.verify(password_hash or _dummy_hash(), plain(password))
     except VerificationError:
         return False
-    return stored is not None
+    return password_hash is not None
 
 
 @cache
-def _nobodys() -> str:
+def _dummy_hash() -> str:
     return _HASHER.hash("")

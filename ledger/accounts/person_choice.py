@@ -31,5 +31,7 @@ def kept_on_trial(ledger: Ledger) -> set[str]:
     """Return the seasons that visitors of the demo made of their own tables."""
     seasons = ledger.journal.below(Season.stream_prefix()).items()
     return {
-        Season.part(s, "season") for s, past in seasons if (past[0].command or "").startswith(TRIAL)
+        Season.part(stream, "season")
+        for stream, past in seasons
+        if (past[0].command or "").startswith(TRIAL)
     }

@@ -88,13 +88,13 @@ def holder_of(ledger: Ledger, id: str) -> Holder | None:  # noqa: A002 — the w
     """Return whose session it is; None if it has ended or never existed."""
     key = _hash(id)
     with ledger.glancing() as connection:
-        found = connection.execute(_FOUND, (key,), prepare=True).fetchone()
-        if found is None:
+        row = connection.execute(_FOUND, (key,), prepare=True).fetchone()
+        if row is None:
             return None
-        person, chosen, unseen = found
+        person, is_chosen, unseen = row
         if unseen:
             connection.execute(_SEEN, (key,))
-    return Holder(person, chosen)
+    return Holder(person, is_chosen)
 
 
 def end(ledger: Ledger, id: str) -> str:  # noqa: A002 — the word that fits
@@ -104,7 +104,7 @@ def end(ledger: Ledger, id: str) -> str:  # noqa: A002 — the word that fits
 
 def end_marked(ledger: Ledger, mark: str, person: str | None = None) -> bool:
     """End a listed session, of this person if one is given; say whether there was one."""
-    if not any(one.mark == mark for one in listed(ledger, person)):
+    if not any(session.mark == mark for session in listed(ledger, person)):
         return False
     _end(ledger, bytes.fromhex(mark))
     return True
@@ -126,10 +126,10 @@ def mark_of(id: str) -> str:  # noqa: A002 — the word that fits
 
 
 def _end(ledger: Ledger, key: bytes) -> str:
-    found = ledger.row(_END, (key,))
-    if found is None:  # an earlier try may have ended it without the standbys' word
+    row = ledger.row(_END, (key,))
+    if row is None:  # an earlier try may have ended it without the standbys' word
         ledger.journal.wait_replicated()
-    return str(found[0]) if found else ""
+    return str(row[0]) if row else ""
 
 
 def _hash(id: str) -> bytes:  # noqa: A002 — the word that fits

@@ -24,7 +24,7 @@ _INSTEAD: ContextVar[Translate | None] = ContextVar("instead of the catalogue", 
 
 def english(text: str) -> str:
     """Translate a fixed Vietnamese text to English. Return it unchanged if not in the catalogue."""
-    translate = _INSTEAD.get() or _compiled().gettext
+    translate = _INSTEAD.get() or _catalogue().gettext
     return translate(text) if text else text
 
 
@@ -42,7 +42,7 @@ def translated_by(translate: Translate) -> Iterator[None]:
 
 
 @cache
-def _compiled() -> GNUTranslations:
+def _catalogue() -> GNUTranslations:
     """Load the compiled gettext catalogue, once."""
-    with (files(__name__) / "en.mo").open("rb") as compiled:
-        return GNUTranslations(compiled)
+    with (files(__name__) / "en.mo").open("rb") as file:
+        return GNUTranslations(file)

@@ -29,16 +29,18 @@ def _sentence(text: str) -> str:
     if not _is_vietnamese(text):
         return text
     if _CODES.fullmatch(text):
-        return _NAMED_CODE.sub(lambda named: f"{named[1]}: {english(named[2])}", text)
+        return _NAMED_CODE.sub(lambda match: f"{match[1]}: {english(match[2])}", text)
     sentence = " ".join(text.split())
     # A text stands once in the catalogue, whether or not a full stop follows it.
     return english(sentence.removesuffix(".")) + "." * sentence.endswith(".")
 
 
 def _is_vietnamese(text: str) -> bool:
-    """Say whether a sentence is Vietnamese. An English one may have Vietnamese terms."""
-    own = _QUOTED.sub("", text)
-    return bool(_VIETNAMESE_LETTER.search(own)) and not _ENGLISH_WORD.search(own)
+    """Return whether a sentence is Vietnamese. An English one may have Vietnamese terms."""
+    unquoted_text = _QUOTED.sub("", text)
+    return bool(_VIETNAMESE_LETTER.search(unquoted_text)) and not _ENGLISH_WORD.search(
+        unquoted_text
+    )
 
 
 def in_english(schema: Any, name: str = "") -> Any:  # noqa: ANN401 — any JSON

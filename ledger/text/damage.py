@@ -81,13 +81,13 @@ def damage(text: str) -> tuple[str, str] | None:
     >>> damage("Đã nộp chưa?Rồi") or damage("H?I Đ?NG")[0]
     'mất chữ có dấu: dấu hỏi đứng ở chỗ của chữ'
     """
-    return no_value(text) or _letters(text)
+    return no_value(text) or _letter_damage(text)
 
 
-def _letters(text: str) -> tuple[str, str] | None:
+def _letter_damage(text: str) -> tuple[str, str] | None:
     if text.isascii() and "?" not in text:
         return None
-    if "\ufffd" in text or ("?" in text and "://" not in text and _lost(text)):
+    if "\ufffd" in text or ("?" in text and "://" not in text and _has_lost_letters(text)):
         return both(
             "mất chữ có dấu: dấu hỏi đứng ở chỗ của chữ",
             "Question marks stand in place of letters with accents.",
@@ -96,22 +96,22 @@ def _letters(text: str) -> tuple[str, str] | None:
 
 
 def damage_typed(text: str) -> str | None:
-    """Return the same for text that a person typed or pasted: what is wrong, and what to do.
+    """Return what is wrong with the letters of typed or pasted text, and what to do; or None.
 
     >>> damage_typed("Gõ nh?m điểm")
     'mất chữ có dấu: dấu hỏi đứng ở chỗ của chữ; hãy gõ lại cho đủ dấu'
     """
-    if not (found := _letters(text)):
+    if not (problem := _letter_damage(text)):
         return None
-    says, remedy = found
+    says, remedy = problem
     return f"{says}; {'hãy gõ lại cho đủ dấu' if remedy == SAVE_RIGHTLY else remedy}"
 
 
-def _lost(text: str) -> bool:
+def _has_lost_letters(text: str) -> bool:
     """Return whether question marks stand for letters: in a word, or after no whole syllable."""
     text = _QUERY.sub(" ", text)
-    within = (found[0] for found in _WITHIN.finditer(text))
-    return any(not (f[0].islower() and f[-1].isupper()) for f in within) or any(
+    inner_marks = (match[0] for match in _WITHIN.finditer(text))
+    return any(not (mark[0].islower() and mark[-1].isupper()) for mark in inner_marks) or any(
         (not is_syllable(stem) and not stem.isupper()) or len(stem) == 1
         for stem in _AT_END.findall(text)
     )
@@ -125,8 +125,8 @@ def _old_font(text: str) -> tuple[str, str] | None:
     if not strange and not re.search("[\u00a1-\u00bf]", text):
         return None
     least = 1 if strange else 2  # a single sign, such as «½», could be a word
-    for name, read in (("TCVN3 (ABC)", from_tcvn3), ("VNI", from_vni)):
-        good, bad = marked_words(read(text))
+    for name, convert in (("TCVN3 (ABC)", from_tcvn3), ("VNI", from_vni)):
+        good, bad = marked_words(convert(text))
         if good >= least and bad <= good and bad < max(strange, 1):
             return f"gõ bằng phông chữ cũ {name}", CONVERT
     return None
@@ -136,10 +136,10 @@ def _misread(text: str) -> tuple[str, str] | None:
     """Recognise UTF-8 that was read as Windows-1252, such as «phÆ°á»ng»."""
     for page in ("cp1252", "latin-1"):
         try:
-            read = text.encode(page).decode()
+            decoded_text = text.encode(page).decode()
         except UnicodeError:
             continue
-        if marked_words(read)[0]:
+        if marked_words(decoded_text)[0]:
             return both(
                 "là UTF-8 đã mở nhầm bảng mã",
                 "This is UTF-8 that was opened with another encoding.",
@@ -162,8 +162,9 @@ def from_vni(text: str) -> str:
     >>> from_vni("Coäng hoøa xaõ hoäi, phöôøng ÑAÀU")
     'Cộng hòa xã hội, phường ĐẦU'
     """
-    marked = _VNI_MARK.sub(lambda found: _VNI_MARKS[found[0].lower()], text)
+    with_marks = _VNI_MARK.sub(lambda match: _VNI_MARKS[match[0].lower()], text)
     plain = "".join(
-        _VNI_LETTERS.get(c) or (_VNI_LETTERS.get(c.lower(), "").upper() or c) for c in marked
+        _VNI_LETTERS.get(letter) or (_VNI_LETTERS.get(letter.lower(), "").upper() or letter)
+        for letter in with_marks
     )
     return unicodedata.normalize("NFC", plain)

@@ -28,14 +28,14 @@ def decode(raw: bytes) -> tuple[str, str | None]:
     first = min(matches, key=lambda match: _ENCODINGS.index(match.encoding), default=None)
     match = matches.best() if 0 in raw else first
     if match is not None and match.encoding != "cp1258":
-        return _whole(str(match).removeprefix("\ufeff")), None
+        return _require_no_nul(str(match).removeprefix("\ufeff")), None
     good, bad = marked_words(text := str(match or ""))
     if good and bad * _MOSTLY <= good:
-        return _whole(text), "tệp dùng bảng mã cũ Windows-1258, đã đọc đủ dấu"
+        return _require_no_nul(text), "tệp dùng bảng mã cũ Windows-1258, đã đọc đủ dấu"
     raise _unknown_encoding(raw)
 
 
-def _whole(text: str) -> str:
+def _require_no_nul(text: str) -> str:
     if "\x00" in text:
         line = text[: text.index("\x00")].count("\n") + 1
         raise UnreadableFile(
@@ -53,9 +53,9 @@ def _unknown_encoding(raw: bytes) -> UnreadableFile:
     """Return the refusal of text that is neither Unicode nor Vietnamese in Windows-1258."""
     valid = raw[:-1].decode(errors="replace").partition("\ufffd")[0].encode()
     line, byte = valid.count(b"\n") + 1, raw[len(valid)]
-    shown = raw.decode("cp1252", "replace")
-    for font, read in (("TCVN3 (ABC)", from_tcvn3), ("VNI", from_vni)):
-        good, bad = marked_words(read(shown))
+    western_text = raw.decode("cp1252", "replace")
+    for font, convert in (("TCVN3 (ABC)", from_tcvn3), ("VNI", from_vni)):
+        good, bad = marked_words(convert(western_text))
         if good > bad * 2:
             return UnreadableFile(f"gõ bằng phông chữ cũ {font}", CONVERT, line)
     says = both(

@@ -1,4 +1,4 @@
-"""Tell which unit a name in a file means (tên đơn vị). Marks belong to a name: Thạnh is not Thành.
+"""Match a name in a file to a unit (tên đơn vị). Marks belong to a name: Thạnh is not Thành.
 
 An exact name wins. Text without any marks matches if only one unit fits. Anything else is at most
 a suggestion. Case, signs, the form of Unicode and the place of a tone (Hoà, Hòa) do not matter.
@@ -111,15 +111,15 @@ def _abbreviable(name: str) -> frozenset[_Reading]:
 
     Letters that form no syllable are initials. «CA» in capitals is read both ways.
     """
-    spaced = re.sub(r"\b[A-ZĐ]{2,}\b", lambda letters: " ".join(letters[0]), name)
+    spaced_name = re.sub(r"\b[A-ZĐ]{2,}\b", lambda letters: " ".join(letters[0]), name)
     readings = set()
-    for whole, *parts in map(_forms, {name, spaced}):
-        for form in {whole, *parts}:
-            words = re.findall(r"\d+|[^\W\d]+", _IDLE.sub(" ", _unmarked(form)))
+    for full_form, *parts in map(_forms, {name, spaced_name}):
+        for form in {full_form, *parts}:
+            words = re.findall(r"\d+|[^\W\d]+", _IDLE.sub(" ", _without_marks(form)))
             pairs: list[tuple[str, str]] = []
-            for n, word in enumerate(words, 1):
+            for place, word in enumerate(words, 1):
                 # A last letter («Mẫu A») and a Roman numeral stand for themselves.
-                is_letter = len(word) == 1 and n < len(words) and word not in "iv"
+                is_letter = len(word) == 1 and place < len(words) and word not in "iv"
                 if word.isdigit():
                     pairs.append((word, word))
                 elif is_letter or (len(word) > 1 and not _SYLLABLE.fullmatch(word)):
@@ -127,15 +127,15 @@ def _abbreviable(name: str) -> frozenset[_Reading]:
                 else:
                     pairs.append((word[0], word))
             if pairs:
-                initials, written = zip(*pairs, strict=True)
-                readings.add(_Reading(initials, written, form == whole))
+                initials, full_words = zip(*pairs, strict=True)
+                readings.add(_Reading(initials, full_words, form == full_form))
     return frozenset(readings)
 
 
 def numbers_differ(name: str, other: str) -> bool:
     """Return whether two names both have numbers, and not the same: «số 5» is not «số 6»."""
-    own, others = (re.findall(r"0*(\d+)", one) for one in (name, other))
-    return bool(own and others) and own != others
+    numbers, other_numbers = (re.findall(r"0*(\d+)", text) for text in (name, other))
+    return bool(numbers and other_numbers) and numbers != other_numbers
 
 
 def unit_named(name: str, units: Mapping[str, str], *, whole: bool = False) -> str | None:
@@ -151,22 +151,32 @@ def unit_named(name: str, units: Mapping[str, str], *, whole: bool = False) -> s
     """
     if name in units:
         return name
-    if not (given := spelling(name)):
+    if not (key := spelling(name)):
         return None
     idle = _A_LEAD if whole else _IN_BRACKETS
     short = _without_body(spelling(idle.sub(" ", unicodedata.normalize("NFC", name))))
-    forms = [(code, _forms(called)) for code, called in _borne(units)]
-    for read in _readings(given):
-        for found in (
-            {c for c, of in forms if given in (read(of[0]), spelling(c))},
-            {c for c, of in forms if _without_body(given) == read(of[1])},
-            {c for c, of in forms if _without_body(given) in map(read, (*of, _hamlet(of[2])))},
-            {c for c, of in forms if short in map(read, (of[1], _without_kind(of[1])))},
+    forms = [(code, _forms(unit_name)) for code, unit_name in _codes_and_names(units)]
+    for normalise in _readings(key):
+        for codes in (
+            {code for code, variants in forms if key in (normalise(variants[0]), spelling(code))},
+            {code for code, variants in forms if _without_body(key) == normalise(variants[1])},
+            {
+                code
+                for code, variants in forms
+                if _without_body(key) in map(normalise, (*variants, _hamlet(variants[2])))
+            },
+            {
+                code
+                for code, variants in forms
+                if short in map(normalise, (variants[1], _without_kind(variants[1])))
+            },
         ):
-            if found:
-                return found.pop() if len(found) == 1 else None
-    found = {c for c, of in forms if _in_full(_without_body(given)) in map(_in_full, of)}
-    return found.pop() if len(found) == 1 else None
+            if codes:
+                return codes.pop() if len(codes) == 1 else None
+    codes = {
+        code for code, variants in forms if _in_full(_without_body(key)) in map(_in_full, variants)
+    }
+    return codes.pop() if len(codes) == 1 else None
 
 
 @lru_cache(maxsize=16_384)
@@ -182,13 +192,13 @@ def without_own_place(text: str, units: Mapping[str, str], bodies: Iterable[str]
     >>> [without_own_place(f"xã A, huyện {y}, tỉnh C", {}, ["UBND huyện B"]) for y in "BD"]
     ['xã A', 'xã A, huyện D, tỉnh C']
     """
-    if not _PLACE.search(own := unicodedata.normalize("NFC", text)):
+    if not _PLACE.search(nfc_text := unicodedata.normalize("NFC", text)):
         return text
     places = "|".join(re.escape(place[1]) for body in bodies if (place := _PLACE.search(body)))
     if not places or unit_named(text, units, whole=True):
         return text
     above = r"(?:, ?(?:thành phố|tp\.?|tỉnh) [^,;\n]+)?"
-    return re.sub(rf"(?i)(?:,| [-–]| thuộc)\s+(?:{places}){above}(?=[,;.\n]| và |$)", "", own)
+    return re.sub(rf"(?i)(?:,| [-–]| thuộc)\s+(?:{places}){above}(?=[,;.\n]| và |$)", "", nfc_text)
 
 
 def bare_name(name: str) -> str:
@@ -202,10 +212,10 @@ def unit_in_head(head: Iterable[str], title: str, units: Mapping[str, str]) -> s
     >>> unit_in_head(["Đơn vị: UBND PHƯỜNG MẪU HƯNG"], "", {"A": "phường Mẫu Hưng", "B": "Mẫu"})
     'A'
     """
-    own = (text for text in head if not text.casefold().startswith("kính gửi"))  # the addressee
-    named = {code for text in own for code in _within(text, units)}
-    if named:
-        return (named.pop() or None) if len(named) == 1 else None
+    texts = (text for text in head if not text.casefold().startswith("kính gửi"))  # the addressee
+    codes = {code for text in texts for code in _units_in_text(text, units)}
+    if codes:
+        return (codes.pop() or None) if len(codes) == 1 else None
     return unit_named(title, units)
 
 
@@ -217,27 +227,29 @@ def units_mentioned(text: str, units: Mapping[str, str]) -> set[str]:
     ['B', 'C']
     """
     forms = {
-        (loose_spelling(form), code) for code, _, of in written_forms(units) for form in of[:-1]
+        (loose_spelling(form), code)
+        for code, _, variants in written_forms(units)
+        for form in variants[:-1]
     }
     rest = loose_spelling(spelling(text))
-    found: set[str] = set()
+    codes: set[str] = set()
     for name in sorted({name for name, _ in forms if name}, key=lambda name: (-len(name), name)):
         if _has(rest, name):
-            found |= {code for form, code in forms if form == name}
+            codes |= {code for form, code in forms if form == name}
             rest = f" {rest} ".replace(f" {name} ", " | ")
-    return found
+    return codes
 
 
 def written_forms(units: Mapping[str, str]) -> Iterator[tuple[str, str, tuple[str, ...]]]:
     """Yield each code and name with the name's spellings: three with its kind, three without."""
-    for code, name in _borne(units):
+    for code, name in _codes_and_names(units):
         yield code, name, (*_forms(name), _hamlet(_forms(name)[2]))
 
 
 @lru_cache(maxsize=16_384)
 def loose_spelling(spelt: str) -> str:
     """Return a spelling without marks and idle words, and with usual abbreviations in full."""
-    return " ".join(_IDLE.sub(" ", _unmarked(_in_full(spelt))).split())
+    return " ".join(_IDLE.sub(" ", _without_marks(_in_full(spelt))).split())
 
 
 def suggestion(name: str, units: Mapping[str, str]) -> str | None:
@@ -247,8 +259,8 @@ def suggestion(name: str, units: Mapping[str, str]) -> str | None:
     '«UBND phường Mẫu Thành» (mã A), nếu đúng là đơn vị này'
     """
     near = [*near_names(name, units)]
-    names = " hoặc ".join(f"«{called}» (mã {code})" for code, called in near)
-    english = " or ".join(f"{code} («{called}»)" for code, called in near)
+    names = " hoặc ".join(f"«{unit_name}» (mã {code})" for code, unit_name in near)
+    english = " or ".join(f"{code} («{unit_name}»)" for code, unit_name in near)
     return both(f"{names}, nếu đúng là đơn vị này", f"perhaps {english}") if near else None
 
 
@@ -256,16 +268,21 @@ def near_names(name: str, units: Mapping[str, str]) -> list[tuple[str, str]]:
     """Return code and name of the few units that a name may be meant for."""
     if "(" in name and (code := unit_named(name, units)):
         return [(code, units[code])]
-    if (unplaced := _PLACE.sub("", name)) != name and (code := unit_named(unplaced, units)):
+    if (without_place := _PLACE.sub("", name)) != name and (
+        code := unit_named(without_place, units)
+    ):
         return [(code, units[code])]
-    given = _unmarked(_without_kind(_without_body(spelling(name))))
-    proper = [(code, called, _unmarked(_forms(called)[-1])) for code, called in _borne(units)]
-    alike = [one for one in proper if one[2] == given]
-    alike = alike or [one for one in proper if _has(one[2], given)]
-    if not alike:
-        close = get_close_matches(given, [one[2] for one in proper], _SUGGESTED, _ALIKE)
-        alike = [one for one in proper if one[2] in close]
-    return [one[:2] for one in alike[:_SUGGESTED]] if given else []
+    key = _without_marks(_without_kind(_without_body(spelling(name))))
+    proper = [
+        (code, unit_name, _without_marks(_forms(unit_name)[-1]))
+        for code, unit_name in _codes_and_names(units)
+    ]
+    matches = [row for row in proper if row[2] == key]
+    matches = matches or [row for row in proper if _has(row[2], key)]
+    if not matches:
+        close = get_close_matches(key, [row[2] for row in proper], _SUGGESTED, _ALIKE)
+        matches = [row for row in proper if row[2] in close]
+    return [row[:2] for row in matches[:_SUGGESTED]] if key else []
 
 
 def is_collective(name: str) -> bool:
@@ -274,8 +291,8 @@ def is_collective(name: str) -> bool:
     >>> is_collective("Trường THCS Mẫu"), is_collective("UBND xã Mẫu"), is_collective("Trương Mẫu")
     (True, True, False)
     """
-    given = spelling(name)
-    return _without_body(given) != given or given.startswith(_BEGINNINGS)
+    key = spelling(name)
+    return _without_body(key) != key or key.startswith(_BEGINNINGS)
 
 
 @lru_cache(maxsize=4096)
@@ -292,29 +309,29 @@ def spelling(name: str) -> str:
 _BEGINNINGS = tuple(f"{spelling(kind)} " for kind in _KINDS)
 
 
-def _borne(units: Mapping[str, str]) -> list[tuple[str, str]]:
+def _codes_and_names(units: Mapping[str, str]) -> list[tuple[str, str]]:
     return [*units.items(), *(units.earlier if isinstance(units, SeasonNames) else ())]
 
 
 @lru_cache(maxsize=4096)
-def _unmarked(spelt: str) -> str:
+def _without_marks(spelt: str) -> str:
     return _MARK.sub("", spelt).replace("đ", "d")
 
 
 def _readings(spelt: str) -> tuple[Callable[[str], str], ...]:
     """Return how names are read to compare them with a text: as they are, then without marks."""
-    return (str, _unmarked) if spelt == _unmarked(spelt) else (str,)
+    return (str, _without_marks) if spelt == _without_marks(spelt) else (str,)
 
 
 @lru_cache(maxsize=4096)
 def _without_body(spelt: str) -> str:
-    body = _BODY.match(_unmarked(spelt))
+    body = _BODY.match(_without_marks(spelt))
     return spelt.split(" ", body[0].count(" ") if body else 0)[-1]
 
 
 @lru_cache(maxsize=4096)
 def _without_kind(spelt: str) -> str:
-    kinds = (kind for one in _BEGINNINGS for kind in (one, _unmarked(one)))
+    kinds = (kind for beginning in _BEGINNINGS for kind in (beginning, _without_marks(beginning)))
     return next((spelt.removeprefix(kind) for kind in kinds if spelt.startswith(kind)), spelt)
 
 
@@ -323,34 +340,38 @@ def _hamlet(spelt: str) -> str:
     """Return a hamlet's name without its kind, unless only a number or a letter would be left."""
     rests = (spelt.removeprefix(f"{spelling(kind)} ") for kind in _HAMLETS)
     rest = min(rests, key=len)
-    return spelt if re.fullmatch(r"(?:so )?(?:\d+\w?|[ivx]+|\w)", _unmarked(rest)) else rest
+    return spelt if re.fullmatch(r"(?:so )?(?:\d+\w?|[ivx]+|\w)", _without_marks(rest)) else rest
 
 
 @lru_cache(maxsize=4096)
 def _forms(name: str) -> tuple[str, ...]:
     """Return a name whole, without «UBND», and then without its brackets, its kind, or both."""
-    whole = spelling(name)
-    bare = _without_body(whole)
+    full = spelling(name)
+    bare = _without_body(full)
     short = _without_body(spelling(_IN_BRACKETS.sub(" ", name)))
-    return whole, bare, short, _without_kind(bare), _without_kind(short)
+    return full, bare, short, _without_kind(bare), _without_kind(short)
 
 
-def _within(text: str, units: Mapping[str, str]) -> set[str]:
+def _units_in_text(text: str, units: Mapping[str, str]) -> set[str]:
     """Return the units whose whole names stand in a text; an empty code if marks differ."""
     text = unicodedata.normalize("NFC", text)
-    names = [(code, _forms(called)[2]) for code, called in _borne(units)]
+    names = [(code, _forms(unit_name)[2]) for code, unit_name in _codes_and_names(units)]
     ends = [spelling(text[: end.start()]) for end in _AFTER_A_NAME.finditer(text)]
-    alike = {
+    matches = {
         bare
-        for bare in (_unmarked(name) for _, name in names)
-        if any(f" {_unmarked(part)}".endswith(f" {bare}") for part in ends)
+        for bare in (_without_marks(name) for _, name in names)
+        if any(f" {_without_marks(part)}".endswith(f" {bare}") for part in ends)
     }
-    longest = {name for name in alike if not any(_has(one, name) for one in alike - {name})}
-    given = spelling(text)
-    for read in _readings(given):
-        if found := {c for c, n in names if _unmarked(n) in longest and _has(given, read(n))}:
-            return found
-    return {""} if alike else set()
+    longest = {name for name in matches if not any(_has(other, name) for other in matches - {name})}
+    key = spelling(text)
+    for normalise in _readings(key):
+        if codes := {
+            code
+            for code, name in names
+            if _without_marks(name) in longest and _has(key, normalise(name))
+        }:
+            return codes
+    return {""} if matches else set()
 
 
 def _has(text: str, words: str) -> bool:

@@ -1,4 +1,4 @@
-"""Tell Vietnamese words (âm tiết) from letters that a wrong code page or font made of them."""
+"""Distinguish Vietnamese words (âm tiết) from what a wrong code page or font made of them."""
 
 import unicodedata
 

@@ -60,27 +60,37 @@ def revoke_own(ledger: Ledger, number: int, person: str) -> None:
 def _rows(ledger: Ledger, person: str | None = None) -> list[ListedPass]:
     today = ledger.today()
     passes = passes_of(ledger)
-    shown = [r for r in passes.issued if not person or (r.facts.acting and r.by.person == person)]
-    valid = {r.facts.number for r in passes.valid(today)}
-    lapsed = {r.facts.number for r in shown if r.facts.number in valid and has_lapsed(ledger, r)}
-    revoked = {
-        r.facts.number: r.recorded_at for r in passes.past if isinstance(r.facts, PassRevoked)
+    issues = [
+        event
+        for event in passes.issued
+        if not person or (event.facts.acting and event.by.person == person)
+    ]
+    valid = {event.facts.number for event in passes.valid(today)}
+    lapsed_numbers = {
+        event.facts.number
+        for event in issues
+        if event.facts.number in valid and has_lapsed(ledger, event)
     }
-    used = dict(ledger.rows("select number, used from desk.pass_uses"))
+    revoked_at = {
+        event.facts.number: event.recorded_at
+        for event in passes.past
+        if isinstance(event.facts, PassRevoked)
+    }
+    last_uses = dict(ledger.rows("select number, used from desk.pass_uses"))
     return [
         ListedPass(
             number=recorded.facts.number,
             name=recorded.facts.name,
             until=recorded.facts.until,
-            valid=recorded.facts.number in valid - lapsed,
+            valid=recorded.facts.number in valid - lapsed_numbers,
             issued_at=recorded.recorded_at,
             issued_by=recorded.by.person,
             issuer_left=not holds_role(ledger, recorded.by, today),
-            revoked_at=revoked.get(recorded.facts.number),
-            last_used=used.get(recorded.facts.number),
+            revoked_at=revoked_at.get(recorded.facts.number),
+            last_used=last_uses.get(recorded.facts.number),
             acts_as=recorded.by if recorded.facts.acting else None,
             by_operator=bool(recorded.facts.by_operator),
-            lapsed=recorded.facts.number in lapsed,
+            lapsed=recorded.facts.number in lapsed_numbers,
         )
-        for recorded in reversed(shown)
+        for recorded in reversed(issues)
     ]

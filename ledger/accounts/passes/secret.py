@@ -78,18 +78,22 @@ def issue_acting(
                 body=by.body,
             )
         )
-    known = passes_of(ledger)
-    own = [r.facts.name for r in known.valid(today) if r.by == by and not has_lapsed(ledger, r)]
+    all_passes = passes_of(ledger)
+    names_in_use = [
+        event.facts.name
+        for event in all_passes.valid(today)
+        if event.by == by and not has_lapsed(ledger, event)
+    ]
     flags = {"acting": True, "by_operator": by_operator or None, "on_trial": on_trial or None}
 
     def decide(passes: ReadingPasses) -> PassIssued:
         new = passes.issue(_hash(secret), name=name, until=until or today + USUAL_LIFE, today=today)
-        if new.name in own:
+        if new.name in names_in_use:
             raise Refused(NAME_TAKEN, field="name")
         return new.model_copy(update=flags)
 
     desk = Desk(ledger, Mandate(by=by, on=today), Scope())
-    receipt = desk.decide(ReadingPasses, STREAM, decide, relies_on={STREAM: known.version})
+    receipt = desk.decide(ReadingPasses, STREAM, decide, relies_on={STREAM: all_passes.version})
     return NewPass(receipt.events[0].facts, secret)
 
 
@@ -104,11 +108,15 @@ def admitted(
         ("valid passes", today),
         lambda: {r.facts.pass_sha256: r for r in passes_of(ledger).valid(today)},
     )
-    issued = valid.get(_hash(secret))
-    if not issued or not (acting if issued.facts.acting else reading) or has_lapsed(ledger, issued):
+    issue_event = valid.get(_hash(secret))
+    if (
+        not issue_event
+        or not (acting if issue_event.facts.acting else reading)
+        or has_lapsed(ledger, issue_event)
+    ):
         return None
-    ledger.execute(_USED, {"number": issued.facts.number})
-    return issued
+    ledger.execute(_USED, {"number": issue_event.facts.number})
+    return issue_event
 
 
 def _hash(secret: str) -> str:

@@ -20,15 +20,18 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.present_roles import at_work
 
 
-def has_lapsed(ledger: Ledger, issued: Recorded[PassIssued]) -> bool:
+def has_lapsed(ledger: Ledger, issue_event: Recorded[PassIssued]) -> bool:
     """Return whether an acting pass has lost its role, an account of its person, or its trial."""
-    if not issued.facts.acting:
+    if not issue_event.facts.acting:
         return False
-    accounts = ledger.journal.history(Accounts.stream_id(issued.by.person))
+    accounts = ledger.journal.history(Accounts.stream_id(issue_event.by.person))
     return (
-        any(isinstance(r.facts, AccountUnlinked) and r.position > issued.position for r in accounts)
-        or bool(issued.facts.on_trial and person_choice.has_ended(ledger))
-        or not held_since(ledger, issued.by, issued.on, issued.position)
+        any(
+            isinstance(event.facts, AccountUnlinked) and event.position > issue_event.position
+            for event in accounts
+        )
+        or bool(issue_event.facts.on_trial and person_choice.has_ended(ledger))
+        or not held_since(ledger, issue_event.by, issue_event.on, issue_event.position)
     )
 
 
@@ -39,12 +42,15 @@ def held_since(ledger: Ledger, actor: Actor, first_day: date, position: int) -> 
     nor an ending that is taken back revives a pass.
     """
     today = ledger.today()
-    held = Held(actor.body, granted_role(actor.role))
+    held_role = Held(actor.body, granted_role(actor.role))
     stream = RoleBinding.stream_id(actor.person)
     history = ledger.journal.history(stream)
     for version in range(sum(r.position <= position for r in history), len(history) + 1):
         bindings = RoleBinding.folded(stream, history[:version]).bindings
-        if not any(b.what == held and b.covers(first_day) and b.covers(today) for b in bindings):
+        if not any(
+            binding.what == held_role and binding.covers(first_day) and binding.covers(today)
+            for binding in bindings
+        ):
             return False
     if actor.role not in LEADS:
         return True
