@@ -50,9 +50,11 @@ def certified(
     until: datetime = _ENDS,
 ) -> KeyHolder:
     """Return a new holder; without `by`, a root. `issues`: it may certify others."""
-    key, issues = rsa.generate_private_key(65_537, 2_048), issues or by is None
+    key = rsa.generate_private_key(65_537, 2_048)
+    issues = issues or by is None
     subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])
-    issuer, serial = by.certificate.subject if by else subject, x509.random_serial_number()
+    issuer = by.certificate.subject if by else subject
+    serial = x509.random_serial_number()
     made = x509.CertificateBuilder(issuer, subject, key.public_key(), serial, _BEGINS, until)
     usage = x509.KeyUsage(
         digital_signature=True, content_commitment=True, key_encipherment=False,
@@ -97,7 +99,8 @@ def signed_pdf(
 
 def painted_over(pdf: bytes, other: bytes) -> bytes:
     """Return a PDF with an appended update that covers page 1 with that of another PDF."""
-    writer, changed = IncrementalPdfFileWriter(BytesIO(pdf), strict=False), BytesIO()
+    writer = IncrementalPdfFileWriter(BytesIO(pdf), strict=False)
+    changed = BytesIO()
     cover = writer.import_page_as_xobject(PdfFileReader(BytesIO(other)))
     paint = StreamObject(stream_data=b"q 1 g 0 0 2000 2000 re f 0 g /Cover Do Q")
     resources = DictionaryObject(

@@ -70,7 +70,8 @@ def of_today(seeder: DemoSeeder, printed: str) -> DocumentRef:
 def opening(t: DemoSeeder) -> None:
     """Issue the regulation and open the season, with the leaders and criteria of the first."""
     first, last = span(t.loaded_on)
-    clerk, document = CLERK.actor(), of_today(t, "Quyết định mẫu số 01/QĐ-UBND")
+    clerk = CLERK.actor()
+    document = of_today(t, "Quyết định mẫu số 01/QĐ-UBND")
     text = regulation_text(t.loaded_on)
     t.put("regulation.issue", "", clerk, text=text, council=COUNCIL, document=document)
     t.put(

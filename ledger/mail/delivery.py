@@ -252,7 +252,8 @@ def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda:
                     letters.drop(ledger, letter.person)
                 served += 1
     except OSError as error:
-        ids, fault = [letter.id for letter in waiting[served:]], f"{NO_SERVER}; {cause(error)}"
+        ids = [letter.id for letter in waiting[served:]]
+        fault = f"{NO_SERVER}; {cause(error)}"
         # A server that stops after some letters limits their rate: the next round goes on there.
         # One that stops at the first letter may stumble over it, so that one makes way for others.
         if connected and not served:
@@ -359,7 +360,8 @@ def delivering(ledger: Ledger, mail: Mail, failed: Callable[[Exception], None]) 
             post(ledger, mail, failed, stop.is_set)
             stop.wait(EVERY_SECONDS)
 
-    stop, thread = threading.Event(), threading.Thread(target=run, name="letters", daemon=True)
+    stop = threading.Event()
+    thread = threading.Thread(target=run, name="letters", daemon=True)
     thread.start()
     try:
         yield

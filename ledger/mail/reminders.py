@@ -75,7 +75,8 @@ def queue_due(
     late = date.min if trial else day - timedelta(days=LATE_DAYS)
     ending = _ENDING.format(account=f"{address}/account", sender=sender)
     for kind in due:
-        last, (upto, _) = latest[kind], ledger.journal.head()
+        last = latest[kind]
+        upto, _ = ledger.journal.head()
         ledger.journal.wait_replicated()
         written: Iterable[NewLetter] = ()
         if last or trial:
@@ -153,7 +154,8 @@ def _changed(
 
 def _overridden(ledger: Ledger, address: str, since: int, upto: int) -> dict[str, str]:
     """Return by body the paragraph on the overrides between two positions that concern it."""
-    reckoning, names = ledger.reckoning(Cut(upto)), names_now(ledger)
+    reckoning = ledger.reckoning(Cut(upto))
+    names = names_now(ledger)
     seasons = reckoning.states(Season) if since < upto else ()
     lines: dict[str, dict[object, str]] = defaultdict(dict)
     for one in (one for season in seasons for one in changes_in(reckoning, season)):

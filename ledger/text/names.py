@@ -84,12 +84,12 @@ class Namesakes:
 
     def of(self, name: str) -> dict[str, str]:
         """Return by code the names that may be the same as this one."""
-        matches = {}
-        for reading in _abbreviable(name):
-            for code, other_name, other in self._by_initials.get(reading.initials, ()):
-                if (reading.is_whole or other.is_whole) and _words_agree(reading, other):
-                    matches[code] = other_name
-        return matches
+        return {
+            code: other_name
+            for reading in _abbreviable(name)
+            for code, other_name, other in self._by_initials.get(reading.initials, ())
+            if _may_be_same(reading, other)
+        }
 
 
 class _Reading(NamedTuple):
@@ -100,8 +100,10 @@ class _Reading(NamedTuple):
     is_whole: bool
 
 
-def _words_agree(reading: _Reading, other: _Reading) -> bool:
-    """Return whether two readings have the same word wherever neither abbreviates it."""
+def _may_be_same(reading: _Reading, other: _Reading) -> bool:
+    """Return whether one reading is whole, and they agree in each word that both write out."""
+    if not (reading.is_whole or other.is_whole):
+        return False
     return all(a == b or not a or not b for a, b in zip(reading.words, other.words, strict=True))
 
 
