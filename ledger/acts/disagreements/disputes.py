@@ -338,7 +338,8 @@ def _with_leader(desk: Desk, season: str, cluster: str, matter: DisputeMatter) -
     The role defaults to HEAD, and the unit to the one already put forward for that role.
     """
     coming, role = coming_season(desk.ledger, season), matter.role or "HEAD"
-    opened, known = opened_after(desk.ledger, season), coming.clusters.get(cluster)
+    opened = opened_after(desk.ledger, season)
+    known = coming.clusters.get(cluster)
     year = opened.code(1) if opened else coming.code
     named = known.leaders.get(role) if known and role not in known.staying else None
     unit = matter.unit or (None if named == matter.instead else named)
@@ -555,7 +556,8 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     An escalated dispute can be settled until the council votes or decides, but needs a document:
     `documents`, the command's source document, or the meeting's minutes.
     """
-    at, whole = meeting_named(desk, season, meeting), Combined(desk)
+    at = meeting_named(desk, season, meeting)
+    whole = Combined(desk)
     known = desk.ledger.state(Dispute, season, dispute)
     if known.is_with_council and not documents:
         minutes = (r.facts.minutes for r in (at.past if at else ()) if type(r.facts) is MeetingHeld)
@@ -577,38 +579,39 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     with whole.part() as part:
         part.decide(Dispute, known.stream, decision)
     receipt = _at_meeting(desk, known, at, whole.record())
-    notices = []
-    if points is None and figure is not None and known.claimed not in {None, figure}:
-        notices.append(
-            both(
-                f"không ghi mức điểm đã thống nhất, nên phiếu vẫn giữ {viet(figure)} điểm",
-                f"No agreed points were given, so the scorecard keeps {figure}.",
-            )
+    notices = _settlement_notices(desk, known, points, figure)
+    return receipt._replace(notices=(*receipt.notices, *notices))
+
+
+def _settlement_notices(
+    desk: Desk, dispute: Dispute, points: Decimal | None, figure: Decimal | None
+) -> Iterator[str]:
+    """Yield warnings about what a settlement leaves unchanged.
+
+    `points` are the agreed points, and `figure` those that the scorecard had.
+    """
+    matter = dispute.matter
+    if points is None and figure is not None and dispute.claimed not in {None, figure}:
+        yield both(
+            f"không ghi mức điểm đã thống nhất, nên phiếu vẫn giữ {viet(figure)} điểm",
+            f"No agreed points were given, so the scorecard keeps {figure}.",
         )
-    if outside_fact(known, desk.ledger.journal.below):
-        notices.append(
-            both(
-                "việc do nơi khác ghi vẫn giữ nguyên; muốn nơi đó xem lại thì báo cáo Hội đồng",
-                "Another body's record stays as it is. To have it reviewed, escalate to the "
-                "council.",
-            )
+    if outside_fact(dispute, desk.ledger.journal.below):
+        yield both(
+            "việc do nơi khác ghi vẫn giữ nguyên; muốn nơi đó xem lại thì báo cáo Hội đồng",
+            "Another body's record stays as it is. To have it reviewed, escalate to the council.",
         )
     elif matter and matter.kind in {"RANKING", "ELIGIBILITY"}:
-        notices.append(
-            both(
-                "việc thống nhất không làm đổi thứ hạng hay kết quả xét; muốn đổi thì điều chỉnh "
-                "điểm, hoặc báo cáo Hội đồng",
-                "Settling changes no rank or result. For that, adjust the points or escalate.",
-            )
+        yield both(
+            "việc thống nhất không làm đổi thứ hạng hay kết quả xét; muốn đổi thì điều chỉnh "
+            "điểm, hoặc báo cáo Hội đồng",
+            "Settling changes no rank or result. For that, adjust the points or escalate.",
         )
     elif matter and (matter.level or matter.role):
-        notices.append(
-            both(
-                "nếu cụm, khối thống nhất chọn đơn vị khác, hãy ghi tiếp việc đó",
-                "If the cluster agreed on another unit, record that next.",
-            )
+        yield both(
+            "nếu cụm, khối thống nhất chọn đơn vị khác, hãy ghi tiếp việc đó",
+            "If the cluster agreed on another unit, record that next.",
         )
-    return receipt._replace(notices=(*receipt.notices, *notices))
 
 
 @act(
@@ -946,7 +949,8 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     ]
     units = tuple(dict.fromkeys(e.unit for e in effects if e.unit in ours))
     leaders = Leaders(desk.ledger.reckoning(), desk.ledger.state(Season, season), desk.mandate.on)
-    cards, read = list[Act[Scorecard]](), dict[str, int]()
+    cards = list[Act[Scorecard]]()
+    read = dict[str, int]()
     for n, cited in enumerate(reprimands):
         says = both(
             f"quyết định không nêu điểm nào của {cited.unit}",
@@ -966,10 +970,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         decision, versions = determining(
             desk, unit, [e for _, e in mine.values()],
             reprimands={n: cited for n, cited in enumerate(reprimands) if cited.unit == unit},
-            withdrawals={
-                n: at for n, at in enumerate(withdrawals)
-                if unit in answered.get(at, ()) or not {*units} & {*answered.get(at, ())}
-            },
+            withdrawals=_withdrawals_for(unit, units, withdrawals, answered),
             document=document, reason=reasons, for_other=for_other, dispute=known.stream,
             itemises={code: e.itemises for code, (_, e) in mine.items()},
         )  # fmt: skip
@@ -980,7 +981,9 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     with suppress(Refused, Conflict):  # reported later, with the decision's other errors
         after = after.supposing(would_record(desk.ledger.journal, cards, desk.mandate))
     ruling = Ruling(outcome, lines, order, chosen, held.stream if held else None, chosen_level)
-    parts, referred, notices, applies = Parts(), None, list[str](), False
+    parts = Parts()
+    notices = list[str]()
+    referred, applies = None, False
     if matter := known.matter:
         about = leaders, desk.scope.cluster, known, matter
         remedy = TieRemedy(*about) if order else remedy_of(*about)
@@ -1023,20 +1026,42 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     parts = [replace(part, caused_by=0) for part in parts]
     receipt = desk.record([decided, *cards, *parts], relies_on=read)
     notices = notices or [_taken_as(receipt.events[0].facts, order, is_named=outcome is not None)]
-    cut = {e.unit for e in lines if e.before is not None and e.after < e.before} - {
-        c.unit for c in reprimands
-    }
-    notices += (
-        both(
-            f"quyết định giảm điểm của {paper.unit} mà không dẫn {paper.document.printed}, "
-            "nên văn bản đó vẫn chưa được áp dụng",
-            f"The decision lowers {paper.unit} without citing {paper.document.printed}, "
-            "which is therefore still unapplied.",
-        )
-        for paper in (reprimands_in(after, season, cut) if cut else ())
-        if paper.state == "UNAPPLIED" and paper.belongs_to == season
-    )
+    notices += _uncited_reprimand_notices(after, season, lines, reprimands)
     return _compared(receipt._replace(notices=(*receipt.notices, *filter(None, notices))), known)
+
+
+def _withdrawals_for(
+    unit: str,
+    units: Sequence[str],
+    withdrawals: Sequence[int],
+    units_by_withdrawal: Mapping[int, Sequence[str]],
+) -> dict[int, int]:
+    """Return the positions of the withdrawals to check for a unit, by index in the request.
+
+    A withdrawal that concerns none of the decision's `units` is checked for each of them.
+    """
+    positions = {}
+    for index, position in enumerate(withdrawals):
+        named_units = units_by_withdrawal.get(position, ())
+        if unit in named_units or {*units}.isdisjoint(named_units):
+            positions[index] = position
+    return positions
+
+
+def _uncited_reprimand_notices(
+    reckoning: Reckoning, season: str, lines: Sequence[Effect], reprimands: Sequence[CitedForUnit]
+) -> Iterator[str]:
+    """Warn of each unapplied reprimand of a unit that a decision lowers without citing any."""
+    units = {line.unit for line in lines if line.before is not None and line.after < line.before}
+    units -= {reprimand.unit for reprimand in reprimands}
+    for paper in reprimands_in(reckoning, season, units) if units else ():
+        if paper.state == "UNAPPLIED" and paper.belongs_to == season:
+            yield both(
+                f"quyết định giảm điểm của {paper.unit} mà không dẫn {paper.document.printed}, "
+                "nên văn bản đó vẫn chưa được áp dụng",
+                f"The decision lowers {paper.unit} without citing {paper.document.printed}, "
+                "which is therefore still unapplied.",
+            )
 
 
 def _with_group_outcome(remedy: DisputeRemedy, ruling: Ruling, after: Reckoning) -> Ruling:

@@ -56,15 +56,19 @@ def with_noted_papers(sent: SelfScoreSubmitted) -> SelfScoreSubmitted:
     deducting, since it may cite a reprimand only to say that the fault was mended.
     """
     penalties = {line.criterion for line in sent.lines if line.type == "penalty"}
-    papers = tuple(
-        NotedPaper(criterion=note.criterion, number=mention.number, amount=mention.amount)
-        for note in sent.notes
-        for mention in parse_note(note.note).mentions
-        if _OFFICIAL_NUMBER.fullmatch(mention.number)
-        if mention.may_reprimand and not mention.is_spared
-        if note.criterion in penalties or _speaks_of_deducting(mention)
-    )
-    return sent.model_copy(update={"noted_papers": papers}) if papers else sent
+    papers = []
+    for note in sent.notes:
+        for mention in parse_note(note.note).mentions:
+            is_official = _OFFICIAL_NUMBER.fullmatch(mention.number)
+            if not (is_official and mention.may_reprimand) or mention.is_spared:
+                continue
+            if note.criterion in penalties or _speaks_of_deducting(mention):
+                papers.append(
+                    NotedPaper(
+                        criterion=note.criterion, number=mention.number, amount=mention.amount
+                    )
+                )
+    return sent.model_copy(update={"noted_papers": tuple(papers)}) if papers else sent
 
 
 def _speaks_of_deducting(mention: Mention) -> bool:

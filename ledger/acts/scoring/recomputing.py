@@ -159,7 +159,9 @@ def _recompute(
     decisions: dict[str, list[Decision]] = {}
     days: dict[str, date] = {}
     for card, due in will_be.due():
-        unit, then, now = card.code(2), was.get(due.criterion, {}), achieved.get(due.criterion, {})
+        unit = card.code(2)
+        then = was.get(due.criterion, {})
+        now = achieved.get(due.criterion, {})
         moved = {other for other in {*then, *now} if then.get(other) != now.get(other)}
         nth, moved_by = _cause(made, moved, unit)
         decisions.setdefault(unit, []).append(decision(card, due, nth, moved_by))

@@ -145,15 +145,14 @@ def question_on_cuts(ledger: Ledger, card: Scorecard, cuts: Iterable[PointCut]) 
     # Without a figure in its grounds, a cut can name only a title, and is spared the reading.
     new_cuts = [cut for cut in cuts if (cut.has_number or card.reprimands) and cut.lowers(card)]
     batches = ledger.states(ReprimandBatch).values() if new_cuts else ()
-    named = [
-        (new, place, listed.document)
-        for batch in batches
-        for code, listed in batch.documents.items()
-        if unit in listed.units
-        for place in [(batch.stream, code)]
-        for new in new_cuts
-        if new.may_be_for(place, listed.document)
-    ]
+    named: list[tuple[PointCut, Paper, DocumentRef]] = []
+    for batch in batches:
+        for code, listed in batch.documents.items():
+            if unit in listed.units:
+                place, reprimand = (batch.stream, code), listed.document
+                named += [
+                    (new, place, reprimand) for new in new_cuts if new.may_be_for(place, reprimand)
+                ]
     for event, old in _recorded_cuts(ledger, card) if named else ():
         for new, place, reprimand in named:
             if not (old.is_stated and new.is_stated) and old.may_be_for(place, reprimand):

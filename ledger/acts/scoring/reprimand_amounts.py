@@ -17,6 +17,7 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.journal import Receipt
 from ledger.kernel.bilingual import both, extended
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Faults, OutOfRange, Refused
 from ledger.kernel.values import viet, viet_day
 from ledger.projections.reprimand_account import (
@@ -160,15 +161,7 @@ def application_notices(
                 "If that was for this document, set included.",
             )
             yield extended(taken, after=advice)
-        later = [
-            r
-            for r in card.past
-            if r.dated
-            and recorded.dated
-            and r.on > recorded.on
-            and type(r.facts) is not ReprimandApplied
-            if any(line.criterion == code for line in lines_set(r.facts))
-        ]
+        later = [event for event in card.past if _is_scored_later(event, recorded, code)]
         if size and later:
             yield (
                 both(
@@ -178,6 +171,14 @@ def application_notices(
                     "already include this reprimand.",
                 )
             )
+
+
+def _is_scored_later(event: AnyRecorded, application: AnyRecorded, criterion: str) -> bool:
+    """Return whether an event other than a reprimand sets a criterion after `application`'s day."""
+    is_later = event.dated and application.dated and event.on > application.on
+    if not is_later or type(event.facts) is ReprimandApplied:
+        return False
+    return any(line.criterion == criterion for line in lines_set(event.facts))
 
 
 def _taken_for_no_document(

@@ -131,7 +131,8 @@ def withdrawal_of(
 
 def accounts_of(desk: Desk, card: Scorecard) -> Accounts:
     """Return the accounts of the reprimands that name a card's unit."""
-    unit, seasons = card.code(2), seasons_known(desk)
+    unit = card.code(2)
+    seasons = seasons_known(desk)
     return accounts_on(card, listed(_batches(desk), seasons, {unit}).get(unit, ()))
 
 
@@ -170,13 +171,15 @@ def as_accounted(
 def _withdrawals(desk: Desk, places: Sequence[Paper], unit: str | None) -> list[int]:
     """Return where a document with these places was ever recorded as withdrawn for a unit."""
     histories = desk.ledger.journal.histories([stream for stream, _ in places])
-    return [
-        r.position
-        for stream, code in places
-        for r in histories[stream]
-        if isinstance(r.facts, ReprimandDocumentWithdrawn) and r.facts.code == code
-        if unit is None or r.facts.covers(unit)
-    ]
+    positions = []
+    for stream, code in places:
+        for event in histories[stream]:
+            facts = event.facts
+            if not isinstance(facts, ReprimandDocumentWithdrawn) or facts.code != code:
+                continue
+            if unit is None or facts.covers(unit):
+                positions.append(event.position)
+    return positions
 
 
 def batches_known(desk: Desk, *named: str) -> list[ReprimandBatch]:

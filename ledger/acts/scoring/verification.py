@@ -113,13 +113,59 @@ def verify_scores(
     faults.once(units, field="units")
     if not {*units} <= {*within}:
         with_cards_here(desk, units, "units")
+    _check_lines(desk, season, lines, scopes, document, other_matter=other_matter)
+
+    cards = desk.states(Scorecard, [Scorecard.stream_id(season, unit) for unit in within])
+    waiting = [card.code(2) for card in cards if card.waits_for_council(rules)]
+    changed = [line.unit for line in lines]
+    named = dict.fromkeys((*(units or waiting), *changed))
+    if not named:
+        raise none_waits(cards)
+    whole = Combined(desk)
+    for n, line, alongside in _in_order(desk, season, lines):
+        with whole.part("lines", n) as part:
+            _set(replace(part, scope=scopes[line.unit]), season, line, document, alongside)
+    for scope in {scope.cluster: scope for scope in scopes.values()}.values():
+        with whole.part() as part:
+            acts = []
+            for n, unit in enumerate(named):
+                allowed_units = within if unit in units else scopes
+                if unit not in allowed_units or scopes[unit] is not scope:
+                    continue
+                # Where nothing was agreed, a changed line has settled the whole card.
+                if unit in changed:
+                    changed_card = part.ledger.state(Scorecard, season, unit)
+                    if not changed_card.waits_for_council(rules):
+                        continue
+                path = ("units", n) if unit in units else ()
+                decision = of_part(lambda card: card.verify(document=document, rules=rules), *path)
+                acts.append(Act(Scorecard, Scorecard.stream_id(season, unit), decision))
+            if acts:
+                replace(part, scope=scope).record(acts)
+    receipt = whole.record()
+    left = (card for card in cards if not units and card.code(2) not in named)
+    notices = map(names_now(desk.ledger).within, _passed_over(left))
+    return receipt._replace(notices=(*receipt.notices, *notices))
+
+
+def _check_lines(
+    desk: Desk,
+    season: str,
+    lines: Sequence[VerifiedLine],
+    scopes: Mapping[str, Scope],
+    document: DocumentRef | None,
+    *,
+    other_matter: bool,
+) -> None:
+    """Refuse changed points that have no scorecard or document, or that may repeat a deduction."""
+    faults = desk.faults
     faults.once((f"{line.unit}, {line.criterion}" for line in lines), field="lines")
-    for n, line in enumerate(lines):
+    for index, line in enumerate(lines):
         says = both(
             f"{line.unit} không có phiếu chấm điểm trong năm này",
             f"{line.unit} has no scorecard in this season.",
         )
-        faults.check(line.unit in scopes, says, path=("lines", n, "unit"))
+        faults.check(line.unit in scopes, says, path=("lines", index, "unit"))
     faults.basis(
         document or not lines,
         both(
@@ -136,40 +182,6 @@ def verify_scores(
         grounds = line.reason, [document], line.cited_numbers, places
         card = desk.state(Scorecard, Scorecard.stream_id(season, line.unit))
         refuse_repeated(desk, card, [PointCut(line.criterion, line.seen, line.points, *grounds)])
-
-    cards = desk.states(Scorecard, [Scorecard.stream_id(season, unit) for unit in within])
-    waiting = [card.code(2) for card in cards if card.waits_for_council(rules)]
-    changed = [line.unit for line in lines]
-    named = dict.fromkeys((*(units or waiting), *changed))
-    if not named:
-        raise none_waits(cards)
-    whole = Combined(desk)
-    for n, line, alongside in _in_order(desk, season, lines):
-        with whole.part("lines", n) as part:
-            _set(replace(part, scope=scopes[line.unit]), season, line, document, alongside)
-    for scope in {scope.cluster: scope for scope in scopes.values()}.values():
-        with whole.part() as part:
-            acts = [
-                Act(
-                    Scorecard,
-                    Scorecard.stream_id(season, unit),
-                    of_part(
-                        lambda card: card.verify(document=document, rules=rules),
-                        *(("units", n) if unit in units else ()),
-                    ),
-                )
-                for n, unit in enumerate(named)
-                if unit in (within if unit in units else scopes) and scopes[unit] is scope
-                # Where nothing was agreed, a changed line has settled the whole card.
-                if unit not in changed
-                or part.ledger.state(Scorecard, season, unit).waits_for_council(rules)
-            ]
-            if acts:
-                replace(part, scope=scope).record(acts)
-    receipt = whole.record()
-    left = (card for card in cards if not units and card.code(2) not in named)
-    notices = map(names_now(desk.ledger).within, _passed_over(left))
-    return receipt._replace(notices=(*receipt.notices, *notices))
 
 
 def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Scope]:
@@ -206,7 +218,8 @@ def _planned(
     Restatements are not yielded: each is recorded with the line that causes it.
     """
     stated = [StatedFigure(lines[n].criterion, lines[n].points, lines[n].itemises) for n in places]
-    plan, known = card.planned(stated, Layer.COUNCIL), card.figures(Layer.COUNCIL)
+    plan = card.planned(stated, Layer.COUNCIL)
+    known = card.figures(Layer.COUNCIL)
     named = {f.criterion for f in stated} | {f.criterion for f in plan if not f.restates}
     for source, code, points, restates, itemises in plan:
         line, was = lines[places[source]], card.figure(code, Layer.COUNCIL)

@@ -378,22 +378,17 @@ def _meet(  # noqa: PLR0913 — each is a fact of the meeting
     head = state.holder("HEAD", day, season) if state else None
     host = desk.ledger.state(Meeting, season, meeting).host
     parts = {one.unit: one.came for one in attendance}
+
+    def delegation(unit: str) -> UnitCame:
+        came = (parts.get(unit) or ("OTHER",)) if unit in present else ()
+        if not came:
+            return UnitCame(unit=unit, came=came, right=None)
+        missing = lacking(kind.value, unit, came, head=head, host=host, rules=desk.scope.rules)
+        return UnitCame(unit=unit, came=came, right=not missing)
+
     with whole.part() as part:
-        detail(
-            part, season, meeting, council_observer=observer,
-            delegates=tuple(
-                UnitCame(
-                    unit=unit,
-                    came=(came := (parts.get(unit) or ("OTHER",)) if unit in present else ()),
-                    right=not lacking(
-                        kind.value, unit, came, head=head, host=host, rules=desk.scope.rules
-                    )
-                    if came
-                    else None,
-                )
-                for unit in members
-            ),
-        )  # fmt: skip
+        delegates = tuple(map(delegation, members))
+        detail(part, season, meeting, council_observer=observer, delegates=delegates)
     if items or content:
         with whole.part() as part:
             record_content(
