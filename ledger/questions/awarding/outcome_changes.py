@@ -247,7 +247,9 @@ def outcome_changes(
     outcomes = SeasonOutcomes(ledger, season, as_of, valid_on, cluster)
     reckoning, on = outcomes.read, outcomes.on
     histories = (
-        history for c in outcomes.clusters for history in _as_in_standings(reckoning, season, c, on)
+        history
+        for code in outcomes.clusters
+        for history in _as_in_standings(reckoning, season, code, on)
     )
     to_list = sorted(
         filter(_differing_baselines, histories), key=lambda history: (_rank(history), history.unit)

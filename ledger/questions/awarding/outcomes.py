@@ -424,7 +424,7 @@ def first_ratings(events: Histories) -> list[AnyRecorded]:
     """Return the party ratings, as first typed, that cover only units with no older rating."""
     firsts, covered_units = [], set[str]()
     rating_events = (
-        event for s, history in events.items() if PartyRating.owns(s) for event in history
+        event for stream, history in events.items() if PartyRating.owns(stream) for event in history
     )
     originals = (
         event

@@ -1,4 +1,4 @@
-"""What the placing of a cluster says of each award and of each unit, in answers and in words."""
+"""Views of a cluster's placing: who gets each award's slots, and what each unit's rank earns."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -75,33 +75,33 @@ class GradeOfUnit:
 def grades_of_units(placing: Placing, rules: Regulation) -> dict[str, GradeOfUnit]:
     """Return each unit's grade; nothing under a regulation without grades."""
     return {
-        unit: grade_of_unit(computed, placing.grounds[unit].facts, rules, placing)
-        for unit, computed in placing.grades.items()
+        unit: grade_of_unit(verdict, placing.grounds[unit].facts, rules, placing)
+        for unit, verdict in placing.grades.items()
     }
 
 
 def grade_of_unit(
-    computed: GradeVerdict, facts: Facts, rules: Regulation, placing: Placing | None = None
+    verdict: GradeVerdict, facts: Facts, rules: Regulation, placing: Placing | None = None
 ) -> GradeOfUnit:
     """Return a unit's grade, from what the rules give and what was decided in its cluster."""
     names: dict[str | None, str] = {grade.code: grade.name for grade in rules.grades}
-    decided = facts.grade if facts.grade in names else None
-    if decided:
-        differs = computed.grade not in {None, decided}
-        by_rules = f"; theo quy định là {names[computed.grade]}" if differs else ""
-        says = f"{names[decided]} (đã quyết định{by_rules})"
-    elif computed.grade:
+    decided_grade = facts.grade if facts.grade in names else None
+    if decided_grade:
+        differs = verdict.grade not in {None, decided_grade}
+        by_rules = f"; theo quy định là {names[verdict.grade]}" if differs else ""
+        says = f"{names[decided_grade]} (đã quyết định{by_rules})"
+    elif verdict.grade:
         early = points_may_change(facts) and not (placing and placing.holders)
-        says = f"{names[computed.grade]} ({'tạm tính' if early else 'chưa quyết định'})"
-    elif computed.pending and computed.by_points and computed.highest:
-        says = f"Chưa đủ thông tin; cao nhất là {names[computed.highest]}"
+        says = f"{names[verdict.grade]} ({'tạm tính' if early else 'chưa quyết định'})"
+    elif verdict.pending and verdict.by_points and verdict.highest:
+        says = f"Chưa đủ thông tin; cao nhất là {names[verdict.highest]}"
     else:
-        says = "Chưa đủ thông tin" if computed.pending else "Không xếp loại"
+        says = "Chưa đủ thông tin" if verdict.pending else "Không xếp loại"
     return GradeOfUnit(
-        grade=decided or computed.grade,
-        by_rules=computed.grade,
-        decided=facts.grade_positions[0] if decided and facts.grade_positions else None,
-        pending=computed.pending,
+        grade=decided_grade or verdict.grade,
+        by_rules=verdict.grade,
+        decided=facts.grade_positions[0] if decided_grade and facts.grade_positions else None,
+        pending=verdict.pending,
         says=says,
     )
 
@@ -175,15 +175,15 @@ def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) ->
     down_to = [a for a in rules.awards[: rules.rank[code] + 1] if not a.beside]
     for higher in [award] if award.beside else down_to:
         places = placing.awards[higher.code]
-        reached = unit in (*places.inside, *places.contending)
-        if reached or places.unnumbered or placing.lowered.get(unit) == higher.code:
+        has_slot = unit in (*places.inside, *places.contending)
+        if has_slot or places.unnumbered or placing.lowered.get(unit) == higher.code:
             return None
     places = placing.awards[code]
     if not award.by_place or places.on_request or places.rounded_away:
         return None
-    whose = "; ".join(_about_award(placing, award))
+    holders_text = "; ".join(_about_award(placing, award))
     return both(
-        f"Đơn vị đứng thứ {placing.ranks[unit]}, ngoài số được xét theo thứ hạng: {whose}",
+        f"Đơn vị đứng thứ {placing.ranks[unit]}, ngoài số được xét theo thứ hạng: {holders_text}",
         f"The unit ranks {placing.ranks[unit]}, outside the slots that go by rank; "
         f"in them: {', '.join(places.inside) or 'no unit'}",
     )
@@ -196,10 +196,10 @@ def why_outside(placing: Placing, unit: str, code: str) -> str:
     number += f", {used_places(places)}" if places.used_by else ""
     if unit not in places.tied:
         return f"{number}; đơn vị đứng thứ {placing.ranks[unit]} nên ở ngoài số này"
-    how = f"theo quy tắc: {places.source}" if places.state == "BY_RULE" else "theo quy tắc"
+    tie_breaker = f"theo quy tắc: {places.source}" if places.state == "BY_RULE" else "theo quy tắc"
     if unit in places.order:
-        how = f"theo thứ tự do Hội đồng quyết định: {', '.join(places.order)}"
-    return f"{number}; đơn vị ngang điểm với đơn vị khác ở suất cuối và xếp sau {how}"
+        tie_breaker = f"theo thứ tự do Hội đồng quyết định: {', '.join(places.order)}"
+    return f"{number}; đơn vị ngang điểm với đơn vị khác ở suất cuối và xếp sau {tie_breaker}"
 
 
 def unasked_places(placing: Placing, code: str) -> str:
@@ -215,10 +215,10 @@ def used_places(places: AwardPlaces) -> str:
 
 def excess(placing: Placing, code: str) -> str:
     """Return an award's number and how many were granted, if those are more; otherwise nothing."""
-    places, granted = placing.awards[code], len(placing.granted(code))
-    if places.limit is None or granted <= (quota := places.limit + places.unasked):
+    places, grant_count = placing.awards[code], len(placing.granted(code))
+    if places.limit is None or grant_count <= (quota := places.limit + places.unasked):
         return ""
-    return f"có {quota} suất, đã tặng {granted}"
+    return f"có {quota} suất, đã tặng {grant_count}"
 
 
 def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
@@ -250,9 +250,9 @@ def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
 
 def _tie(places: AwardPlaces) -> Iterator[str]:
     if places.tied:
-        by = f": {places.source}" if places.state == "BY_RULE" else ""
-        by = f": {', '.join(places.order)}" if places.order else by
-        yield f"{', '.join(places.contending or places.tied)} {TIES[places.state]}{by}"
+        tie_breaker = f": {places.source}" if places.state == "BY_RULE" else ""
+        tie_breaker = f": {', '.join(places.order)}" if places.order else tie_breaker
+        yield f"{', '.join(places.contending or places.tied)} {TIES[places.state]}{tie_breaker}"
     elif places.contending:
         yield f"{', '.join(places.contending)} còn chờ phân định ở mức trên"
 
@@ -261,8 +261,8 @@ def _moved_up(placing: Placing, code: str, units: Sequence[str]) -> Iterator[str
     """Yield for whom these units stand in, if they do."""
     moved_up = placing.awards[code].moved_up
     if out := dict.fromkeys(other for unit in units for other in moved_up.get(unit, ())):
-        why = ", ".join(f"{other} {_why_out(placing, other, code)}" for other in out)
-        yield f"{why} nên {', '.join(units)} được xét thay"
+        reasons = ", ".join(f"{other} {_why_out(placing, other, code)}" for other in out)
+        yield f"{reasons} nên {', '.join(units)} được xét thay"
 
 
 def _why_out(placing: Placing, unit: str, code: str) -> str:
@@ -278,32 +278,32 @@ def _about_unit(placing: Placing, rules: Regulation, unit: str, *, brief: bool =
     """Return a unit's place and what follows from it, such as «Đứng thứ 2, được xét Cờ»."""
     if unit not in placing.ranks:
         return "Chưa có điểm nên chưa xếp hạng"
-    said = list(_chances(placing, rules, unit, brief=brief)) or [
+    parts = list(_chances(placing, rules, unit, brief=brief)) or [
         _why_out(placing, unit, rules.awards[0].code)
     ]
     for code, places in placing.awards.items():
         if instead := [other for other, out in places.moved_up.items() if unit in out]:
-            said.append(f"{', '.join(instead)} được xét thay ở mức {rules.award_label(code)}")
+            parts.append(f"{', '.join(instead)} được xét thay ở mức {rules.award_label(code)}")
     if brief:
-        return "; ".join(said)
-    by = " theo phần trăm thang điểm" if placing.in_per_cent else ""
-    return f"Đứng thứ {placing.ranks[unit]}{by}, {'; '.join(said)}"
+        return "; ".join(parts)
+    scale_note = " theo phần trăm thang điểm" if placing.in_per_cent else ""
+    return f"Đứng thứ {placing.ranks[unit]}{scale_note}, {'; '.join(parts)}"
 
 
 def _chances(  # noqa: C901, PLR0912 — one branch for each wording
     placing: Placing, rules: Regulation, unit: str, *, brief: bool
 ) -> Iterator[str]:
     """Yield what a unit gets or may get; if that is no award, for which it only lacks a place."""
-    may = [a.name for a in rules.awards if unit in placing.awards[a.code].contending]
-    if is_overtaken := may and placing.ties_are_overtaken:
+    tied_names = [a.name for a in rules.awards if unit in placing.awards[a.code].contending]
+    if is_overtaken := tied_names and placing.ties_are_overtaken:
         yield "ngang nhau ở suất cuối; đã tặng hết suất mà sổ chưa ghi thứ tự phân định"
-    elif brief and may:
-        yield f"có thể được xét {', '.join(may)}; ngang nhau, chờ phân định"
+    elif brief and tied_names:
+        yield f"có thể được xét {', '.join(tied_names)}; ngang nhau, chờ phân định"
     if first := placing.lowered.get(unit):
         yield f"bị hạ mức từ {rules.award_name(first)}"
     has_award = bool(first)
-    missed: list[tuple[AwardRule, str]] = []
-    unasked: list[str] = []
+    missed_awards: list[tuple[AwardRule, str]] = []
+    unasked_names: list[str] = []
     for award in rules.awards:
         code, places = award.code, placing.awards[award.code]
         name = (
@@ -324,15 +324,15 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
             if places.unnumbered and (award.beside or not has_award):
                 yield f"{award.name} chưa được giao số lượng"
             elif places.unasked and not has_award:
-                unasked.append(award.name)
+                unasked_names.append(award.name)
             elif not places.on_request and (places.settled or places.inside or places.contending):
-                missed.append((award, name))
+                missed_awards.append((award, name))
         if unit in (places.contending or places.tied) and not (brief and places.contending):
             yield from _tie(places)
-    if names := [name for award, name in missed if award.beside or not has_award]:
+    if names := [name for award, name in missed_awards if award.beside or not has_award]:
         if not brief:
             yield f"ngoài số lượng {', '.join(names)}"
-        elif not (may or placing.gives(unit)):
+        elif not (tied_names or placing.gives(unit)):
             yield "ngoài số lượng được xét"
-    elif unasked and not (has_award or may):
-        yield f"{'chưa' if placing.may_grow else 'không'} được xét {', '.join(unasked)}"
+    elif unasked_names and not (has_award or tied_names):
+        yield f"{'chưa' if placing.may_grow else 'không'} được xét {', '.join(unasked_names)}"

@@ -35,21 +35,25 @@ class Proceedings:
     def _events(self) -> list[AnyRecorded]:
         kinds = (Award, UnitGrade, Dispute, Meeting)
         streams = [
-            s for kind in kinds for s in self._read.streams(kind.stream_prefix(self._season))
+            stream
+            for kind in kinds
+            for stream in self._read.streams(kind.stream_prefix(self._season))
         ]
         histories = self._read.histories(streams, whole=True).values()
-        return sorted((r for one in histories for r in standing(one)), key=lambda r: r.order)
+        return sorted(
+            (r for history in histories for r in standing(history)), key=lambda r: r.order
+        )
 
     def of[E: Event](
-        self, kind: type[E], chosen: Callable[[E], object] = lambda _: True
+        self, kind: type[E], predicate: Callable[[E], object] = lambda _: True
     ) -> list[Recorded[E]]:
         """Return the events of a kind, or those of them that are chosen."""
-        return [r for r in self._events if isinstance(r.facts, kind) and chosen(r.facts)]
+        return [r for r in self._events if isinstance(r.facts, kind) and predicate(r.facts)]
 
     def sessions(self) -> dict[str, MeetingHeld]:
         """Return the sessions that the council held, by stream."""
-        held = self.of(MeetingHeld, lambda e: e.kind is MeetingKind.COUNCIL)
-        return {r.stream: r.facts for r in held}
+        meetings = self.of(MeetingHeld, lambda e: e.kind is MeetingKind.COUNCIL)
+        return {r.stream: r.facts for r in meetings}
 
     def at_session(self, stream: str) -> list[AnyRecorded]:
         """Return a session's own events, and those that name it."""
@@ -59,16 +63,16 @@ class Proceedings:
         """Return the council's ballots on awards."""
         return self.of(AwardBallotRecorded, lambda e: e.voters == "COUNCIL")
 
-    def faults(self, counted: AnyRecorded) -> list[str]:
+    def faults(self, ballot: AnyRecorded) -> list[str]:
         """Return in Vietnamese what is wrong with the size or quorum of a ballot."""
-        return [fault.says for fault in faults_of_count(self._read, counted)]
+        return [fault.says for fault in faults_of_count(self._read, ballot)]
 
     def notes(self, ballots: Iterable[AnyRecorded], name: Callable[[str], str]) -> list[str]:
         """Return what a paper must say beside ballots on awards, with the units' names."""
         units: dict[str, list[str]] = {}
-        for r in ballots:
-            for note in ballot_notes(self._read, r):
-                units.setdefault(note, []).append(name(subject(r)))
+        for ballot in ballots:
+            for note in ballot_notes(self._read, ballot):
+                units.setdefault(note, []).append(name(subject(ballot)))
         return [f"{note} ({'; '.join(names)})." for note, names in units.items()]
 
     def last_acts(self) -> dict[str, int]:
@@ -77,8 +81,8 @@ class Proceedings:
 
     def last_ballot(self, level: str) -> list[Recorded[AwardBallotRecorded]]:
         """Return the council's last ballot on an award, with the same voters for each unit."""
-        cited = _last_cited([r for r in self.ballots() if r.facts.level == level])
-        return [r for r in cited if _voters(r.facts) == _voters(cited[-1].facts)]
+        citing = _last_cited([r for r in self.ballots() if r.facts.level == level])
+        return [r for r in citing if _voters(r.facts) == _voters(citing[-1].facts)]
 
     def last_decisions(self) -> list[Recorded[AwardDecided]]:
         """Return the last decisions on awards by the body that the council works for."""
@@ -97,8 +101,8 @@ class Proceedings:
 
 def _last_cited(events: Sequence[Recorded[Any]]) -> list[Recorded[Any]]:
     """Return the events that cite the last one's document; of a unit and award only the last."""
-    cited = [r for r in events if same_paper(r.facts.document, events[-1].facts.document)]
-    last = {(r.stream, getattr(r.facts, "level", None)): r for r in cited}
+    citing = [r for r in events if same_paper(r.facts.document, events[-1].facts.document)]
+    last = {(r.stream, getattr(r.facts, "level", None)): r for r in citing}
     return sorted(last.values(), key=lambda r: r.order)
 
 

@@ -26,10 +26,10 @@ CODES: dict[type, str] = {
 def steps_in(events: Iterable[AnyRecorded]) -> frozenset[str]:
     """Return the codes of the steps among some events; a ballot must be the council's."""
     return frozenset(
-        CODES[type(e)]
-        for r in events
-        if type(e := r.facts) in CODES
-        and not (type(e) is AwardBallotRecorded and e.voters == "CLUSTER")
+        CODES[type(facts)]
+        for event in events
+        if type(facts := event.facts) in CODES
+        and not (type(facts) is AwardBallotRecorded and facts.voters == "CLUSTER")
     )
 
 
@@ -39,7 +39,19 @@ def unrecorded(of_cluster: frozenset[str], history: Sequence[AnyRecorded], level
     `history` is the unit's stored one. It knows of a step that was voided, unless a correction
     replaced that.
     """
-    replaced = {r.facts.position for r in history if type(r.facts) is EnteredInError and r.corrects}
-    gone = {*voided(history)} - replaced
-    own = (r for r in history if r.position in gone and type(r.facts) in CODES)
-    return STEP_NAMES.keys() - of_cluster - steps_in(r for r in own if r.facts.level == level)
+    replaced_at = {
+        event.facts.position
+        for event in history
+        if type(event.facts) is EnteredInError and event.corrects
+    }
+    void_positions = {*voided(history)} - replaced_at
+    void_steps = (
+        event
+        for event in history
+        if event.position in void_positions and type(event.facts) in CODES
+    )
+    return (
+        STEP_NAMES.keys()
+        - of_cluster
+        - steps_in(event for event in void_steps if event.facts.level == level)
+    )

@@ -16,20 +16,24 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
     rules = ledger.regulations.by_id(result.regulation)
     facts = [f"đạt {viet(result.total)} điểm"] if result.total is not None else []
     facts += [f"đứng thứ {result.rank}"] if result.rank else []
-    rivals = [f"{one.unit}, {viet(one.total)} điểm, {one.says}" for one in result.rivals]
-    if more := len(rivals[:-_NAMED_RIVALS]):
-        rivals = [f"{more} đơn vị điểm cao hơn các đơn vị sau", *rivals[more:]]
+    rivals = [f"{rival.unit}, {viet(rival.total)} điểm, {rival.says}" for rival in result.rivals]
+    if unnamed_count := len(rivals[:-_NAMED_RIVALS]):
+        rivals = [f"{unnamed_count} đơn vị điểm cao hơn các đơn vị sau", *rivals[unnamed_count:]]
     paragraphs = {
         "Kết quả:": [
             f"Đơn vị {', '.join([*facts, result.says])}",
             f"Đơn vị {result.has}" if result.has not in result.says else "",
         ],
         "Điều chưa đạt:": [
-            f"{one.says} ({'; '.join(map(rules.cited, one.clauses or (None,)))})"
-            for one in result.misses
+            f"{miss.says} ({'; '.join(map(rules.cited, miss.clauses or (None,)))})"
+            for miss in result.misses
         ],
         "Việc chưa xong:": [f"{debt.says}: {debt.waits}" for debt in result.owed],
-        "Lưu ý:": [*result.remarks, *result.open, *(one.says for one in result.conflicts)],
+        "Lưu ý:": [
+            *result.remarks,
+            *result.open,
+            *(conflict.says for conflict in result.conflicts),
+        ],
         "Các đơn vị cùng xét:": ["; ".join(rivals)],
     }
     return {

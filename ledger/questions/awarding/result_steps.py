@@ -67,9 +67,9 @@ def result_steps(
 
     Changes keep the order of the statement, in which they add up. The rest joins them by day.
     """
-    bars = {position for one in obstacles for position in one.positions[-1:]}
+    bars = {position for obstacle in obstacles for position in obstacle.positions[-1:]}
     others: dict[int, str | None] = {}
-    decisive = set() if any(one.kind == "POINTS" for one in obstacles) else {*bars}
+    decisive = set() if any(obstacle.kind == "POINTS" for obstacle in obstacles) else {*bars}
     costly: Sequence[tuple[CostlyPaper, CauseClaim]] = ()
     if cluster:
         result = cluster_result(reckoning, card.season, cluster)
@@ -77,42 +77,60 @@ def result_steps(
             decisive = bars & {*_costly(result.placing, card.unit)}
         others = {**_barred_above(result.as_asked.placing, card.unit)}
         costly = costly_papers(reckoning, card.season, cluster, card.unit, obstacles)
-    own = {
-        at: (p.positions, claim) for p, claim in costly if p.unit == card.unit for at in p.positions
+    own_causes = {
+        position: (paper.positions, claim)
+        for paper, claim in costly
+        if paper.unit == card.unit
+        for position in paper.positions
     }
     # The statement has no row for a rival's paper, nor for a correction.
     apart = {
-        p.events[0].position: (p, claim) for p, claim in costly if p.unit != card.unit or p.says
+        paper.events[0].position: (paper, claim)
+        for paper, claim in costly
+        if paper.unit != card.unit or paper.says
     }
     others |= {position: paper.unit for position, (paper, _) in apart.items()}
-    moves = [*_moves(card, own)]
+    moves = [*_moves(card, own_causes)]
     positions = {*bars, *background, *others, *_decisions(reckoning, card.season, card.unit)}
-    positions |= {e.position for p in card.postings for e in (*p.withdrawals, *p.amendments)}
+    positions |= {
+        entry.position
+        for posting in card.postings
+        for entry in (*posting.withdrawals, *posting.amendments)
+    }
     positions -= {step.event.position for step in moves}
-    chosen = sorted(reckoning.chosen(positions) if positions else (), key=lambda r: (r.on, r.order))
-    decisions, steps = [r for r in chosen if r.topic in _DECISIONS], []
-    for r, event in zip(chosen, views_at(ledger, chosen, reckoning.cut), strict=True):
-        paper, claim = apart.get(r.position, (None, None))
-        more = (row.facts.words() for row in paper.events[1:]) if paper else ()
-        says = (paper and paper.says) or "; ".join([_in_brief(r.facts) or event.says, *more])
+    stored_events = sorted(
+        reckoning.chosen(positions) if positions else (),
+        key=lambda recorded: (recorded.on, recorded.order),
+    )
+    decisions, steps = [recorded for recorded in stored_events if recorded.topic in _DECISIONS], []
+    for recorded, event in zip(
+        stored_events, views_at(ledger, stored_events, reckoning.cut), strict=True
+    ):
+        paper, claim = apart.get(recorded.position, (None, None))
+        other_rows = (row.facts.words() for row in paper.events[1:]) if paper else ()
+        says = (paper and paper.says) or "; ".join(
+            [_in_brief(recorded.facts) or event.says, *other_rows]
+        )
         steps.append(
             ResultStep(
                 says=says, event=event,
                 entered_on=entered_late(event), claim=claim,
-                decisive=bool(claim) or r.position in decisive,
-                rival=None if is_about(card.unit, r) else others.get(r.position),
+                decisive=bool(claim) or recorded.position in decisive,
+                rival=None if is_about(card.unit, recorded) else others.get(recorded.position),
             )
         )  # fmt: skip
     steps = [*merge(moves, steps, key=lambda step: (step.event.on, step.event.order))]
-    for n, step in enumerate(steps):
+    for index, step in enumerate(steps):
         event = step.event
-        entered = event.first_recorded_at.astimezone(VIETNAM).date()
-        before = (r for r in decisions if r.order < event.order)
+        entered_on = event.first_recorded_at.astimezone(VIETNAM).date()
+        before = (recorded for recorded in decisions if recorded.order < event.order)
         if unaware := [
-            r for r in before if r.on > event.on or (r.on == event.on and step.decisive)
+            recorded
+            for recorded in before
+            if recorded.on > event.on or (recorded.on == event.on and step.decisive)
         ]:
             says = f"{step.says} (vào sổ sau khi đã có quyết định ngày {viet_day(unaware[0].on)})"
-            steps[n] = replace(step, says=says, entered_on=entered)
+            steps[index] = replace(step, says=says, entered_on=entered_on)
     return tuple(steps)
 
 
@@ -122,8 +140,10 @@ def _in_brief(facts: Event) -> str | None:
         case AwardNominated():
             return f"Cụm, khối suy tôn {facts.said.award(facts.level)}"
         case AwardDecided():
-            who = facts.said.body(facts.authority)
-            return f"{who} quyết định {_OUTCOMES[facts.outcome]} {facts.said.award(facts.level)}"
+            authority = facts.said.body(facts.authority)
+            return (
+                f"{authority} quyết định {_OUTCOMES[facts.outcome]} {facts.said.award(facts.level)}"
+            )
         case AwardBallotRecorded(met=False) if not facts.short_of:
             return (
                 f"{VOTERS[facts.voters]} bỏ phiếu về {facts.said.award(facts.level)}: "
@@ -158,14 +178,14 @@ def _moves(
         reason = first.reason if len({row.reason for row in rows}) == 1 else None
         is_cause = first.kind != "REMAINDER" and first.position in causes
         yield ResultStep(
-            says=_moved(rows), total=rows[-1].total, decisive=is_cause,
+            says=_describe_postings(rows), total=rows[-1].total, decisive=is_cause,
             event=replace(events[first.position], reason=reason, documents=first.documents),
             postings=tuple(rows), entered_on=first.entered_on,
             claim=causes[first.position][1] if is_cause else None,
         )  # fmt: skip
 
 
-def _moved(rows: Sequence[PostingView]) -> str:
+def _describe_postings(rows: Sequence[PostingView]) -> str:
     """Return in words the recorded sizes of some postings, and their effect if it is another."""
 
     def size(points: Decimal) -> str:
@@ -190,10 +210,10 @@ def _decisions(reckoning: Reckoning, season: str, unit: str) -> list[int]:
     for recorded in award.past:
         if type(recorded.facts) in {AwardBallotRecorded, AwardDecided, AwardCancelled}:
             last[recorded.topic, recorded.facts.level] = recorded
-    told = [r for r in last.values() if not getattr(r.facts, "met", False)]
-    told += [r for r in award.past if type(r.facts) is AwardNominated][-1:]
-    told += [r for r in award.past if type(r.facts) is NominationEnded][-1:]
-    return [r.position for r in (*told, *reckoning.state(UnitGrade, season, unit).past[-1:])]
+    events = [r for r in last.values() if not getattr(r.facts, "met", False)]
+    events += [r for r in award.past if type(r.facts) is AwardNominated][-1:]
+    events += [r for r in award.past if type(r.facts) is NominationEnded][-1:]
+    return [r.position for r in (*events, *reckoning.state(UnitGrade, season, unit).past[-1:])]
 
 
 def _costly(placing: Placing, unit: str) -> Iterator[int]:

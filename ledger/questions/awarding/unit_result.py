@@ -128,31 +128,33 @@ def unit_result(
     try:
         card = explanation(ledger, season, unit, as_of=as_of, valid_on=valid_on)
     except Unknown:
-        at = eligibility(ledger, season, unit, as_of=as_of, valid_on=valid_on).as_of
-        reckoning = ledger.reckoning(Cut(at.position, valid_on))
-        owed = _owed(ledger, reckoning, season, unit)
+        point = eligibility(ledger, season, unit, as_of=as_of, valid_on=valid_on).as_of
+        reckoning = ledger.reckoning(Cut(point.position, valid_on))
+        open_debts = _unit_debts(ledger, reckoning, season, unit)
         return UnitResult(
-            as_of=at, valid_on=valid_on, owed=owed, **_fields(reckoning, season, unit)
+            as_of=point, valid_on=valid_on, owed=open_debts, **_fields(reckoning, season, unit)
         )
     return result_on_card(ledger, card)
 
 
-def result_in(reckoning: Reckoning, at: CutTold, season: str, unit: str) -> UnitResult:
-    """Return the same from a reckoning, without the steps and debts."""
-    return UnitResult(as_of=at, valid_on=reckoning.valid_on, **_fields(reckoning, season, unit))
+def result_in(reckoning: Reckoning, point: CutTold, season: str, unit: str) -> UnitResult:
+    """Return a unit's result from a reckoning, without the steps and debts."""
+    return UnitResult(as_of=point, valid_on=reckoning.valid_on, **_fields(reckoning, season, unit))
 
 
 def result_on_card(ledger: Ledger, card: Explanation) -> UnitResult:
-    """Return the same for the point in time of a whole card that is at hand."""
+    """Return a unit's result, given the explanation of its whole scorecard at a point in time."""
     reckoning = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
     fields = _fields(reckoning, card.season, card.unit)
     obstacles, behind = fields.get("obstacles", ()), fields.get("background", ())
     steps = result_steps(ledger, reckoning, card, fields["cluster"], obstacles, behind)
-    owed = _owed(ledger, reckoning, card.season, card.unit)
-    return UnitResult(as_of=card.as_of, valid_on=card.valid_on, steps=steps, owed=owed, **fields)
+    open_debts = _unit_debts(ledger, reckoning, card.season, card.unit)
+    return UnitResult(
+        as_of=card.as_of, valid_on=card.valid_on, steps=steps, owed=open_debts, **fields
+    )
 
 
-def _owed(ledger: Ledger, reckoning: Reckoning, season: str, unit: str) -> tuple[Debt, ...]:
+def _unit_debts(ledger: Ledger, reckoning: Reckoning, season: str, unit: str) -> tuple[Debt, ...]:
     return tuple(d for d in debts_around(reckoning, season, ledger.today(), unit) if d.unit == unit)
 
 
@@ -163,50 +165,54 @@ def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     rules = reckoning.regulations.of(year, reckoning.valid_on or date.max)
     home = result_around(reckoning, season, unit, rules)
     result = home or result_among(reckoning, season, NO_CLUSTER, [MemberPlace(unit, None)], rules)
-    own = _Standing(
+    standing = _Standing(
         Contender(result.as_asked, unit), overruled(reckoning, result.units[unit].award)
     )
     fields = {
         "season": season, "unit": unit, "cluster": result.cluster or None, "regulation": rules.id,
-        "total": result.scores[unit].figure, "granted": bool(own.granted),
+        "total": result.scores[unit].figure, "granted": bool(standing.granted),
         "conflicts": conflicts_in(reckoning, season, [unit])[unit],
         "layer": result.scores[unit].layer,
-        "unverified": own.member.facts.points_provisional and bool(own.among.placing.holders),
+        "unverified": standing.member.facts.points_provisional
+        and bool(standing.among.placing.holders),
     }  # fmt: skip
     if not home and unit in departures(reckoning, season):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"
         return fields | {
-            "award": own.granted,
+            "award": standing.granted,
             "left": True,
             "says": says,
-            "has": own.has if own.granted else says,
+            "has": standing.has if standing.granted else says,
         }
     streams = bearing_on(reckoning, result.cluster, Dispute.stream_prefix(season)) if home else ()
-    disputes = (Dispute.folded(*one) for one in reckoning.histories(streams).items())
+    disputes = (Dispute.folded(*pair) for pair in reckoning.histories(streams).items())
     pending = (d.matter for d in disputes if d.is_with_cluster or d.is_with_council)
     claims = {
-        "Ý kiến khác nhau về đơn vị chưa giải quyết xong" for m in pending if m and m.unit == unit
+        "Ý kiến khác nhau về đơn vị chưa giải quyết xong"
+        for matter in pending
+        if matter and matter.unit == unit
     }
-    says = own.says + own.provisional_total
-    behind = [*background(reckoning, own.among, own.award, own.wanted)]
+    says = standing.says + standing.provisional_total
+    behind = [*background(reckoning, standing.among, standing.award, standing.wanted)]
     return fields | {
-        "rank": own.among.placing.ranks.get(unit) if home else None, "award": own.award,
-        "by_rules": own.by_rules, "wanted": own.wanted, "provisional": own.provisional,
-        "says": says, "has": says if own.has == own.says else own.has,
-        "stopped_at": own.stop(own.wanted)[0], "obstacles": own.obstacles,
-        "otherwise": own.otherwise, "misses": own.misses,
-        "open": (*dict.fromkeys(own.open()), *claims),
-        "remarks": (*own.remarks(), *dict.fromkeys(one.says for one in behind)),
-        "background": tuple(sorted({at for one in behind for at in one.positions})),
-        "rivals": (*own.rivals(),), "taken_by": own.taken_by,
+        "rank": standing.among.placing.ranks.get(unit) if home else None, "award": standing.award,
+        "by_rules": standing.by_rules, "wanted": standing.wanted,
+        "provisional": standing.provisional,
+        "says": says, "has": says if standing.has == standing.says else standing.has,
+        "stopped_at": standing.stop(standing.wanted)[0], "obstacles": standing.obstacles,
+        "otherwise": standing.otherwise, "misses": standing.misses,
+        "open": (*dict.fromkeys(standing.open()), *claims),
+        "remarks": (*standing.remarks(), *dict.fromkeys(fact.says for fact in behind)),
+        "background": tuple(sorted({position for fact in behind for position in fact.positions})),
+        "rivals": (*standing.rivals(),), "taken_by": standing.taken_by,
     }  # fmt: skip
 
 
 def _gists(obstacles: Sequence[Obstacle]) -> str:
-    return " và ".join(dict.fromkeys(one.gist for one in obstacles))
+    return " và ".join(dict.fromkeys(obstacle.gist for obstacle in obstacles))
 
 
-def _unawarded(negation: str) -> str:
+def _no_award_text(negation: str) -> str:
     """Return that a unit has no award of the year; the ledger knows of no campaign's."""
     return f"{negation} được khen thưởng{' tổng kết năm' if negation == 'không' else ''}"
 
@@ -215,11 +221,11 @@ class _Standing:
     """What the rules give a unit beside what was decided, and the words for both."""
 
     def __init__(self, contender: Contender, upheld: Sequence[Overruled]) -> None:
-        self.overruled = {one.level: one.says for one in upheld if one.is_grant}
+        self.overruled = {ruling.level: ruling.says for ruling in upheld if ruling.is_grant}
         self.among, self.rules, self.unit = contender, contender.rules, contender.unit
         self.member, self.places = contender.result.units[self.unit], contender.placing.awards
         self.grants = contender.result.highest_decided
-        self.proposed = self._proposed()
+        self.proposed = self._last_proposal()
         self.granted, self.by_rules = self.grants[self.unit], contender.sure
         self.denial = "" if self.granted or not self.by_rules else self._denial(self.by_rules)
         self.award = self.granted or (None if self.denial else self.by_rules)
@@ -231,44 +237,46 @@ class _Standing:
 
         is_passed_over = self.stop(self.by_rules)[0] in {"NOMINATION", "BALLOT"}
         is_below = self.by_rules and not contender.covers(self.award, self.by_rules)
-        wanted = contender.above(self.award)
+        next_level = contender.above(self.award)
         if is_below or (is_passed_over and not self.granted):
-            wanted = self.by_rules
+            next_level = self.by_rules
         self.undue = self._undue()
-        if self.undue and not (wanted and self.member.is_up_for(wanted)):
-            wanted = self.granted
-        tied = next((code for code in contender.ladder if code in self.ties), None)
-        self.is_tied = bool(tied and not contender.covers(self.award, tied))
-        self.wanted = wanted = tied if self.is_tied else wanted
-        self.is_due = bool(wanted and contender.covers(self.by_rules, wanted))
-        self.instead = self._instead(wanted) if wanted and self.is_due else ""
+        if self.undue and not (next_level and self.member.is_up_for(next_level)):
+            next_level = self.granted
+        tied_level = next((code for code in contender.ladder if code in self.ties), None)
+        self.is_tied = bool(tied_level and not contender.covers(self.award, tied_level))
+        self.wanted = next_level = tied_level if self.is_tied else next_level
+        self.is_due = bool(next_level and contender.covers(self.by_rules, next_level))
+        self.instead = self._instead(next_level) if next_level and self.is_due else ""
         self.otherwise = bool(self.instead)
         self.obstacles: tuple[Obstacle, ...] = ()
         lowest = next(reversed(contender.ladder), None)
         self.barred = contender.unmet(lowest, _CLOSING) if lowest and self.rules.awards else []
-        if wanted and not (self.is_due or self.is_tied):
+        if next_level and not (self.is_due or self.is_tied):
             self.obstacles = (
-                *(self.undue if wanted == self.granted else contender.obstacles(wanted)),
+                *(self.undue if next_level == self.granted else contender.obstacles(next_level)),
             )
-        elif not wanted:
+        elif not next_level:
             self.obstacles = (*self.barred,)
         self.misses = self.obstacles
-        if wanted and self.obstacles and wanted != self.granted and not self.barred:
-            self.misses = (*contender.misses(wanted),)
+        if next_level and self.obstacles and next_level != self.granted and not self.barred:
+            self.misses = (*contender.misses(next_level),)
 
     def _instead(self, code: str) -> str:
         """Return what people chose in place of an award that the rules give the unit."""
-        held, rules = self.granted, self.rules
-        if held and not rules.awards:
+        held_level, rules = self.granted, self.rules
+        if held_level and not rules.awards:
             return "quyết định xếp loại thấp hơn"
-        if self.stop(code)[0] == "NOMINATION" and (nominated := self.member.award.nominated):
-            return f"mức đã suy tôn là {self._name(nominated)}"  # perhaps rightly, on its day
-        if said := self._denial(code) or self.stop(code)[1]:
-            return said
-        is_by_grantor = held and self._number(code) and rules.grantor(held) == rules.grantor(code)
+        if self.stop(code)[0] == "NOMINATION" and (nomination := self.member.award.nominated):
+            return f"mức đã suy tôn là {self._name(nomination)}"  # perhaps rightly, on its day
+        if reason := self._denial(code) or self.stop(code)[1]:
+            return reason
+        is_by_grantor = (
+            held_level and self._number(code) and rules.grantor(held_level) == rules.grantor(code)
+        )
         return "quyết định tặng mức thấp hơn" if is_by_grantor else ""
 
-    def _proposed(self) -> str | None:
+    def _last_proposal(self) -> str | None:
         """Return the last proposal on the ladder; one for the office's own award replaces none."""
         levels = [level for _, level in self.member.award.proposals if level in self.among.ladder]
         above = [level for level in levels if self.rules.grantor(level) != "DISTRICT"]
@@ -287,13 +295,21 @@ class _Standing:
 
     def _undue(self) -> list[Obstacle]:
         """Return why the rules do not give the unit what it was granted; empty if they do."""
-        held, among = self.granted, self.among
-        if not held or any(among.covers(code, held) for code in (self.by_rules, *self.ties)):
+        held_level, contender = self.granted, self.among
+        if not held_level or any(
+            contender.covers(code, held_level) for code in (self.by_rules, *self.ties)
+        ):
             return []
-        if held not in (*self.rules.requestable, *self.rules.grade_rank, *among.result.numbered):
-            return among.unmet(held, _CLOSING)
-        is_lowered = unconfirmed_lowering(among.result, self.unit, held)
-        return among.unmet(held, _CLOSING) if is_lowered else among.obstacles(held)
+        if held_level not in (
+            *self.rules.requestable,
+            *self.rules.grade_rank,
+            *contender.result.numbered,
+        ):
+            return contender.unmet(held_level, _CLOSING)
+        is_lowered = unconfirmed_lowering(contender.result, self.unit, held_level)
+        return (
+            contender.unmet(held_level, _CLOSING) if is_lowered else contender.obstacles(held_level)
+        )
 
     def _lost_ballot(self, code: str) -> str:
         """Return which ballot on an award the unit lost; the council's overrides the cluster's."""
@@ -317,25 +333,33 @@ class _Standing:
             verb = "không tặng" if decision.outcome == "REFUSED" else "chưa xét tặng"
             says = "quyết định tặng đã bị hủy" if decision.cancelled else f"đã có quyết định {verb}"
             return "DECISION", says
-        if lost := self._lost_ballot(code):
-            return "BALLOT", lost
+        if lost_ballot := self._lost_ballot(code):
+            return "BALLOT", lost_ballot
         grounds = self.among.placing.grounds.get(self.unit)
         is_deferred = grounds and grounds.verdict(code).headline == "DEFERRED"
         # The office's own award often comes first, and closes the way to no other.
-        decided = (self.rules.award(c) for one in result.staying for c in one.award.decisions)
-        is_decided = any(not (one and one.may_precede(rule)) for one in decided)
+        decided_rules = (
+            self.rules.award(rung) for member in result.staying for rung in member.award.decisions
+        )
+        is_decided = any(not (other and other.may_precede(rule)) for other in decided_rules)
         never = "không" if is_decided and not is_deferred else "chưa"
-        as_high = [c for c in self.among.ladder if self.among.covers(c, code)]
+        as_high = [rung for rung in self.among.ladder if self.among.covers(rung, code)]
         is_up = any(map(self.member.is_up_for, as_high))
         if "NOMINATED" in rule.before and result.has_nominations and not is_up:
             lower = award.nominated and f"cụm, khối chỉ suy tôn {self._name(award.nominated)}"
-            ended = "Hội đồng đã quyết định thôi suy tôn" if code in award.ended else None
-            return "NOMINATION", ended or lower or f"{never} được cụm, khối suy tôn"
+            ending = "Hội đồng đã quyết định thôi suy tôn" if code in award.ended else None
+            return "NOMINATION", ending or lower or f"{never} được cụm, khối suy tôn"
         is_due = is_up and "PROPOSED" in rule.before
-        is_due |= any(level == code for one in result.staying for _, level in one.award.proposals)
+        is_due |= any(
+            level == code for member in result.staying for _, level in member.award.proposals
+        )
         if (is_due or self.proposed) and self.proposed not in as_high:
-            asked = self.rules.award(self.proposed or "")
-            only = "mới" if asked and asked.may_precede(rule) and not is_decided else "chỉ"
+            proposed_rule = self.rules.award(self.proposed or "")
+            only = (
+                "mới"
+                if proposed_rule and proposed_rule.may_precede(rule) and not is_decided
+                else "chỉ"
+            )
             lower = self.proposed and f"{only} được đề nghị {self._name(self.proposed)}"
             says = lower or f"{never} được đề nghị khen thưởng"
             events = (event for member in self.among.result.staying for event in member.award.past)
@@ -360,43 +384,44 @@ class _Standing:
         over = code in self.places and excess(self.among.placing, code)
         return f"được tặng {self._name(code)}" + (f" (cụm, khối {over})" if over else "")
 
-    def _entitled(self, code: str) -> str:
+    def _entitlement_text(self, code: str) -> str:
         if not self.rules.awards:
             return f"đạt {self._name(code)}"
-        is_waiting = any(self._awaited(code))
+        is_waiting = any(self._pending_facts(code))
         verb = "đủ điều kiện xét" if self._number(code) is None else "có suất"
         return f"{'có thể được xét' if is_waiting else verb} {self._name(code)}"
 
-    def _awaited(self, code: str) -> Iterator[str]:
-        found = self.among.findings(code)
-        return (finding.says for finding in found if finding.effect == "PENDING")
+    def _pending_facts(self, code: str) -> Iterator[str]:
+        findings = self.among.findings(code)
+        return (finding.says for finding in findings if finding.effect == "PENDING")
 
     @property
     def has(self) -> str:
         """What the unit gets: its award, any titles beside it, and its grade."""
-        said, holds = [], self.member.entrant.facts.holds
+        parts, holds = [], self.member.entrant.facts.holds
         if self.rules.awards and self.award and not self.granted:
-            said.append(self._entitled(self.award))
-        said += map(self._as_granted, self.rules.in_order(holds))
+            parts.append(self._entitlement_text(self.award))
+        parts += map(self._as_granted, self.rules.in_order(holds))
         titles = self.rules.titles - {*holds, *self.member.award.decisions, self.award}
         inside = (c for c in self.places if c in titles and self.unit in self.places[c].inside)
-        said += map(self._entitled, inside)
-        if said and self.provisional:
-            said[-1] += " (tạm tính)"
+        parts += map(self._entitlement_text, inside)
+        if parts and self.provisional:
+            parts[-1] += " (tạm tính)"
         if grade := grades_of_units(self.among.placing, self.rules).get(self.unit):
-            said.append(f"xếp loại: {grade.says}")
+            parts.append(f"xếp loại: {grade.says}")
         if not self.among.ladder:
             return "không có khen thưởng hay xếp loại để xét"
         # A unit whose place went to another may still be up for a lower award.
         is_up = self.denial and any(map(self._is_awaited, self.among.ladder))
-        return "; ".join(said) or _unawarded("chưa" if is_up else self._not)
+        return "; ".join(parts) or _no_award_text("chưa" if is_up else self._negation)
 
     def _is_awaited(self, code: str) -> bool:
         is_asked = self.member.award.status(code) in {"NOMINATED", "PROPOSED"}
         return is_asked and not self._denial(code)
 
     @property
-    def _not(self) -> str:
+    def _negation(self) -> str:
+        """«chưa» (not yet) while the result may still change; otherwise «không» (not)."""
         is_open = any(not self._denial(code) for code in self.ties)
         if self.rules.awards and (code := self.wanted or next(reversed(self.among.ladder))):
             effects = {finding.effect for finding in self.among.findings(code)}
@@ -417,69 +442,80 @@ class _Standing:
         """The answer in one line: what the unit has or has lost, then why it has no more."""
         if not (self.is_scored or self.member.award.decisions or self.granted):
             return "chưa có điểm" + (f"; {self._why_no_more}" if self.barred else "")
-        more, ended = self._why_no_more, "; ".join(self._ended())
-        if not (held := self.granted):
+        why_no_more, endings = self._why_no_more, "; ".join(self._ended())
+        if not (held_level := self.granted):
             has = ""
             if self.award and self.award != self.wanted:
-                has = self._entitled(self.award) + (" (tạm tính)" if self.provisional else "")
-            return "; ".join(filter(None, (ended, has, more))) if ended or more else self.has
-        is_unmet = any(one.fact not in {"points", "quota"} for one in self.undue)
+                has = self._entitlement_text(self.award) + (
+                    " (tạm tính)" if self.provisional else ""
+                )
+            return (
+                "; ".join(filter(None, (endings, has, why_no_more)))
+                if endings or why_no_more
+                else self.has
+            )
+        is_unmet = any(obstacle.fact not in {"points", "quota"} for obstacle in self.undue)
         unmet = "không đủ điều kiện vì " if is_unmet else ""
         undue = f"theo số liệu hiện có thì {unmet}{_gists(self.undue)}" if self.undue else ""
         undue = undue if self.is_scored else "chưa có điểm"
-        has = self._as_granted(held)
-        is_over = held in self.ties and excess(self.among.placing, held)
+        has = self._as_granted(held_level)
+        is_over = held_level in self.ties and excess(self.among.placing, held_level)
         tie = "ngang điểm ở suất cuối" if is_over else ""
-        doubts = (self.overruled.get(held), self._lost_ballot(held), undue, tie)
+        doubts = (self.overruled.get(held_level), self._lost_ballot(held_level), undue, tie)
         if any(doubts):
             has += f", nhưng {' và '.join(filter(None, doubts))}"
-            wants_more = self.wanted and self.wanted != held and self.member.is_up_for(self.wanted)
+            wants_more = (
+                self.wanted and self.wanted != held_level and self.member.is_up_for(self.wanted)
+            )
             repeats = self.undue and _gists(self.undue) == _gists(self.obstacles)
-            more = more if wants_more and not repeats else ""
-        elif not (ended or more):
+            why_no_more = why_no_more if wants_more and not repeats else ""
+        elif not (endings or why_no_more):
             return self.has
-        return "; ".join(filter(None, (has, ended, more)))
+        return "; ".join(filter(None, (has, endings, why_no_more)))
 
     def _ended(self) -> Iterator[str]:
         """Yield the awards that were cancelled or deferred, unless it holds a higher one."""
         for code in (c for c in self.among.ladder if not self.among.covers(self.granted, c)):
-            if said := _ENDED.get(self.member.award.status(code)):
-                yield f"{said} {self._name(code)}"
+            if ending := _ENDED.get(self.member.award.status(code)):
+                yield f"{ending} {self._name(code)}"
 
     @property
     def _why_no_more(self) -> str:  # noqa: PLR0911 — one return for each wording
-        wanted = self.wanted
+        next_level = self.wanted
         if self.barred and not self.award:
-            return f"{_unawarded(self._not)} vì {_gists(self.barred)}"
-        if not (wanted or self.award) and self.among.result.quotas:
+            return f"{_no_award_text(self._negation)} vì {_gists(self.barred)}"
+        if not (next_level or self.award) and self.among.result.quotas:
             return "không có suất khen thưởng nào theo hướng dẫn hằng năm"
-        if not (wanted and self.is_scored):
+        if not (next_level and self.is_scored):
             return ""
-        name = self._name(wanted)
+        name = self._name(next_level)
         if self.is_tied:
-            lost = self._denial(wanted)
+            denial = self._denial(next_level)
             waits = f"đang chờ phân định suất {name}"
-            return f"ngang điểm ở suất cuối {name}, nhưng {lost}" if lost else waits
+            return f"ngang điểm ở suất cuối {name}, nhưng {denial}" if denial else waits
         if self.is_due:
-            due = f"{self._entitled(wanted)} theo quy định"
+            due = f"{self._entitlement_text(next_level)} theo quy định"
             if self.instead:
-                due = f"theo số liệu hiện nay thì {self._entitled(wanted)}, nhưng {self.instead}"
-            return "" if self.member.award.status(wanted) in _ENDED else due
+                due = (
+                    f"theo số liệu hiện nay thì {self._entitlement_text(next_level)}, "
+                    f"nhưng {self.instead}"
+                )
+            return "" if self.member.award.status(next_level) in _ENDED else due
         if not self.obstacles:
-            if self.award or not (places := self.places.get(wanted)) or not places.unasked:
+            if self.award or not (places := self.places.get(next_level)) or not places.unasked:
                 return ""
-            unused = unasked_places(self.among.placing, wanted)
-            return f"{_unawarded(self._not)}; {name}: {unused}"
-        why = _gists(self.misses)
-        if self._is_passed_by_lower and (stopped := self.stop(wanted)[1]):
-            why = f"{stopped}; nếu xét theo thứ hạng thì cũng {why}"
-        return f"{self._not} được {name} vì {why}"
+            unused_slots = unasked_places(self.among.placing, next_level)
+            return f"{_no_award_text(self._negation)}; {name}: {unused_slots}"
+        reason = _gists(self.misses)
+        if self._is_passed_by_lower and (stop_reason := self.stop(next_level)[1]):
+            reason = f"{stop_reason}; nếu xét theo thứ hạng thì cũng {reason}"
+        return f"{self._negation} được {name} vì {reason}"
 
     @property
     def _is_passed_by_lower(self) -> bool:
         """Whether it lacks only a place, though a unit of a lower rank was granted that award."""
         ranks = self.among.placing.ranks
-        if any(one.kind != "POINTS" or one.threshold for one in self.obstacles):
+        if any(obstacle.kind != "POINTS" or obstacle.threshold for obstacle in self.obstacles):
             return False
         holders = self._holders(str(self.wanted)) if self.is_scored else ()
         return any(ranks.get(unit, 0) > ranks[self.unit] for unit in holders)
@@ -490,94 +526,105 @@ class _Standing:
             if code in self.among.ladder and (
                 self.among.covers(self.by_rules, code)
                 or all(
-                    self.among.covers(self.grants[u], code) for u in self.places[code].contending
+                    self.among.covers(self.grants[unit], code)
+                    for unit in self.places[code].contending
                 )
             ):
                 continue
-            others = ", ".join(u for u in self.places[code].contending if u != self.unit)
+            others = ", ".join(unit for unit in self.places[code].contending if unit != self.unit)
             yield f"Chưa phân định suất {self._name(code)}{others and f' với {others}'}"
         for code in filter(None, (self.award, self.wanted)):
-            yield from self._awaited(code)
+            yield from self._pending_facts(code)
             if code in self.among.unnumbered:
                 yield f"{self._name(code)} chưa được giao số lượng"
         if self.wanted and self.obstacles and self._number(self.wanted):
-            rivals = (self.among.placing.grounds[u] for u in self.places[self.wanted].inside)
+            rivals = (self.among.placing.grounds[unit] for unit in self.places[self.wanted].inside)
             if any(rival.verdict(self.wanted).headline == "PENDING" for rival in rivals):
                 yield f"Các suất {self._name(self.wanted)} còn có thể đổi khi đủ thông tin"
 
     def remarks(self) -> Iterator[str]:
         """Yield where steps differ from the rules, and what no paper confirms."""
-        among, award = self.among, self.member.award
+        contender, award = self.among, self.member.award
         if self.granted:
-            yield from award_remarks(among.result, award, self.granted, among.placing)
+            yield from award_remarks(contender.result, award, self.granted, contender.placing)
         yield from self._cancellations()
         if self.rules.awards and self.award and not (self.granted or self.otherwise):
-            asked = self.proposed or award.nominated
-            if asked and asked != self.award:
-                yield f"Mức đã {'đề nghị' if self.proposed else 'suy tôn'} là {self._name(asked)}"
+            request = self.proposed or award.nominated
+            if request and request != self.award:
+                yield f"Mức đã {'đề nghị' if self.proposed else 'suy tôn'} là {self._name(request)}"
             if self._holders(self.award):
                 yield f"Quyết định tặng {self._name(self.award)} đã ghi chưa có tên đơn vị"
             elif not self.provisional:
                 yield "Chưa ghi nhận quyết định tặng"
-        step, stopped = self.stop(self.wanted)
-        if stopped and self.obstacles and step in {"BALLOT", "DECISION"}:
-            yield f"{self._name(str(self.wanted))}: {stopped}"
-        elif stopped and self.obstacles:
-            yield stopped[0].upper() + stopped[1:]
-        for code in (c for c in among.ladder if c in self.places and self.places[c].unasked):
-            is_eligible = self.is_scored and among.placing.grounds[self.unit].admits(code)
-            is_next = not self.wanted or among.covers(self.wanted, code)
-            if self.award and is_eligible and is_next and not among.covers(self.award, code):
-                yield f"{self._name(code)}: {unasked_places(among.placing, code)}"
+        step, stop_reason = self.stop(self.wanted)
+        if stop_reason and self.obstacles and step in {"BALLOT", "DECISION"}:
+            yield f"{self._name(str(self.wanted))}: {stop_reason}"
+        elif stop_reason and self.obstacles:
+            yield stop_reason[0].upper() + stop_reason[1:]
+        for code in (c for c in contender.ladder if c in self.places and self.places[c].unasked):
+            is_eligible = self.is_scored and contender.placing.grounds[self.unit].admits(code)
+            is_next = not self.wanted or contender.covers(self.wanted, code)
+            if self.award and is_eligible and is_next and not contender.covers(self.award, code):
+                yield f"{self._name(code)}: {unasked_places(contender.placing, code)}"
 
     def _cancellations(self) -> Iterator[str]:
         """Yield the day and the paper of each cancellation that stands."""
         standing = {decision.cancelled for decision in self.member.award.decisions.values()}
-        for r in self.member.award.past:
-            if r.position in standing and isinstance(r.facts, AwardCancelled):
-                paper, day = r.facts.document.printed, viet_day(r.on)
+        for event in self.member.award.past:
+            if event.position in standing and isinstance(event.facts, AwardCancelled):
+                paper, day = event.facts.document.printed, viet_day(event.on)
                 when = "" if day in paper else f" ngày {day}"
-                yield f"Quyết định tặng {self._name(r.facts.level)} bị hủy{when} theo {paper}"
+                yield f"Quyết định tặng {self._name(event.facts.level)} bị hủy{when} theo {paper}"
 
     @property
-    def _contested(self) -> list[str]:
+    def _contested_awards(self) -> list[str]:
         """The awards with a number that the unit misses, the highest first."""
-        missed = (self.wanted,) if self.is_scored else ()
+        missed_levels = (self.wanted,) if self.is_scored else ()
         higher = (c for c in self.among.ladder if not self.among.covers(self.award, c))
-        return [code for code in higher if code in missed and self._number(code)]
+        return [code for code in higher if code in missed_levels and self._number(code)]
 
     def rivals(self) -> Iterator[Rival]:
         """Yield by rank the units that were granted those awards, or have a place for them."""
-        among, contested = self.among, self._contested
-        for unit in dict.fromkeys([*among.placing.ranks, *self.grants]) if contested else ():
-            granted, placed = self.grants[unit], among.gets(among.placing, unit)
-            tied = [code for code in contested if unit in self.places[code].contending]
-            rival = among.result.units[unit]
-            held = [c for c in contested if c in rival.entrant.facts.holds]
-            if unit == self.unit or not (tied or held or placed in contested):
+        contender, levels = self.among, self._contested_awards
+        for unit in dict.fromkeys([*contender.placing.ranks, *self.grants]) if levels else ():
+            grant_level, rank_level = self.grants[unit], contender.gets(contender.placing, unit)
+            tied_levels = [code for code in levels if unit in self.places[code].contending]
+            rival = contender.result.units[unit]
+            held_levels = [c for c in levels if c in rival.entrant.facts.holds]
+            if unit == self.unit or not (tied_levels or held_levels or rank_level in levels):
                 continue
-            names = map(self._name, dict.fromkeys([granted, *held]) if granted else ())
-            said = [f"được tặng {' và '.join(names)}"] if granted else []
-            grant = rival.award.decisions.get(granted or "")
-            if grant and (then := grant.verdict.points) and then != rival.score.figure:
-                said[0] += f" khi sổ ghi {viet_whole(then)} điểm"
-            if placed and self._number(placed) and not among.covers(granted, placed):
-                how = _DENIED.get(rival.award.status(placed), "theo quy định")
-                said.append(f"có suất {self._name(placed)} {how}")
+            names = map(
+                self._name, dict.fromkeys([grant_level, *held_levels]) if grant_level else ()
+            )
+            parts = [f"được tặng {' và '.join(names)}"] if grant_level else []
+            grant = rival.award.decisions.get(grant_level or "")
+            if (
+                grant
+                and (points_then := grant.verdict.points)
+                and points_then != rival.score.figure
+            ):
+                parts[0] += f" khi sổ ghi {viet_whole(points_then)} điểm"
+            if (
+                rank_level
+                and self._number(rank_level)
+                and not contender.covers(grant_level, rank_level)
+            ):
+                outcome = _DENIED.get(rival.award.status(rank_level), "theo quy định")
+                parts.append(f"có suất {self._name(rank_level)} {outcome}")
             yield Rival(
-                unit=unit, total=among.result.scores[unit].figure, award=granted or placed,
-                granted=bool(granted),
-                says=", ".join(said) or f"chờ phân định {self._name(tied[0])}",
+                unit=unit, total=contender.result.scores[unit].figure,
+                award=grant_level or rank_level, granted=bool(grant_level),
+                says=", ".join(parts) or f"chờ phân định {self._name(tied_levels[0])}",
             )  # fmt: skip
 
     @property
     def taken_by(self) -> str | None:
         """The last of the rivals that fill all places: by decision, or else by the rules."""
         ranks = self.among.placing.ranks
-        for code in self._contested:
-            granted = self._holders(code)
-            placed = (u for u in self.places[code].inside if u not in {self.unit, *granted})
-            for holders in (granted, [*granted, *placed]):
+        for code in self._contested_awards:
+            grantees = self._holders(code)
+            slot_holders = (u for u in self.places[code].inside if u not in {self.unit, *grantees})
+            for holders in (grantees, [*grantees, *slot_holders]):
                 if len(holders) >= (self._number(code) or 0):
                     return max(holders, key=lambda unit: ranks.get(unit, len(ranks) + 1))
         return None

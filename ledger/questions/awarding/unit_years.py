@@ -102,35 +102,36 @@ def unit_years(
     ledger: Ledger, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> YearsOfUnit:
     """Return a unit's results year by year. Unknown: there was no such unit by then."""
-    cut, at = ledger.cut(as_of, valid_on)
-    lineage = unit_lineage(ledger, unit, as_of=at.position, valid_on=valid_on)
-    own, seasons = lineage.organisations[0], seasons_of_units(ledger, cut)
-    day = valid_on or at.recorded_at.astimezone(VIETNAM).date()
+    cut, point = ledger.cut(as_of, valid_on)
+    lineage = unit_lineage(ledger, unit, as_of=point.position, valid_on=valid_on)
+    organisation, seasons = lineage.organisations[0], seasons_of_units(ledger, cut)
+    day = valid_on or point.recorded_at.astimezone(VIETNAM).date()
     steps = {s.predecessor: s for s in sorted(lineage.predecessors, key=attrgetter("to_day"))}
     predecessors = []
     for code, step in reversed(steps.items()):
-        known = _known(ledger, code, seasons.get(code, ()), cut)
-        years = _with_gaps([y for y in known if y.starts_on <= step.to_day], step.to_day)
+        known_years = _known_years(ledger, code, seasons.get(code, ()), cut)
+        years = _with_gaps([y for y in known_years if y.starts_on <= step.to_day], step.to_day)
         name = step.predecessor_name
         predecessors.append(PredecessorYears(unit=code, name=name, to_day=step.to_day, years=years))
     return YearsOfUnit(
-        as_of=cut_view(at),
+        as_of=cut_view(point),
         valid_on=valid_on,
         unit=unit,
-        name=own.names[-1].name,
+        name=organisation.names[-1].name,
         years=_with_gaps(
-            _known(ledger, unit, seasons.get(unit, ()), cut), min(day, own.to_day or day)
+            _known_years(ledger, unit, seasons.get(unit, ()), cut),
+            min(day, organisation.to_day or day),
         ),
-        predecessors=tuple(one for one in predecessors if one.unit != unit),
+        predecessors=tuple(row for row in predecessors if row.unit != unit),
     )
 
 
 def seasons_of_units(ledger: Ledger, cut: Cut) -> dict[str, list[OwnSeason]]:
     """Return by unit the seasons in which it was a member of a cluster."""
-    known = Cut(cut.position)
-    clusters = sorted(ledger.states(Cluster, until=known).items())
-    found: dict[str, list[OwnSeason]] = {}
-    for _, season in sorted(ledger.states(Season, until=known).items()):
+    undated_cut = Cut(cut.position)
+    clusters = sorted(ledger.states(Cluster, until=undated_cut).items())
+    seasons: dict[str, list[OwnSeason]] = {}
+    for _, season in sorted(ledger.states(Season, until=undated_cut).items()):
         first, last = season.starts_on, season.ends_on
         if first is None or last is None or first > (cut.valid_on or first):
             continue
@@ -143,40 +144,46 @@ def seasons_of_units(ledger: Ledger, cut: Cut) -> dict[str, list[OwnSeason]]:
             for unit, left_on in places(cluster, season, cut.valid_on)
         )
         for unit, code in {unit: code for _, unit, code in members}.items():
-            found.setdefault(unit, []).append(OwnSeason(year, season, code))
-    return found
+            seasons.setdefault(unit, []).append(OwnSeason(year, season, code))
+    return seasons
 
 
-def _known(ledger: Ledger, unit: str, seasons: Sequence[OwnSeason], cut: Cut) -> list[YearOfUnit]:
+def _known_years(
+    ledger: Ledger, unit: str, seasons: Sequence[OwnSeason], cut: Cut
+) -> list[YearOfUnit]:
     """Return the years of a unit's seasons and papers; one that has both is one row."""
-    years = [_of_season(ledger, unit, own, cut) for own in seasons]
-    for e, position, cancelled in ledger.state(UnitResults, unit, until=cut).kept:
-        if all(row.year != e.year for row in years):
-            years.append(YearOfUnit(year=e.year, starts_on=e.starts_on, ends_on=e.ends_on))
+    years = [_year_from_season(ledger, unit, unit_season, cut) for unit_season in seasons]
+    for facts, position, cancelled_at in ledger.state(UnitResults, unit, until=cut).kept:
+        if all(row.year != facts.year for row in years):
+            years.append(
+                YearOfUnit(year=facts.year, starts_on=facts.starts_on, ends_on=facts.ends_on)
+            )
         result = YearResult(
-            kind=e.kind, name=e.name, code=e.code, document=e.document, position=position,
-            from_paper=True, cancelled=cancelled,
+            kind=facts.kind, name=facts.name, code=facts.code, document=facts.document,
+            position=position, from_paper=True, cancelled=cancelled_at,
         )  # fmt: skip
-        n = [row.year for row in years].index(e.year)
-        years[n] = replace(years[n], results=(*years[n].results, result))
+        index = [row.year for row in years].index(facts.year)
+        years[index] = replace(years[index], results=(*years[index].results, result))
     return years
 
 
-def _of_season(ledger: Ledger, unit: str, own: OwnSeason, cut: Cut) -> YearOfUnit:
-    season = own.season.code(1)
-    rows = standings(ledger, season, own.cluster, as_of=cut.position, valid_on=cut.valid_on).rows
+def _year_from_season(ledger: Ledger, unit: str, unit_season: OwnSeason, cut: Cut) -> YearOfUnit:
+    season = unit_season.season.code(1)
+    rows = standings(
+        ledger, season, unit_season.cluster, as_of=cut.position, valid_on=cut.valid_on
+    ).rows
     year = YearOfUnit(
-        year=own.year.label,
-        starts_on=own.season.within(date.min),
-        ends_on=own.season.within(date.max),
+        year=unit_season.year.label,
+        starts_on=unit_season.season.within(date.min),
+        ends_on=unit_season.season.within(date.max),
         season=season,
-        cluster=own.cluster,
+        cluster=unit_season.cluster,
         results=(*_grades(ledger, season, unit, cut), *_awards(ledger, season, unit, cut)),
     )
     row = next((row for row in rows if row.unit == unit and row.figure is not None), None)
     if row is None:
         return year
-    is_closed = own.season.closed and ledger.state(Season, season, until=cut).closed
+    is_closed = unit_season.season.closed and ledger.state(Season, season, until=cut).closed
     return replace(
         year,
         points=row.figure,
@@ -186,16 +193,20 @@ def _of_season(ledger: Ledger, unit: str, own: OwnSeason, cut: Cut) -> YearOfUni
         ),
         position=row.position,
         rank=row.rank,
-        ranked=sum(one.rank is not None for one in rows),
+        ranked=sum(other.rank is not None for other in rows),
     )
 
 
 def _grades(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearResult]:
     """Yield a unit's decided grade, and the latest official party rating that covers it."""
-    graded = ledger.state(UnitGrade, season, unit, until=cut)
-    if e := graded.decided:
+    grade_state = ledger.state(UnitGrade, season, unit, until=cut)
+    if decision := grade_state.decided:
         yield YearResult(
-            kind="GRADE", name=e.name, code=e.grade, document=e.document, position=graded.position
+            kind="GRADE",
+            name=decision.name,
+            code=decision.grade,
+            document=decision.document,
+            position=grade_state.position,
         )
     histories = ledger.journal.below(PartyRating.stream_prefix(season), until=cut)
     official = [
@@ -205,7 +216,7 @@ def _grades(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearRe
         if rating.status == "OFFICIAL" and unit in rating.covers
     ]
     if official:
-        last, level = max(official, key=lambda one: one[0].order)
+        last, level = max(official, key=lambda pair: pair[0].order)
         yield YearResult(
             kind="PARTY_RATING", name=PARTY_LEVELS[level], code=level,
             document=documents_of(last.facts)[0], position=last.position,
@@ -215,29 +226,29 @@ def _grades(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearRe
 def _awards(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearResult]:
     """Yield the awards that a unit was granted in a season, also those cancelled since."""
     award = ledger.state(Award, season, unit, until=cut)
-    for n, recorded in enumerate(award.past):
-        if not isinstance(e := recorded.facts, AwardDecided) or e.outcome != "GRANTED":
+    for index, recorded in enumerate(award.past):
+        if not isinstance(facts := recorded.facts, AwardDecided) or facts.outcome != "GRANTED":
             continue
-        later = (r for r in award.past[n:] if isinstance(r.facts, AwardCancelled))
-        cancelled = next((r.position for r in later if r.facts.level == e.level), None)
+        later = (r for r in award.past[index:] if isinstance(r.facts, AwardCancelled))
+        cancelled_at = next((r.position for r in later if r.facts.level == facts.level), None)
         yield YearResult(
             kind="AWARD",
-            name=e.said.award(e.level),
-            code=e.level,
-            document=e.document,
+            name=facts.said.award(facts.level),
+            code=facts.level,
+            document=facts.document,
             position=recorded.position,
-            cancelled=cancelled,
-            flagged=None if cancelled else max(award.decisions[e.level].flags, default=None),
+            cancelled=cancelled_at,
+            flagged=None if cancelled_at else max(award.decisions[facts.level].flags, default=None),
         )
 
 
-def _with_gaps(known: Sequence[YearOfUnit], until: date) -> tuple[YearOfUnit, ...]:
+def _with_gaps(known_years: Sequence[YearOfUnit], until: date) -> tuple[YearOfUnit, ...]:
     """Return years, the latest first, with the unknown ones between them and up to a day."""
-    ordered = sorted(known, key=attrgetter("starts_on"))
+    by_start = sorted(known_years, key=attrgetter("starts_on"))
     years = []
-    for n, row in enumerate(ordered, start=1):
+    for next_index, row in enumerate(by_start, start=1):
         years.append(row)
-        end = ordered[n].starts_on + _LEEWAY if ordered[n:] else until
+        end = by_start[next_index].starts_on + _LEEWAY if by_start[next_index:] else until
         year = ResultYear(int(row.year[:4]), is_school="-" in row.year)
         while (year := year._replace(first=year.first + 1)).ends_on <= end:
             years.append(

@@ -40,16 +40,16 @@ def given_before(events: Sequence[AnyRecorded]) -> dict[Key, int]:
     for late in events:
         if not late.inserted_at:
             continue
-        wanted = {key for key, _ in (*needs(late, ()), *leanings(late))}
+        needed_keys = {key for key, _ in (*needs(late, ()), *leanings(late))}
         for giver in events:
             if giver.position < late.position and not Scorecard.owns(giver.stream):
-                for key in wanted.intersection(gives(giver)):
+                for key in needed_keys.intersection(gives(giver)):
                     positions[key] = giver.position
     return positions
 
 
-def needs(recorded: AnyRecorded, given: Container[Key]) -> Iterator[Need]:
-    """Yield what this event needs, the nearest first; `given` is what earlier events provide.
+def needs(recorded: AnyRecorded, available: Container[Key]) -> Iterator[Need]:
+    """Yield what this event needs, the nearest first; `available` is what earlier events provide.
 
     An attribution is one act on several records: its first event needs the case there, the others
     need the first.
@@ -58,10 +58,10 @@ def needs(recorded: AnyRecorded, given: Container[Key]) -> Iterator[Need]:
     if recorded.causation is not None:
         yield ("event", recorded.causation), "ghi do sự kiện số {}"
     for name, link in _links(facts.__class__):
-        if (named := getattr(facts, name)) is not None:
-            yield ("event", named), link.why
+        if (linked_position := getattr(facts, name)) is not None:
+            yield ("event", linked_position), link.why
     attribution = ("act", act_of(recorded), vars(facts).get("code"))
-    is_part = Conduct.owns(recorded.stream) and attribution in given
+    is_part = Conduct.owns(recorded.stream) and attribution in available
     if not (is_part and isinstance(facts, ConductAttributed)):
         yield from rested_on(recorded, is_needed=True, in_scenarios=True)
     if is_part:
@@ -74,14 +74,16 @@ def leanings(recorded: AnyRecorded) -> Iterator[Need]:
 
 
 def rested_on(recorded: AnyRecorded, *, is_needed: bool, in_scenarios: bool) -> Iterator[Need]:
-    """Yield what an event's class rests on in one of the four ways."""
+    """Yield the dependences in an event's `rests_on` whose two flags equal the given ones."""
     facts = recorded.facts
-    for on, same in _dependences(facts.__class__):
+    for on, same_fields in _dependences(facts.__class__):
         applies = not on.only_with or getattr(facts, on.only_with)
         applies = applies and not (on.unless and getattr(facts, on.unless))
         if applies and (on.is_needed, on.in_scenarios) == (is_needed, in_scenarios):
-            agreeing = [(theirs, getattr(facts, own)) for own, theirs in same]
-            for stream in _at(facts, on.within) if on.within else [recorded.stream]:
+            agreeing = [
+                (its_field, getattr(facts, own_field)) for own_field, its_field in same_fields
+            ]
+            for stream in _values_at_path(facts, on.within) if on.within else [recorded.stream]:
                 yield (on.topics, stream, *agreeing), on.why
 
 
@@ -90,7 +92,7 @@ def act_of(recorded: AnyRecorded) -> Key:
     return recorded.act
 
 
-def _at(facts: Event, path: str) -> list[Any]:
+def _values_at_path(facts: Event, path: str) -> list[Any]:
     name, _, inner = path.partition(".")
     value = getattr(facts, name)
     return [getattr(row, inner) for row in value] if inner else [value]
@@ -99,27 +101,31 @@ def _at(facts: Event, path: str) -> list[Any]:
 @cache
 def _links(kind: type[Event]) -> tuple[tuple[str, Link], ...]:
     """Return the fields of an event that name another event which it needs."""
-    marked = ((name, next(marks_of(f, Link), None)) for name, f in kind.model_fields.items())
-    return tuple((name, link) for name, link in marked if link is not None)
+    links = ((name, next(marks_of(f, Link), None)) for name, f in kind.model_fields.items())
+    return tuple((name, link) for name, link in links if link is not None)
 
 
 @cache
 def _dependences(kind: type[Event]) -> list[tuple[Dependence, SameFields]]:
     """Return what a class rests on, each with the fields that must agree."""
 
-    def shared(topic: str) -> SameFields:
-        earlier = next(one for name, one in TOPICS.items() if name.startswith(f"{topic}.v"))
+    def shared_identity(topic: str) -> SameFields:
+        earlier = next(
+            candidate for name, candidate in TOPICS.items() if name.startswith(f"{topic}.v")
+        )
         return tuple((name, name) for name in kind.identity if name in earlier.identity)
 
-    return [(on, shared(on.topics[0]) if on.same is None else on.same) for on in kind.rests_on]
+    return [
+        (on, shared_identity(on.topics[0]) if on.same is None else on.same) for on in kind.rests_on
+    ]
 
 
 @cache
 def _asked_of(topic: str) -> set[tuple[tuple[str, ...], tuple[str, ...]]]:
     """Return under which topics and fields other classes ask for an event of a topic."""
     return {
-        (on.topics, tuple(theirs for _, theirs in same))
+        (on.topics, tuple(its_field for _, its_field in same_fields))
         for kind in TOPICS.values()
-        for on, same in _dependences(kind)
+        for on, same_fields in _dependences(kind)
         if topic in on.topics
     }
