@@ -131,7 +131,9 @@ def _breaches(
     before: Reckoning, after: Reckoning, year: Season, today: date
 ) -> Iterator[ForeseenFinding]:
     """Yield the register's new breaches, and all those of the awards that come a step further."""
-    season, cut, rules = year.code(1), before.cut, after.regulations.of(year, today)
+    season = year.code(1)
+    cut = before.cut
+    rules = after.regulations.of(year, today)
     former = before.regulations.of(before.state(Season, season), today)
     _, awards = quotas_and_awards(before, season, former.id)
     _, supposed = quotas_and_awards(after, season, rules.id)

@@ -69,10 +69,8 @@ def points_without(history: Sequence[AnyRecorded], gone: Collection[int]) -> dic
     points = {c: points - supposed[c] + today[c] for c, points in present_points(card).items()}
     if card.groups:
         recorded = Scorecard.folded(card.stream, history)
-        present, meant = (
-            present_points(recorded),
-            _differences(recorded, recorded, table_rows, entry_of),
-        )
+        present = present_points(recorded)
+        meant = _differences(recorded, recorded, table_rows, entry_of)
         for line, difference in _differences(card, recorded, table_rows, entry_of).items():
             # A remainder that a voided event has left today is no effect of the scenario.
             points[line] = difference + present.get(line, NOTHING) - meant.get(line, NOTHING)
@@ -87,7 +85,8 @@ def _differences(  # noqa: C901 — one case for each meaning of a figure
     `recorded` is the scorecard with all its events. After an itemising change, each group above it
     that has a difference keeps its earlier figure. Without any, the change counts as a new one.
     """
-    card, known = Scorecard(stream=supposed.stream), dict[str, Decimal]()
+    card = Scorecard(stream=supposed.stream)
+    known: dict[str, Decimal] = {}
     differences: dict[str, Decimal] = {}
     for _, command in groupby(supposed.past, entry_of):
         held, before_change = {**differences}, dict[str, dict[str, Decimal]]()
