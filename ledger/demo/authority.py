@@ -44,26 +44,26 @@ class KeyHolder(NamedTuple):
 
 def certified(
     name: str,
-    by: KeyHolder | None = None,
+    certifier: KeyHolder | None = None,
     *extensions: x509.ExtensionType,
     issues: bool = False,
     until: datetime = _ENDS,
 ) -> KeyHolder:
-    """Return a new holder; without `by`, a root. `issues`: it may certify others."""
+    """Return a new holder; without `certifier`, a root. `issues`: it may certify others."""
     key = rsa.generate_private_key(65_537, 2_048)
-    issues = issues or by is None
+    issues = issues or certifier is None
     subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])
-    issuer = by.certificate.subject if by else subject
+    issuer = certifier.certificate.subject if certifier else subject
     serial = x509.random_serial_number()
-    made = x509.CertificateBuilder(issuer, subject, key.public_key(), serial, _BEGINS, until)
+    builder = x509.CertificateBuilder(issuer, subject, key.public_key(), serial, _BEGINS, until)
     usage = x509.KeyUsage(
         digital_signature=True, content_commitment=True, key_encipherment=False,
         data_encipherment=False, key_agreement=False, key_cert_sign=issues, crl_sign=issues,
         encipher_only=False, decipher_only=False,
     )  # fmt: skip
     for extension in x509.BasicConstraints(ca=issues, path_length=None), usage, *extensions:
-        made = made.add_extension(extension, critical=False)
-    return KeyHolder(made.sign(by.key if by else key, hashes.SHA256()), key)
+        builder = builder.add_extension(extension, critical=False)
+    return KeyHolder(builder.sign(certifier.key if certifier else key, hashes.SHA256()), key)
 
 
 def timestamp_service(root: KeyHolder) -> KeyHolder:
@@ -74,7 +74,7 @@ def timestamp_service(root: KeyHolder) -> KeyHolder:
 
 def signed_pdf(
     pdf: bytes,
-    by: KeyHolder,
+    holder: KeyHolder,
     stamp: tuple[KeyHolder, datetime] | None = None,
     *,
     shows: str = "",
@@ -83,29 +83,29 @@ def signed_pdf(
 ) -> bytes:
     """Return a PDF with one more signature, which `shows` a text in a `box` on page 1."""
     writer = IncrementalPdfFileWriter(BytesIO(pdf), strict=False)
-    name, signed = f"Signature{len(pdf)}", BytesIO()
+    name, output = f"Signature{len(pdf)}", BytesIO()
     signer = signers.PdfSigner(
         signers.PdfSignatureMetadata(name, digest, subfilter=fields.SigSeedSubFilter.PADES),
-        signers.SimpleSigner(*by.for_pyhanko(), SimpleCertificateStore()),
+        signers.SimpleSigner(*holder.for_pyhanko(), SimpleCertificateStore()),
         timestamper=stamp and DummyTimeStamper(*stamp[0].for_pyhanko(), fixed_dt=stamp[1]),
         stamp_style=TextStampStyle(stamp_text=shows, border_width=0),
         new_field_spec=fields.SigFieldSpec(name, box=box),
     )
     # pyHanko starts an event loop, which fails on a thread that already runs one.
     with ThreadPoolExecutor(1) as apart:
-        apart.submit(signer.sign_pdf, writer, output=signed, bytes_reserved=12_000).result()
-    return signed.getvalue()
+        apart.submit(signer.sign_pdf, writer, output=output, bytes_reserved=12_000).result()
+    return output.getvalue()
 
 
 def painted_over(pdf: bytes, other: bytes) -> bytes:
     """Return a PDF with an appended update that covers page 1 with that of another PDF."""
     writer = IncrementalPdfFileWriter(BytesIO(pdf), strict=False)
-    changed = BytesIO()
+    output = BytesIO()
     cover = writer.import_page_as_xobject(PdfFileReader(BytesIO(other)))
     paint = StreamObject(stream_data=b"q 1 g 0 0 2000 2000 re f 0 g /Cover Do Q")
     resources = DictionaryObject(
         {pdf_name("/XObject"): DictionaryObject({pdf_name("/Cover"): cover})}
     )
     writer.add_stream_to_page(0, writer.add_object(paint), resources)
-    writer.write(changed)
-    return changed.getvalue()
+    writer.write(output)
+    return output.getvalue()

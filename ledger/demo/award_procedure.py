@@ -91,8 +91,8 @@ def appraisal(t: DemoSeeder) -> None:
     for level in QUOTAS:
         votes = [
             CountedVotes(unit=unit, in_favour=3 if unit == VOTED_DOWN else 4, against=1)
-            for unit, of in units.items()
-            if of == level
+            for unit, unit_level in units.items()
+            if unit_level == level
         ]
         t.put(
             "award.record-ballot",

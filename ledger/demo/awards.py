@@ -69,7 +69,7 @@ def conferences(t: DemoSeeder) -> None:
 def late_reprimand(t: DemoSeeder) -> None:
     """Let the council apply a reprimand that came after the cluster's lock; PM03 falls to 897."""
     (late,) = PAPERS[12]
-    _determine(t, "PM03", "P.1", "-5", seen="0.00", document=late.document)
+    _determine(t, "PM03", "P.1", "-5", seen_points="0.00", document=late.document)
 
 
 @on("2024-12-27")
@@ -118,16 +118,16 @@ def council_moves_a_figure_after_the_award(t: DemoSeeder) -> None:
 
 def nominated(cluster: DemoCluster) -> dict[str, str]:
     """Return a cluster's nominations: two flags, three merits, and the three late units."""
-    found: dict[str, str] = {unit: "CITY_FLAG" for unit in LATE if cluster is CLUSTERS[0]}
-    ranked = sorted(cluster.members, key=lambda m: (-m.points, m.code))
-    flags = [m for m in ranked if m.points > FLAG and m.rating == "EXCELLENT"][:2]
+    levels: dict[str, str] = {unit: "CITY_FLAG" for unit in LATE if cluster is CLUSTERS[0]}
+    ranking = sorted(cluster.members, key=lambda m: (-m.points, m.code))
+    flags = [m for m in ranking if m.points > FLAG and m.rating == "EXCELLENT"][:2]
     for place, member in enumerate(flags):
         top = "GOV_FLAG" if cluster is CLUSTERS[0] and not place else "CITY_FLAG"
-        found.setdefault(member.code, top)
-    rest = [m for m in ranked if m.points > MERIT and m.rating in {"EXCELLENT", "GOOD"}]
-    for member in [m for m in rest if m.code not in found][:3]:
-        found[member.code] = "CITY_MERIT"
-    return found
+        levels.setdefault(member.code, top)
+    rest = [m for m in ranking if m.points > MERIT and m.rating in {"EXCELLENT", "GOOD"}]
+    for member in [m for m in rest if m.code not in levels][:3]:
+        levels[member.code] = "CITY_MERIT"
+    return levels
 
 
 def proposed(unit: str, level: str) -> str:
@@ -139,19 +139,19 @@ def _determine(
     seeder: DemoSeeder,
     unit: str,
     criterion: str,
-    less: str,
+    delta: str,
     *,
     document: DocumentRef,
-    seen: str | None = None,
+    seen_points: str | None = None,
 ) -> None:
     """Let the council change a line by so many points."""
     member = next(m for m in CLUSTERS[0].members if m.code == unit)
-    before = Decimal(seen) if seen else self_scored(CLUSTERS[0], member)[criterion]
+    before = Decimal(seen_points) if seen_points else self_scored(CLUSTERS[0], member)[criterion]
     seeder.put(
         "scorecard.determine",
         f"{SEASON}/{unit}",
         SECRETARY.actor(),
-        lines=[Determined(criterion=criterion, points=before + Decimal(less), seen=before)],
+        lines=[Determined(criterion=criterion, points=before + Decimal(delta), seen=before)],
         document=document,
         reason="Hội đồng tổng hợp chấm điểm, kết luận khác với cụm",
     )

@@ -37,26 +37,29 @@ def write(directory: Path, *, self_scores: bool = True) -> Path:
     _table(
         directory / "units.csv",
         ("unit", "name", "cluster", "from", "to", "kind"),
-        ((m.code, m.name, c.code, STARTS_ON, "", c.units) for c, m in members),
+        (
+            (member.code, member.name, cluster.code, STARTS_ON, "", cluster.units)
+            for cluster, member in members
+        ),
     )
     _table(
         directory / "clusters.csv",
         ("cluster", "kind", "name", "decision"),
-        ((c.code, c.kind, c.name, DECISION) for c in ALL),
+        ((cluster.code, cluster.kind, cluster.name, DECISION) for cluster in ALL),
     )
     _table(
         directory / "leaders.csv",
         ("cluster", "unit", "role", "from", "to"),
         (
-            (c.code, unit, role, STARTS_ON, ENDS_ON)
-            for c in ALL
-            for unit, role in ((c.head, "HEAD"), (c.deputy, "DEPUTY"))
+            (cluster.code, unit, role, STARTS_ON, ENDS_ON)
+            for cluster in ALL
+            for unit, role in ((cluster.head, "HEAD"), (cluster.deputy, "DEPUTY"))
         ),
     )
     _table(
         directory / "criteria.csv",
         ("cluster", "code", "parent", "name", "max", "type", "scored_by"),
-        ((c.code, *row) for c in ALL for row in c.criteria),
+        ((cluster.code, *row) for cluster in ALL for row in cluster.criteria),
     )
     _table(
         directory / "self_scores.csv",

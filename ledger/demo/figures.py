@@ -38,26 +38,28 @@ def self_scored(cluster: DemoCluster, member: Member, keep: Collection[str] = ()
         leaf.code: NOTHING if leaf.type in {"bonus", "penalty"} else Decimal(leaf.max)
         for leaf in cluster.leaves
     }
-    rated = next(leaf for leaf in cluster.leaves if leaf.name == "Xếp loại tổ chức cơ sở đảng")
-    own = "GOOD" if member.code == "PA" else member.rating or "EXCELLENT"
-    lines[rated.code] = RATING_POINTS[own]
+    rating_leaf = next(
+        leaf for leaf in cluster.leaves if leaf.name == "Xếp loại tổ chức cơ sở đảng"
+    )
+    rating = "GOOD" if member.code == "PA" else member.rating or "EXCELLENT"
+    lines[rating_leaf.code] = RATING_POINTS[rating]
     spare = _bonus(cluster, lines, member)
-    _take(cluster, lines, member, spare, {*keep, rated.code})
+    _deduct_excess(cluster, lines, member, spare, {*keep, rating_leaf.code})
     return lines
 
 
 def _bonus(cluster: DemoCluster, lines: Lines, member: Member) -> Decimal:
     """Give bonus in steps of ten, enough for the total or ten more; return the excess."""
-    wanted = member.points - sum(lines.values(), NOTHING)
-    tens = max(ceil(wanted / 10), 0) + drawn(2, member.code, "bonus")
+    shortfall = member.points - sum(lines.values(), NOTHING)
+    tens = max(ceil(shortfall / 10), 0) + drawn(2, member.code, "bonus")
     for leaf in (leaf for leaf in cluster.leaves if leaf.type == "bonus"):
-        given = min(Decimal(tens * 10), Decimal(leaf.max))
-        lines[leaf.code] = given
-        tens -= int(given // 10)
+        bonus = min(Decimal(tens * 10), Decimal(leaf.max))
+        lines[leaf.code] = bonus
+        tens -= int(bonus // 10)
     return sum(lines.values(), NOTHING) - member.points
 
 
-def _take(
+def _deduct_excess(
     cluster: DemoCluster, lines: Lines, member: Member, spare: Decimal, keep: Collection[str]
 ) -> None:
     """Subtract the excess from criteria, at most a third of each, exact to the hundredth."""
@@ -72,6 +74,6 @@ def _take(
             most = Decimal(leaf.max)
             part = ceil(most * (4 + drawn(7, leaf.code, member.code)) / 100 / HALF) * HALF
             room = lines[leaf.code] - most * 2 / 3
-            taken = min(part, spare, max(room.quantize(HALF), NOTHING))
-            lines[leaf.code] -= taken
-            spare -= taken
+            deduction = min(part, spare, max(room.quantize(HALF), NOTHING))
+            lines[leaf.code] -= deduction
+            spare -= deduction

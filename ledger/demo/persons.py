@@ -41,9 +41,9 @@ class Person(NamedTuple):
     label: str
     acting_as: tuple[str, ...]
 
-    def actor(self, n: int = 0) -> Actor:
+    def actor(self, index: int = 0) -> Actor:
         """Return the person acting in one of the roles."""
-        body, role = self.acting_as[n].split(":")
+        body, role = self.acting_as[index].split(":")
         return Actor(person=self.id, body=body, role=Role(role))
 
 
@@ -67,18 +67,18 @@ _LEADS = {"HEAD": "trưởng", "DEPUTY": "phó"}
 
 def _units() -> list[Person]:
     """Return a person for each Head, each Deputy, and every unit of the story."""
-    found = []
+    persons = []
     for cluster in ALL:
         for member in cluster.members:
             role = {cluster.head: "HEAD", cluster.deputy: "DEPUTY"}.get(member.code)
             if role is None and cluster is not STORY:
                 continue
-            what = "Cụm" if cluster.kind == "CUM" else "Khối"
-            leads = f", {what} {_LEADS[role]} {cluster.code}" if role else ""
+            kind_name = "Cụm" if cluster.kind == "CUM" else "Khối"
+            leads = f", {kind_name} {_LEADS[role]} {cluster.code}" if role else ""
             acting = ((f"{member.code}:{role}",) if role else ()) + (f"{member.code}:MEMBER",)
             person = f"p-{member.code.lower()}"
-            found.append(Person(person, f"Cán bộ TĐKT, {member.name}{leads}", acting))
-    return found
+            persons.append(Person(person, f"Cán bộ TĐKT, {member.name}{leads}", acting))
+    return persons
 
 
 OF_UNITS = {person.acting_as[-1].partition(":")[0]: person for person in _units()}

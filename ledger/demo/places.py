@@ -109,10 +109,10 @@ _STEP = 5
 
 
 def _members(prefix: str, name: str, shift: int) -> Iterator[Member]:
-    for n in range(len(_LEVELS)):
-        code = f"{prefix}{n + 1:02d}"
-        points, rating = _FIXED.get(code, _LEVELS[(n * _STEP + shift) % len(_LEVELS)])
-        yield Member(code, f"{name} Mẫu {n + 1:02d}", Decimal(points), rating)
+    for index in range(len(_LEVELS)):
+        code = f"{prefix}{index + 1:02d}"
+        points, rating = _FIXED.get(code, _LEVELS[(index * _STEP + shift) % len(_LEVELS)])
+        yield Member(code, f"{name} Mẫu {index + 1:02d}", Decimal(points), rating)
 
 
 def _cluster(

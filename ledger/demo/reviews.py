@@ -47,16 +47,16 @@ def standing_body_scores(t: DemoSeeder) -> None:
 def scored_by(body: str) -> Callable[[DemoCluster, Member], Iterator[Callable[[Scorecard], Any]]]:
     """Return the decisions that score the lines of one body."""
 
-    def scored(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorecard], Any]]:
-        own = body == "HEAD" and member.code == cluster.head
+    def decisions(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorecard], Any]]:
+        is_own_unit = body == "HEAD" and member.code == cluster.head
         leaves = [leaf.code for leaf in cluster.leaves if leaf.scored_by == body]
-        given = self_scored(cluster, member)
-        lowered = body == "HEAD" and member.code not in LATE and not drawn(LOWERED, member.code)
+        self_scores = self_scored(cluster, member)
+        is_lowered = body == "HEAD" and member.code not in LATE and not drawn(LOWERED, member.code)
         for code in leaves:
-            less = Decimal(1) if lowered and code == leaves[-1] else Decimal(0)
-            yield _score(code, given[code] - less, body, "OWN_UNIT" if own else None)
+            less = Decimal(1) if is_lowered and code == leaves[-1] else Decimal(0)
+            yield _score(code, self_scores[code] - less, body, "OWN_UNIT" if is_own_unit else None)
 
-    return scored
+    return decisions
 
 
 def _score(
@@ -72,7 +72,7 @@ def adjustments(t: DemoSeeder) -> None:
     """Lower a line of some units because of evidence, one act per cluster; apply reminders."""
     for cluster in CLUSTERS:
         lines = [
-            _lowered(cluster, member)
+            _lowering(cluster, member)
             for member in cluster.members
             if member.code not in {*LATE, cluster.head}
             and not drawn(ADJUSTED, member.code, "lower")
@@ -101,12 +101,12 @@ def adjustments(t: DemoSeeder) -> None:
         )
 
 
-def _lowered(cluster: DemoCluster, member: Member) -> Adjusted:
-    given = self_scored(cluster, member)
-    graded = [c for c in cluster.leaves if c.type == "graded" and c.scored_by == "SELF"]
-    leaf = graded[drawn(len(graded), member.code, "which")]
+def _lowering(cluster: DemoCluster, member: Member) -> Adjusted:
+    self_scores = self_scored(cluster, member)
+    graded_leaves = [c for c in cluster.leaves if c.type == "graded" and c.scored_by == "SELF"]
+    leaf = graded_leaves[drawn(len(graded_leaves), member.code, "which")]
     less = Decimal(2) + drawn(4, member.code, "less")
-    before = given[leaf.code].quantize(Decimal("0.01"))
+    before = self_scores[leaf.code].quantize(Decimal("0.01"))
     return Adjusted(unit=member.code, criterion=leaf.code, points=before - less, seen=before)
 
 

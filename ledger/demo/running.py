@@ -42,11 +42,13 @@ _DIGITAL, _FILE = "III.3", "Dữ liệu mẫu. Kết quả xử lý văn bản t
 def _a_year_on(cluster: DemoCluster) -> DemoCluster:
     """Return a cluster with other totals, and without the unit that has left."""
     members = tuple(
-        m._replace(
-            points=_JUST_BELOW.get(m.code, m.points + Decimal(drawn(61, m.code, RUNNING) - 30) / 2)
+        unit._replace(
+            points=_JUST_BELOW.get(
+                unit.code, unit.points + Decimal(drawn(61, unit.code, RUNNING) - 30) / 2
+            )
         )
-        for m in cluster.members
-        if m.code != F
+        for unit in cluster.members
+        if unit.code != F
     )
     return replace(cluster, members=members)
 
@@ -61,9 +63,9 @@ def only(cluster: DemoCluster, *units: str) -> DemoCluster:
     return replace(cluster, members=tuple(m for m in cluster.members if m.code in units))
 
 
-def of_today(seeder: DemoSeeder, printed: str) -> DocumentRef:
+def of_today(seeder: DemoSeeder, citation: str) -> DocumentRef:
     """Return a document that bears the current day."""
-    return paper(f"{printed} ngày {viet_day(seeder.on)}")
+    return paper(f"{citation} ngày {viet_day(seeder.on)}")
 
 
 @ago(FIRST_DAY_AGO)
@@ -152,8 +154,8 @@ def early_self_scores(t: DemoSeeder) -> None:
 @ago(3)
 def self_scores_of_schools(t: DemoSeeder) -> None:
     """Enter the first self-scores of the schools; one Head opens their review for the offices."""
-    for cluster, sent in zip(SCHOOLS, (8, 5, 3), strict=True):
-        _enter(t, cluster, cluster.members[:sent])
+    for cluster, unit_count in zip(SCHOOLS, (8, 5, 3), strict=True):
+        _enter(t, cluster, cluster.members[:unit_count])
     first = replace(SCHOOLS[0], members=SCHOOLS[0].members[:4])
     on_cards(t, "scorecard.open-review", first, lead(first.head), opened)
 
@@ -171,10 +173,10 @@ def _enter(seeder: DemoSeeder, cluster: DemoCluster, units: Sequence[Member]) ->
 
 def _lines(cluster: DemoCluster, unit: Member) -> list[SentLine]:
     lines = self_scored(cluster, unit)
-    cited = {code: (paper(f"Báo cáo tự chấm của {unit.name}"),) for code in lines if lines[code]}
+    evidence = {code: (paper(f"Báo cáo tự chấm của {unit.name}"),) for code in lines if lines[code]}
     if unit.code in _ONE_FILE:
-        cited[_DIGITAL] = (paper(_ONE_FILE[unit.code], file=sha256(_FILE).hexdigest()),)
+        evidence[_DIGITAL] = (paper(_ONE_FILE[unit.code], file=sha256(_FILE).hexdigest()),)
     return [
-        SentLine(unit=unit.code, criterion=code, points=points, evidence=cited.get(code, ()))
+        SentLine(unit=unit.code, criterion=code, points=points, evidence=evidence.get(code, ()))
         for code, points in lines.items()
     ]

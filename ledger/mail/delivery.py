@@ -56,7 +56,7 @@ class MailUnusable(ValueError):  # noqa: N818 — an answer to the operator, not
 class MailConnection(Protocol):
     """An open connection to what takes letters."""
 
-    def begin(self, to: str) -> None:
+    def begin(self, recipient: str) -> None:
         """Name the recipient of the next letter. SMTPResponseException: they are refused."""
 
     def hand_over(self, message: EmailMessage) -> None:
@@ -76,14 +76,14 @@ class MailServer(NamedTuple):
     @contextmanager
     def opened(self) -> Iterator[MailConnection]:
         """Connect and sign in. OSError, which smtplib's errors are: it was not possible."""
-        own = self.sender.rpartition("@")[2]
+        local_hostname = self.sender.rpartition("@")[2]
         context = None if self.scheme == "plain" else ssl.create_default_context()
         if self.scheme == "smtps":
             smtp: smtplib.SMTP = smtplib.SMTP_SSL(
-                self.host, self.port, own, timeout=ANSWER_SECONDS, context=context
+                self.host, self.port, local_hostname, timeout=ANSWER_SECONDS, context=context
             )
         else:
-            smtp = smtplib.SMTP(self.host, self.port, own, timeout=ANSWER_SECONDS)
+            smtp = smtplib.SMTP(self.host, self.port, local_hostname, timeout=ANSWER_SECONDS)
         try:
             if self.scheme == "smtp":
                 smtp.starttls(context=context)
@@ -101,13 +101,13 @@ class _SmtpLine:
     def __init__(self, smtp: smtplib.SMTP, sender: str) -> None:
         self._smtp, self._sender = smtp, sender
 
-    def begin(self, to: str) -> None:
+    def begin(self, recipient: str) -> None:
         code, says = self._smtp.rset()
         if code != _CLOSING:
             code, says = self._smtp.mail(self._sender)
         if code != _DONE:
             raise smtplib.SMTPSenderRefused(code, says, self._sender)
-        code, says = self._smtp.rcpt(to)
+        code, says = self._smtp.rcpt(recipient)
         if code not in {_DONE, _FORWARDED}:
             raise smtplib.SMTPResponseException(code, says)
 
@@ -137,7 +137,7 @@ class MailFile(NamedTuple):
         """Return what writes to the file."""
         yield self
 
-    def begin(self, to: str) -> None:
+    def begin(self, recipient: str) -> None:
         """Take any recipient."""
 
     def hand_over(self, message: EmailMessage) -> None:
@@ -162,27 +162,29 @@ class Mail(NamedTuple):
             raise MailUnusable(
                 "THIDUA_MAIL_FROM cần đúng một địa chỉ thư, như «Văn phòng <thidua@don-vi.vn>»"
             )
-        of = sender or "Sổ cái thi đua", email, settings.address
+        identity = sender or "Sổ cái thi đua", email, settings.address
         if settings.mail_file:
-            return cls(MailFile(settings.mail_file), *of)
+            return cls(MailFile(settings.mail_file), *identity)
         if settings.smtp is None:
             return None
         if settings.mail_from is None:
             raise MailUnusable("có THIDUA_SMTP thì cần cả THIDUA_MAIL_FROM, địa chỉ của người gửi")
-        return cls(_server(settings, email), *of)
+        return cls(_server(settings, email), *identity)
 
     def addresses(self, ledger: Ledger) -> dict[str, str]:
         """Return the address of everybody who can get letters; a file takes them for anybody."""
-        known = local_accounts.emails(ledger)
+        emails = local_accounts.emails(ledger)
         if isinstance(self.way, MailFile):
-            return {one.person: f"{one.person}@thidua.invalid" for one in people(ledger)} | known
-        return known
+            return {
+                user.person: f"{user.person}@thidua.invalid" for user in people(ledger)
+            } | emails
+        return emails
 
-    def message(self, letter: QueuedLetter, to: str) -> EmailMessage:
+    def message(self, letter: QueuedLetter, recipient: str) -> EmailMessage:
         """Return a letter as it is sent. ValueError, and others: the address cannot be written."""
         message = EmailMessage()
         message["From"] = Address(self.sender, addr_spec=self.email)
-        message["To"] = Address(addr_spec=to)
+        message["To"] = Address(addr_spec=recipient)
         message["Subject"] = letter.subject
         message["Date"] = letter.queued.astimezone(VIETNAM)
         domain = self.email.rpartition("@")[2]
@@ -200,17 +202,17 @@ class Mail(NamedTuple):
 
 def _server(settings: Settings, sender: str) -> MailServer:
     try:
-        at = urlsplit(settings.smtp or "")
-        host, port = at.hostname or "", at.port or _PORTS[at.scheme]
+        url = urlsplit(settings.smtp or "")
+        host, port = url.hostname or "", url.port or _PORTS[url.scheme]
         host.encode("idna")  # as connecting does, where its error would be no OSError
     except KeyError, ValueError:
         host = ""
-    if not host or at.username or at.path.strip("/") or at.query:
+    if not host or url.username or url.path.strip("/") or url.query:
         raise MailUnusable(
             "THIDUA_SMTP cần dạng smtp://máy-chủ:587 hoặc smtps://máy-chủ:465; tên và mật khẩu đặt "
             "ở THIDUA_SMTP_USER, THIDUA_SMTP_PASSWORD"
         )
-    if at.scheme == "plain" and not _is_here(host):
+    if url.scheme == "plain" and not _is_here(host):
         raise MailUnusable(
             "THIDUA_SMTP dạng plain:// không mã hóa, nên chỉ dùng cho máy chủ thư trên chính máy "
             "này, như plain://127.0.0.1:25"
@@ -218,7 +220,7 @@ def _server(settings: Settings, sender: str) -> MailServer:
     user, password = settings.smtp_user, settings.smtp_password
     if not f"{user}{password}".isascii():  # smtplib cannot send them
         raise MailUnusable("THIDUA_SMTP_USER và THIDUA_SMTP_PASSWORD chỉ được có chữ không dấu")
-    return MailServer(at.scheme, host, port, user, password, sender)
+    return MailServer(url.scheme, host, port, user, password, sender)
 
 
 def _is_here(host: str) -> bool:
@@ -239,61 +241,63 @@ def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda:
         return
     ledger.journal.wait_replicated()
     addresses = mail.addresses(ledger)
-    connected, served, broken = False, 0, None
+    is_connected, served_count, program_error = False, 0, None
     try:
-        with mail.way.opened() as line:
-            connected = True
+        with mail.way.opened() as connection:
+            is_connected = True
             for letter in waiting:
                 if is_leaving():
                     break
-                if to := addresses.get(letter.person):
-                    broken = _send(ledger, mail, line, letter, to) or broken
+                if recipient := addresses.get(letter.person):
+                    program_error = (
+                        _send(ledger, mail, connection, letter, recipient) or program_error
+                    )
                 else:
                     letters.drop(ledger, letter.person)
-                served += 1
+                served_count += 1
     except OSError as error:
-        ids = [letter.id for letter in waiting[served:]]
+        ids = [letter.id for letter in waiting[served_count:]]
         fault = f"{NO_SERVER}; {cause(error)}"
         # A server that stops after some letters limits their rate: the next round goes on there.
         # One that stops at the first letter may stumble over it, so that one makes way for others.
-        if connected and not served:
+        if is_connected and not served_count:
             letters.put_off(ledger, ids[:1], fault)
-        letters.hold(ledger, ids, fault, away=not connected)
+        letters.hold(ledger, ids, fault, away=not is_connected)
         raise
-    if broken:
-        raise broken
+    if program_error:
+        raise program_error
 
 
 def _send(
-    ledger: Ledger, mail: Mail, line: MailConnection, letter: QueuedLetter, to: str
+    ledger: Ledger, mail: Mail, connection: MailConnection, letter: QueuedLetter, recipient: str
 ) -> Exception | None:
     """Send one letter, or note why it was not taken; return the program's fault, if it was one.
 
     OSError: no further letter can be sent over this connection.
     """
-    claimed = False
+    is_claimed = False
     try:
-        message = mail.message(letter, to)
-        line.begin(to)
-        if claimed := letters.claim(ledger, letter.id):
+        message = mail.message(letter, recipient)
+        connection.begin(recipient)
+        if is_claimed := letters.claim(ledger, letter.id):
             # From here on the letter may arrive: whatever is interrupted, nobody sends it again.
-            line.hand_over(message)
+            connection.hand_over(message)
             letters.end(ledger, letter.id)
     except smtplib.SMTPResponseException as reply:
         if refusing(reply) is not Refusing.SENDER:
-            _refused(ledger, letter, reply, claimed=claimed)
+            _record_refusal(ledger, letter, reply, is_claimed=is_claimed)
             return None
-        if claimed:
+        if is_claimed:
             letters.release(ledger, letter.id)
         raise
     except OSError:
-        if claimed:
+        if is_claimed:
             letters.end(ledger, letter.id, letters.UNKNOWN)
         raise
     except DATABASE_AWAY:
         raise
     except Exception as error:  # noqa: BLE001 — the mail library's errors have no common class
-        if not is_mail_address(to):  # stored before addresses were checked
+        if not is_mail_address(recipient):  # stored before addresses were checked
             letters.end(ledger, letter.id, NO_ADDRESS)
             return None
         letters.end(ledger, letter.id, NOT_WRITTEN)
@@ -301,13 +305,13 @@ def _send(
     return None
 
 
-def _refused(
-    ledger: Ledger, letter: QueuedLetter, reply: smtplib.SMTPResponseException, *, claimed: bool
+def _record_refusal(
+    ledger: Ledger, letter: QueuedLetter, reply: smtplib.SMTPResponseException, *, is_claimed: bool
 ) -> None:
     if refusing(reply) is Refusing.LETTER_FOR_GOOD:
         letters.end(ledger, letter.id, f"{REFUSED}; {quoted(reply)}")
     else:
-        letters.put_off(ledger, [letter.id], quoted(reply), refused=claimed)
+        letters.put_off(ledger, [letter.id], quoted(reply), refused=is_claimed)
 
 
 def cause(error: OSError) -> str:
@@ -352,12 +356,12 @@ def post(
 
 
 @contextmanager
-def delivering(ledger: Ledger, mail: Mail, failed: Callable[[Exception], None]) -> Iterator[None]:
-    """Queue and send letters in a thread; `failed` reports a failure to the administrator."""
+def delivering(ledger: Ledger, mail: Mail, on_error: Callable[[Exception], None]) -> Iterator[None]:
+    """Queue and send letters in a thread; `on_error` reports a failure to the administrator."""
 
     def run() -> None:
         while not stop.is_set():
-            post(ledger, mail, failed, stop.is_set)
+            post(ledger, mail, on_error, stop.is_set)
             stop.wait(EVERY_SECONDS)
 
     stop = threading.Event()

@@ -133,11 +133,11 @@ def latest_round(ledger: Ledger, kind: str) -> Round | None:
     return Round(*row) if row else None
 
 
-def queue(ledger: Ledger, kind: str, around: Round, letters: Sequence[NewLetter]) -> None:
+def queue(ledger: Ledger, kind: str, letter_round: Round, letters: Sequence[NewLetter]) -> None:
     """Queue the letters of a round, all or none; nothing if the round was queued already."""
     parts = [[letter[n] for letter in letters] for n in range(len(NewLetter._fields))]
     with ledger.glancing() as connection:
-        connection.execute(_QUEUE, (kind, around.day, around.upto, *parts))
+        connection.execute(_QUEUE, (kind, letter_round.day, letter_round.upto, *parts))
         connection.execute(_FORGET, (KEPT_DAYS,))
 
 
@@ -157,15 +157,15 @@ def claim(ledger: Ledger, letter: int) -> bool:
     The mark is replicated when this returns, and so is all that the letter tells of. NotReplicated:
     it is not; the letter stays due.
     """
-    claimed = False
+    is_claimed = False
     try:
         with ledger.glancing() as connection, connection.transaction():
-            claimed = connection.execute(_CLAIM, (letter,)).rowcount == 1
+            is_claimed = connection.execute(_CLAIM, (letter,)).rowcount == 1
     except NotReplicated:
-        if claimed:
+        if is_claimed:
             release(ledger, letter)
         raise
-    return claimed
+    return is_claimed
 
 
 def release(ledger: Ledger, letter: int) -> None:
@@ -183,8 +183,8 @@ def put_off(ledger: Ledger, ids: Sequence[int], fault: str, *, refused: bool = F
 
     `refused`: the server answered that it did not take them, so they may be handed over again.
     """
-    given = {"ids": ids, "fault": fault, "refused": refused, "pauses": list(PAUSES_MINUTES)}
-    ledger.execute(_PUT_OFF, given)
+    parameters = {"ids": ids, "fault": fault, "refused": refused, "pauses": list(PAUSES_MINUTES)}
+    ledger.execute(_PUT_OFF, parameters)
 
 
 def hold(ledger: Ledger, ids: Sequence[int], fault: str, *, away: bool = False) -> None:
@@ -204,8 +204,13 @@ def unsent(ledger: Ledger, *, waiting: bool = False) -> list[UnsentLetter]:
 
     `waiting`: also those that will be tried again after a failure.
     """
-    given = {"unknown": UNKNOWN, "waits": WAITING, "minutes": HANDING_MINUTES, "days": SHOWN_DAYS}
-    rows = ledger.rows(_UNSENT, {**given, "waiting": waiting})
+    parameters = {
+        "unknown": UNKNOWN,
+        "waits": WAITING,
+        "minutes": HANDING_MINUTES,
+        "days": SHOWN_DAYS,
+    }
+    rows = ledger.rows(_UNSENT, {**parameters, "waiting": waiting})
     return [UnsentLetter(*row) for row in rows]
 
 

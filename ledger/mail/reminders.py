@@ -71,116 +71,143 @@ def queue_due(
     due = [k for k, last in latest.items() if last is None or last.day < begins[k]]
     if not due:
         return
-    to = set(readers()) - letters.without_letters(ledger)
-    late = date.min if trial else day - timedelta(days=LATE_DAYS)
+    recipients = set(readers()) - letters.without_letters(ledger)
+    oldest_due = date.min if trial else day - timedelta(days=LATE_DAYS)
     ending = _ENDING.format(account=f"{address}/account", sender=sender)
     for kind in due:
         last = latest[kind]
         upto, _ = ledger.journal.head()
         ledger.journal.wait_replicated()
-        written: Iterable[NewLetter] = ()
+        new_letters: Iterable[NewLetter] = ()
         if last or trial:
             since = last.upto if last else 0
-            written = (
-                _owed(ledger, day, to, address, ending, late)
+            new_letters = (
+                _duty_letters(ledger, day, recipients, address, ending, oldest_due)
                 if kind == OWED
-                else _changed(ledger, day, to, address, ending, since, upto)
+                else _change_letters(ledger, day, recipients, address, ending, since, upto)
             )
-        letters.queue(ledger, kind, Round(begins[kind], upto), tuple(written))
+        letters.queue(ledger, kind, Round(begins[kind], upto), tuple(new_letters))
 
 
-def _owed(
-    ledger: Ledger, day: date, to: Collection[str], address: str, ending: str, late: date
+def _duty_letters(
+    ledger: Ledger,
+    day: date,
+    recipients: Collection[str],
+    address: str,
+    ending: str,
+    oldest_due: date,
 ) -> Iterator[NewLetter]:
     """Yield a letter to each person whose roles owe something that was due on a day or later."""
-    held = {person: at_work(ledger, person, day).roles for person in sorted(to)}
+    roles_by_person = {person: at_work(ledger, person, day).roles for person in sorted(recipients)}
     parts: dict[str, list[str]] = defaultdict(list)
-    for season in sorted({s for roles in held.values() for role in roles for s in role.seasons}):
+    for season in sorted(
+        {s for roles in roles_by_person.values() for role in roles for s in role.seasons}
+    ):
         working = [
             (person, role)
-            for person in held
+            for person in roles_by_person
             for role in at_work(ledger, person, day, season).roles
             if season in role.seasons
         ]
         actors = {(r.body, r.role): r.actor(p) for p, r in working}
-        found = boards(ledger, season, [*actors.values()], valid_on=day)
-        owed = {
-            role: [work for work in board.own if work.due and late <= work.due <= day + AHEAD]
-            for role, board in zip(actors, found, strict=True)
+        role_boards = boards(ledger, season, [*actors.values()], valid_on=day)
+        duties_by_role = {
+            role: [work for work in board.own if work.due and oldest_due <= work.due <= day + AHEAD]
+            for role, board in zip(actors, role_boards, strict=True)
         }
         names = names_in_season(ledger, season, None, None)
         for person, role in working:
-            if duties := [_duty(one, role, names) for one in owed[role.body, role.role]]:
-                several = len(seasons_of(held[person], role.body, role.role)) > 1
-                parts[person].append(_role(role, duties, address, season if several else None))
+            if duties := [
+                _duty_line(work, role, names) for work in duties_by_role[role.body, role.role]
+            ]:
+                several = len(seasons_of(roles_by_person[person], role.body, role.role)) > 1
+                parts[person].append(
+                    _role_paragraph(role, duties, address, season if several else None)
+                )
     until = f"Tính đến ngày {viet_day(day)}, anh/chị còn những việc sau."
     for person in sorted(parts):
         text = "\n\n".join((_GREETING, until, *parts[person], _WHY_OWED, ending))
         yield NewLetter(person, "Nhắc việc thi đua trong tuần", text)
 
 
-def _role(role: PresentRole, duties: Sequence[str], address: str, season: str | None) -> str:
+def _role_paragraph(
+    role: PresentRole, duties: Sequence[str], address: str, season: str | None
+) -> str:
     """Return what a role owes; `season` is named if the role works in several."""
     year, of_season = (f", năm {season}", f"/seasons/{season}") if season else ("", "")
-    at = f"{address}/desk/{role.body}:{role.role.value}{of_season}/work"
-    return "\n".join((f"{role.viet}{year}:", *_listed(duties), f"Mở trang việc cần làm: {at}"))
+    url = f"{address}/desk/{role.body}:{role.role.value}{of_season}/work"
+    return "\n".join(
+        (f"{role.viet}{year}:", *_bullet_list(duties), f"Mở trang việc cần làm: {url}")
+    )
 
 
-def _duty(work: WorkView, role: PresentRole, names: NamesView) -> str:
+def _duty_line(work: WorkView, role: PresentRole, names: NamesView) -> str:
     other = work.cluster if work.cluster != role.cluster else None
-    where = f", {names.get(other, other)}" if other else ""
+    cluster_note = f", {names.get(other, other)}" if other else ""
     late = f"quá hạn {counted(work.days)} ngày, " if work.days else ""
-    return f"{work.name}{where}: {late}hạn {viet_day(work.due) if work.due else ''}"
+    return f"{work.name}{cluster_note}: {late}hạn {viet_day(work.due) if work.due else ''}"
 
 
-def _changed(
-    ledger: Ledger, day: date, to: Collection[str], address: str, ending: str, since: int, upto: int
+def _change_letters(
+    ledger: Ledger,
+    day: date,
+    recipients: Collection[str],
+    address: str,
+    ending: str,
+    since: int,
+    upto: int,
 ) -> Iterator[NewLetter]:
     """Yield a letter to the people of each body whose figures others changed, or overrode."""
     cards: dict[str, list[ChangedCard]] = defaultdict(list)
     for card in changed_cards(ledger, since, upto):
         cards[card.unit].append(card)
-    overridden = _overridden(ledger, address, since, upto)
-    for one in (one for one in people(ledger) if one.person in to):
-        held = [role for role in one.roles if role.from_day <= day <= (role.to_day or day)]
-        units = {role.body for role in held if role.role is Role.MEMBER}
-        bodies = {role.body for role in held if role.role not in {Role.ADMIN, Role.FEED_CONSUMER}}
-        own = [_card(ledger, card, address) for unit in sorted(units) for card in cards[unit]]
-        if parts := [*own, *filter(None, map(overridden.get, sorted(bodies)))]:
+    overridden = _override_paragraphs(ledger, address, since, upto)
+    for user in (user for user in people(ledger) if user.person in recipients):
+        roles = [role for role in user.roles if role.from_day <= day <= (role.to_day or day)]
+        units = {role.body for role in roles if role.role is Role.MEMBER}
+        bodies = {role.body for role in roles if role.role not in {Role.ADMIN, Role.FEED_CONSUMER}}
+        card_paragraphs = [
+            _card_paragraph(ledger, card, address) for unit in sorted(units) for card in cards[unit]
+        ]
+        if parts := [*card_paragraphs, *filter(None, map(overridden.get, sorted(bodies)))]:
             text = "\n\n".join((_GREETING, *parts, _WHY_FIGURES, ending))
-            subject = "Điểm thi đua của đơn vị có thay đổi" if own else "Có việc bị ghi đè trong sổ"
-            yield NewLetter(one.person, subject, text)
+            subject = (
+                "Điểm thi đua của đơn vị có thay đổi"
+                if card_paragraphs
+                else "Có việc bị ghi đè trong sổ"
+            )
+            yield NewLetter(user.person, subject, text)
 
 
-def _overridden(ledger: Ledger, address: str, since: int, upto: int) -> dict[str, str]:
+def _override_paragraphs(ledger: Ledger, address: str, since: int, upto: int) -> dict[str, str]:
     """Return by body the paragraph on the overrides between two positions that concern it."""
     reckoning = ledger.reckoning(Cut(upto))
     names = names_now(ledger)
     seasons = reckoning.states(Season) if since < upto else ()
     lines: dict[str, dict[object, str]] = defaultdict(dict)
-    for one in (one for season in seasons for one in changes_in(reckoning, season)):
-        is_news = one.event.position > since and not (one.is_plain and one.is_clerical)
-        for body in bodies_concerned(one) if is_news else ():
-            says = override_deed(one)
-            lines[body][one.entry] = f"{names.get(one.by.body, one.by.body)} {says}"
+    for change in (change for season in seasons for change in changes_in(reckoning, season)):
+        is_news = change.event.position > since and not (change.is_plain and change.is_clerical)
+        for body in bodies_concerned(change) if is_news else ():
+            says = override_deed(change)
+            lines[body][change.entry] = f"{names.get(change.by.body, change.by.body)} {says}"
     return {
         body: "\n".join((
-            f"Ghi đè liên quan đến {names.get(body, body)}:", *_listed([*own.values()]),
+            f"Ghi đè liên quan đến {names.get(body, body)}:", *_bullet_list([*body_lines.values()]),
             f"Xem, phản đối hoặc khôi phục: {address}/overrides?body={body}",
         ))
-        for body, own in lines.items()
+        for body, body_lines in lines.items()
     }  # fmt: skip
 
 
-def _card(ledger: Ledger, card: ChangedCard, address: str) -> str:
+def _card_paragraph(ledger: Ledger, card: ChangedCard, address: str) -> str:
     names = names_in_season(ledger, card.season, None, None)
-    whose = f"Điểm thi đua năm {card.season} của {names.get(card.unit, card.unit)}"
-    at = f"{address}/seasons/{card.season}/units/{card.unit}/scorecard"
-    figures = _listed([_figure(figure) for figure in card.figures])
-    return "\n".join((f"{whose} có thay đổi:", *figures, f"Xem lý do và văn bản: {at}"))
+    heading = f"Điểm thi đua năm {card.season} của {names.get(card.unit, card.unit)}"
+    url = f"{address}/seasons/{card.season}/units/{card.unit}/scorecard"
+    figures = _bullet_list([_figure_line(figure) for figure in card.figures])
+    return "\n".join((f"{heading} có thay đổi:", *figures, f"Xem lý do và văn bản: {url}"))
 
 
-def _figure(figure: ChangedFigure) -> str:
+def _figure_line(figure: ChangedFigure) -> str:
     before = "chưa có điểm" if figure.before is None else f"{viet(figure.before)} điểm"
     after = "chưa có điểm" if figure.after is None else f"{viet(figure.after)} điểm"
     name = f" ({figure.name})" if figure.name else ""
@@ -188,8 +215,8 @@ def _figure(figure: ChangedFigure) -> str:
     return f"{line[0].upper()}{line[1:]}{name}: từ {before} thành {after}"
 
 
-def _listed(lines: Sequence[str]) -> list[str]:
+def _bullet_list(lines: Sequence[str]) -> list[str]:
     """Return lines of a list, and how many more there are than a letter names."""
-    shown = [f"- {line}" for line in lines[:LINES_MOST]]
-    more = len(lines) - len(shown)
-    return [*shown, f"- và {more} mục khác"] if more else shown
+    bullets = [f"- {line}" for line in lines[:LINES_MOST]]
+    omitted_count = len(lines) - len(bullets)
+    return [*bullets, f"- và {omitted_count} mục khác"] if omitted_count else bullets
