@@ -63,7 +63,8 @@ def rulebook_page(id: str = DEFAULT) -> str:  # noqa: A002 — the word that fit
     unchanged = [[*_clause(clause, earlier)] for clause in earlier.clauses] if earlier else []
     lines = [*_front(rules)]
     for clause in rules.clauses:
-        described, sources = [*_clause(clause, rules)], "; ".join(_where_from(clause, rules))
+        described = [*_clause(clause, rules)]
+        sources = "; ".join(_where_from(clause, rules))
         if described not in unchanged or sources != KEPT:
             lines += [*described, f"- Nguồn: {sources}"] if clause.source else described
     return "\n".join(lines).rstrip() + "\n"
