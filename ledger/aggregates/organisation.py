@@ -197,7 +197,8 @@ class Organisation(State):
         names this organisation or names another twice.
         """
         self._there()
-        faults, there = Faults(self.clause), self.exists(from_day)
+        faults = Faults(self.clause)
+        there = self.exists(from_day)
         with faults.at():
             must_be_others(self.code(1), shares, under=self.clause, field="transfers")
         with faults.at():

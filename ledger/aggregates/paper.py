@@ -202,8 +202,10 @@ def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
     or the title must match, and the dates and issuers must not conflict. A shortened issuer, such
     as «UBND quận», matches a longer name that contains it.
     """
-    mine, its = _identity(one), _identity(other)
-    key, also = one.key(), other.key()
+    mine = _identity(one)
+    its = _identity(other)
+    key = one.key()
+    also = other.key()
     if key and also and (key[1:] != also[1:] or mine.issuer == its.issuer):
         return key[1:] == also[1:]
     short, long = sorted((mine.issuer, its.issuer), key=len)
@@ -263,7 +265,8 @@ _LONG_NAMES = re.compile(
 def _identity(document: DocumentRef) -> _Identity:
     title = _SPACED.sub(r"\1", document.printed)
     read = printed_number(title)
-    number, symbol = document.number or read.get("number"), document.symbol or read.get("symbol")
+    number = document.number or read.get("number")
+    symbol = document.symbol or read.get("symbol")
     bare = PRINTED_DAY.sub("", PRINTED_SUBJECT.sub("", title))
     place, year = _AFTER_SYMBOL.findall(bare.partition(symbol)[2] if symbol else "")[0]
     issuer = document.issuer or bare.partition(" của ")[2] or place

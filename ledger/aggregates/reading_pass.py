@@ -115,7 +115,8 @@ class ReadingPasses(
 
         Raises Refused if the secret was used before, or `until` is past or over two years away.
         """
-        faults, latest = Faults(), today + LONGEST
+        faults = Faults()
+        latest = today + LONGEST
         faults.check(
             today <= until <= latest,
             f"ngày cuối của khóa phải từ {viet_day(today)} đến {viet_day(latest)}",

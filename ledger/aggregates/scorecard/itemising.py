@@ -80,9 +80,12 @@ class Itemising(Computing):
         Raises:
             Refused: A change lacks the answer `itemises`, or takes a group out of its range.
         """
-        faults, known, plan = Faults(), self.figures(layer), list[PlannedFigure]()
+        faults = Faults()
+        known = self.figures(layer)
+        plan: list[PlannedFigure] = []
         answers = {figure.criterion: figure.itemises for figure in stated}
-        named, moved_by = {*answers, *alongside}, dict[str, int]()
+        named = {*answers, *alongside}
+        moved_by: dict[str, int] = {}
         summed = {} if as_given else self._given_in_full(stated, named, layer)
         may_omit = since is not None or not (as_given or replays)
         codes = [*enumerate(answers), *((n, group) for group, n in summed.items())]
@@ -127,7 +130,8 @@ class Itemising(Computing):
     def require_groups_in_range(self, before: Itemising) -> None:
         """Refuse a rewritten history that has taken a group out of its range."""
         for group, layer in product(self.groups, Layer):
-            (low, high), after = self.span_of(group), self.figure(group, layer)
+            low, high = self.span_of(group)
+            after = self.figure(group, layer)
             if not (after is None or low <= after <= high or after == before.figure(group, layer)):
                 raise Refused(
                     both(

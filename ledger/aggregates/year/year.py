@@ -123,7 +123,8 @@ class ClusterYear(
         self-score deadline. Raises Refused with all errors in the document, the signers, the
         deadline, the version replaced and the meeting.
         """
-        what, under = VIET_ADOPTED[kind], PLEDGE if kind == "PLEDGE" else RULES
+        what = VIET_ADOPTED[kind]
+        under = PLEDGE if kind == "PLEDGE" else RULES
         document, adopted_on, signers, replaces, self_score_due, content = draft
         faults = Faults(under)
         paper = faults.paper(document, what)
