@@ -69,8 +69,8 @@ def interested_voters(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator
         rows = dispute_rows(ledger, reckoning, season, code) if cast else ()
         interested_units = {*(party.code for row in rows for party in row.parties), *hanging}
         for vote in (vote for vote in cast if vote.unit in interested_units):
-            unit = names_now(ledger).get(vote.unit)
             [name] = _names(ledger, season, [vote.member])
+            unit = names_now(ledger).get(vote.unit)
             decisive_note = "; kết quả nhờ phiếu này, nên sẽ là dấu hiệu để thanh tra xem"
             counts = decisive_note if vote.unit in recorded.facts.hung_on(interested_units) else ""
             yield f"{name} công tác tại {unit}, nơi có quyền lợi ở đây{counts}"

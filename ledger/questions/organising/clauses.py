@@ -30,7 +30,8 @@ class ClauseTold(Value):
 def clause(id: str, under: str | Regulation = DEFAULT) -> ClauseTold:  # noqa: A002 — the word that fits
     """Return a clause of a regulation, or of a shipped one by its id. Unknown: there is none."""
     rules = regulation(under) if isinstance(under, str) else under
-    found, built = rules.clause(id), rules.construction
+    found = rules.clause(id)
+    built = rules.construction
     return ClauseTold(
         id=found.id,
         label=found.label,

@@ -91,7 +91,8 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
     if this is None or this.starts_on is None or this.ends_on is None:
         raise unknown_season(ledger, season)
     usual, last = days_after(this)
-    first, school = starts_on or usual, this.kind == "SCHOOL"
+    first = starts_on or usual
+    school = this.kind == "SCHOOL"
     likely = a_year_later(season) or str(first.year)
     codes = chain([likely], (f"{likely}-{n}" for n in count(2)))
     code = next(one for one in codes if one not in seasons or not seasons[one].starts_on)
@@ -101,9 +102,10 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
     ours = {c.code(1): c for c in clusters if c.council == this.council and c.stood(first)}
     cluster_of = {unit: c.code(1) for c in clusters for unit in c.roster(first)}
     units = ledger.states(Unit).values()
+    existing = sorted(unit.code(1) for unit in units if unit.exists(first))
     members = {
         unit: cluster_of.get(unit)
-        for unit in sorted(one.code(1) for one in units if one.exists(first))
+        for unit in existing
         if unit not in cluster_of or cluster_of[unit] in ours
     }
     sets = [*ledger.states(CriteriaSet, season).values()]
@@ -130,16 +132,14 @@ def _leaders(
     cluster: Cluster, this: Season, code: str, first: date
 ) -> tuple[dict[Leads, str], tuple[Leads, ...]]:
     """Return who is assigned already, or was introduced, or else leads now; and the last roles."""
-    members, season = cluster.roster(first), this.code(1)
-    introduced = {
-        r.facts.role: r.facts.unit
-        for r in cluster.past
-        if isinstance(r.facts, LeadershipIntroduced)
-        and (
-            r.facts.season == code
-            or (r.facts.meeting or "").startswith(Meeting.stream_prefix(season))
-        )
-    }
+    members = cluster.roster(first)
+    season = this.code(1)
+    introduced: dict[Leads, str] = {}
+    for facts in (event.facts for event in cluster.past):
+        if isinstance(facts, LeadershipIntroduced) and (
+            facts.season == code or (facts.meeting or "").startswith(Meeting.stream_prefix(season))
+        ):
+            introduced[facts.role] = facts.unit
     assigned = {role: cluster.holder(role, first, code) for role in VIET_LEADS}
     leaders: dict[Leads, str] = {}
     for role, holder in assigned.items():
@@ -159,7 +159,8 @@ def _regulation(ledger: Ledger, this: Season, first: date) -> str | None:
     """Return a season's last regulation, or the one that has replaced it by a day."""
     if not this.regulations:
         return None
-    rules, seen = ledger.regulations.by_id(this.regulations[-1].regulation), set[str]()
+    rules = ledger.regulations.by_id(this.regulations[-1].regulation)
+    seen: set[str] = set()
     while rules.id not in seen:
         seen.add(rules.id)
         successor = _successor(ledger, rules, this.council)
@@ -206,9 +207,7 @@ def first_year(first: date) -> dict[str, str]:
 def free_season_code(ledger: Ledger, starts_on: str) -> str:
     """Return the year of a typed day, numbered if a season has that code already."""
     typed = re.search(r"[0-9]{4}", starts_on)
-    year, taken = (
-        typed[0] if typed else str(ledger.today().year),
-        ledger.journal.streams(Season.stream_prefix()),
-    )
+    year = typed[0] if typed else str(ledger.today().year)
+    taken = ledger.journal.streams(Season.stream_prefix())
     codes = (year, *(f"{year}-{n + 2}" for n in range(len(taken))))
     return next(code for code in codes if Season.stream_id(code) not in taken)

@@ -97,13 +97,12 @@ def ballot_notes(reckoning: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
 
 
 def _faults(reckoning: Reckoning, season: str, own: Sequence[HeadCount]) -> Iterator[CountFault]:
-    sessions, carried = (
-        {c.event.stream: c for c in own if c.is_roll},
-        _carried(reckoning, season, own),
-    )
+    sessions = {c.event.stream: c for c in own if c.is_roll}
+    carried = _carried(reckoning, season, own)
     first = _first(own)
     for count in own:
-        r, rules = count.event, reckoning.regulations.by_id(count.event.regulation)
+        r = count.event
+        rules = reckoning.regulations.by_id(r.regulation)
         of = "BALLOT" if Award.owns(r.stream) else "COUNCIL"
         clause = rules.council.clause if rules.council else rules.cite(COLLECTIVE)
         at = sessions.get(vars(r.facts).get("meeting", ""), count)
@@ -157,15 +156,17 @@ def _carried(reckoning: Reckoning, season: str, own: Sequence[HeadCount]) -> lis
 
     Later ones are left out: they would remove findings from outside the season, unseen.
     """
-    seasons, council = reckoning.states(Season), reckoning.state(Season, season).council
-    return [
-        roll
-        for code, other in seasons.items()
-        if code != season and other.council == council
-        for n, roll in enumerate(_below(reckoning, Meeting.stream_prefix(code)))
-        if (n == 0 or roll.event.facts.appointment)
-        and (not own or roll.event.order < own[0].event.order)
-    ]
+    seasons = reckoning.states(Season)
+    council = reckoning.state(Season, season).council
+    rolls = []
+    for code, other in seasons.items():
+        if code == season or other.council != council:
+            continue
+        for index, roll in enumerate(_below(reckoning, Meeting.stream_prefix(code))):
+            sets_members = index == 0 or roll.event.facts.appointment
+            if sets_members and (not own or roll.event.order < own[0].event.order):
+                rolls.append(roll)
+    return rolls
 
 
 def _counts(reckoning: Reckoning, season: str) -> list[HeadCount]:

@@ -145,20 +145,23 @@ def _term(
 ) -> Term:
     unit, role, season = term.what
     first, last = term.from_day, term.to_day or term.from_day
+
+    def events_on_term(kind: type[LeadershipEnded | LeadershipIntroduced]) -> Iterator[AnyRecorded]:
+        for event in counting:
+            facts = event.facts
+            if (
+                isinstance(facts, kind)
+                and Leader(facts.unit, facts.role, facts.season) == term.what
+            ):
+                yield event
+
     ended = _last(
         r
-        for r in counting
-        if isinstance(r.facts, LeadershipEnded)
-        and Leader(r.facts.unit, r.facts.role, r.facts.season) == term.what
-        and r.position > assigned.position
-        and r.facts.to_day == term.to_day
+        for r in events_on_term(LeadershipEnded)
+        if r.position > assigned.position and r.facts.to_day == term.to_day
     )
     introduced = _last(
-        r
-        for r in counting
-        if isinstance(r.facts, LeadershipIntroduced)
-        and Leader(r.facts.unit, r.facts.role, r.facts.season) == term.what
-        and r.position < assigned.position
+        r for r in events_on_term(LeadershipIntroduced) if r.position < assigned.position
     )
     left = [b.to_day for b in state.members if b.what == unit and b.to_day and first <= b.to_day]
     return Term(
@@ -182,13 +185,12 @@ def _term(
 
 def _again(term: Binding[Leader], rows: Sequence[tuple[Binding[Leader], AnyRecorded]]) -> bool:
     """Return whether the unit also held the role last before this term's season."""
-    before = [
-        other.what.unit
-        for other, _ in rows
-        if other.what.role == term.what.role
-        and other.from_day < term.from_day
-        and (other.what.season is None or other.what.season != term.what.season)
-    ]
+    before = []
+    for other, _ in rows:
+        is_same_season = other.what.season is not None and other.what.season == term.what.season
+        is_earlier = other.from_day < term.from_day and not is_same_season
+        if is_earlier and other.what.role == term.what.role:
+            before.append(other.what.unit)
     return bool(before) and before[-1] == term.what.unit
 
 

@@ -181,7 +181,9 @@ def _walk(
     states: Mapping[str, Organisation], arrows: Arrows, asked: str, *, back: bool
 ) -> Iterator[LineageStep]:
     """Return steps by distance; each succession once, so that circular ones end."""
-    reached, seen, distance = {asked}, set[tuple[str, str, date]](), 0
+    reached = {asked}
+    seen: set[tuple[str, str, date]] = set()
+    distance = 0
     while reached:
         distance += 1
         here = [k for k in sorted(arrows) if k not in seen and (k[1] if back else k[0]) in reached]

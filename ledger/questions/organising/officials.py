@@ -78,7 +78,9 @@ def _by_role(ledger: Ledger) -> Mapping[str, str]:
     """Return each official's latest role with its place; those who read alike are numbered."""
 
     def ask() -> dict[str, str]:
-        names, named, alike = names_now(ledger), official_names(ledger), defaultdict(list)
+        names = names_now(ledger)
+        named = official_names(ledger)
+        alike = defaultdict(list)
         for one in people(ledger):
             if one.roles and one.person not in named:
                 held = max(one.roles, key=lambda role: (role.to_day or date.max, role.from_day))

@@ -161,12 +161,11 @@ def _of_unit(
     with ledger.glancing() as connection:
         joined = memberships(connection, member.body)
         councils = dict(connection.execute(_COUNCILS, ([m.cluster for m in joined],)).fetchall())
-    clusters = {
-        season.code(1): cluster
-        for season in seasons
-        for own in [[m for m in joined if councils.get(m.cluster) == season.council]]
-        if (cluster := belongs_to(own, on, season))
-    }
+    clusters: dict[str, str] = {}
+    for season in seasons:
+        own = [m for m in joined if councils.get(m.cluster) == season.council]
+        if cluster := belongs_to(own, on, season):
+            clusters[season.code(1)] = cluster
     for cluster in dict.fromkeys(clusters.values()):
         state = ledger.state(Cluster, cluster)
         there = [season for season, of in clusters.items() if of == cluster]

@@ -16,13 +16,12 @@ def season_names(ledger: Ledger, season: str, units: Iterable[str]) -> SeasonNam
     last = {unit: names.get(unit, unit) for unit in units}
     if year.starts_on is None or year.ends_on is None:
         return SeasonNames(last)
-    earlier = [
-        (unit, name)
-        for unit in last
-        if unit in names.borne
-        for name in dict.fromkeys(names.on(unit, year.within(d)) for d, _ in names.borne[unit].rows)
-        if name != last[unit]
-    ]
+    earlier: list[tuple[str, str]] = []
+    for unit, last_name in last.items():
+        if unit in names.borne:
+            days = (year.within(day) for day, _ in names.borne[unit].rows)
+            season_spellings = dict.fromkeys(names.on(unit, day) for day in days)
+            earlier += ((unit, name) for name in season_spellings if name != last_name)
     return SeasonNames(last, earlier)
 
 

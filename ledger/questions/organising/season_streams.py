@@ -65,11 +65,13 @@ def _divided(reckoning: Reckoning, season: str) -> Mapping[str, set[str]]:
     for stream in reckoning.streams(CriteriaSet.stream_prefix(season)):
         naming[CriteriaSet.part(stream, "cluster")].add(stream)
 
-    year, divided = reckoning.state(Season, season, undated=True), {}
+    year = reckoning.state(Season, season, undated=True)
+    divided = {}
     council = [Council.stream_id(year.council)] if year.council else []  # none in a void season
     kinds = [k for k in STREAMS.values() if {*k.stream_key} <= {"season", "cluster", "unit"}]
     for stream, history in reckoning.below(Cluster.stream_prefix(), undated=True).items():
-        cluster, state = Cluster.part(stream, "cluster"), Cluster.folded(stream, history)
+        cluster = Cluster.part(stream, "cluster")
+        state = Cluster.folded(stream, history)
         units = {u for r in history if type(r.facts) is EnteredInError for u in r.facts.units}
         units.update(unit for unit, _ in places(state, year))
         if units and (not (state.council and year.council) or state.council == year.council):

@@ -134,7 +134,8 @@ def cluster_review(
 ) -> ClusterReview:
     """Return a cluster's review as it stands now. Unknown: there is no such thing."""
     cut, at = ledger.cut(None)
-    year, state = season_at(ledger, season, cut), ledger.state(Cluster, cluster, until=cut)
+    year = season_at(ledger, season, cut)
+    state = ledger.state(Cluster, cluster, until=cut)
     if not state.version:
         raise no_cluster(cluster)
     members = [m.unit for m in places(state, year) if m.left_on is None]
@@ -383,7 +384,8 @@ def _opened(
     whole = ledger.journal.chosen([r.position for r in sent.values() if r is not None])
     notes = {r.stream.rpartition("/")[2]: r.facts.notes for r in whole}
     for unit, card in cards.items():
-        leaf, submission = card.leaves.get(criterion), sent[unit]
+        submission = sent[unit]
+        leaf = card.leaves.get(criterion)
         leaf = card.leaf_or_group(criterion) if criterion in card.groups else leaf
         stated = card.unitemised(criterion, Layer.COUNCIL)[:1] if leaf else ()
         rests = ((g, signed(card.figures(Layer.COUNCIL)[rest_of(g)])) for g in stated)

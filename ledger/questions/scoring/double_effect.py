@@ -82,7 +82,8 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
         ),
     )
     (case,) = [u for u in supposed.units if u.unit == unit]
-    applied, lost = paper.application if paper.points_most else None, paper.points_lost
+    applied = paper.application if paper.points_most else None
+    lost = paper.points_lost
     found = double_effects(ledger, season, unit, Cut(listed.as_of.position, valid_on))
     drawn = [at for at, cost in found.items() if applied and applied.position in cost]
     return DoubleEffect(

@@ -41,7 +41,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import is_early, lines_set, movements
+from ledger.aggregates.scorecard.movements import LineMovement, is_early, lines_set, movements
 from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
 from ledger.journal.checking.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
@@ -282,30 +282,8 @@ def explained(
     causes = _causes(ledger, card_history, around or {})
     handed = _evidence(FactVersions(card_history.evidence, ledger.journal))
     papers, notes = _named_by_unit(card_history.history)
-    steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
-    other: list[EventTold] = []
-    views: dict[int, FigureStep] = {}
-    decided: dict[str, int] = {}  # the council's early decisions, which outlast the cluster's steps
-    for recorded, moves in movements(Scorecard.stream_id(season, unit), card_history.history):
-        position = recorded.position
-        shown = version_fields(recorded, versions)
-        if not moves:
-            other.append(EventTold(**shown))
-            continue
-        caused = causes.get(position, ())
-        numbers = vars(recorded.facts).get("cited_numbers") or ()
-        for layer, code, before, after, how in moves:
-            is_valid = not shown["voided_by"]
-            if is_valid and layer == "COUNCIL" and (code in decided or is_early(recorded.facts)):
-                decided[code] = position
-            if criterion is None or code == criterion or position not in views:
-                views[position] = FigureStep(
-                    layer=layer, criterion=code, before=before, after=after, computed=how,
-                    causes=caused, cited_numbers=numbers,
-                    restates=restated(recorded.facts, code), **shown,
-                    overruled_by=decided.get(code) if is_valid and layer != "COUNCIL" else None,
-                )  # fmt: skip
-                steps[code].append(views[position])
+    moves = movements(Scorecard.stream_id(season, unit), card_history.history)
+    steps, views, other = _trace_steps(moves, versions, causes, criterion)
     lines = tuple(
         LineExplained(
             **vars(line),
@@ -347,6 +325,43 @@ _SHARED = (
     "season", "unit", "cluster", "stage", "version", "figure", "layer", "lacking", "totals",
     "reach", "sums", "uncut", "scale", "card_scale", "parts",
 )  # fmt: skip
+
+
+def _trace_steps(
+    moves_by_event: Iterable[tuple[AnyRecorded, Sequence[LineMovement]]],
+    versions: FactVersions,
+    causes: Mapping[int, tuple[Cause, ...]],
+    criterion: str | None,
+) -> tuple[dict[str, list[FigureStep]], dict[int, FigureStep], list[EventTold]]:
+    """Return the steps by criterion, one step by position, and the events that set no points.
+
+    If a `criterion` is given, only its steps are complete.
+    """
+    steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
+    other: list[EventTold] = []
+    views: dict[int, FigureStep] = {}
+    decided_at: dict[str, int] = {}  # the council's early decisions outlast the cluster's steps
+    for recorded, moves in moves_by_event:
+        position = recorded.position
+        fields = version_fields(recorded, versions)
+        if not moves:
+            other.append(EventTold(**fields))
+            continue
+        step_causes = causes.get(position, ())
+        numbers = vars(recorded.facts).get("cited_numbers") or ()
+        for layer, code, before, after, computation in moves:
+            is_valid = not fields["voided_by"]
+            if is_valid and layer == "COUNCIL" and (code in decided_at or is_early(recorded.facts)):
+                decided_at[code] = position
+            if criterion is None or code == criterion or position not in views:
+                views[position] = FigureStep(
+                    layer=layer, criterion=code, before=before, after=after, computed=computation,
+                    causes=step_causes, cited_numbers=numbers,
+                    restates=restated(recorded.facts, code), **fields,
+                    overruled_by=decided_at.get(code) if is_valid and layer != "COUNCIL" else None,
+                )  # fmt: skip
+                steps[code].append(views[position])
+    return steps, views, other
 
 
 def restated(facts: Event, code: str) -> str | None:
@@ -400,13 +415,16 @@ def _posted(
     if not fates:
         return row
     named = [DocumentRef(printed=printed) for printed in row.reprimands]
-    row.withdrawals = tuple(
-        event_view(r)
-        for r in fates
-        if type(r.facts) is ReprimandDocumentWithdrawn and (kind != "CHANGE" or after <= before)
-        if rests_on(event, r.facts.withdrawn)
-        or any(same_paper(paper, r.facts.withdrawn) for paper in named)
-    )
+
+    def is_withdrawal_of_its_paper(fate: AnyRecorded) -> bool:
+        facts = fate.facts
+        if type(facts) is not ReprimandDocumentWithdrawn or (kind == "CHANGE" and after > before):
+            return False
+        return rests_on(event, facts.withdrawn) or any(
+            same_paper(paper, facts.withdrawn) for paper in named
+        )
+
+    row.withdrawals = tuple(event_view(fate) for fate in fates if is_withdrawal_of_its_paper(fate))
     row.amendments = tuple(
         event_view(r)
         for r in fates
@@ -479,9 +497,11 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
         left = [step.total for step in way if recorded[step.position].stands_at < since]
         if steps and (lines or (left and left[-1] != steps[-1].total)):
             of_one = len(lines) == 1 and not isinstance(meant, SelfScoreSubmitted)
-            was, layer = steps[-1].total, lines[0].layer if lines else steps[-1].layer
+            was = steps[-1].total
+            layer = lines[0].layer if lines else steps[-1].layer
             criterion = lines[0].criterion if of_one else None
-            now, says = left[-1] if left else was, recorded[since].facts.words()
+            now = left[-1] if left else was
+            says = recorded[since].facts.words()
             declaration = TotalStep(
                 position=since, criterion=criterion, layer=layer, says=says, delta=now - was,
                 total=now,

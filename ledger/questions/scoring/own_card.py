@@ -189,10 +189,12 @@ def own_lines(
     last = {move.criterion: r for r in setting for move in lines_set(r.facts)}
     found = []
     for criterion in (*card.leaves, *card.groups):
-        own, now = card.own.get(criterion), figures.get(criterion)
+        own = card.own.get(criterion)
+        now = figures.get(criterion)
         name = names.get(criterion, "")
         if criterion in card.groups:
-            own, now = card.figure(criterion, Layer.SELF), card.figure(criterion, Layer.COUNCIL)
+            own = card.figure(criterion, Layer.SELF)
+            now = card.figure(criterion, Layer.COUNCIL)
             name = stated_name(criterion, names)
         found.append(
             OwnLine(

@@ -175,8 +175,10 @@ def double_effects(
 
     `among`: of these findings only.
     """
-    journal, known = ledger.journal, Cut(cut.position)
-    conduct, at = Conduct.stream_id(season, unit), Scorecard.stream_id(season, unit)
+    journal = ledger.journal
+    known = Cut(cut.position)
+    conduct = Conduct.stream_id(season, unit)
+    at = Scorecard.stream_id(season, unit)
     own = journal.histories([conduct, at], cut)
     findings = [
         r
@@ -219,7 +221,8 @@ def already_cost(
     `grounds` are the events that the finding names, `document` its own document. A paper whose
     points have come back costs nothing.
     """
-    unit, histories = card.code(2), {batch.stream: batch.past for batch in batches}
+    unit = card.code(2)
+    histories = {batch.stream: batch.past for batch in batches}
     books = accounts_on(card, listed(histories, seasons or {}, {unit}).get(unit, ()))
     named = {g for g in books if document and g.document and cites(document, g.document)}
     for recorded in grounds:

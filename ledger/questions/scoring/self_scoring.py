@@ -97,12 +97,11 @@ def season_before(
     None if there is none, or it ended longer before than `gap`.
     """
     this = seasons[season]
-    earlier = [
-        (other.ends_on, code)
-        for code, other in seasons.items()
-        if other.ends_on and this.starts_on and other.ends_on < this.starts_on
-        if other.council == this.council and other.kind == this.kind
-    ]
+    earlier = []
+    for other_code, other in seasons.items():
+        is_alike = other.council == this.council and other.kind == this.kind
+        if is_alike and other.ends_on and this.starts_on and other.ends_on < this.starts_on:
+            earlier.append((other.ends_on, other_code))
     last, code = max(earlier, default=(None, None))
     near = last is not None and this.starts_on and this.starts_on - last <= gap
     return code if near else None

@@ -102,16 +102,18 @@ def _figures(card: Explanation) -> dict[str, FigureBeside]:
             name=line.name,
             max=line.max,
             points=_last(line),
-            steps=tuple(
-                step
-                for step in line.steps
-                if step.layer != "SELF" and step.before != step.after
-                if not (step.is_first or step.voided_by or step.restates)
-            ),
+            steps=tuple(filter(_is_later_change, line.steps)),
         )
         for line in card.lines
         if not line.heading
     }
+
+
+def _is_later_change(step: FigureStep) -> bool:
+    """Return whether a step is a valid change of points after the self-score and first score."""
+    if step.layer == "SELF" or step.before == step.after:
+        return False
+    return not (step.is_first or step.voided_by or step.restates)
 
 
 def _last(line: LineExplained) -> Decimal | None:

@@ -133,20 +133,23 @@ def standings_in(
 ) -> Standings:
     """Return the ranking of a cluster's units, computed from the journal view `reckoning`.
 
-    `reckoning` may include hypothetical events after `at`. Raises `Unknown` if there is no such season
-    or cluster.
+    `reckoning` may include hypothetical events after `at`. Raises `Unknown` if there is no
+    such season or cluster.
     """
     reckoning.expect_complete()
     streams = [Season.stream_id(season), Cluster.stream_id(cluster), Guidance.stream_id(season)]
-    histories, valid_on = reckoning.histories(streams, undated=True), reckoning.valid_on
+    histories = reckoning.histories(streams, undated=True)
+    valid_on = reckoning.valid_on
     year = Season.folded(streams[0], histories[streams[0]])
     state = Cluster.folded(streams[1], histories[streams[1]])
     if not year.version:
         raise unknown_season(ledger, season)
     if not state.version:
         raise no_cluster(cluster)
-    members, day = places(state, year, valid_on), year.within(valid_on or date.max)
-    rules, placing = reckoning.regulations.of(year, day), None
+    members = places(state, year, valid_on)
+    day = year.within(valid_on or date.max)
+    rules = reckoning.regulations.of(year, day)
+    placing = None
     # Award slots come only from a regulation or a quota document; otherwise skip the verdicts.
     if depends_on_cluster(rules) or histories[streams[2]]:
         result = cluster_result(reckoning, season, cluster, rules)
@@ -215,11 +218,9 @@ def ranked(
 
 def in_order(placing: Placing) -> list[str]:
     """Return the ranked units' codes, best first; tie-break winners lead among equal ranks."""
-    ahead = [
-        unit
-        for places in placing.awards.values()
-        for unit in places.order or (one for one in places.inside if one in places.tied)
-    ]
+    ahead: list[str] = []
+    for slots in placing.awards.values():
+        ahead += slots.order or (unit for unit in slots.inside if unit in slots.tied)
     return sorted(dict.fromkeys((*ahead, *placing.ranks)), key=placing.ranks.__getitem__)
 
 
