@@ -41,29 +41,31 @@ class Outcome(NamedTuple):
     leaning: Mapping[int, ExclusionCause]
 
 
-def read_from(named: Sequence[AnyRecorded]) -> int:
-    """Return the position after which events may be affected by leaving out the `named` ones."""
-    begins = (r.act_from or r.position if is_correction(r) else r.stands_at for r in named)
+def read_from(events: Sequence[AnyRecorded]) -> int:
+    """Return the position after which events may be affected by leaving out the `events` ones."""
+    begins = (r.act_from or r.position if is_correction(r) else r.stands_at for r in events)
     return min(begins) - _ACT
 
 
 def unneeded(events: Sequence[AnyRecorded]) -> set[int]:
     """Return the positions of the events that can be left out, in any number, with no other one."""
-    wanted = set[Key]()
+    needed_keys = set[Key]()
     for event in events:
         grounds = rested_on(event, is_needed=False, in_scenarios=False)
-        wanted.update(key for key, _ in (*needs(event, ()), *grounds))
-        wanted.update(("event", position) for position in vars(event.facts).get("relies_on", ()))
+        needed_keys.update(key for key, _ in (*needs(event, ()), *grounds))
+        needed_keys.update(
+            ("event", position) for position in vars(event.facts).get("relies_on", ())
+        )
     return {
         event.position
         for event in events
         if not isinstance(event.facts, EnteredInError | ConductAttributed)
-        and wanted.isdisjoint(gives(event))
+        and needed_keys.isdisjoint(gives(event))
     }
 
 
 def dependants(
-    events: Sequence[AnyRecorded], gone: Collection[int], withdrawn: Collection[Paper] = ()
+    events: Sequence[AnyRecorded], omissions: Collection[int], withdrawn: Collection[Paper] = ()
 ) -> Outcome:
     """Like `consequences`, but an error declaration of a correction stands for all of it.
 
@@ -72,57 +74,69 @@ def dependants(
     """
     entry_of = entry_keys(events)
     corrections = {
-        entry_of(r): r.position for r in events if r.position in gone and is_correction(r)
+        entry_of(event): event.position
+        for event in events
+        if event.position in omissions and is_correction(event)
     }
     undone: dict[int, ExclusionCause] = {}
     for event in events if corrections else ():
-        if named := corrections.get(entry_of(event)):
+        if declared_at := corrections.get(entry_of(event)):
             undone[event.position] = ExclusionCause(
-                named, phrase("cùng lần sửa với sự kiện số {event}", event=named)
+                declared_at, phrase("cùng lần sửa với sự kiện số {event}", event=declared_at)
             )
         elif cause := undone.get(carried_from(event) or 0):
             undone[event.position] = cause
     others = [event for event in events if event.position not in undone]
-    left, leaning = consequences(others, {*gone} - undone.keys(), withdrawn)
-    return Outcome({**{at: why for at, why in undone.items() if at not in gone}, **left}, leaning)
+    left, leaning = consequences(others, {*omissions} - undone.keys(), withdrawn)
+    return Outcome(
+        {
+            **{
+                position: reason for position, reason in undone.items() if position not in omissions
+            },
+            **left,
+        },
+        leaning,
+    )
 
 
 def consequences(
-    events: Sequence[AnyRecorded], gone: Collection[int], withdrawn: Collection[Paper] = ()
+    events: Sequence[AnyRecorded], omissions: Collection[int], withdrawn: Collection[Paper] = ()
 ) -> Outcome:
-    """Return what follows from leaving out the events at `gone` and withdrawing documents.
+    """Return what follows from leaving out the events at `omissions` and withdrawing documents.
 
     `events` are in the journal's order, from the first one left out on. What was entered in error
     does not count anyway: it gives nothing and is not told.
     """
     replacing = {r.position for r in events if r.corrects and type(r.facts) is EnteredInError}
-    void = (voided(events, gone) | replacing) - set(gone)
-    counted = sorted((r for r in events if r.position not in void), key=lambda r: r.order)
-    found = _read(counted, gone, withdrawn, {})
-    spared = _attributed_again(counted, gone, found.left)
-    return _read(counted, gone, withdrawn, spared) if spared else found
+    void = (voided(events, omissions) | replacing) - set(omissions)
+    valid_events = sorted((r for r in events if r.position not in void), key=lambda r: r.order)
+    outcome = _trace_exclusions(valid_events, omissions, withdrawn, {})
+    exemptions = _attributed_again(valid_events, omissions, outcome.left)
+    return (
+        _trace_exclusions(valid_events, omissions, withdrawn, exemptions) if exemptions else outcome
+    )
 
 
-def _read(
+def _trace_exclusions(
     events: Sequence[AnyRecorded],
-    gone: Collection[int],
+    omissions: Collection[int],
     withdrawn: Collection[Paper],
-    spared: Mapping[int, ExclusionCause],
+    exemptions: Mapping[int, ExclusionCause],
 ) -> Outcome:
-    """Return the result of one pass in order; events in `spared` stay, with the reason there."""
+    """Return the result of one pass in order; events in `exemptions` stay, for that reason."""
     givers = given_before(events)
-    out = set(gone)
+    excluded_at = set(omissions)
     left: dict[int, ExclusionCause] = {}
     leaning: dict[int, ExclusionCause] = {}
     for recorded in events:
         position = recorded.position
-        if position in spared:
-            leaning[position] = spared[position]
-        elif position not in out:
-            if cause := _cause(recorded, givers, out, withdrawn):
+        if position in exemptions:
+            leaning[position] = exemptions[position]
+        elif position not in excluded_at:
+            if cause := _cause(recorded, givers, excluded_at, withdrawn):
                 left[position] = cause
-                out.add(position)
-            elif leans := _leans(recorded, givers, out):
+                excluded_at.add(position)
+            elif leans := _excluded_citation(recorded, givers, excluded_at):
                 leaning[position] = leans
         for key in gives(recorded):
             if key[0] != "act" or key not in givers:  # an act is known by its first event
@@ -133,91 +147,95 @@ def _read(
 def _cause(
     recorded: AnyRecorded,
     givers: Mapping[Key, int],
-    out: Collection[int],
+    excluded_at: Collection[int],
     withdrawn: Collection[Paper],
 ) -> ExclusionCause | None:
     """Return why an event drops out; None if it stays."""
     facts = recorded.facts
     if isinstance(facts, ReprimandApplied) and _paper(facts) in withdrawn:
         return ExclusionCause(None, WITHDRAWN)
-    for key, why in needs(recorded, givers):
+    for key, reason in needs(recorded, givers):
         giver = givers.get(key)
-        if giver in out:
-            return ExclusionCause(giver, both(why.format(giver), f"it follows from event {giver}"))
-    return _groundless(recorded, givers, out, withdrawn)
+        if giver in excluded_at:
+            return ExclusionCause(
+                giver, both(reason.format(giver), f"it follows from event {giver}")
+            )
+    return _groundless(recorded, givers, excluded_at, withdrawn)
 
 
 def _groundless(
     recorded: AnyRecorded,
     givers: Mapping[Key, int],
-    out: Collection[int],
+    excluded_at: Collection[int],
     withdrawn: Collection[Paper],
 ) -> ExclusionCause | None:
     """Return why an event drops out that was based on several others, if none of them is left."""
     facts = recorded.facts
     grounds: list[int | None] = [*getattr(facts, "relies_on", ())]
-    gone = [p for p in grounds if p in out]
+    lost_grounds = [p for p in grounds if p in excluded_at]
     if isinstance(facts, CouncilScoreDetermined):
         batches = rested_on(recorded, is_needed=False, in_scenarios=False)
-        for cited, (batch, _) in zip(facts.reprimands, batches, strict=True):
+        for citation, (batch, _) in zip(facts.reprimands, batches, strict=True):
             giver = givers.get(batch)
             grounds.append(giver)
-            if giver in out:
-                gone.append(giver)
-            elif (cited.batch, cited.code) in withdrawn:
-                gone.append(None)
-    if not grounds or len(gone) < len(grounds):
+            if giver in excluded_at:
+                lost_grounds.append(giver)
+            elif (citation.batch, citation.code) in withdrawn:
+                lost_grounds.append(None)
+    if not grounds or len(lost_grounds) < len(grounds):
         return None
-    known = [p for p in gone if p is not None]
-    if not known:
+    lost_positions = [p for p in lost_grounds if p is not None]
+    if not lost_positions:
         return ExclusionCause(None, WITHDRAWN)
-    return ExclusionCause(known[0], phrase("chỉ căn cứ sự kiện số {events}", events=known))
+    return ExclusionCause(
+        lost_positions[0], phrase("chỉ căn cứ sự kiện số {events}", events=lost_positions)
+    )
 
 
 def _attributed_again(
-    events: Sequence[AnyRecorded], gone: Collection[int], left: Mapping[int, ExclusionCause]
+    events: Sequence[AnyRecorded], omissions: Collection[int], left: Mapping[int, ExclusionCause]
 ) -> dict[int, ExclusionCause]:
     """Return the copies of a case that a later attribution, which stays, would have brought.
 
     The case was copied to the unit's record by the first attribution to it, so later ones did not
     copy it again; without the first, the next one would have.
     """
-    again: dict[tuple[str, str], int] = {}
+    last_attribution: dict[tuple[str, str], int] = {}
     for recorded in events:
         facts, position = recorded.facts, recorded.position
-        stays = position not in left and position not in gone
+        stays = position not in left and position not in omissions
         to_it = isinstance(facts, ConductAttributed) and recorded.stream.endswith(f"/{facts.after}")
         if stays and to_it:
-            again[recorded.stream, facts.code] = position
-    spared: dict[int, ExclusionCause] = {}
+            last_attribution[recorded.stream, facts.code] = position
+    exemptions: dict[int, ExclusionCause] = {}
     for recorded in events:
         cause, position = left.get(recorded.position), recorded.position
         code = getattr(recorded.facts, "code", "")
-        later = again.get((recorded.stream, code), 0)
+        later = last_attribution.get((recorded.stream, code), 0)
         if cause and later > position and not isinstance(recorded.facts, ConductAttributed):
-            why = phrase(
+            reason = phrase(
                 "ghi theo sự kiện số {event}, nhưng sự kiện số {later} cũng tính cho đơn vị này",
                 event=str(cause.because_of),
                 later=later,
             )
-            spared[position] = ExclusionCause(cause.because_of, why)
-    return spared
+            exemptions[position] = ExclusionCause(cause.because_of, reason)
+    return exemptions
 
 
-def _leans(
-    recorded: AnyRecorded, givers: Mapping[Key, int], out: Collection[int]
+def _excluded_citation(
+    recorded: AnyRecorded, givers: Mapping[Key, int], excluded_at: Collection[int]
 ) -> ExclusionCause | None:
     """Return the dropped event that an event cites although it stays; None if there is none."""
-    for key, why in leanings(recorded):
+    for key, reason in leanings(recorded):
         giver = givers.get(key)
-        if giver in out:
-            return ExclusionCause(giver, both(why.format(giver), f"it relies on event {giver}"))
+        if giver in excluded_at:
+            return ExclusionCause(giver, both(reason.format(giver), f"it relies on event {giver}"))
     present = (givers.get(("event", p), p) for p in positions_named(recorded.facts))
-    named = sorted(p for p in present if p in out)
-    if not named:
+    positions = sorted(p for p in present if p in excluded_at)
+    if not positions:
         return None
     return ExclusionCause(
-        named[0], phrase("dựa vào sự kiện số {events}", events=[*dict.fromkeys(named)])
+        positions[0], phrase("dựa vào sự kiện số {events}", events=[*dict.fromkeys(positions)])
     )
 
 

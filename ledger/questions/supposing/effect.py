@@ -92,42 +92,52 @@ class ClusterEvents:
         """Return `effect`, given the cluster's result. With `exact`, refuse what `what_if` does."""
         before, season, histories = result.as_asked, self.season.code(1), self.histories
         events = self._by_position
-        named = [self.present.get(at, events[at]) for at in sorted({*without}) if at in events]
-        first = read_from(named) if named else LAST_POSITION
-        gone = {r.position for r in named}
-        if not all(position in self.unneeded for position in gone):
-            gone.update(dependants([r for r in self.in_order if r.position > first], gone).left)
-        dropped = [events[at] for at in sorted(gone) if at > first and at in events]
+        named_events = [
+            self.present.get(pos, events[pos]) for pos in sorted({*without}) if pos in events
+        ]
+        first = read_from(named_events) if named_events else LAST_POSITION
+        omissions = {r.position for r in named_events}
+        if not all(position in self.unneeded for position in omissions):
+            omissions.update(
+                dependants([r for r in self.in_order if r.position > first], omissions).left
+            )
+        dropped_events = [events[pos] for pos in sorted(omissions) if pos > first and pos in events]
 
-        added = defaultdict[str, dict[str, Decimal]](lambda: defaultdict(Decimal))
+        additions = defaultdict[str, dict[str, Decimal]](lambda: defaultdict(Decimal))
         for unit, criterion, amount in amounts:
             card = before.units[unit].card
-            added[card.stream][line_of(card, criterion)] += amount
-        supposed = {**histories}
-        for stream in {r.stream for r in dropped} | added.keys():
-            supposed[stream] = standing(history := histories[stream], gone)
+            additions[card.stream][line_of(card, criterion)] += amount
+        new_histories = {**histories}
+        for stream in {r.stream for r in dropped_events} | additions.keys():
+            new_histories[stream] = standing(history := histories[stream], omissions)
             if Scorecard.owns(stream):
-                points = points_without(history, gone)
-                points |= {c: points.get(c, 0) + amount for c, amount in added[stream].items()}
+                points = points_without(history, omissions)
+                points |= {c: points.get(c, 0) + amount for c, amount in additions[stream].items()}
                 last = self.in_order[-1].position
-                supposed[stream] += (*settings(history, gone, points, last, exact=exact),)
+                new_histories[stream] += (*settings(history, omissions, points, last, exact=exact),)
 
         members, cluster = before.members, Cluster.stream_id(before.cluster)
-        if any(r.stream == cluster for r in dropped):
-            members = places(Cluster.folded(cluster, supposed[cluster]), self.season, self.valid_on)
-        touched = {u for r in dropped for u in units_of(r)} | {unit for unit, _, _ in amounts}
+        if any(r.stream == cluster for r in dropped_events):
+            members = places(
+                Cluster.folded(cluster, new_histories[cluster]), self.season, self.valid_on
+            )
+        touched_units = {u for r in dropped_events for u in units_of(r)} | {
+            unit for unit, _, _ in amounts
+        }
         rules, season_stream = before.rules, self.season.stream
-        if any(r.stream == season_stream for r in dropped):
-            supposed_season = Season.folded(season_stream, supposed[season_stream])
+        if any(r.stream == season_stream for r in dropped_events):
+            supposed_season = Season.folded(season_stream, new_histories[season_stream])
             rules = self.regulations.of(supposed_season, self.valid_on or date.max)
         if rules.id != before.rules.id:
-            touched = {m.unit for m in members}
-        changed = [m for m in members if m.unit in touched or m.unit not in before.units]
-        bearing = self._streams_about({m.unit for m in changed})
-        anew = result_of(season, before.cluster, changed, rules, {s: supposed[s] for s in bearing})
+            touched_units = {m.unit for m in members}
+        to_recompute = [m for m in members if m.unit in touched_units or m.unit not in before.units]
+        bearing = self._streams_about({m.unit for m in to_recompute})
+        anew = result_of(
+            season, before.cluster, to_recompute, rules, {s: new_histories[s] for s in bearing}
+        )
         units = {m.unit: anew.units.get(m.unit) or before.units[m.unit] for m in members}
         after = replace(before, rules=rules, members=members, units=units, guidance=anew.guidance)
-        if exact and dropped:
+        if exact and dropped_events:
             check_formulas(*([m.card for m in side.units.values()] for side in (before, after)))
         return ClusterEffect(before, after)
 

@@ -31,7 +31,7 @@ _JUDGED = (Scorecard, Conduct, Matters, PartyRating)
 
 
 def before_and_after(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Reckoning, Reckoning]:
-    """Return what was recorded before the first of some events, and the same with them."""
+    """Return reckonings of the ledger just before `events`, and with `events` added."""
     before = ledger.reckoning(Cut(events[0].position - 1))
     return before, before.supposing(events)
 
@@ -52,13 +52,19 @@ def totals_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[TotalMo
     cards = list(dict.fromkeys(e.stream for e in events if Scorecard.owns(e.stream)))
     if not cards:
         return ()
-    before, after = (read.histories(cards) for read in before_and_after(ledger, events))
-    found = []
+    before, after = (reckoning.histories(cards) for reckoning in before_and_after(ledger, events))
+    totals = []
     for stream in cards:
-        card, then = (Scorecard.folded(stream, histories[stream]) for histories in (before, after))
-        is_provisional = then.stage is not CardStage.SUBMITTED and bool(then.sum(Layer.COUNCIL)[1])
-        found.append(TotalMoved(card.code(1), card.code(2), card.total, then.total, is_provisional))
-    return tuple(found)
+        card, new_card = (
+            Scorecard.folded(stream, histories[stream]) for histories in (before, after)
+        )
+        is_provisional = new_card.stage is not CardStage.SUBMITTED and bool(
+            new_card.sum(Layer.COUNCIL)[1]
+        )
+        totals.append(
+            TotalMoved(card.code(1), card.code(2), card.total, new_card.total, is_provisional)
+        )
+    return tuple(totals)
 
 
 def set_last(ledger: Ledger, season: str, unit: str, criterion: str) -> AnyRecorded | None:
@@ -84,8 +90,8 @@ def units_concerned(events: Sequence[AnyRecorded]) -> tuple[str, ...]:
     """Return the units whose own pages will show the events."""
     units: list[str] = []
     for event in events:
-        own = unit_of(event)
-        units += [*([own] if own else []), *event.facts.concerns()]
+        owner = unit_of(event)
+        units += [*([owner] if owner else []), *event.facts.concerns()]
     return tuple(dict.fromkeys(units))
 
 
@@ -106,8 +112,8 @@ def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMo
     seasons = (k.part(e.stream, "season") for e in events for k in _JUDGED if k.owns(e.stream))
     if (season := next(seasons, None)) is None:
         return ()
-    both = before_and_after(ledger, events)
-    rules = both[1].regulations.of(both[1].state(Season, season), date.max)
+    reckonings = before_and_after(ledger, events)
+    rules = reckonings[1].regulations.of(reckonings[1].state(Season, season), date.max)
 
     def placing(reckoning: Reckoning, unit: str) -> Placing:
         result = result_around(reckoning, season, unit, rules) or result_among(
@@ -115,26 +121,28 @@ def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMo
         )
         if result.has_places:
             return result.as_asked.placing
-        return fill_places([one.entrant for one in result.staying], rules)
+        return fill_places([member.entrant for member in result.staying], rules)
 
-    def highest(of: Allotment) -> str | None:
-        tied = (f"{rules.award_label(code)} (ngang nhau, chờ phân định)" for code in of.tied)
-        return next(chain(tied, map(rules.award_label, of.awards)), None)
+    def highest(share: Allotment) -> str | None:
+        tied_labels = (
+            f"{rules.award_label(code)} (ngang nhau, chờ phân định)" for code in share.tied
+        )
+        return next(chain(tied_labels, map(rules.award_label, share.awards)), None)
 
-    moved: list[AwardMoved] = []
-    compared: set[str] = set()
-    for unit in (unit for unit in units_concerned(events) if unit not in compared):
-        was, would = (placing(read, unit) for read in both)
-        compared.update(would.grounds)
-        for shift in (shift for shift in shifts(was, would) if shift.rank):
+    changes: list[AwardMoved] = []
+    compared_units: set[str] = set()
+    for unit in (unit for unit in units_concerned(events) if unit not in compared_units):
+        old_placing, new_placing = (placing(reckoning, unit) for reckoning in reckonings)
+        compared_units.update(new_placing.grounds)
+        for shift in (shift for shift in shifts(old_placing, new_placing) if shift.rank):
             before, after = highest(shift.before), highest(shift.after)
-            verdicts = map(would.grounds[shift.unit].verdict, shift.after.awards)
+            verdicts = map(new_placing.grounds[shift.unit].verdict, shift.after.awards)
             if before != after and all(verdict.headline != "PENDING" for verdict in verdicts):
-                moved.append(AwardMoved(shift.unit, before, after, season))
-    return tuple(moved)
+                changes.append(AwardMoved(shift.unit, before, after, season))
+    return tuple(changes)
 
 
 def declared_errors(ledger: Ledger, events: Sequence[AnyRecorded]) -> dict[int, AnyRecorded]:
     """Return the events that others declare errors, by position."""
-    meant = [e.facts.position for e in events if isinstance(e.facts, EnteredInError)]
-    return {r.position: r for r in ledger.journal.chosen(meant)} if meant else {}
+    positions = [e.facts.position for e in events if isinstance(e.facts, EnteredInError)]
+    return {r.position: r for r in ledger.journal.chosen(positions)} if positions else {}

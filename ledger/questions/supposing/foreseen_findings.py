@@ -66,18 +66,22 @@ def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Fore
         return ()
     before, after = before_and_after(ledger, events)
     today = ledger.today()
-    caused: list[ForeseenFinding] = []
+    new_findings: list[ForeseenFinding] = []
     for season in _seasons(after, events):
         of_awards = any(event.stream.startswith(_OF_AWARDS) for event in events)
         breaches = [*_breaches(before, after, season, today)] if of_awards else []
         # Most breaches are findings too; that about a quota names a cluster and no unit.
-        listed = {(b.code, about) for b in breaches for about in (*b.units, *b.clusters)}
+        breach_keys = {(b.code, subject) for b in breaches for subject in (*b.units, *b.clusters)}
         clusters = _clusters(after, season, events)
         others = _findings(before, after, season, clusters, today)
-        others = [f for f in others if (f.code, (*f.units, *f.clusters)[0]) not in listed]
-        caused += sorted(
-            [*breaches, *_joined(others)],
-            key=lambda f: (f.only_unrecorded, f.code in _NOT_RECORDED),
+        others = [
+            finding
+            for finding in others
+            if (finding.code, (*finding.units, *finding.clusters)[0]) not in breach_keys
+        ]
+        new_findings += sorted(
+            [*breaches, *_merge_similar(others)],
+            key=lambda finding: (finding.only_unrecorded, finding.code in _NOT_RECORDED),
         )
     names = NamesView(
         {
@@ -88,39 +92,53 @@ def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Fore
         {},
     )
     return tuple(
-        f._replace(says=names.within(f.says), clusters=tuple(names.get(c, c) for c in f.clusters))
-        for f in caused
+        finding._replace(
+            says=names.within(finding.says),
+            clusters=tuple(names.get(c, c) for c in finding.clusters),
+        )
+        for finding in new_findings
     )
 
 
-def _joined(caused: Sequence[ForeseenFinding]) -> Iterator[ForeseenFinding]:
+def _merge_similar(new_findings: Sequence[ForeseenFinding]) -> Iterator[ForeseenFinding]:
     """Yield as one the findings of a cluster that differ only in the unit that they name."""
-    alike: dict[tuple[ForeseenFinding, tuple[str, ...]], list[str]] = {}
-    for one in caused:
-        around = re.split(rf"(?<=\(){re.escape(one.units[0])}(?=\))", one.says) if one.units else []
-        key = (one._replace(says="", units=()), (*around,)) if around[1:] else (one, (one.says,))
-        alike.setdefault(key, []).extend(one.units)
-    for (one, words), units in alike.items():
-        yield one._replace(says="; ".join(units).join(words), units=(*units,))
+    groups: dict[tuple[ForeseenFinding, tuple[str, ...]], list[str]] = {}
+    for finding in new_findings:
+        around = (
+            re.split(rf"(?<=\(){re.escape(finding.units[0])}(?=\))", finding.says)
+            if finding.units
+            else []
+        )
+        key = (
+            (finding._replace(says="", units=()), (*around,))
+            if around[1:]
+            else (finding, (finding.says,))
+        )
+        groups.setdefault(key, []).extend(finding.units)
+    for (finding, words), units in groups.items():
+        yield finding._replace(says="; ".join(units).join(words), units=(*units,))
 
 
 def _seasons(reckoning: Reckoning, events: Sequence[AnyRecorded]) -> Iterator[Season]:
     """Yield the seasons that the events' streams name, and the open ones that they may concern."""
-    named = {event.stream.partition("/")[2].partition("/")[0] for event in events}
+    named_codes = {event.stream.partition("/")[2].partition("/")[0] for event in events}
     of_any = any(event.stream.startswith(_OF_ANY_SEASON) for event in events)
     for season in reckoning.states(Season).values():
-        if season.starts_on and (season.code(1) in named or (of_any and not season.closed)):
+        if season.starts_on and (season.code(1) in named_codes or (of_any and not season.closed)):
             yield season
 
 
 def _clusters(reckoning: Reckoning, season: Season, events: Sequence[AnyRecorded]) -> list[str]:
     """Return the clusters of a season in which the events may cause findings."""
-    members = {c: {unit for unit, _ in of} for c, of in rosters(reckoning, season.code(1)).items()}
-    concerned = {code for event in events for code in _concerned(event, members)}
-    return [code for code in members if code in concerned]
+    members = {
+        code: {unit for unit, _ in roster}
+        for code, roster in rosters(reckoning, season.code(1)).items()
+    }
+    codes = {code for event in events for code in _clusters_concerned(event, members)}
+    return [code for code in members if code in codes]
 
 
-def _concerned(event: AnyRecorded, members: Mapping[str, set[str]]) -> list[str]:
+def _clusters_concerned(event: AnyRecorded, members: Mapping[str, set[str]]) -> list[str]:
     if unit := unit_of(event):
         return [code for code, units in members.items() if unit in units]
     kinds = (kind for kind in (ClusterYear, CriteriaSet) if kind.owns(event.stream))
@@ -136,25 +154,27 @@ def _breaches(
     rules = after.regulations.of(year, today)
     former = before.regulations.of(before.state(Season, season), today)
     _, awards = quotas_and_awards(before, season, former.id)
-    _, supposed = quotas_and_awards(after, season, rules.id)
-    known = {(one.unit, one.level, breach) for one in awards for breach in one.contradictions}
-    alike: dict[tuple[str, str | None, str, bool, bool], list[AwardTold]] = {}
-    for award in supposed:
+    _, new_awards = quotas_and_awards(after, season, rules.id)
+    old_breaches = {
+        (award.unit, award.level, breach) for award in awards for breach in award.contradictions
+    }
+    groups: dict[tuple[str, str | None, str, bool, bool], list[AwardTold]] = {}
+    for award in new_awards:
         advances = award.status in {"PROPOSED", "GRANTED"} and (award.status_at or 0) > cut.position
         for breach in award.contradictions:
-            is_new = (award.unit, award.level, breach) not in known
+            is_new = (award.unit, award.level, breach) not in old_breaches
             if is_new or advances:
                 says = breach.says if is_new else award.dated(breach).says
                 key = (breach.code, breach.clause, says, is_new, not breach.serious)
-                alike.setdefault(key, []).append(award)
-    names = {award.level: award.level_name for award in supposed}
-    for (code, clause, says, is_new, unknown), same in alike.items():
-        units = tuple(award.unit for award in same)
+                groups.setdefault(key, []).append(award)
+    names = {award.level: award.level_name for award in new_awards}
+    for (code, clause, says, is_new, unknown), group in groups.items():
+        units = tuple(award.unit for award in group)
         lines = tuple(
-            f"{names[level]}: {'; '.join(award.unit for award in same if award.level == level)}"
-            for level in rules.in_order(award.level for award in same)
+            f"{names[level]}: {'; '.join(award.unit for award in group if award.level == level)}"
+            for level in rules.in_order(award.level for award in group)
         )
-        clusters = tuple(dict.fromkeys(award.cluster for award in same if award.cluster))
+        clusters = tuple(dict.fromkeys(award.cluster for award in group if award.cluster))
         yield ForeseenFinding(
             code, clause, says, season, rules.id, clusters, units, is_new, lines, unknown
         )
@@ -165,19 +185,25 @@ def _findings(
 ) -> list[ForeseenFinding]:
     """Return the new findings of some clusters; one that several have is returned once."""
     code = season.code(1)
-    where: dict[Finding, list[str]] = {}
+    clusters_by_finding: dict[Finding, list[str]] = {}
     for cluster in clusters:
-        now, then = (_of_cluster(read, code, cluster, today) for read in (before, after))
-        new = (f for f in _new(now, then) if not _is_past(f, before.cut.position))
-        for finding in (f for f in new if _needs_warning(after, f)):
-            where.setdefault(finding, []).append(cluster)
+        old_findings, new_findings = (
+            _cluster_findings(reckoning, code, cluster, today) for reckoning in (before, after)
+        )
+        new = (
+            finding
+            for finding in _new_findings(old_findings, new_findings)
+            if not _is_past(finding, before.cut.position)
+        )
+        for finding in (finding for finding in new if _needs_warning(after, finding)):
+            clusters_by_finding.setdefault(finding, []).append(cluster)
     rules = after.regulations.of(season, today).id
     return [
         ForeseenFinding(
-            f.code, f.clause, f.says, code, rules, (*within,), (f.unit,) if f.unit else (),
-            only_unrecorded=f.only_unrecorded,
+            finding.code, finding.clause, finding.says, code, rules, (*its_clusters,),
+            (finding.unit,) if finding.unit else (), only_unrecorded=finding.only_unrecorded,
         )
-        for f, within in where.items()
+        for finding, its_clusters in clusters_by_finding.items()
     ]  # fmt: skip
 
 
@@ -197,23 +223,30 @@ def _needs_warning(reckoning: Reckoning, finding: Finding) -> bool:
 
 
 @reckoned
-def _of_cluster(reckoning: Reckoning, season: str, cluster: str, today: date) -> Sequence[Finding]:
+def _cluster_findings(
+    reckoning: Reckoning, season: str, cluster: str, today: date
+) -> Sequence[Finding]:
     try:
-        found = findings(cluster_dossier(reckoning, season, cluster, today))
+        all_findings = findings(cluster_dossier(reckoning, season, cluster, today))
     except Unknown:
         return ()  # the act itself begins the season or the cluster
-    return [replace(f, detail="") if f.detail else f for f in found]  # it makes none a new one
+    return [
+        replace(finding, detail="") if finding.detail else finding for finding in all_findings
+    ]  # it makes none a new one
 
 
-def _new(before: Sequence[Finding], after: Sequence[Finding]) -> Iterator[Finding]:
+def _new_findings(before: Sequence[Finding], after: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings that begin, grow or open again, and not those that are only cured.
 
     One may begin and be cured at once: what is done late is a finding, and is done.
     """
-    begun = {(f.code, f.unit, f.positions, f.arose_on) for f in before}
+    old_keys = {
+        (finding.code, finding.unit, finding.positions, finding.arose_on) for finding in before
+    }
     # A correction gives the steps that it records anew other positions.
-    gone = {
-        (f.says, f.unit, f.arose_on, f.cured_on, len(f.positions)) for f in {*before} - {*after}
+    vanished_keys = {
+        (finding.says, finding.unit, finding.arose_on, finding.cured_on, len(finding.positions))
+        for finding in {*before} - {*after}
     }
     for finding in after:
         if (
@@ -222,10 +255,10 @@ def _new(before: Sequence[Finding], after: Sequence[Finding]) -> Iterator[Findin
             finding.arose_on,
             finding.cured_on,
             len(finding.positions),
-        ) in gone:
+        ) in vanished_keys:
             continue
         if finding.cured_on is None:
             if finding not in before:
                 yield finding
-        elif (finding.code, finding.unit, finding.positions, finding.arose_on) not in begun:
+        elif (finding.code, finding.unit, finding.positions, finding.arose_on) not in old_keys:
             yield finding

@@ -67,9 +67,9 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
 
     Refused: an event to leave out is not there, or was not known yet. Unknown: nor is a document.
     """
-    named = journal.chosen(scenario.without)
-    there = {r.position for r in named}
-    if missing := sorted(set(scenario.without) - there):
+    scenario_events = journal.chosen(scenario.without)
+    positions = {r.position for r in scenario_events}
+    if missing := sorted(set(scenario.without) - positions):
         raise Refused(
             both(
                 f"không có sự kiện số {missing[0]} để bỏ ra",
@@ -77,35 +77,35 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
             ),
             field="without",
         )
-    if later := sorted(p for p in there if p > cut.position):
+    if later := sorted(p for p in positions if p > cut.position):
         says = both(
             f"ở mốc được hỏi chưa biết sự kiện số {later[0]} để bỏ ra",
             f"Event {later[0]} cannot be left out: it was not yet recorded at that point in time.",
         )
         raise Refused(says, field="without")
-    named = [_present(journal, recorded, cut) for recorded in named]
-    there = {r.position for r in named}
+    scenario_events = [_present(journal, recorded, cut) for recorded in scenario_events]
+    positions = {r.position for r in scenario_events}
     papers = _papers(journal, scenario, cut)
-    citing = {*_citing(journal, scenario.season, papers, cut)} - there
-    begins = [*there, *papers.values(), *citing]
+    citing = {*_citing(journal, scenario.season, papers, cut)} - positions
+    begins = [*positions, *papers.values(), *citing]
     if not begins:
         return LeftOut()
     kinds = [s for k in _KINDS for s in journal.streams(f"{k}/{scenario.season}/", cut)]
     clusters = journal.streams(Cluster.stream_prefix(), cut)
     guidance = Guidance.stream_id(scenario.season)
-    streams = dict.fromkeys([*kinds, *clusters, guidance, *(r.stream for r in named)])
+    streams = dict.fromkeys([*kinds, *clusters, guidance, *(r.stream for r in scenario_events)])
     events = journal.later(list(streams), read_from(journal.chosen(begins)), Cut(cut.position))
-    outcome = dependants(events, there | citing, papers)
+    outcome = dependants(events, positions | citing, papers)
     left = {**dict.fromkeys(citing, ExclusionCause(None, WITHDRAWN)), **outcome.left}
-    gone = there.union(left)
-    touched = {r.stream for r in events if r.position in gone}
-    found = resting(journal.histories(sorted(touched), cut), gone, events)
-    counted = {r.position: r for r in events if cut.keeps(r)}
+    omissions = positions.union(left)
+    touched_streams = {r.stream for r in events if r.position in omissions}
+    reliant = resting(journal.histories(sorted(touched_streams), cut), omissions, events)
+    events_at = {r.position: r for r in events if cut.keeps(r)}
     return LeftOut(
-        gone=frozenset(gone),
-        events=tuple(r for r in events if r.position in gone),
-        consequences=_affected_events(counted, left),
-        resting=_affected_events(counted, {**outcome.leaning, **found}),
+        gone=frozenset(omissions),
+        events=tuple(r for r in events if r.position in omissions),
+        consequences=_affected_events(events_at, left),
+        resting=_affected_events(events_at, {**outcome.leaning, **reliant}),
     )
 
 
@@ -126,7 +126,7 @@ def _present(journal: Journal, recorded: AnyRecorded, cut: Cut) -> AnyRecorded:
 
 def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:
     """Return the documents that the scenario withdraws, with the position of each one's batch."""
-    found: dict[Paper, int] = {}
+    batch_positions: dict[Paper, int] = {}
     for decision in scenario.decisions:
         if not isinstance(decision, WithdrawReprimand):
             continue
@@ -140,24 +140,24 @@ def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:
                     f"Batch {decision.batch} has no document {decision.document}.",
                 )
             )
-        found[stream, decision.document] = brought[0].position
-    return found
+        batch_positions[stream, decision.document] = brought[0].position
+    return batch_positions
 
 
 def _citing(journal: Journal, season: str, papers: Mapping[Paper, int], cut: Cut) -> Iterator[int]:
     """Yield the changes of points whose only ground is that they cite one of these documents."""
     for (_, code), position in papers.items():
-        (paper,) = [one for one in journal.at(position).facts.documents if one.code == code]
+        (paper,) = [entry for entry in journal.at(position).facts.documents if entry.code == code]
         cards = journal.histories([Scorecard.stream_id(season, unit) for unit in paper.units], cut)
         for stream, history in cards.items():
             ground = ScoreGround(paper.document)
             cuts = accounts(Scorecard.folded(stream, history), [ground])[ground].deductions
-            for event in {one.event.position: one.event for one in cuts}.values():
+            for event in {deduction.event.position: deduction.event for deduction in cuts}.values():
                 match event.facts:
                     case CriterionAdjusted(documents=[_]):
                         yield event.position
                     case CouncilScoreDetermined(reprimands=(), dispute=None, lines=lines):
-                        if len(lines) == sum(one.event is event for one in cuts):
+                        if len(lines) == sum(deduction.event is event for deduction in cuts):
                             yield event.position
                     case _:
                         pass
@@ -171,16 +171,18 @@ def _brings(recorded: AnyRecorded, code: str) -> bool:
 
 
 def _affected_events(
-    counted: Mapping[int, AnyRecorded], causes: Mapping[int, ExclusionCause]
+    events_at: Mapping[int, AnyRecorded], causes: Mapping[int, ExclusionCause]
 ) -> tuple[Affected, ...]:
     return tuple(
         Affected(
             position=position,
-            stream=counted[position].stream,
-            topic=counted[position].topic,
-            says=counted[position].facts.words(),
+            stream=events_at[position].stream,
+            topic=events_at[position].topic,
+            says=events_at[position].facts.words(),
             because_of=causes[position].because_of,
             why=causes[position].why,
         )
-        for position in sorted(causes.keys() & counted.keys(), key=lambda at: counted[at].order)
+        for position in sorted(
+            causes.keys() & events_at.keys(), key=lambda pos: events_at[pos].order
+        )
     )

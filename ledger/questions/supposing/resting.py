@@ -54,14 +54,14 @@ class _Path(NamedTuple):
 
 
 def resting(
-    histories: Mapping[str, History], out: Collection[int], raised: Iterable[AnyRecorded]
+    histories: Mapping[str, History], out: Collection[int], later_events: Iterable[AnyRecorded]
 ) -> dict[int, ExclusionCause]:
-    """Return the events of cards and ratings, and those raised, that found another figure.
+    """Return the remaining events that relied on a figure which the scenario changes.
 
-    `histories` are of the streams from which something is left out; `raised` are disagreements and
-    ratings, in the journal's order.
+    `histories` are of the streams from which something is left out; `later_events` are searched for
+    disagreements and ratings, and are in the journal's order.
     """
-    found: dict[int, ExclusionCause] = {}
+    causes: dict[int, ExclusionCause] = {}
     cards: dict[str, tuple[_Path, _Path]] = {}
     for stream, history in histories.items():
         if Scorecard.owns(stream):
@@ -69,31 +69,34 @@ def resting(
             for recorded in standing(history, out):
                 lines = _lines(recorded)
                 left = _left(history, out, recorded)
-                found |= _differing(recorded, *cards[stream], lines, left)
-                found |= _summing(recorded, *cards[stream], left, out)
+                causes |= _differing(recorded, *cards[stream], lines, left)
+                causes |= _summing(recorded, *cards[stream], left, out)
         elif PartyRating.owns(stream):
-            found |= _ratings(stream, history, out)
-    for recorded in standing(list(raised), out):
+            causes |= _ratings(stream, history, out)
+    for recorded in standing(list(later_events), out):
         facts, season = recorded.facts, recorded.stream.split("/")[1]
         if isinstance(facts, PartyRatingRecorded | PartyRatingRevised):
             organisation = PartyOrganisation.stream_id(recorded.stream.split("/")[2])
-            of_it = histories.get(organisation, ())
-            found = {**_uncovered(recorded, organisation, of_it, out), **found}
+            its_history = histories.get(organisation, ())
+            causes = {**_lost_coverage(recorded, organisation, its_history, out), **causes}
         if not isinstance(facts, DisagreementRaised) or facts.figure is None:
             continue
-        of, criterion = Scorecard.stream_id(season, facts.matter.unit), facts.matter.criterion
-        if of in cards and criterion:
-            left = _left(histories[of], out, recorded)
-            found |= _differing(recorded, *cards[of], [(criterion, Layer.COUNCIL)], left)
-    return found
+        card_stream, criterion = (
+            Scorecard.stream_id(season, facts.matter.unit),
+            facts.matter.criterion,
+        )
+        if card_stream in cards and criterion:
+            left = _left(histories[card_stream], out, recorded)
+            causes |= _differing(recorded, *cards[card_stream], [(criterion, Layer.COUNCIL)], left)
+    return causes
 
 
 def _path(stream: str, history: History, out: Collection[int]) -> _Path:
     states = [Scorecard(stream=stream)]
-    counted = standing(history, out)
-    for recorded in counted:
+    valid_events = standing(history, out)
+    for recorded in valid_events:
         states.append(states[-1].after(recorded))
-    return _Path([r.order for r in counted], states)
+    return _Path([r.order for r in valid_events], states)
 
 
 def _lines(recorded: AnyRecorded) -> Iterator[tuple[str, Layer]]:
@@ -104,8 +107,8 @@ def _lines(recorded: AnyRecorded) -> Iterator[tuple[str, Layer]]:
 
 def _differing(
     recorded: AnyRecorded,
-    was: _Path,
-    would: _Path,
+    actual: _Path,
+    what_if: _Path,
     lines: Iterable[tuple[str, Layer]],
     left: History,
 ) -> dict[int, ExclusionCause]:
@@ -113,15 +116,17 @@ def _differing(
 
     The event named with them is the last one left out that changed the first such line.
     """
-    at = recorded.position
-    found, because_of, groups = [], None, was.states[-1].groups
+    position = recorded.position
+    reasons, because_of, groups = [], None, actual.states[-1].groups
     for criterion, layer in lines if left else ():
-        before, instead = (path.figure(criterion, layer, recorded, groups) for path in (was, would))
+        before, instead = (
+            path.figure(criterion, layer, recorded, groups) for path in (actual, what_if)
+        )
         if before != instead:
-            about = {criterion, *groups.get(criterion, ())}
-            moved = [r for r in left if about & _moved(r)] or left
-            because_of = because_of or moved[-1].position
-            found.append(
+            criteria = {criterion, *groups.get(criterion, ())}
+            changes = [r for r in left if criteria & _criteria_set_by(r)] or left
+            because_of = because_of or changes[-1].position
+            reasons.append(
                 phrase(
                     "dựa trên điểm tiêu chí {criterion} là {before}, theo giả định thì là "
                     "{instead}",
@@ -130,70 +135,70 @@ def _differing(
                     instead=instead,
                 )
             )
-    return {at: ExclusionCause(because_of, joined("; ", found))} if found else {}
+    return {position: ExclusionCause(because_of, joined("; ", reasons))} if reasons else {}
 
 
 def _summing(
-    recorded: AnyRecorded, was: _Path, would: _Path, left: History, out: Collection[int]
+    recorded: AnyRecorded, actual: _Path, what_if: _Path, left: History, out: Collection[int]
 ) -> dict[int, ExclusionCause]:
     """Return an event whose total differs in the scenario, with the last change left out.
 
     A notice is one of them unless the very event it told of is out, which is said anyway.
     """
-    at, facts = recorded.position, recorded.facts
+    position, facts = recorded.position, recorded.facts
     layer = Layer(facts.goes_by_total) if facts.goes_by_total else None
     if isinstance(facts, ResultNotified) and facts.told not in out:
-        layer = was.layer(recorded)
+        layer = actual.layer(recorded)
     if layer is None or not left:
         return {}
-    before, instead = (path.total(layer, recorded) for path in (was, would))
+    before, instead = (path.total(layer, recorded) for path in (actual, what_if))
     if before == instead:
         return {}
-    moved = [r for r in left if _moved(r)] or left
-    why = phrase(
+    changes = [r for r in left if _criteria_set_by(r)] or left
+    reason = phrase(
         "dựa trên tổng điểm {before}, theo giả định thì là {instead}",
         before=before,
         instead=instead,
     )
-    return {at: ExclusionCause(moved[-1].position, why)}
+    return {position: ExclusionCause(changes[-1].position, reason)}
 
 
-def _uncovered(
+def _lost_coverage(
     recorded: AnyRecorded, organisation: str, history: History, out: Collection[int]
 ) -> dict[int, ExclusionCause]:
     """Return a rating that covers a unit which its organisation does not in the scenario."""
     facts, earlier = recorded.facts, [r for r in as_corrected(history) if r.order < recorded.order]
-    was, would = (
+    actual, what_if = (
         PartyOrganisation.folded(organisation, earlier, without).units(facts.as_of)
         for without in ((), out)
     )
-    lost = [u for u in facts.covers if u in was and u not in would]
-    if not lost:
+    lost_units = [u for u in facts.covers if u in actual and u not in what_if]
+    if not lost_units:
         return {}
-    left = [r for r in _left(history, out, recorded) if {*lost} & {*r.facts.concerns()}]
-    why = phrase(
+    left = [r for r in _left(history, out, recorded) if {*lost_units} & {*r.facts.concerns()}]
+    reason = phrase(
         "áp dụng cho {units}, theo giả định thì tổ chức đảng không bao gồm trong ngày {day}",
-        units=lost,
+        units=lost_units,
         day=facts.as_of,
     )
-    return {recorded.position: ExclusionCause(left[-1].position if left else None, why)}
+    return {recorded.position: ExclusionCause(left[-1].position if left else None, reason)}
 
 
 def _ratings(stream: str, history: History, out: Collection[int]) -> dict[int, ExclusionCause]:
     """Return the ratings whose previous level differs in the scenario."""
-    found: dict[int, ExclusionCause] = {}
+    causes: dict[int, ExclusionCause] = {}
     for recorded in standing(history, out):
         if not isinstance(recorded.facts, PartyRatingRecorded | PartyRatingRevised):
             continue
         earlier = [r for r in as_corrected(history) if r.order < recorded.order]
-        was, would = (_level(stream, earlier, without) for without in ((), out))
-        if was != would:
-            why = phrase(
-                "thay xếp loại «{was}», theo giả định thì là «{would}»", was=was, would=would
+        actual, what_if = (_level(stream, earlier, without) for without in ((), out))
+        if actual != what_if:
+            reason = phrase(
+                "thay xếp loại «{was}», theo giả định thì là «{would}»", was=actual, would=what_if
             )
             because_of = _left(history, out, recorded)[-1].position
-            found[recorded.position] = ExclusionCause(because_of, why)
-    return found
+            causes[recorded.position] = ExclusionCause(because_of, reason)
+    return causes
 
 
 def _level(stream: str, history: History, out: Collection[int]) -> str:
@@ -206,6 +211,6 @@ def _left(history: History, out: Collection[int], before: AnyRecorded) -> list[A
     return [r for r in history if r.position in out and r.order < before.order]
 
 
-def _moved(recorded: AnyRecorded) -> set[str]:
+def _criteria_set_by(recorded: AnyRecorded) -> set[str]:
     """Return the criteria whose points an event set."""
     return {move.criterion for move in lines_set(recorded.facts)}

@@ -41,8 +41,8 @@ class Shift:
     @property
     def at_stake(self) -> set[str]:
         """The awards and grades that the unit has, or is tied for, on one side only."""
-        was, would = self.before, self.after
-        return {*was.reach} ^ {*would.reach} | {*was.tied} ^ {*would.tied}
+        old, new = self.before, self.after
+        return {*old.reach} ^ {*new.reach} | {*old.tied} ^ {*new.tied}
 
     @property
     def is_moved(self) -> bool:
@@ -72,8 +72,8 @@ def shift_of(unit: str, before: Allotment, after: Allotment) -> Shift:
     )  # fmt: skip
 
 
-def shifts(was: Placing, would: Placing) -> list[Shift]:
+def shifts(old: Placing, new: Placing) -> list[Shift]:
     """Return the units for which two placings differ, by their new rank."""
-    sides = ((u, allotment(was, u), allotment(would, u)) for u in {*was.grounds, *would.grounds})
+    sides = ((u, allotment(old, u), allotment(new, u)) for u in {*old.grounds, *new.grounds})
     differing = (shift_of(unit, before, after) for unit, before, after in sides if before != after)
     return sorted(differing, key=lambda shift: (shift.rank or 0, shift.unit))

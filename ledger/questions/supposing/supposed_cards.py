@@ -50,72 +50,80 @@ def _incomputable(cause: str, in_english: str) -> Refused:
 
 def present_points(card: Scorecard) -> dict[str, Decimal]:
     """Return a scorecard's points, with the self-score where the scorer has given none yet."""
-    sent = [event.facts for event in card.past if type(event.facts) is SelfScoreSubmitted]
-    first = {} if card.own else {n.criterion: n.points for e in sent[-1:] for n in e.lines}
+    submissions = [event.facts for event in card.past if type(event.facts) is SelfScoreSubmitted]
+    first = {} if card.own else {n.criterion: n.points for e in submissions[-1:] for n in e.lines}
     return first | card.counted()
 
 
-def points_without(history: Sequence[AnyRecorded], gone: Collection[int]) -> dict[str, Decimal]:
-    """Return the points by criterion that a scorecard would have without the events at `gone`."""
+def points_without(
+    history: Sequence[AnyRecorded], omissions: Collection[int]
+) -> dict[str, Decimal]:
+    """Return a scorecard's points by criterion, without the events at positions `omissions`."""
     if not history:
         return {}
-    dropped = (event for event in history if event.position in gone)
+    dropped_events = (event for event in history if event.position in omissions)
     entry_of = first_acts(history)
-    entries = {entry_of(r) for r in dropped if type(r.facts) is ReprimandApplied}
+    entries = {entry_of(r) for r in dropped_events if type(r.facts) is ReprimandApplied}
     applications = (r for r in history if type(r.facts) is ReprimandApplied)
     table_rows = {r.position for r in applications if entry_of(r) in entries}
-    card = Scorecard.folded(history[0].stream, history, gone)
-    today, supposed = (_carried(events, table_rows) for events in (standing(history), card.past))
-    points = {c: points - supposed[c] + today[c] for c, points in present_points(card).items()}
+    card = Scorecard.folded(history[0].stream, history, omissions)
+    today, what_if = (
+        _carried_points(events, table_rows) for events in (standing(history), card.past)
+    )
+    points = {c: points - what_if[c] + today[c] for c, points in present_points(card).items()}
     if card.groups:
         recorded = Scorecard.folded(card.stream, history)
         present = present_points(recorded)
-        meant = _differences(recorded, recorded, table_rows, entry_of)
+        intent = _differences(recorded, recorded, table_rows, entry_of)
         for line, difference in _differences(card, recorded, table_rows, entry_of).items():
             # A remainder that a voided event has left today is no effect of the scenario.
-            points[line] = difference + present.get(line, NOTHING) - meant.get(line, NOTHING)
+            points[line] = difference + present.get(line, NOTHING) - intent.get(line, NOTHING)
     return points
 
 
 def _differences(  # noqa: C901 — one case for each meaning of a figure
-    supposed: Scorecard, recorded: Scorecard, table_rows: Container[int], entry_of: EntryKey
+    what_if: Scorecard, recorded: Scorecard, table_rows: Container[int], entry_of: EntryKey
 ) -> dict[str, Decimal]:
     """Return the differences of groups that the authors of a scorecard's events meant.
 
     `recorded` is the scorecard with all its events. After an itemising change, each group above it
     that has a difference keeps its earlier figure. Without any, the change counts as a new one.
     """
-    card = Scorecard(stream=supposed.stream)
-    known: dict[str, Decimal] = {}
+    card = Scorecard(stream=what_if.stream)
+    leaf_points: dict[str, Decimal] = {}
     differences: dict[str, Decimal] = {}
-    for _, command in groupby(supposed.past, entry_of):
-        held, before_change = {**differences}, dict[str, dict[str, Decimal]]()
+    for _, command in groupby(what_if.past, entry_of):
+        at_start, before_change = {**differences}, dict[str, dict[str, Decimal]]()
         for event in command:
             card = card.after(event).but(past=(*card.past, event))
             leaves = _leaf_points(card, recorded, table_rows)
             if type(event.facts) is SelfScoreSubmitted:
-                known, differences = leaves, {}
+                leaf_points, differences = leaves, {}
                 continue
-            for move, itemised in with_restatements(event.facts):
+            for move, itemised_code in with_restatements(event.facts):
                 code, line = move.criterion, rest_of(move.criterion)
-                before_change[code] = known | differences
+                before_change[code] = leaf_points | differences
                 if code not in card.groups:
-                    known |= {code: leaves[code]} if code in leaves else {}
+                    leaf_points |= {code: leaves[code]} if code in leaves else {}
                     continue
                 differences.setdefault(line, NOTHING)
                 figures: dict[str, Decimal | None] = {}
-                if itemised not in {None, code}:
-                    if earlier := before_change.get(itemised or ""):
+                if itemised_code not in {None, code}:
+                    if earlier := before_change.get(itemised_code or ""):
                         outer = (code, *above(card.groups, code))
-                        kept = (g for g in outer if held.get(rest_of(g)) or earlier.get(rest_of(g)))
-                        figures = {group: card.group_figure(group, earlier) for group in kept}
+                        groups = (
+                            group
+                            for group in outer
+                            if at_start.get(rest_of(group)) or earlier.get(rest_of(group))
+                        )
+                        figures = {group: card.group_figure(group, earlier) for group in groups}
                 elif move.before is not None and _moves_by_amount(event, table_rows):
                     differences[line] += move.after - move.before
                 elif move.before != move.after:
                     figures = {code: move.after}
                 for group, figure in figures.items():
                     if figure is not None:
-                        differences |= card.as_line(group, figure, known | differences)
+                        differences |= card.as_line(group, figure, leaf_points | differences)
     return differences
 
 
@@ -127,8 +135,8 @@ def _leaf_points(
     so_far = tuple(r for r in recorded.past if r.order <= card.past[-1].order)
     if so_far == card.past:
         return points
-    supposed, today = _carried(card.past, table_rows), _carried(so_far, table_rows)
-    return {c: p - supposed[c] + today[c] for c, p in points.items()}
+    what_if, today = _carried_points(card.past, table_rows), _carried_points(so_far, table_rows)
+    return {c: p - what_if[c] + today[c] for c, p in points.items()}
 
 
 def _moves_by_amount(event: AnyRecorded, table_rows: Container[int]) -> bool:
@@ -136,27 +144,29 @@ def _moves_by_amount(event: AnyRecorded, table_rows: Container[int]) -> bool:
     return is_row or moves_by_amount(event.facts)
 
 
-def _carried(events: Sequence[AnyRecorded], table_rows: Container[int]) -> dict[str, Decimal]:
+def _carried_points(
+    events: Sequence[AnyRecorded], table_rows: Container[int]
+) -> dict[str, Decimal]:
     """Return by criterion the points that come from absent events, and that no later author chose.
 
     A table of reprimands that loses a row keeps only the amounts of its other rows. `table_rows`
     has their positions.
     """
-    carried = defaultdict[str, Decimal](Decimal)
+    carry_over = defaultdict[str, Decimal](Decimal)
     for (_, code), (*rows,) in groupby(
         statement(events), lambda r: (r.event.position, r.criterion)
     ):
         event, last = rows[0].event, rows[-1]
         is_row = event.position in table_rows
         if code is None:
-            carried.clear()
+            carry_over.clear()
         elif last.kind == "REMAINDER":
             continue  # A higher layer overrides the event.
         elif last.amount and not (is_row or moves_by_amount(event.facts)):
-            carried.pop(code, None)
+            carry_over.pop(code, None)
         else:
-            carried[code] += sum(row.amount for row in rows[:-1])
-    return carried
+            carry_over[code] += sum(row.amount for row in rows[:-1])
+    return carry_over
 
 
 def settings(
@@ -177,23 +187,23 @@ def settings(
     if not history:
         return
     stream = history[0].stream
-    card, scored = Scorecard.folded(stream, history, gone), Scorecard.folded(stream, history)
+    card, actual_card = Scorecard.folded(stream, history, gone), Scorecard.folded(stream, history)
     for code, present in present_points(card).items():
         if code not in card.leaves:
             continue
-        wanted = points.get(code, present)
+        target = points.get(code, present)
         # Without its first scoring, a criterion has the self-score rather than no points.
-        is_unscored = code not in card.figures(Layer.COUNCIL) and code in scored.moved
-        if wanted != present or (is_unscored and card.stage is not CardStage.SUBMITTED):
-            facts = _setting(card, code, present, _in_range(card, code, wanted, exact=exact))
+        is_unscored = code not in card.figures(Layer.COUNCIL) and code in actual_card.moved
+        if target != present or (is_unscored and card.stage is not CardStage.SUBMITTED):
+            facts = _setting(card, code, present, _in_range(card, code, target, exact=exact))
             yield (event := imagined(stream, facts, after := after + 1))
             card = card.after(event).but(past=(*card.past, event))
     if not points.keys() <= card.leaves.keys():
         # Voided events count here: the points that a voiding gave back can be supposed away.
         rows = (vars(n) for r in history for n in (r.facts, *vars(r.facts).get("lines", ())))
-        stated = {row["criterion"]: row["covers"] for row in rows if row.get("covers")}
-        known = {**stated, **(groups or {}), **card.groups}
-        yield from _group_settings(card, known, points, after, exact=exact)
+        stated_groups = {row["criterion"]: row["covers"] for row in rows if row.get("covers")}
+        all_groups = {**stated_groups, **(groups or {}), **card.groups}
+        yield from _group_settings(card, all_groups, points, after, exact=exact)
 
 
 def _in_range(card: Scorecard, code: str, points: Decimal, *, exact: bool) -> Decimal:
@@ -209,15 +219,15 @@ def _in_range(card: Scorecard, code: str, points: Decimal, *, exact: bool) -> De
     return min(max(points, lowest), highest)
 
 
-def check_formulas(now: Sequence[Scorecard], supposed: Sequence[Scorecard]) -> None:
+def check_formulas(now: Sequence[Scorecard], what_if: Sequence[Scorecard]) -> None:
     """Refuse a scenario in which a formula against the cluster's leader would give other points.
 
     The points of each card depend on the results that were known when it was sent or locked.
     """
-    if [card.achieved() for card in now] == [card.achieved() for card in supposed]:
+    if [card.achieved() for card in now] == [card.achieved() for card in what_if]:
         return
-    if outdated := sorted(_outdated(supposed) - _outdated(now)):
-        unit, code, _ = outdated[0]
+    if stale := sorted(_stale_formula_points(what_if) - _stale_formula_points(now)):
+        unit, code, _ = stale[0]
         raise _incomputable(
             f"tiêu chí {code} chấm so với đơn vị dẫn đầu, nên điểm của {unit} cũng phải tính lại",
             f"criterion {code} is scored against the cluster's leader, so the points of {unit} "
@@ -225,18 +235,20 @@ def check_formulas(now: Sequence[Scorecard], supposed: Sequence[Scorecard]) -> N
         )
 
 
-def _outdated(cards: Sequence[Scorecard]) -> set[tuple[str, str, Decimal]]:
+def _stale_formula_points(cards: Sequence[Scorecard]) -> set[tuple[str, str, Decimal]]:
     """Return the unit, criterion and formula's points wherever a card has other points."""
     results = [(card, code, result) for card in cards for code, result in card.achieved().items()]
-    outdated = set()
+    stale = set()
     for card in cards:
         others = {
-            code: tuple(result for of, line, result in results if line == code and of is not card)
+            code: tuple(
+                result for other, line, result in results if line == code and other is not card
+            )
             for code in card.achieved()
         }
-        changed = (due for due in card.recomputed(others) if due.how.points != due.standing)
-        outdated |= {(card.code(2), due.criterion, due.how.points) for due in changed}
-    return outdated
+        changes = (due for due in card.recomputed(others) if due.how.points != due.standing)
+        stale |= {(card.code(2), due.criterion, due.how.points) for due in changes}
+    return stale
 
 
 def _group_settings(
@@ -249,14 +261,15 @@ def _group_settings(
         if is_right or card.leaves.keys().isdisjoint(covers):
             continue
         card = card.knowing(group, covers)
-        known = card.figures(Layer.COUNCIL)
-        before, wanted = (
-            card.group_figure(group, n) for n in (known, known | {line: points[line]})
+        figures = card.figures(Layer.COUNCIL)
+        before, target = (
+            card.group_figure(group, version)
+            for version in (figures, figures | {line: points[line]})
         )
-        if before is None or wanted is None:
+        if before is None or target is None:
             continue
-        wanted = _in_range(card, group, wanted, exact=exact)
-        figure = Figure(criterion=group, before=before, after=wanted, covers=covers)
+        target = _in_range(card, group, target, exact=exact)
+        figure = Figure(criterion=group, before=before, after=target, covers=covers)
         facts: Event = CriterionAdjusted(**dict(figure))
         is_councils = any(code in card.determined for code in within(card.groups, group))
         if is_councils or card.stage is CardStage.SUBMITTED:
@@ -270,10 +283,13 @@ def _setting(card: Scorecard, code: str, before: Decimal, points: Decimal) -> Ev
     if code in card.determined:
         return supposed_decision(card, [Figure(criterion=code, before=before, after=points)])
     if card.stage is CardStage.SUBMITTED:  # only the self-score counts yet
-        *_, sent = (e for r in card.past if type(e := r.facts) is SelfScoreSubmitted)
-        own = {"points": points}
-        lines = (n.model_copy(update=own) if n.criterion == code else n for n in sent.lines)
-        return sent.model_copy(update={"lines": tuple(lines)})
+        *_, submission = (e for r in card.past if type(e := r.facts) is SelfScoreSubmitted)
+        update = {"points": points}
+        lines = (
+            line.model_copy(update=update) if line.criterion == code else line
+            for line in submission.lines
+        )
+        return submission.model_copy(update={"lines": tuple(lines)})
     layer: AdjustedLayer = "AGREED" if code in card.settled else "REVIEW"
     return CriterionAdjusted(criterion=code, layer=layer, before=before, after=points)
 

@@ -21,9 +21,9 @@ def supposed_table(answer: Supposition, regulations: Regulations) -> EffectTable
         return highest, unit.before.figure == unit.after.figure
 
     units = sorted(filter(_differs, answer.units), key=weight)
-    applied = dict.fromkeys(side.regulation for u in units for side in (u.before, u.after))
+    regulation_ids = dict.fromkeys(side.regulation for u in units for side in (u.before, u.after))
     pairs = [unit.states for unit in units]
-    table = effect_table(pairs, *map(regulations.by_id, applied), with_misses=True)
+    table = effect_table(pairs, *map(regulations.by_id, regulation_ids), with_misses=True)
     return replace(table, rows=tuple(r for r in table.rows if any(cell[1:] for cell in r.cells)))
 
 
