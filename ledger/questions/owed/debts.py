@@ -50,7 +50,8 @@ def debts_around(reckoning: Reckoning, season: str, today: date, unit: str) -> l
 def _of_cluster(
     reckoning: Reckoning, season: str, cluster: str | None, on: date
 ) -> tuple[Debt, ...]:
-    homes, prefix = clusters_by_unit(reckoning, season), Dispute.stream_prefix(season)
+    homes = clusters_by_unit(reckoning, season)
+    prefix = Dispute.stream_prefix(season)
     leaders = Leaders(reckoning, reckoning.state(Season, season), on)
     awarded = () if cluster else reckoning.streams(Award.stream_prefix(season))
     units = [*homes, *(Award.part(stream, "unit") for stream in awarded)]

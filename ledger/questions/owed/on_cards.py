@@ -63,7 +63,8 @@ def card_debts(
     if _UNSETTLING.isdisjoint(type(r.facts) for r in history):
         return
     card = Scorecard.folded(history[0].stream, history)
-    unit, now = card.code(2), card.figures(Layer.COUNCIL)
+    unit = card.code(2)
+    now = card.figures(Layer.COUNCIL)
     # A reprimand that moves a line by its amount takes the remainder along.
     figured = card.but(past=tuple(r for r in card.past if not moves_by_amount(r.facts)))
     for code, amount, fact, cause in _remainders(history):
@@ -102,11 +103,12 @@ def _remainders(history: Sequence[AnyRecorded]) -> Iterator[tuple[str, Decimal, 
     for r in history if left else ():
         meant[r.position] = meant.get(r.facts.position, r) if type(r.facts) is EnteredInError else r
     for code, rows in left.items():
-        causes = [
-            r for r in history
-            if (was := meant[r.position]) is not r and was.order <= rows[-1].event.order
-            if any(line.criterion == code for line in lines_set(was.facts))
-        ]  # fmt: skip
+        causes = []
+        for event in history:
+            target = meant[event.position]
+            is_about_earlier = target is not event and target.order <= rows[-1].event.order
+            if is_about_earlier and any(line.criterion == code for line in lines_set(target.facts)):
+                causes.append(event)
         if causes and (amount := sum((row.amount for row in rows), Decimal(0))):
             yield code, amount, rows[-1].event.position, causes[-1]
 
@@ -121,10 +123,8 @@ def withdrawal_debts(
         is_owed = paper.state == "WITHDRAWN_UNANSWERED" and paper.belongs_to in {None, season}
         if not (is_owed and paper.application and paper.withdrawal):
             continue
-        card, held = (
-            read.state(Scorecard, season, paper.unit),
-            [n for n in paper.lines if n.criterion in paper.owed],
-        )
+        card = read.state(Scorecard, season, paper.unit)
+        held = [n for n in paper.lines if n.criterion in paper.owed]
         line, cut = held[0], ", ".join(one.criterion for one in held)
         now = card.figure(line.criterion, Layer.COUNCIL)
         if now is None:
@@ -143,7 +143,8 @@ def withdrawal_debts(
 @reckoned
 def _with_withdrawals(reckoning: Reckoning, season: str) -> tuple[str, ...]:
     """Return the units of withdrawn documents that a season brought, or that are dated in it."""
-    year, units = reckoning.state(Season, season, undated=True), set[str]()
+    year = reckoning.state(Season, season, undated=True)
+    units: set[str] = set()
     for batch in reckoning.states(ReprimandBatch).values():
         withdrawn = {*batch.withdrawn, *(code for code, _ in batch.spared)}
         for paper in (one for one in batch.documents.values() if one.code in withdrawn):

@@ -323,7 +323,8 @@ def _supposed(
     for stream, points in supposed.items():
         history, after = reckoning.histories([stream])[stream], reckoning.cut.position + len(coming)
         coming += settings(history, gone, points, after, groups.get(stream), exact=True)
-    remaining, cards = reckoning.supposing(coming, without), dict[str, Scorecard]()
+    remaining = reckoning.supposing(coming, without)
+    cards: dict[str, Scorecard] = {}
 
     def card_of(unit: str) -> Scorecard:
         stream = Scorecard.stream_id(scenario.season, unit)
@@ -366,10 +367,8 @@ def _points(
             )
     groups: dict[str, Groups] = {}
     for deduction in deductions:
-        code, card = (
-            deduction.criterion,
-            reckoning.state(Scorecard, scenario.season, deduction.unit),
-        )
+        code = deduction.criterion
+        card = reckoning.state(Scorecard, scenario.season, deduction.unit)
         card, points = with_group(reckoning, card, code), supposed[card.stream]
         if not points.keys() >= {*card.groups.get(code, [code])} or not card.has(code):
             raise _no_criterion(deduction.unit, code)
@@ -452,7 +451,8 @@ def _event(
             if not card.has(criterion):
                 raise _no_criterion(unit, criterion)
             card.check_points(criterion, points)
-            before, covers = card.figure(criterion, Layer.COUNCIL), card.groups.get(criterion)
+            before = card.figure(criterion, Layer.COUNCIL)
+            covers = card.groups.get(criterion)
             if covers and before is None:
                 raise Refused(
                     both(
@@ -544,14 +544,13 @@ def _outcomes(
             ceilings[cluster] = result.as_asked.ceilings
         capped = replace(result, ceilings=ceilings[cluster])
         placing, full = capped.placing, result.placing if result.is_placed else None
-        names, grants = (
-            member_names(reckoning, members, day),
-            grants_of(one.award for one in result.units.values()),
-        )
+        names = member_names(reckoning, members, day)
+        grants = grants_of(one.award for one in result.units.values())
         rows = ranked(members, result.scores, names, rules, placing, grants)
         clusters[cluster] = rows, places_of_awards(placing, rules)
         for row in (row for row in rows if not row.left_on):
-            has, state = allotment(placing, row.unit), award_state(capped, row.unit)
+            has = allotment(placing, row.unit)
+            state = award_state(capped, row.unit)
             cases[row.unit] = case(result.units[row.unit], has, state, row, full)
     others = own_results(reckoning, season, (unit for unit in units if unit not in cases), rules)
     for unit, one in others.items():
