@@ -183,8 +183,8 @@ class Dossier:
     @cached_property
     def rules(self) -> Regulation:
         """Return the season's regulation on the day."""
-        adopted = self.season.regulation(self.on)
-        return self.by_id(adopted.regulation) if adopted else regulation()
+        adoption = self.season.regulation(self.on)
+        return self.by_id(adoption.regulation) if adoption else regulation()
 
     @cached_property
     def result(self) -> ClusterResult:
@@ -219,8 +219,8 @@ class Dossier:
     @property
     def self_score_clause(self) -> str | None:
         """Return the clause by which units score themselves; None: they need not."""
-        named = self.deadline("SELF_SCORE")
-        clause = named.clause if named else self.asked("score.self")
+        deadline = self.deadline("SELF_SCORE")
+        clause = deadline.clause if deadline else self.asked("score.self")
         return clause if self.rules.scoring.self else None
 
     def due(self, duty: Duty) -> Due | None:
@@ -231,14 +231,14 @@ class Dossier:
         self, kind: type[E] | tuple[type[E], ...], *streams: str
     ) -> Iterator[Recorded[E]]:
         """Yield the events of some classes, in streams of these kinds or ids, by default in all."""
-        for stream, history in self._chosen(streams):
+        for stream, history in self._histories_of(streams):
             by_class = self.by_class.get(stream)
             if by_class is None:
-                by_class = self.by_class[stream] = _classed(history)
-            found = [recorded for cls, recorded in by_class.items() if _is_of(cls, kind)]
-            if len(found) == 1:
-                yield from found[0]
-            elif found:  # of several classes: in the order of the stream
+                by_class = self.by_class[stream] = _group_by_class(history)
+            groups = [recorded for cls, recorded in by_class.items() if _is_of(cls, kind)]
+            if len(groups) == 1:
+                yield from groups[0]
+            elif groups:  # of several classes: in the order of the stream
                 yield from (r for r in history if isinstance(r.facts, kind))
 
     def members_on(self, day: date) -> tuple[str, ...]:
@@ -271,28 +271,32 @@ class Dossier:
     @cached_property
     def sittings(self) -> tuple[Sitting, ...]:
         """Return the cluster's meetings of the season, by code."""
-        found = []
-        for stream, history in self._chosen(("meeting",)):
-            proposed = tuple(r for r in history if isinstance(r.facts, MeetingProposed))
-            held = next((r for r in history if isinstance(r.facts, MeetingHeld)), None)
-            said = held or (proposed[-1] if proposed else None)
-            if said is None or said.facts.cluster != self.cluster.code(1):
+        sittings = []
+        for stream, history in self._histories_of(("meeting",)):
+            proposals = tuple(r for r in history if isinstance(r.facts, MeetingProposed))
+            held_event = next((r for r in history if isinstance(r.facts, MeetingHeld)), None)
+            latest = held_event or (proposals[-1] if proposals else None)
+            if latest is None or latest.facts.cluster != self.cluster.code(1):
                 continue
-            agreed = tuple(r for r in history if isinstance(r.facts, CouncilConcurrenceGiven))
-            found.append(Sitting(stream, said.facts.kind, proposed, agreed, held))
-        return tuple(found)
+            concurrences = tuple(r for r in history if isinstance(r.facts, CouncilConcurrenceGiven))
+            sittings.append(Sitting(stream, latest.facts.kind, proposals, concurrences, held_event))
+        return tuple(sittings)
 
     def sitting(self, kind: MeetingKind) -> Sitting | None:
         """Return the first meeting of a kind that was held, or else the one mentioned last.
 
         One that had no quorum (A.I.3) gives way to the next that is spoken of, and to one that had.
         """
-        of_kind = [s for s in self.sittings if s.kind is kind]
-        if whole := [s for s in of_kind if s.valid]:
-            of_kind = whole
-        elif failed := [s.held.order for s in of_kind if s.held]:
-            coming = [s for s in of_kind if not s.held and s.word]
-            of_kind = [s for s in coming if s.word and s.word.order > max(failed)] or of_kind
+        of_kind = [sitting for sitting in self.sittings if sitting.kind is kind]
+        if quorate := [sitting for sitting in of_kind if sitting.valid]:
+            of_kind = quorate
+        elif inquorate_orders := [sitting.held.order for sitting in of_kind if sitting.held]:
+            coming = [sitting for sitting in of_kind if not sitting.held and sitting.word]
+            of_kind = [
+                sitting
+                for sitting in coming
+                if sitting.word and sitting.word.order > max(inquorate_orders)
+            ] or of_kind
         return _leading(of_kind)
 
     @cached_property
@@ -303,8 +307,8 @@ class Dossier:
     @cached_property
     def agreed_at_conference(self) -> tuple[Recorded[ScoresAgreed], ...]:
         """Return the agreements of cards that the cluster made at a year-end conference."""
-        ours = {s.stream for s in self.sittings if s.kind is MeetingKind.YEAREND}
-        return tuple(r for r in self.of(ScoresAgreed, "scorecard") if r.facts.meeting in ours)
+        streams = {s.stream for s in self.sittings if s.kind is MeetingKind.YEAREND}
+        return tuple(r for r in self.of(ScoresAgreed, "scorecard") if r.facts.meeting in streams)
 
     @property
     def skipped_preparatory(self) -> bool:
@@ -328,13 +332,13 @@ class Dossier:
         itself is due, which also counts where nobody has planned any (A.II.3.1.a, A.II.3.2.a,
         A.II.3.3.a).
         """
-        planned = sitting.day if sitting else None
+        sitting_day = sitting.day if sitting else None
         if sitting and sitting.held:
-            return planned
+            return sitting_day
         due = self.due(duty)
-        return min((day for day in (planned, due.last if due else None) if day), default=None)
+        return min((day for day in (sitting_day, due.last if due else None) if day), default=None)
 
-    def _chosen(self, streams: Sequence[str]) -> Iterator[tuple[str, Sequence[AnyRecorded]]]:
+    def _histories_of(self, streams: Sequence[str]) -> Iterator[tuple[str, Sequence[AnyRecorded]]]:
         for name in streams or self._by_kind:
             if "/" in name:
                 yield name, self.streams.get(name, ())
@@ -351,7 +355,7 @@ class Dossier:
 
 @lru_cache(maxsize=1_024)
 def _due(duty: Duty, first: date, last: date, school: bool, rules: Regulation) -> Due | None:  # noqa: FBT001
-    """Return the same, worked out once for all clusters of a season."""
+    """Return a duty's due date in a season, cached because all its clusters share it."""
     return due_in_season(duty, first, last, school=school, regulation=rules)
 
 
@@ -361,15 +365,15 @@ def _is_of(cls: type, kind: type | tuple[type, ...]) -> bool:
     return issubclass(cls, kind)
 
 
-def _classed(history: Sequence[AnyRecorded]) -> dict[type, list[Any]]:
-    found: dict[type, list[Any]] = {}
+def _group_by_class(history: Sequence[AnyRecorded]) -> dict[type, list[Any]]:
+    by_class: dict[type, list[Any]] = {}
     for recorded in history:
-        found.setdefault(type(recorded.facts), []).append(recorded)
-    return found
+        by_class.setdefault(type(recorded.facts), []).append(recorded)
+    return by_class
 
 
 def dossier(
-    read: DossierSources,
+    sources: DossierSources,
     season: str,
     cluster: str,
     on: date,
@@ -383,68 +387,100 @@ def dossier(
     Without `regulations`, an issued regulation is read from the same sources.
     Unknown: there is no such season or cluster at the point in time.
     """
-    own = [Season.stream_id(season), Cluster.stream_id(cluster)]
-    every = read.streams(Season.stream_prefix())
-    histories = read.histories(list(dict.fromkeys((*own, *every))))
-    of_season, of_cluster = (histories[stream] for stream in own)
-    if not of_season:
+    own_streams = [Season.stream_id(season), Cluster.stream_id(cluster)]
+    season_streams = sources.streams(Season.stream_prefix())
+    histories = sources.histories(list(dict.fromkeys((*own_streams, *season_streams))))
+    season_events, cluster_events = (histories[stream] for stream in own_streams)
+    if not season_events:
         raise Unknown(f"không có năm thi đua {season}")
-    if not of_cluster:
+    if not cluster_events:
         raise no_cluster(cluster)
-    year = Season.folded(own[0], of_season)
-    state = Cluster.folded(own[1], of_cluster)
+    year = Season.folded(own_streams[0], season_events)
+    state = Cluster.folded(own_streams[1], cluster_events)
     members = places(state, year)
-    seasons = _of_council(year, [Season.folded(s, h) for s, h in histories.items() if s in every])
-    issued = any(adopted.regulation not in SHIPPED for adopted in year.regulations)
-    gone = _moved_on(read, year, cluster) if any(m.left_on for m in members) else frozenset()
+    seasons = _of_council(
+        year,
+        [
+            Season.folded(stream, history)
+            for stream, history in histories.items()
+            if stream in season_streams
+        ],
+    )
+    has_issued_rules = any(adoption.regulation not in SHIPPED for adoption in year.regulations)
+    moved_units = (
+        _moved_on(sources, year, cluster) if any(m.left_on for m in members) else frozenset()
+    )
     streams = [
-        *own,
+        *own_streams,
         ClusterYear.stream_id(season, cluster),
         Guidance.stream_id(season),
         *(Unit.stream_id(m.unit) for m in members),
         *(f"{kind}/{season}/{m.unit}" for m in members for kind in _OF_UNITS),
-        *(Award.stream_id(season, m.unit) for m in members if m.unit not in gone),
-        *read.streams(CriteriaSet.stream_prefix(season, cluster)),
-        *(s for kind in _OF_SEASON for s in read.streams(f"{kind}/{season}/")),
-        *_batches(read.streams(ReprimandBatch.stream_prefix()), year, seasons),
+        *(Award.stream_id(season, m.unit) for m in members if m.unit not in moved_units),
+        *sources.streams(CriteriaSet.stream_prefix(season, cluster)),
+        *(stream for kind in _OF_SEASON for stream in sources.streams(f"{kind}/{season}/")),
+        *_batches(sources.streams(ReprimandBatch.stream_prefix()), year, seasons),
     ]
-    ended = state.to_day is not None and state.to_day < _day(year.ends_on)
-    others = [s for s in read.streams(Cluster.stream_prefix()) if s != own[1]] if ended else []
+    has_ended = state.to_day is not None and state.to_day < _day(year.ends_on)
+    others = (
+        [stream for stream in sources.streams(Cluster.stream_prefix()) if stream != own_streams[1]]
+        if has_ended
+        else []
+    )
     council = Council.stream_id(year.council)
-    found = dict(read.histories([*streams, *others, council]))
-    named = {vars(r.facts).get("meeting") or "" for history in found.values() for r in history}
-    if met := [s for s in named - found.keys() if s.startswith(Meeting.stream_prefix(season))]:
-        found |= read.histories(sorted(met))  # such as those of a unit's former cluster
-    of_council = found.pop(council, ())
-    elsewhere = [r for s in others for r in standing(found[s])]
-    regulations = regulations or regulations_in(read)
-    texts = read.histories(read.streams(REGULATIONS)) if issued else {}
-    void = {stream: mistaken(history) for stream, history in found.items()}
+    by_stream = dict(sources.histories([*streams, *others, council]))
+    meetings = {
+        vars(event.facts).get("meeting") or ""
+        for history in by_stream.values()
+        for event in history
+    }
+    if missing_meetings := [
+        stream
+        for stream in meetings - by_stream.keys()
+        if stream.startswith(Meeting.stream_prefix(season))
+    ]:
+        by_stream |= sources.histories(
+            sorted(missing_meetings)
+        )  # such as those of a unit's former cluster
+    council_events = by_stream.pop(council, ())
+    elsewhere = [event for stream in others for event in standing(by_stream[stream])]
+    regulations = regulations or regulations_in(sources)
+    texts = sources.histories(sources.streams(REGULATIONS)) if has_issued_rules else {}
+    void = {stream: mistaken(history) for stream, history in by_stream.items()}
     return Dossier(
         season=year,
         seasons=seasons,
         cluster=state,
         members=tuple(members),
         on=on,
-        streams={s: standing(h) for s, h in found.items() if h and s not in others},
+        streams={
+            stream: standing(history)
+            for stream, history in by_stream.items()
+            if history and stream not in others
+        },
         elsewhere=elsewhere,
         void=frozenset().union(*void.values()),
-        with_errors={stream: history for stream, history in found.items() if voided(history)},
+        with_errors={stream: history for stream, history in by_stream.items() if voided(history)},
         by_class={} if by_class is None else by_class,
         by_id=regulations.by_id,
         successors=regulations.successors(texts, year.council),
-        kept_from=Council.folded(council, of_council).kept_from,
-        opened_on=of_council[0].recorded_at.astimezone(VIETNAM).date() if of_council else date.min,
+        kept_from=Council.folded(council, council_events).kept_from,
+        opened_on=council_events[0].recorded_at.astimezone(VIETNAM).date()
+        if council_events
+        else date.min,
     )
 
 
 @reckoned
 def cluster_dossier(reckoning: Reckoning, season: str, cluster: str, on: date) -> Dossier:
-    """Return the same without the streams of other clusters alone. Unknown: like `dossier`."""
-    of = dossier(
+    """Return a cluster's dossier, leaving out the streams that concern only other clusters.
+
+    Raises `Unknown` as `dossier` does.
+    """
+    year = dossier(
         _Narrowed(reckoning, cluster), season, cluster, on, regulations=reckoning.regulations
     )
-    return replace(of, count_faults=count_faults(reckoning, season))
+    return replace(year, count_faults=count_faults(reckoning, season))
 
 
 @reckoned
@@ -469,43 +505,43 @@ class _Narrowed(NamedTuple):
         return self.read.streams(prefix)
 
     def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
-        wanted = [stream for stream in streams if stream.startswith(self.only)]
-        return dict.fromkeys(streams, ()) | self.read.histories(wanted)
+        own_streams = [stream for stream in streams if stream.startswith(self.only)]
+        return dict.fromkeys(streams, ()) | self.read.histories(own_streams)
 
 
-def regulations_in(read: DossierSources) -> Regulations:
+def regulations_in(sources: DossierSources) -> Regulations:
     """Return a look-up of regulations by id, for those who have sources but no ledger."""
-    return Regulations(cast("Journal", read))  # finding by id needs only `histories`
+    return Regulations(cast("Journal", sources))  # finding by id needs only `histories`
 
 
 def _leading(of_kind: Sequence[Sitting]) -> Sitting | None:
     """Return the first of these meetings that was held, or else the one mentioned last."""
-    if held := [s for s in of_kind if s.held]:
-        return min(held, key=lambda s: (s.day or date.max, s.stream))
+    if held_sittings := [s for s in of_kind if s.held]:
+        return min(held_sittings, key=lambda s: (s.day or date.max, s.stream))
     return max(of_kind, key=lambda s: s.word.stands_at if s.word else 0, default=None)
 
 
-def _moved_on(read: DossierSources, year: Season, cluster: str) -> frozenset[str]:
-    histories = read.histories(read.streams(Cluster.stream_prefix()))
+def _moved_on(sources: DossierSources, year: Season, cluster: str) -> frozenset[str]:
+    histories = sources.histories(sources.streams(Cluster.stream_prefix()))
     clusters = (Cluster.folded(stream, history) for stream, history in histories.items())
     members = {c.code(1): places(c, year) for c in clusters if c.council == year.council}
     return moved_on(members, cluster)
 
 
-def _of_council(year: Season, known: Iterable[Season]) -> dict[str, Season]:
+def _of_council(year: Season, seasons: Iterable[Season]) -> dict[str, Season]:
     """Return the seasons of the same council, by code."""
-    return {s.code(1): s for s in known if s.council == year.council and s.starts_on is not None}
+    return {s.code(1): s for s in seasons if s.council == year.council and s.starts_on is not None}
 
 
 def _batches(streams: Iterable[str], year: Season, seasons: Mapping[str, Season]) -> Iterator[str]:
     """Yield the batches that may bring documents of a year; those of earlier years cannot."""
     for stream in streams:
-        of = seasons.get(stream.split("/")[1])
-        if of is not None and _day(of.ends_on) >= _day(year.starts_on):
+        season = seasons.get(stream.split("/")[1])
+        if season is not None and _day(season.ends_on) >= _day(year.starts_on):
             yield stream
 
 
-def _day(known: date | None) -> date:
-    if known is None:
+def _day(day: date | None) -> date:
+    if day is None:
         raise Unknown("năm thi đua chưa mở")
-    return known
+    return day

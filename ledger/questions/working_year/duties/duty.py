@@ -127,16 +127,16 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     *,
     cutoff: bool = False,
     begun: bool = False,
-    **more: Any,  # noqa: ANN401 — fields of the duty
+    **fields: Any,  # noqa: ANN401 — fields of the duty
 ) -> Duty:
-    """Return a duty with its state on the dossier's day; `more` are further fields of it.
+    """Return a duty with its state on the dossier's day; `fields` are further fields of it.
 
     `begun`: something is recorded of it that does not meet it, such as a meeting without a quorum.
     An assumed day is neither in time nor late, unless it corrects a day that was late.
     """
     if done and done.undated and when:
-        stated = (day for r in done.undated if (day := _day_removed(dossier, r)))
-        late = [day for day in stated if day > when.boundary]
+        former_days = (day for r in done.undated if (day := _day_removed(dossier, r)))
+        late = [day for day in former_days if day > when.boundary]
         done = Fulfilment(max(late), done.by) if late else done
     day_assumed = bool(done and done.undated)
     state, days = _state(dossier.on, None if day_assumed else when, done, cutoff=cutoff)
@@ -147,38 +147,40 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     return Duty(
         code=code, name=name, clause=clause, owed=owed, due=when, state=state, days=days,
         done_on=done.on if done else None, done_by=done.by if done else (),
-        before_ledger=before_ledger, day_assumed=day_assumed, **more,
+        before_ledger=before_ledger, day_assumed=day_assumed, **fields,
     )  # fmt: skip
 
 
 def _day_removed(dossier: Dossier, step: AnyRecorded) -> date | None:
     """Return the day that a step stated before a correction removed it."""
-    replaced = step.corrects.replaced if step.corrects else ()
-    for old in (r for history in dossier.with_errors.values() for r in history if replaced):
-        if old.position in replaced and old.topic == step.topic:
-            e = old.facts
-            if e.is_day_assumed or (type(e) is ReprimandBatchForwarded and is_undated(old)):
+    old_positions = step.corrects.replaced if step.corrects else ()
+    for old in (r for history in dossier.with_errors.values() for r in history if old_positions):
+        if old.position in old_positions and old.topic == step.topic:
+            facts = old.facts
+            if facts.is_day_assumed or (type(facts) is ReprimandBatchForwarded and is_undated(old)):
                 return _day_removed(dossier, old)
-            day: date = getattr(e, e.happened) if e.happened else old.on
+            day: date = getattr(facts, facts.happened) if facts.happened else old.on
             return day
     return None
 
 
 def is_undated(batch: AnyRecorded) -> bool:
     """Return whether a batch was not forwarded, or has no day but that of one of its documents."""
-    e = batch.facts
-    days = {paper.document.date for paper in e.documents}
+    facts = batch.facts
+    days = {paper.document.date for paper in facts.documents}
     is_bare = bool(batch.on_behalf_of) and batch.source is None
-    return bool(e.direct) or (is_bare and e.sent_on in days and f"{e.sent_on:%Y-%m}" == e.month)
+    return bool(facts.direct) or (
+        is_bare and facts.sent_on in days and f"{facts.sent_on:%Y-%m}" == facts.month
+    )
 
 
 def _state(
-    on: date, when: Due | None, done: Fulfilment | None, *, cutoff: bool
+    on: date, when: Due | None, fulfilment: Fulfilment | None, *, cutoff: bool
 ) -> tuple[State, int]:
     if when is None:
-        return ("DONE" if done else "OPEN"), 0
-    if done is not None:
-        timing, days = timeliness(done.on, when)
+        return ("DONE" if fulfilment else "OPEN"), 0
+    if fulfilment is not None:
+        timing, days = timeliness(fulfilment.on, when)
         return ("AFTER_CUTOFF" if cutoff and timing == "LATE" else timing), days
     if on <= when.boundary:
         return "NOT_YET_DUE", 0
@@ -189,18 +191,22 @@ def done_by(
     events: Iterable[AnyRecorded], day: Callable[[Any], date] | None = None
 ) -> Fulfilment | None:
     """Return the fulfilment by the earliest of these events, on its date or the date it names."""
-    when = [(day(e.facts) if day else e.on, e) for e in events]
-    if not when:
+    dated_events = [(day(e.facts) if day else e.on, e) for e in events]
+    if not dated_events:
         return None
-    on, first = min(when, key=lambda one: (one[0], one[1].order))
+    on, first = min(dated_events, key=lambda pair: (pair[0], pair[1].order))
     return Fulfilment(on, (first.position,), (first,) if first.facts.is_day_assumed else ())
 
 
 def done_by_all(parts: Iterable[Fulfilment | None]) -> Fulfilment | None:
     """Return the fulfilment of a duty with several parts by the last part; None: one is missing."""
-    known = list(parts)
-    whole = [d for d in known if d is not None]
-    if not known or len(whole) < len(known):
+    all_parts = list(parts)
+    met_parts = [part for part in all_parts if part is not None]
+    if not all_parts or len(met_parts) < len(all_parts):
         return None
-    by = tuple(sorted({p for d in whole for p in d.by}))
-    return Fulfilment(max(d.on for d in whole), by, tuple(r for d in whole for r in d.undated))
+    positions = tuple(sorted({p for part in met_parts for p in part.by}))
+    return Fulfilment(
+        max(part.on for part in met_parts),
+        positions,
+        tuple(r for part in met_parts for r in part.undated),
+    )

@@ -93,40 +93,42 @@ _SHIPPED_NAMES = (
 
 def duties(dossier: Dossier) -> tuple[Duty, ...]:
     """Return the duties of a cluster's year with their states on the dossier's day, by due date."""
-    found = [duty for part in PARTS for duty in part(dossier) if _of_its_time(dossier, duty)]
+    all_duties = [
+        duty for part in PARTS for duty in part(dossier) if _is_in_lifetime(dossier, duty)
+    ]
     if reminders := list(dossier.of(Reminded, "year")):
-        found = [_reminded(one, reminders) for one in found]
-    return tuple(sorted(found, key=lambda d: (d.last, d.code, d.part, d.unit or "")))
+        all_duties = [_with_reminders(task, reminders) for task in all_duties]
+    return tuple(sorted(all_duties, key=lambda d: (d.last, d.code, d.part, d.unit or "")))
 
 
-def _of_its_time(dossier: Dossier, one: Duty) -> bool:
+def _is_in_lifetime(dossier: Dossier, task: Duty) -> bool:
     """Return whether the cluster existed on a duty's last day, or the duty was done anyway."""
-    return one.due is None or one.done_on is not None or dossier.cluster.stood(one.due.last)
+    return task.due is None or task.done_on is not None or dossier.cluster.stood(task.due.last)
 
 
-def _reminded(one: Duty, reminders: Sequence[Recorded[Reminded]]) -> Duty:
+def _with_reminders(task: Duty, reminders: Sequence[Recorded[Reminded]]) -> Duty:
     """Return a duty with the reminders that named it, as a whole or by its kind."""
-    duty_names = one.names
+    duty_names = task.names
 
     def applies(facts: Reminded) -> bool:
         return facts.duty in duty_names and (
-            facts.whole_cluster or one.unit is None or one.unit in facts.units
+            facts.whole_cluster or task.unit is None or task.unit in facts.units
         )
 
     positions = tuple(reminder.position for reminder in reminders if applies(reminder.facts))
-    return replace(one, reminded_by=positions) if positions else one
+    return replace(task, reminded_by=positions) if positions else task
 
 
-def must_be_named(named: str, known: Sequence[Duty], *, under: str) -> None:
+def must_be_named(name_given: str, all_duties: Sequence[Duty], *, under: str) -> None:
     """Refuse a reminder that names no duty of the calendar, and list the accepted names."""
-    if named in UNDATED or any(named in one.names for one in known):
+    if name_given in UNDATED or any(name_given in task.names for task in all_duties):
         return
-    code = named.partition("/")[0]
-    of_code = [one for one in known if one.code == code]
-    accepted = {one.key if of_code else one.code: one.name for one in of_code or known}
+    code = name_given.partition("/")[0]
+    of_code = [task for task in all_duties if task.code == code]
+    names_by_key = {task.key if of_code else task.code: task.name for task in of_code or all_duties}
     raise Refused(
-        f"lịch của cụm, khối không có nghĩa vụ {named}; hãy ghi một trong các mã: "
-        f"{', '.join(f'{key} ({name})' for key, name in accepted.items())}",
+        f"lịch của cụm, khối không có nghĩa vụ {name_given}; hãy ghi một trong các mã: "
+        f"{', '.join(f'{key} ({name})' for key, name in names_by_key.items())}",
         under=under,
         field="duty",
     )
@@ -155,7 +157,9 @@ def _translated(name: str) -> str:
     return phrase(name) if name in _SHIPPED_NAMES else name
 
 
-def _named(dossier: Dossier, code: DutyCode, name: str, topic: str) -> tuple[str, str | None]:
+def _name_and_clause(
+    dossier: Dossier, code: DutyCode, name: str, topic: str
+) -> tuple[str, str | None]:
     """Return a duty's name and clause, those of its deadline if it has one; no clause: no duty."""
     deadline = dossier.deadline(code)
     return (
@@ -171,21 +175,21 @@ def leadership(dossier: Dossier) -> Iterator[Duty]:
 
     That day and the Deputy are the shipped regulations'. Others can only ask for a Head.
     """
-    term, shipped = dossier.rules.leadership, dossier.rules.is_shipped
+    term, is_shipped = dossier.rules.leadership, dossier.rules.is_shipped
     clause = term.clause if term else dossier.asked("cluster.leadership")
     if clause is None or not dossier.rules.scoring.review:
         return
     first = max(dossier.starts_on, dossier.cluster.from_day or dossier.starts_on)
-    when = Due(clause, first, first) if shipped else None
-    owed = Owed(role=Role.COUNCIL, code=dossier.season.council)
+    when = Due(clause, first, first) if is_shipped else None
+    owed_by = Owed(role=Role.COUNCIL, code=dossier.season.council)
     for role, name in VIET_LEADS.items():
-        if role == "DEPUTY" and not shipped:
+        if role == "DEPUTY" and not is_shipped:
             continue
         assignments = dossier.of(LeadershipAssigned, "cluster")
         terms = [r for r in assignments if r.facts.role == role and _is_in_season(r.facts, dossier)]
-        done = done_by(terms, lambda e: max(e.from_day, first))
+        fulfilment = done_by(terms, lambda e: max(e.from_day, first))
         title = phrase("Phân công {role}", role=phrase(name))
-        yield duty(dossier, f"LEADERSHIP_{role}", title, clause, owed, when, done)
+        yield duty(dossier, f"LEADERSHIP_{role}", title, clause, owed_by, when, fulfilment)
 
 
 def _is_in_season(term: LeadershipAssigned, dossier: Dossier) -> bool:
@@ -204,22 +208,31 @@ def conferences(dossier: Dossier) -> Iterator[Duty]:
     """
     for code, kind in CONFERENCES.items():
         when = dossier.due(code)
-        name, clause = _named(
+        name, clause = _name_and_clause(
             dossier, code, sentence_cased(phrase(kind.viet)), f"meeting.{code.lower()}"
         )
         sitting = dossier.sitting(kind)
         if when is None and sitting is None and (dossier.deadline(code) or clause is None):
             continue  # the season has no such day, and nobody speaks of the conference
-        owed = _head(dossier, when.last if when else None)
+        owed_by = _head(dossier, when.last if when else None)
         if clause:
-            yield duty(dossier, code, name, clause, owed, when, _held(sitting), begun=_met(sitting))
+            yield duty(
+                dossier,
+                code,
+                name,
+                clause,
+                owed_by,
+                when,
+                _fulfilment_by_meeting(sitting),
+                begun=_met(sitting),
+            )
         if kind is not MeetingKind.YEAREND and dossier.asked("meeting.concurrence"):
             yield from _concurrence(dossier, code, kind, sitting)
 
 
-def _held(sitting: Sitting | None) -> Fulfilment | None:
-    held = sitting.valid if sitting else None
-    return done_by([held] if held else (), lambda e: e.held_on)
+def _fulfilment_by_meeting(sitting: Sitting | None) -> Fulfilment | None:
+    event = sitting.valid if sitting else None
+    return done_by([event] if event else (), lambda e: e.held_on)
 
 
 def _met(sitting: Sitting | None) -> bool:
@@ -234,42 +247,46 @@ def _concurrence(
     last = dossier.day_of(code, sitting)
     clause = dossier.asked("meeting.concurrence")
     when = Due(clause, last, last) if last else None
-    agreed = [r for r in sitting.agreed if r.facts.on_day == day] if sitting else []
+    consents = [r for r in sitting.agreed if r.facts.on_day == day] if sitting else []
     name = phrase(
         "Thống nhất với Hội đồng nội dung, thời gian {meeting}", meeting=phrase(kind.viet)
     )
     yield duty(
-        dossier, f"CONCURRENCE_{kind.value}", name, clause, _head(dossier, day), when, done_by(agreed),
+        dossier, f"CONCURRENCE_{kind.value}", name, clause, _head(dossier, day), when,
+        done_by(consents),
         rests_on=sitting.word.position if sitting and sitting.word else None,
     )  # fmt: skip
 
 
 def criteria(dossier: Dossier) -> Iterator[Duty]:
     """The criteria, issued by the Head and reported (B.I); the guidance sets no day."""
-    owed = _head(dossier, None)
-    issued = list(dossier.of(CriteriaSetIssued, "criteria"))
-    name, clause = _named(dossier, "CRITERIA", phrase("Ban hành bộ tiêu chí"), "criteria.scale")
+    owed_by = _head(dossier, None)
+    versions = list(dossier.of(CriteriaSetIssued, "criteria"))
+    name, clause = _name_and_clause(
+        dossier, "CRITERIA", phrase("Ban hành bộ tiêu chí"), "criteria.scale"
+    )
     if clause:
         yield duty(
-            dossier, "CRITERIA", name, clause, owed, dossier.due("CRITERIA"), done_by(issued)
+            dossier, "CRITERIA", name, clause, owed_by, dossier.due("CRITERIA"), done_by(versions)
         )
     clause = dossier.asked("criteria.report")
     office = dossier.rules.name_of("DISTRICT")
     name = phrase(
         "Báo cáo bộ tiêu chí với {office} và Hội đồng", office=both(office, "the organising body")
     )
-    for version in issued if clause and dossier.rules.scoring.review else ():
+    for version in versions if clause and dossier.rules.scoring.review else ():
         group = version.stream.split("/")[3]
         reports = [
-            r for r in dossier.of(CriteriaSetReported, version.stream)
-            if r.facts.version == version.facts.version and r.order > version.order
+            report for report in dossier.of(CriteriaSetReported, version.stream)
+            if report.facts.version == version.facts.version and report.order > version.order
         ]  # fmt: skip
-        done = done_by_all(
-            done_by(r for r in reports if to in r.facts.to) for to in ("DISTRICT", "COUNCIL")
+        fulfilment = done_by_all(
+            done_by(report for report in reports if recipient in report.facts.to)
+            for recipient in ("DISTRICT", "COUNCIL")
         )
         yield duty(
-            dossier, "CRITERIA_REPORT", name, clause, owed,
-            None, done, part=f"{group}-{version.facts.version}", rests_on=version.position,
+            dossier, "CRITERIA_REPORT", name, clause, owed_by,
+            None, fulfilment, part=f"{group}-{version.facts.version}", rests_on=version.position,
         )  # fmt: skip
 
 
@@ -280,8 +297,8 @@ def reprimands(dossier: Dossier) -> Iterator[Duty]:
     A batch that was entered for the office under its own document's day is neither early nor late:
     no paper says when it was forwarded. A batch with an assumed day hides no other's lateness.
     """
-    known = dossier.of(ReprimandBatchForwarded, "reprimand")
-    batches = [r for r in known if r.stream.split("/")[1] == dossier.code]
+    all_batches = dossier.of(ReprimandBatchForwarded, "reprimand")
+    batches = [batch for batch in all_batches if batch.stream.split("/")[1] == dossier.code]
     for month in reprimand_months(dossier.starts_on, dossier.ends_on):
         when = reprimand_window(month, dossier.rules)
         if when is None:
@@ -289,22 +306,26 @@ def reprimands(dossier: Dossier) -> Iterator[Duty]:
         if when.last < dossier.starts_on or (when.opens or when.last) > dossier.ends_on:
             continue  # the season began after the month's days, or ended before them
         of_month = f"{month:%Y-%m}"
-        sent = [r for r in batches if r.facts.month == of_month]
-        sent = [r for r in sent if not r.facts.is_day_assumed] or sent
-        sent = [r for r in sent if timeliness(r.facts.sent_on, when).timing == "IN_TIME"] or sent
+        candidates = [batch for batch in batches if batch.facts.month == of_month]
+        candidates = [batch for batch in candidates if not batch.facts.is_day_assumed] or candidates
+        candidates = [
+            batch
+            for batch in candidates
+            if timeliness(batch.facts.sent_on, when).timing == "IN_TIME"
+        ] or candidates
         name = phrase(
             "{duty}: tháng {month}",
             duty=_translated(dossier.rules.windows[0].name),
             month=both(f"{month:%m/%Y}", of_month),
         )
-        owed = duty(
+        month_duty = duty(
             dossier, "REPRIMANDS", name, when.clause,
-            Owed(role=Role.OFFICE), when, done_by(sent, lambda e: e.sent_on), part=of_month,
+            Owed(role=Role.OFFICE), when, done_by(candidates, lambda e: e.sent_on), part=of_month,
         )  # fmt: skip
-        is_untimed = owed.state in {"TOO_EARLY", "LATE"} and all(
-            is_undated(r) and not r.facts.is_day_assumed for r in sent
+        is_untimed = month_duty.state in {"TOO_EARLY", "LATE"} and all(
+            is_undated(batch) and not batch.facts.is_day_assumed for batch in candidates
         )
-        yield replace(owed, state="DONE", days=0) if is_untimed else owed
+        yield replace(month_duty, state="DONE", days=0) if is_untimed else month_duty
 
 
 _RATED: tuple[type[Event], ...] = (
@@ -315,7 +336,7 @@ _RATED: tuple[type[Event], ...] = (
 
 def party_ratings(dossier: Dossier) -> Iterator[Duty]:
     """The rating of each member's party organisation, as of the cutoff day (C.4, R-19)."""
-    _, clause = _named(dossier, "PARTY_CUTOFF", "", "party.rating")
+    _, clause = _name_and_clause(dossier, "PARTY_CUTOFF", "", "party.rating")
     if clause is None:
         return
     when = dossier.due("PARTY_CUTOFF")
@@ -337,24 +358,24 @@ def papers(dossier: Dossier) -> Iterator[Duty]:
     at_signing = dossier.asked("meeting.signing-content")
     when = dossier.due("SIGNING")
     first = when.last if when else dossier.starts_on
-    owed = _head(dossier, first)
-    adopted = list(dossier.of(DocumentAdopted, "year"))
+    owed_by = _head(dossier, first)
+    adoptions = list(dossier.of(DocumentAdopted, "year"))
     clause = at_signing or dossier.asked("year.programme")
     for kind in ADOPTED if clause else ():
-        of_kind = [r for r in adopted if r.facts.kind == kind]
+        of_kind = [r for r in adoptions if r.facts.kind == kind]
         name = phrase("Thông qua {document}", document=phrase(VIET_ADOPTED[kind]))
         yield duty(
-            dossier, f"ADOPT_{kind}", name, clause, owed,
+            dossier, f"ADOPT_{kind}", name, clause, owed_by,
             when if at_signing and kind != "PROGRAMME" else None,
             done_by(of_kind, lambda e: e.adopted_on),
         )  # fmt: skip
-    pledges = [r for r in adopted if r.facts.kind == "PLEDGE"]
+    pledges = [r for r in adoptions if r.facts.kind == "PLEDGE"]
     clause = at_signing or dossier.asked("year.pledge")
     for unit in dossier.members_on(first) if clause else ():
-        signed = [r for r in pledges if unit in r.facts.signers]
+        signings = [r for r in pledges if unit in r.facts.signers]
         yield duty(
             dossier, "PLEDGE", phrase("Ký giao ước thi đua"), clause,
-            Owed(role=Role.MEMBER, code=unit), when, done_by(signed, lambda e: e.adopted_on),
+            Owed(role=Role.MEMBER, code=unit), when, done_by(signings, lambda e: e.adopted_on),
             unit=unit,
         )  # fmt: skip
 
@@ -364,23 +385,25 @@ def models(dossier: Dossier) -> Iterator[Duty]:
 
     The shipped regulations have them registered with both the council and the Head.
     """
-    name, clause = _named(
+    name, clause = _name_and_clause(
         dossier, "MODELS", phrase("Đăng ký mô hình, chuyên đề thi đua"), "model.register"
     )
     when = dossier.due("MODELS")
     if clause is None or (when is None and dossier.deadline("MODELS")):
         return  # a season without that day asks for none
-    known = list(dossier.of(ModelRegistered, "year"))
+    registrations = list(dossier.of(ModelRegistered, "year"))
     for unit in dossier.members_on(when.last if when else dossier.ends_on):
-        own = [r for r in known if r.facts.unit == unit]
-        to_each = [[r for r in own if to in r.facts.sent_to] for to in ("COUNCIL", "HEAD")]
-        done = done_by_all(
-            done_by(sent, lambda e: e.registered_on)
-            for sent in (to_each if dossier.rules.is_shipped else [own])
+        unit_events = [r for r in registrations if r.facts.unit == unit]
+        to_each = [
+            [r for r in unit_events if body in r.facts.sent_to] for body in ("COUNCIL", "HEAD")
+        ]
+        fulfilment = done_by_all(
+            done_by(events, lambda e: e.registered_on)
+            for events in (to_each if dossier.rules.is_shipped else [unit_events])
         )
         yield duty(
-            dossier, "MODELS", name, clause, Owed(role=Role.MEMBER, code=unit), when, done, unit=unit,
-            begun=bool(own),
+            dossier, "MODELS", name, clause, Owed(role=Role.MEMBER, code=unit), when,
+            fulfilment, unit=unit, begun=bool(unit_events),
         )  # fmt: skip
 
 
@@ -390,19 +413,29 @@ def periodic_reports(dossier: Dossier) -> Iterator[Duty]:
     Where the regulation sets a day, each member owes its own; else the Head owes the cluster's.
     """
     for period, code in _REPORTS.items():
-        sent = [r for r in dossier.of(ReportSubmitted, "year") if r.facts.period == period]
+        reports = [
+            report
+            for report in dossier.of(ReportSubmitted, "year")
+            if report.facts.period == period
+        ]
         name = phrase("Báo cáo định kỳ {period}", period=phrase(VIET_PERIOD[period]))
-        name, clause = _named(dossier, code, name, "year.report")
+        name, clause = _name_and_clause(dossier, code, name, "year.report")
         if when := dossier.due(code):
             for unit in dossier.members_on(when.last):
-                own = (r for r in sent if r.facts.unit == unit and not r.facts.of_cluster)
+                unit_reports = (
+                    report
+                    for report in reports
+                    if report.facts.unit == unit and not report.facts.of_cluster
+                )
                 yield duty(
                     dossier, code, name, clause, Owed(role=Role.MEMBER, code=unit), when,
-                    done_by(own, lambda e: e.sent_on), unit=unit,
+                    done_by(unit_reports, lambda e: e.sent_on), unit=unit,
                 )  # fmt: skip
         elif clause and not dossier.deadline(code):
-            done = done_by((r for r in sent if r.facts.of_cluster), lambda e: e.sent_on)
-            yield duty(dossier, code, name, clause, _head(dossier, None), None, done)
+            fulfilment = done_by(
+                (report for report in reports if report.facts.of_cluster), lambda e: e.sent_on
+            )
+            yield duty(dossier, code, name, clause, _head(dossier, None), None, fulfilment)
 
 
 _REPORTS: dict[Period, DutyCode] = {"HALF_YEAR": "REPORT_HALF_YEAR", "YEAR": "REPORT_YEAR"}
@@ -413,24 +446,28 @@ def self_scores(dossier: Dossier) -> Iterator[Duty]:
 
     A unit that left before the season's end is listed if it sent one while it was a member.
     """
-    name, _ = _named(dossier, "SELF_SCORE", phrase("Gửi điểm tự chấm"), "score.self")
+    name, _ = _name_and_clause(dossier, "SELF_SCORE", phrase("Gửi điểm tự chấm"), "score.self")
     clause, when, rests_on = dossier.self_score_clause, dossier.due("SELF_SCORE"), None
-    own = [r for r in dossier.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
-    if when is None and own and own[-1].facts.self_score_due and dossier.rules.scoring.self:
-        day = yearly_day(own[-1].facts.self_score_due, dossier.starts_on, dossier.ends_on)
+    by_laws = [
+        event for event in dossier.of(DocumentAdopted, "year") if event.facts.kind == "REGULATION"
+    ]
+    if when is None and by_laws and by_laws[-1].facts.self_score_due and dossier.rules.scoring.self:
+        day = yearly_day(by_laws[-1].facts.self_score_due, dossier.starts_on, dossier.ends_on)
         clause = dossier.rules.cite(clause_about("score.self"))
-        when, rests_on = Due(clause, day, day) if day else None, own[-1].position
+        when, rests_on = Due(clause, day, day) if day else None, by_laws[-1].position
     elif clause is None:
         return
-    stay = dossier.members_on(dossier.ends_on)
-    for unit in dict.fromkeys([*stay, *(place.unit for place in dossier.members)]):
+    final_members = dossier.members_on(dossier.ends_on)
+    for unit in dict.fromkeys([*final_members, *(place.unit for place in dossier.members)]):
         first = dossier.of(SelfScoreSubmitted, Scorecard.stream_id(dossier.code, unit))
-        sent = [r for r in first if not r.facts.unsent]
-        if unit not in stay and not any(unit in dossier.members_on(r.on) for r in sent):
+        submissions = [event for event in first if not event.facts.unsent]
+        if unit not in final_members and not any(
+            unit in dossier.members_on(event.on) for event in submissions
+        ):
             continue
         yield duty(
             dossier, "SELF_SCORE", name, clause, Owed(role=Role.MEMBER, code=unit), when,
-            done_by(sent), unit=unit, rests_on=rests_on,
+            done_by(submissions), unit=unit, rests_on=rests_on,
         )  # fmt: skip
 
 
@@ -438,7 +475,7 @@ def results(dossier: Dossier) -> Iterator[Duty]:
     """Duties before the year-end conference: notify results (B.II.2), hold the meeting (B.II.4)."""
     conference = dossier.conference
     day = dossier.day_of("YEAREND", conference)
-    counted: dict[str, Any] = {
+    basis: dict[str, Any] = {
         "rests_on": conference.word.position if conference and conference.word else None,
         "at_latest": dossier.unnamed_until is not None,
     }
@@ -446,30 +483,34 @@ def results(dossier: Dossier) -> Iterator[Duty]:
     preparatory = (
         due_before("PREPARATORY", conference=day, regulation=dossier.rules) if day else None
     )
-    owed = _head(dossier, notice.last if notice else None)
+    owed_by = _head(dossier, notice.last if notice else None)
     members = [
-        u for u in dossier.members_on(day or dossier.ends_on) if u not in dossier.without_card
+        unit
+        for unit in dossier.members_on(day or dossier.ends_on)
+        if unit not in dossier.without_card
     ]
     notices = {
         unit: list(dossier.of(ResultNotified, Scorecard.stream_id(dossier.code, unit)))
         for unit in members
     }
-    council = {unit: [r for r in notices[unit] if _to_council(r)] for unit in members}
+    council = {unit: [event for event in notices[unit] if _to_council(event)] for unit in members}
     if clause := dossier.notice_clause:
         # The name in the shipped regulations covers two duties.
         lead = None if dossier.rules.is_shipped else dossier.rules.lead("NOTICE")
         name = lead.name if lead else phrase("Thông báo kết quả rà soát tới đơn vị thành viên")
         for unit in members:
-            done = done_by(
-                r for r in notices[unit]
-                if any(a.kind == "UNIT" and a.code == unit for a in r.facts.addressees)
+            fulfilment = done_by(
+                event for event in notices[unit]
+                if any(a.kind == "UNIT" and a.code == unit for a in event.facts.addressees)
             )  # fmt: skip
-            yield duty(dossier, "NOTICE", name, clause, owed, notice, done, unit=unit, **counted)
+            yield duty(
+                dossier, "NOTICE", name, clause, owed_by, notice, fulfilment, unit=unit, **basis
+            )
     if dossier.rules.scoring.review and (clause := dossier.asked("score.report")):
         yield duty(
-            dossier, "NOTICE_COUNCIL", phrase("Báo cáo kết quả rà soát với Hội đồng"), clause, owed,
-            notice, done_by_all(done_by(council[unit]) for unit in members),
-            begun=any(council[unit] for unit in members), **counted,
+            dossier, "NOTICE_COUNCIL", phrase("Báo cáo kết quả rà soát với Hội đồng"), clause,
+            owed_by, notice, done_by_all(done_by(council[unit]) for unit in members),
+            begun=any(council[unit] for unit in members), **basis,
         )  # fmt: skip
     if not (has_meeting(dossier.rules, "PREPARATORY") and (clause := dossier.agreement_clause)):
         return
@@ -478,30 +519,34 @@ def results(dossier: Dossier) -> Iterator[Duty]:
     lead = dossier.rules.lead("PREPARATORY")
     name = _translated(lead.name) if lead else phrase("Họp thống nhất điểm")
     yield duty(
-        dossier, "PREPARATORY", name, clause, owed, preparatory,
-        _held(dossier.sitting(MeetingKind.PREPARATORY)),
-        begun=_met(dossier.sitting(MeetingKind.PREPARATORY)), **counted,
+        dossier, "PREPARATORY", name, clause, owed_by, preparatory,
+        _fulfilment_by_meeting(dossier.sitting(MeetingKind.PREPARATORY)),
+        begun=_met(dossier.sitting(MeetingKind.PREPARATORY)), **basis,
     )  # fmt: skip
     if not (dossier.rules.scoring.review and (clause := dossier.asked("meeting.concurrence"))):
         return
-    too_late = {Scorecard.part(r.stream, "unit") for r in dossier.agreed_at_conference}
+    too_late = {Scorecard.part(event.stream, "unit") for event in dossier.agreed_at_conference}
     members = [unit for unit in members if unit not in too_late] or members
-    agreed = {
+    agreements = {
         unit: list(dossier.of(ScoresAgreed, Scorecard.stream_id(dossier.code, unit)))
         for unit in members
     }
-    sent = list(dossier.of(AgreedScoresReported, "year"))
+    sent_reports = list(dossier.of(AgreedScoresReported, "year"))
     reports = []
     for unit in members:
-        notices_since = [r for r in council[unit] if _after_agreement(r, agreed[unit])]
-        by_report = done_by((r for r in sent if unit in r.facts.units), lambda e: e.sent_on)
-        known = [d for d in (done_by(notices_since), by_report) if d]
-        reports.append(min(known, key=lambda d: d.on, default=None))
+        notices_since = [
+            event for event in council[unit] if _after_agreement(event, agreements[unit])
+        ]
+        by_report = done_by(
+            (event for event in sent_reports if unit in event.facts.units), lambda e: e.sent_on
+        )
+        fulfilments = [d for d in (done_by(notices_since), by_report) if d]
+        reports.append(min(fulfilments, key=lambda d: d.on, default=None))
     name = phrase("Báo cáo Thường trực Hội đồng kết quả đã thống nhất, trước hội nghị")
     yield duty(
-        dossier, "AGREED_REPORT", name, clause, owed,
+        dossier, "AGREED_REPORT", name, clause, owed_by,
         Due(clause, day - ONE_DAY, day - ONE_DAY) if day else None,
-        done_by_all(reports), begun=any(reports), **counted,
+        done_by_all(reports), begun=any(reports), **basis,
     )  # fmt: skip
 
 
@@ -522,7 +567,7 @@ def next_year(dossier: Dossier) -> Iterator[Duty]:
         )
 
     for role, name in VIET_LEADS.items():
-        introduced = [
+        introductions = [
             event
             for event in dossier.of(LeadershipIntroduced, "cluster")
             if event.facts.role == role and is_for_next_year(event)
@@ -530,7 +575,7 @@ def next_year(dossier: Dossier) -> Iterator[Duty]:
         title = phrase("Giới thiệu {role} năm sau tại hội nghị tổng kết", role=phrase(name))
         yield duty(
             dossier, f"NEXT_{role}", title, clause,
-            _head(dossier, day), Due(clause, day, day) if day else None, done_by(introduced),
+            _head(dossier, day), Due(clause, day, day) if day else None, done_by(introductions),
             rests_on=conference.word.position if conference and conference.word else None,
             at_latest=dossier.unnamed_until is not None,
         )  # fmt: skip
@@ -538,13 +583,15 @@ def next_year(dossier: Dossier) -> Iterator[Duty]:
 
 def verification(dossier: Dossier) -> Iterator[Duty]:
     """The council's own look at each card (B.II.3)."""
-    name, clause = _named(dossier, "REVIEW", phrase("Tổng hợp, thẩm định điểm"), "score.council")
+    name, clause = _name_and_clause(
+        dossier, "REVIEW", phrase("Tổng hợp, thẩm định điểm"), "score.council"
+    )
     when = dossier.due("REVIEW")
     for unit in dossier.members_on(dossier.ends_on) if clause else ():
         if unit in dossier.without_card:
             continue
         stream = Scorecard.stream_id(dossier.code, unit)
-        looked: list[AnyRecorded] = [
+        checks: list[AnyRecorded] = [
             *dossier.of(ScoreVerified, stream),
             *(r for r in dossier.of(CouncilScoreDetermined, stream) if not r.facts.early),
         ]
@@ -555,7 +602,7 @@ def verification(dossier: Dossier) -> Iterator[Duty]:
             clause,
             _standing(dossier),
             when,
-            done_by(looked),
+            done_by(checks),
             unit=unit,
         )
 
@@ -568,20 +615,21 @@ def award_files(dossier: Dossier) -> Iterator[Duty]:
         return
     for unit in dict.fromkeys(place.unit for place in dossier.members):
         stream = Award.stream_id(dossier.code, unit)
-        received = list(dossier.of(FileReceived, stream))
+        receipts = list(dossier.of(FileReceived, stream))
         if (
-            received
+            receipts
             or any(dossier.of(AwardNominated, stream))
             or any(dossier.of(AwardProposed, stream))
         ):
             yield duty(
-                dossier, "FILE", deadline.name, deadline.clause, Owed(role=Role.MEMBER, code=unit), when,
-                done_by(received, lambda e: e.received_on), unit=unit,
+                dossier, "FILE", deadline.name, deadline.clause,
+                Owed(role=Role.MEMBER, code=unit), when,
+                done_by(receipts, lambda e: e.received_on), unit=unit,
             )  # fmt: skip
 
 
-def _after_agreement(notice: AnyRecorded, agreed: Sequence[AnyRecorded]) -> bool:
-    return bool(agreed) and notice.facts.told >= agreed[0].position
+def _after_agreement(notice: AnyRecorded, agreements: Sequence[AnyRecorded]) -> bool:
+    return bool(agreements) and notice.facts.told >= agreements[0].position
 
 
 def _to_council(recorded: AnyRecorded) -> bool:

@@ -41,7 +41,7 @@ class LackingStep(NamedTuple):
     is_recorded: Callable[[Dossier], bool]
 
 
-def _own(dossier: Dossier, kind: str, *classes: type[Event]) -> Iterator[Event]:
+def _own_facts(dossier: Dossier, kind: str, *classes: type[Event]) -> Iterator[Event]:
     """Yield some facts, without those of other clusters' meetings and disagreements."""
     for recorded in dossier.of(classes, kind):
         first = dossier.streams[recorded.stream][0]
@@ -51,46 +51,51 @@ def _own(dossier: Dossier, kind: str, *classes: type[Event]) -> Iterator[Event]:
             yield recorded.facts
 
 
-def _any(kind: str, *classes: type[Event]) -> Callable[[Dossier], bool]:
-    return lambda of: next(_own(of, kind, *classes), None) is not None
+def _has_any(kind: str, *classes: type[Event]) -> Callable[[Dossier], bool]:
+    return lambda dossier: next(_own_facts(dossier, kind, *classes), None) is not None
 
 
 def _has_deputy(dossier: Dossier) -> bool:
     return any(
-        vars(r.facts).get("with_deputy") or isinstance(r.facts, ChangesConfirmed)
-        for r in dossier.of(Event, "scorecard")
+        vars(event.facts).get("with_deputy") or isinstance(event.facts, ChangesConfirmed)
+        for event in dossier.of(Event, "scorecard")
     )
 
 
 def _has_council_vote(dossier: Dossier) -> bool:
-    steps = [*map(vars, _own(dossier, "dispute", CouncilBallotRecorded, CouncilDecisionIssued))]
+    steps = [
+        *map(vars, _own_facts(dossier, "dispute", CouncilBallotRecorded, CouncilDecisionIssued))
+    ]
     return all(any(step.get(part) for step in steps) for part in ("ballot", "meeting"))
 
 
 def _has_observer(dossier: Dossier) -> bool:
-    return any(vars(e)["council_observer"] for e in _own(dossier, "meeting", AttendanceDetailed))
+    return any(
+        vars(facts)["council_observer"]
+        for facts in _own_facts(dossier, "meeting", AttendanceDetailed)
+    )
 
 
 def _has_next_cluster(dossier: Dossier) -> bool:
     last = dossier.cluster.to_day or dossier.ends_on
-    admitted = (r.facts for r in dossier.elsewhere if isinstance(r.facts, MemberAdmitted))
-    return any(e.to_day is None or e.to_day > last for e in admitted)
+    admissions = (r.facts for r in dossier.elsewhere if isinstance(r.facts, MemberAdmitted))
+    return any(e.to_day is None or e.to_day > last for e in admissions)
 
 
 LACKING: Mapping[str, LackingStep] = {
     "WITHOUT_DEPUTY": LackingStep(phrase("cấp phó cùng rà soát"), _has_deputy),
-    "NOT_AGREED": LackingStep(phrase("thống nhất điểm"), _any("scorecard", ScoresAgreed)),
+    "NOT_AGREED": LackingStep(phrase("thống nhất điểm"), _has_any("scorecard", ScoresAgreed)),
     "NOT_ESCALATED": LackingStep(
-        phrase("báo cáo ý kiến khác nhau"), _any("dispute", *DISPUTE_ENDS)
+        phrase("báo cáo ý kiến khác nhau"), _has_any("dispute", *DISPUTE_ENDS)
     ),
     "DECISION_NOT_TOLD": LackingStep(
-        phrase("thông báo quyết định của Hội đồng"), _any("dispute", CouncilDecisionNotified)
+        phrase("thông báo quyết định của Hội đồng"), _has_any("dispute", CouncilDecisionNotified)
     ),
     "FLAWED_DECISION": LackingStep(
         phrase("phiên họp Hội đồng biểu quyết ý kiến"), _has_council_vote
     ),
-    "FEW_SESSIONS": LackingStep(phrase("các hội nghị"), _any("meeting", MeetingHeld)),
-    "NOT_TREATED": LackingStep(phrase("nội dung hội nghị"), _any("meeting", ContentRecorded)),
+    "FEW_SESSIONS": LackingStep(phrase("các hội nghị"), _has_any("meeting", MeetingHeld)),
+    "NOT_TREATED": LackingStep(phrase("nội dung hội nghị"), _has_any("meeting", ContentRecorded)),
     "NO_OBSERVER": LackingStep(phrase("đại diện Hội đồng dự họp"), _has_observer),
     "WITHOUT_CLUSTER": LackingStep(phrase("cụm, khối mới của các đơn vị"), _has_next_cluster),
 }
@@ -108,10 +113,10 @@ def rests_on_absence(finding: Finding) -> bool:
     return finding.is_absence or basis_of(finding.code) == ABSENCE
 
 
-def shared_marked(dossier: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
+def shared_marked(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Finding]:
     """Yield findings; an open one on a step that the cluster has nowhere is `only_unrecorded`."""
     is_recorded = cache(lambda step: step.is_recorded(dossier))
-    for one in found:
-        is_open = not (one.cured_on or one.before_ledger)
-        step = LACKING.get(one.code) if is_open and rests_on_absence(one) else None
-        yield replace(one, only_unrecorded=True) if step and not is_recorded(step) else one
+    for finding in findings:
+        is_open = not (finding.cured_on or finding.before_ledger)
+        step = LACKING.get(finding.code) if is_open and rests_on_absence(finding) else None
+        yield replace(finding, only_unrecorded=True) if step and not is_recorded(step) else finding

@@ -65,70 +65,77 @@ def awards(dossier: Dossier) -> Iterator[Finding]:
                 rule="R-26", says=phrase("{step}{void}", step=_against_rules(recorded), void=void),
                 unit=Award.part(recorded.stream, "unit"),
                 positions=(recorded.position, *recorded.facts.verdict.positions),
-                arose_on=recorded.on, **cured(_cancelled(dossier, recorded)),
+                arose_on=recorded.on, **cured(_cancellations(dossier, recorded)),
             )  # fmt: skip
     flagged_in = dict.fromkeys(r.stream for r in dossier.of(AwardReviewFlagged, "award"))
     states = (Award.folded(stream, dossier.streams[stream]) for stream in flagged_in)
-    for flagged, closed_by in (review for award in states for review in award.reviews):
-        cures = filter(None, (closed_by, *_cancelled(dossier, flagged)))
+    for flag, closed_by in (review for award in states for review in award.reviews):
+        cures = filter(None, (closed_by, *_cancellations(dossier, flag)))
         yield Finding(
             code="MOVED_AFTER_AWARD",
-            clause=clause_of(flagged, dossier.rules) or clause_about("award.decide"),
-            rule="R-27", says=_to_review(flagged.facts), unit=Award.part(flagged.stream, "unit"),
-            positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
-            arose_on=flagged.on, **cured(cures),
+            clause=clause_of(flag, dossier.rules) or clause_about("award.decide"),
+            rule="R-27", says=_to_review(flag.facts), unit=Award.part(flag.stream, "unit"),
+            positions=(flag.facts.decided, flag.facts.because_of, flag.position),
+            arose_on=flag.on, **cured(cures),
         )  # fmt: skip
 
 
 def _against_rules(step: AnyRecorded) -> str:
     verdict = prefer_english(verdict_quoted(step.facts.verdict, step.facts.said))
-    quoted = event_quoted(step.facts)
-    return both(quoted, f"{prefer_english(quoted)}, against the verdict of that day: {verdict}")
+    quote = event_quoted(step.facts)
+    return both(quote, f"{prefer_english(quote)}, against the verdict of that day: {verdict}")
 
 
 def _to_review(flag: AwardReviewFlagged) -> str:
     award = prefer_english(award_named(flag.said.award(flag.level)))
-    then, now = (prefer_english(verdict_quoted(v, flag.said)) for v in (flag.before, flag.after))
+    before, after = (
+        prefer_english(verdict_quoted(verdict, flag.said)) for verdict in (flag.before, flag.after)
+    )
     return both(
         flag.words(),
         f"{award}, granted in event {flag.decided}, was flagged for review because of event "
-        f"{flag.because_of}. When granted: {then}. After that event: {now}",
+        f"{flag.because_of}. When granted: {before}. After that event: {after}",
     )
 
 
-def by_their_days(dossier: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
+def by_their_days(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Finding]:
     """Yield findings, but no step is against the rules for facts that happened after its day.
 
     Older releases recorded such verdicts. A grant then has to be reviewed instead. Nor is a step
     against the rules only because it lowered the unit twice.
     """
-    for one in found:
-        if one.code != "AGAINST_RULES" or not one.unit:
-            yield one
+    for finding in findings:
+        if finding.code != "AGAINST_RULES" or not finding.unit:
+            yield finding
             continue
-        stream = Award.stream_id(dossier.code, one.unit)
-        step = next(r for r in dossier.streams[stream] if r.position == one.positions[0])
+        stream = Award.stream_id(dossier.code, finding.unit)
+        step = next(r for r in dossier.streams[stream] if r.position == finding.positions[0])
         if is_lowered_twice(dossier, step):
             continue
-        later = facts_after(dossier.streams, one.unit, step.on) if step.dated else []
+        later = facts_after(dossier.streams, finding.unit, step.on) if step.dated else []
         if not (later := [r for r in later if r.order < step.order]):
-            yield one
+            yield finding
             continue
-        known = {s: [r for r in h if r.order < step.order] for s, h in dossier.streams.items()}
-        award, e = Award.folded(stream, known[stream]), step.facts
-        rules = dossier.by_id(e.verdict.regulation) if e.verdict.regulation else dossier.rules
-        then = relied(case_without(known, award, step.on, later), e.level, award, rules)
-        judged = {"verdict": then, "contradicts": contradicts(e.level, then, rules)}
-        grounds = {*one.positions} - {r.stands_at for r in later}  # those were only corrected
-        if e.model_copy(update=judged).against_rules or dossier.void & grounds:
-            yield one
-        elif type(e) is AwardDecided:
+        earlier = {s: [r for r in h if r.order < step.order] for s, h in dossier.streams.items()}
+        award, facts = Award.folded(stream, earlier[stream]), step.facts
+        rules = (
+            dossier.by_id(facts.verdict.regulation) if facts.verdict.regulation else dossier.rules
+        )
+        verdict = relied(case_without(earlier, award, step.on, later), facts.level, award, rules)
+        new_fields = {"verdict": verdict, "contradicts": contradicts(facts.level, verdict, rules)}
+        grounds = {*finding.positions} - {r.stands_at for r in later}  # those were only corrected
+        if facts.model_copy(update=new_fields).against_rules or dossier.void & grounds:
+            yield finding
+        elif type(facts) is AwardDecided:
             says = phrase(
                 "{unit}, {award}: khi tặng ngày {day} {then}; theo việc xảy ra sau đó thì {now}",
-                unit=one.unit, award=award_named(e.said.award(e.level)), day=step.on,
-                then=verdict_quoted(then, e.said), now=verdict_quoted(e.verdict, e.said),
+                unit=finding.unit, award=award_named(facts.said.award(facts.level)), day=step.on,
+                then=verdict_quoted(verdict, facts.said),
+                now=verdict_quoted(facts.verdict, facts.said),
             )  # fmt: skip
-            yield replace(one, code="MOVED_AFTER_AWARD", rule=one.rule and "R-27", says=says)
+            yield replace(
+                finding, code="MOVED_AFTER_AWARD", rule=finding.rule and "R-27", says=says
+            )
 
 
 def is_lowered_twice(dossier: Dossier, step: AnyRecorded) -> bool:
@@ -145,9 +152,9 @@ def _lowered_once(dossier: Dossier, stream: str) -> Award:
 def unflagged(dossier: Dossier) -> Iterator[Finding]:
     """Granted awards whose total has moved, though no flag was recorded (R-27)."""
     for unit, history in _awards(dossier).items():
-        decided = {r.facts.level: r for r in history if isinstance(r.facts, AwardDecided)}
+        decisions = {r.facts.level: r for r in history if isinstance(r.facts, AwardDecided)}
         card = dossier.streams.get(Scorecard.stream_id(dossier.code, unit), ())
-        for level, grant in decided.items():
+        for level, grant in decisions.items():
             if grant.facts.outcome != "GRANTED" or not card or card[-1].position < grant.position:
                 continue
             grounds = AwardGrounds(dossier.result.units[unit], grant)
@@ -155,11 +162,14 @@ def unflagged(dossier: Dossier) -> Iterator[Finding]:
                 continue
             if not (grounds.flags or needs_review(level, grounds.then, now, dossier.rules)):
                 continue
-            stored = (r.facts for r in dossier.with_errors.get(grant.stream, ()))
-            if any(type(e) is AwardReviewFlagged and e.after.points == now.points for e in stored):
+            all_facts = (r.facts for r in dossier.with_errors.get(grant.stream, ()))
+            if any(
+                type(facts) is AwardReviewFlagged and facts.after.points == now.points
+                for facts in all_facts
+            ):
                 continue  # it had its flag, which was declared an error
-            cancelled = [*_cancelled(dossier, grant)]
-            if cancelled and cancelled[0].position < cause.position:
+            cancellations = [*_cancellations(dossier, grant)]
+            if cancellations and cancellations[0].position < cause.position:
                 continue
             yield Finding(
                 code="MOVED_AFTER_AWARD", clause=clause_about("award.decide"), rule="R-27",
@@ -170,14 +180,14 @@ def unflagged(dossier: Dossier) -> Iterator[Finding]:
                     then=grounds.then.points, now=now.points,
                 ),
                 unit=unit, positions=(grant.position, cause.position),
-                arose_on=max(grant.on, cause.on), **cured(cancelled),
+                arose_on=max(grant.on, cause.on), **cured(cancellations),
             )  # fmt: skip
 
 
-def _cancelled(dossier: Dossier, recorded: AnyRecorded) -> Iterator[AnyRecorded]:
+def _cancellations(dossier: Dossier, recorded: AnyRecorded) -> Iterator[AnyRecorded]:
     return (
-        r for r in dossier.of(AwardCancelled, recorded.stream)
-        if r.position > recorded.position and r.facts.level == recorded.facts.level
+        event for event in dossier.of(AwardCancelled, recorded.stream)
+        if event.position > recorded.position and event.facts.level == recorded.facts.level
     )  # fmt: skip
 
 
@@ -186,62 +196,68 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
 
     By B.III.1.1, A.II.2.1.c, B.II.3 and B.III.3.
     """
-    guided = guidance_of(dossier)
+    guidance = guidance_of(dossier)
     histories = _awards(dossier)
     firsts: dict[str, AnyRecorded] = {}
-    for r in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
-        for step in steps_in([r]):
-            firsts.setdefault(step, r)
+    for event in sorted(
+        (event for h in histories.values() for event in h), key=lambda event: event.order
+    ):
+        for step in steps_in([event]):
+            firsts.setdefault(step, event)
 
-    def told(gap: _Gap, cure: AnyRecorded | None) -> Finding:
+    def to_finding(gap: _Gap, cure: AnyRecorded | None) -> Finding:
         """Word it by the steps that the cluster has now, or had before the cure."""
         since, case, code = gap
         unit = Award.part(since.stream, "unit")
-        known = frozenset(
+        known_steps = frozenset(
             step
-            for step, r in firsts.items()
-            if not cure or (r.order < cure.order and r.act != cure.act)
+            for step, event in firsts.items()
+            if not cure or (event.order < cure.order and event.act != cure.act)
         )
-        unknown = unrecorded(known, dossier.with_errors.get(since.stream, ()), case.level)
-        found = contradictions(case._replace(unrecorded=unknown), dossier.rules)
+        unknown = unrecorded(known_steps, dossier.with_errors.get(since.stream, ()), case.level)
+        faults = contradictions(case._replace(unrecorded=unknown), dossier.rules)
         name = recorded_names(histories[unit])[case.level]
-        return _finding(unit, name, next(c for c in found if c.code == code), since, cure)
+        return _finding(
+            unit, name, next(fault for fault in faults if fault.code == code), since, cure
+        )
 
     for unit, history in histories.items():
         state = Award(stream=Award.stream_id(dossier.code, unit))
-        open_: dict[tuple[Level, str], _Gap] = {}
-        for n, recorded in enumerate(history, start=1):
+        open_gaps: dict[tuple[Level, str], _Gap] = {}
+        for count, recorded in enumerate(history, start=1):
             state = state.after(recorded)
             cases = (
-                case_of_award(state, lv, guided) for lv in dossier.rules.in_order(state.levels)
+                case_of_award(state, lv, guidance) for lv in dossier.rules.in_order(state.levels)
             )
-            now: dict[tuple[Level, str], _Gap] = {}
+            gaps: dict[tuple[Level, str], _Gap] = {}
             for case in cases:
                 for fault in contradictions(case, dossier.rules):
                     is_skipped = fault.code in _TOLD_APART or (
                         fault.code == "NOT_NOMINATED"
-                        and was_nominated(history[:n], case.level, dossier.rules)
+                        and was_nominated(history[:count], case.level, dossier.rules)
                     )
                     if not is_skipped:
-                        now[case.level, fault.code] = recorded, case, fault.code
-            for key in [k for k in open_ if k not in now]:
-                yield told(open_.pop(key), recorded)
-            for key, gap in now.items():
-                open_.setdefault(key, gap)
-        yield from (told(gap, None) for gap in open_.values())
+                        gaps[case.level, fault.code] = recorded, case, fault.code
+            for key in [k for k in open_gaps if k not in gaps]:
+                yield to_finding(open_gaps.pop(key), recorded)
+            for key, gap in gaps.items():
+                open_gaps.setdefault(key, gap)
+        yield from (to_finding(gap, None) for gap in open_gaps.values())
 
 
 def over_quota(dossier: Dossier) -> Iterator[Finding]:
     """More units up for an award than guidance or regulation give, and units outside the places."""
     cluster = dossier.cluster.code(1)
-    guided = {lv: n for (c, lv), n in guidance_of(dossier).quotas.items() if c == cluster}
-    quotas = {level: n for level, n in guided.items() if level in dossier.rules.rank}
+    guided_quotas = {lv: n for (c, lv), n in guidance_of(dossier).quotas.items() if c == cluster}
+    quotas = {level: n for level, n in guided_quotas.items() if level in dossier.rules.rank}
     histories = _awards(dossier)
     placing = None
     if any(histories.values()) and depends_on_cluster(dossier.rules):
         placing = dossier.result.placing
         quotas = {level: p.limit for level, p in placing.awards.items() if p.limit is not None}
-    dropped = dropped_in(dossier.result) if any(histories.values()) and (quotas or placing) else {}
+    dropped_awards = (
+        dropped_in(dossier.result) if any(histories.values()) and (quotas or placing) else {}
+    )
     states = {unit: Award(stream=Award.stream_id(dossier.code, unit)) for unit in histories}
     since: dict[Level, AnyRecorded] = {}
     details: dict[Level, str] = {}
@@ -249,15 +265,22 @@ def over_quota(dossier: Dossier) -> Iterator[Finding]:
         unit = Award.part(recorded.stream, "unit")
         states[unit] = states[unit].after(recorded)
         for level, quota in quotas.items():
-            live = {one: state for one, state in states.items() if (one, level) not in dropped}
+            live = {
+                code: state for code, state in states.items() if (code, level) not in dropped_awards
+            }
             if excess := _excess(dossier, live, level, quota):
                 since.setdefault(level, recorded)
                 details[level] = excess
             elif (first := since.pop(level, None)) and not _is_one_nomination(first, recorded):
-                yield replace(_over(dossier, level, quota, first, recorded), detail=details[level])
+                yield replace(
+                    _over_quota_finding(dossier, level, quota, first, recorded),
+                    detail=details[level],
+                )
     for level, first in since.items():
-        yield replace(_over(dossier, level, quotas[level], first, None), detail=details[level])
-    yield from _outside(dossier, placing, dropped)
+        yield replace(
+            _over_quota_finding(dossier, level, quotas[level], first, None), detail=details[level]
+        )
+    yield from _outside(dossier, placing, dropped_awards)
 
 
 def _is_one_nomination(first: AnyRecorded, last: AnyRecorded) -> bool:
@@ -271,8 +294,8 @@ def _excess(dossier: Dossier, states: Mapping[str, Award], level: Level, quota: 
     for stage, verb in _STAGES.items():
         if len(units := [unit for unit in taking if stage in taking[unit]]) <= quota:
             continue
-        decided = {states[unit].decisions[level].position for unit in units if stage == "GRANTED"}
-        grants = (r.facts for r in dossier.of(AwardDecided, "award") if r.position in decided)
+        positions = {states[unit].decisions[level].position for unit in units if stage == "GRANTED"}
+        grants = (r.facts for r in dossier.of(AwardDecided, "award") if r.position in positions)
         papers = "; ".join(dict.fromkeys(grant.document.printed for grant in grants))
         return phrase(
             ": số suất là {quota}, nhưng {count} đơn vị {stage} là {units}{papers}",
@@ -282,7 +305,9 @@ def _excess(dossier: Dossier, states: Mapping[str, Award], level: Level, quota: 
     return ""
 
 
-def _outside(dossier: Dossier, placing: Placing | None, dropped: Dropped) -> Iterator[Finding]:
+def _outside(
+    dossier: Dossier, placing: Placing | None, dropped_awards: Dropped
+) -> Iterator[Finding]:
     """Yield the awards that a unit is up for although its present place does not give them."""
     histories = _awards(dossier)
     states = {
@@ -291,7 +316,7 @@ def _outside(dossier: Dossier, placing: Placing | None, dropped: Dropped) -> Ite
     for unit, history in histories.items():
         state = states[unit]
         for award in (award for award in dossier.rules.awards if state.stages(award.code)):
-            if (unit, award.code) in dropped:
+            if (unit, award.code) in dropped_awards:
                 continue
             says = outside_places(placing, dossier.rules, unit, award.code) if placing else None
             if says := says or lost_place(state, award.code, dossier.rules, lambda: dossier.result):
@@ -303,14 +328,14 @@ def _outside(dossier: Dossier, placing: Placing | None, dropped: Dropped) -> Ite
 def unequal_ties(dossier: Dossier) -> Iterator[Finding]:
     """Orders that the council set between units that were not tied (B.III.2, R-25)."""
     cluster = dossier.cluster.code(1)
-    decided = [r for r in dossier.of(QuotaTieDecided, "guidance") if r.facts.cluster == cluster]
-    for n, recorded in enumerate(decided, start=1):
+    decisions = [r for r in dossier.of(QuotaTieDecided, "guidance") if r.facts.cluster == cluster]
+    for count, recorded in enumerate(decisions, start=1):
         cards = {unit: _card_before(dossier, unit, recorded) for unit in recorded.facts.units}
         totals = {unit: card.total for unit, card in cards.items()}
         figures, _ = comparable({u: (totals[u], card.scale.total) for u, card in cards.items()})
         if len({figures.get(unit) for unit in cards}) < 2:  # noqa: PLR2004 — alike means one total
             continue
-        later = [r for r in decided[n:] if r.facts.level == recorded.facts.level]
+        later = [r for r in decisions[count:] if r.facts.level == recorded.facts.level]
         award = award_named(recorded.facts.said.award(recorded.facts.level))
         units = [phrase("{unit} {points}", unit=unit, points=totals[unit]) for unit in totals]
         yield Finding(
@@ -323,11 +348,11 @@ def unequal_ties(dossier: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def _card_before(dossier: Dossier, unit: str, decided: AnyRecorded) -> Scorecard:
+def _card_before(dossier: Dossier, unit: str, decision: AnyRecorded) -> Scorecard:
     """Return a unit's card as it was when something was decided."""
     stream = Scorecard.stream_id(dossier.code, unit)
-    known = [r for r in dossier.streams.get(stream, ()) if r.order < decided.order]
-    return Scorecard.folded(stream, known)
+    history = [r for r in dossier.streams.get(stream, ()) if r.order < decision.order]
+    return Scorecard.folded(stream, history)
 
 
 def guidance_of(dossier: Dossier) -> Guidance:
@@ -346,7 +371,7 @@ def _finding(
     award: str,
     contradiction: Contradiction,
     since: AnyRecorded,
-    by: AnyRecorded | None,
+    cure: AnyRecorded | None,
 ) -> Finding:
     says = phrase(
         "{unit}, {award}: {says}", unit=unit, award=award_named(award), says=contradiction.says
@@ -355,21 +380,22 @@ def _finding(
         code=contradiction.code, clause=contradiction.clause, rule="R-26", says=says, unit=unit,
         positions=tuple(dict.fromkeys((since.position, *contradiction.positions))),
         only_unrecorded=not contradiction.serious,
-        arose_on=since.on, **cured([by] if by else []),
+        arose_on=since.on, **cured([cure] if cure else []),
     )  # fmt: skip
 
 
-def _over(
-    dossier: Dossier, level: Level, quota: int, since: AnyRecorded, by: AnyRecorded | None
+def _over_quota_finding(
+    dossier: Dossier, level: Level, quota: int, since: AnyRecorded, cure: AnyRecorded | None
 ) -> Finding:
-    guided = guidance_of(dossier).quotas.get((dossier.cluster.code(1), level)) == quota
+    is_guided = guidance_of(dossier).quotas.get((dossier.cluster.code(1), level)) == quota
     award = dossier.rules.awards[dossier.rules.rank[level]]
     return Finding(
-        code="OVER_QUOTA", clause=clause_about("award.quota") if guided else award.clause,
+        code="OVER_QUOTA", clause=clause_about("award.quota") if is_guided else award.clause,
         says=phrase(
-            "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo hướng dẫn hằng năm" if guided
+            "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo hướng dẫn hằng năm" if is_guided
             else "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo quy định",
             quota=quota, award=award_named(dossier.rules.award_name(level)),
         ),
-        rule="R-25", positions=(since.position,), arose_on=since.on, **cured([by] if by else []),
+        rule="R-25", positions=(since.position,), arose_on=since.on,
+        **cured([cure] if cure else []),
     )  # fmt: skip
