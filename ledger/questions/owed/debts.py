@@ -34,11 +34,11 @@ def debts(
     """Return the debts of some clusters or of all; None stands for the units that are in none."""
     if not reckoning.state(Season, season).council:
         return []
-    asked = (
+    codes = (
         (*rosters(reckoning, season, reckoning.valid_on), None) if clusters is None else clusters
     )
     on = reckoning.valid_on or today
-    return [debt for cluster in asked for debt in _of_cluster(reckoning, season, cluster, on)]
+    return [debt for cluster in codes for debt in _cluster_debts(reckoning, season, cluster, on)]
 
 
 def debts_around(reckoning: Reckoning, season: str, today: date, unit: str) -> list[Debt]:
@@ -47,36 +47,44 @@ def debts_around(reckoning: Reckoning, season: str, today: date, unit: str) -> l
 
 
 @reckoned
-def _of_cluster(
+def _cluster_debts(
     reckoning: Reckoning, season: str, cluster: str | None, on: date
 ) -> tuple[Debt, ...]:
     homes = clusters_by_unit(reckoning, season)
     prefix = Dispute.stream_prefix(season)
     leaders = Leaders(reckoning, reckoning.state(Season, season), on)
-    awarded = () if cluster else reckoning.streams(Award.stream_prefix(season))
-    units = [*homes, *(Award.part(stream, "unit") for stream in awarded)]
+    award_streams = () if cluster else reckoning.streams(Award.stream_prefix(season))
+    units = [*homes, *(Award.part(stream, "unit") for stream in award_streams)]
     units = [unit for unit in units if homes.get(unit) == cluster]
-    owed: list[Debt] = []
+    open_debts: list[Debt] = []
     for stream, history in reckoning.histories([Award.stream_id(season, u) for u in units]).items():
-        owed += award_debts(leaders, Award.folded(stream, history))
+        open_debts += award_debts(leaders, Award.folded(stream, history))
     disputes = bearing_on(reckoning, cluster, prefix) if cluster else reckoning.streams(prefix)
     is_ranking_disputed = False
-    for state in (Dispute.folded(*one) for one in reckoning.histories(disputes).items()):
+    for state in (Dispute.folded(*pair) for pair in reckoning.histories(disputes).items()):
         if (matter := state.matter) and homes.get(matter.unit or matter.raised_by) == cluster:
-            owed += dispute_debts(leaders, cluster, state, matter)
+            open_debts += dispute_debts(leaders, cluster, state, matter)
             is_ranking_disputed |= matter.kind == "RANKING" and not state.is_closed
     # While the council waits for the grantor, it has nothing to review itself.
-    referred = {debt.fact for debt in owed if debt.code == "REFERRED"}
-    owed = [d for d in owed if d.code != "MOVED_AFTER_AWARD" or d.fact not in referred]
-    owed += place_debts(leaders, season, cluster) if cluster else ()
+    referred_facts = {debt.fact for debt in open_debts if debt.code == "REFERRED"}
+    open_debts = [
+        debt
+        for debt in open_debts
+        if debt.code != "MOVED_AFTER_AWARD" or debt.fact not in referred_facts
+    ]
+    open_debts += place_debts(leaders, season, cluster) if cluster else ()
     # A tie that is before the head or the council as a disagreement is on a list already.
-    if cluster and not is_ranking_disputed and all(d.code != "TIE_UNORDERED" for d in owed):
-        reviewed = {debt.level for debt in owed if debt.code == "PLACE_LOST"}
-        owed += tie_debts(leaders, season, cluster, reviewed)
-    owed += withdrawal_debts(leaders, season, cluster, units)
+    if (
+        cluster
+        and not is_ranking_disputed
+        and all(debt.code != "TIE_UNORDERED" for debt in open_debts)
+    ):
+        under_review = {debt.level for debt in open_debts if debt.code == "PLACE_LOST"}
+        open_debts += tie_debts(leaders, season, cluster, under_review)
+    open_debts += withdrawal_debts(leaders, season, cluster, units)
     for history in reckoning.histories([Scorecard.stream_id(season, u) for u in units]).values():
-        owed += card_debts(leaders, cluster, history)
-    return tuple(replace(_payable(leaders, debt), cluster=cluster) for debt in owed)
+        open_debts += card_debts(leaders, cluster, history)
+    return tuple(replace(_payable(leaders, debt), cluster=cluster) for debt in open_debts)
 
 
 def _payable(leaders: Leaders, debt: Debt) -> Debt:

@@ -1,4 +1,4 @@
-"""Debts on scorecards: points that have lost their ground, until their line is set anew."""
+"""Debts on scorecards: points that have lost their basis, until their criterion is set again."""
 
 from collections.abc import Collection, Iterator, Sequence
 from decimal import Decimal
@@ -37,7 +37,7 @@ def setting(
 ) -> tuple[OwedTold, OwedAct] | None:
     """Return who can set a line now, and how; None if the card is unsent, or closed unfinished."""
     unit = {"unit": card.code(2)}
-    asked: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}
+    prefill: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}
     is_councils = line_of(card, criterion) in card.determined
     if card.stage is CardStage.SUBMITTED and not is_councils:
         return leaders.reviewer(cluster), OwedAct("scorecard.open-review", unit)
@@ -45,14 +45,14 @@ def setting(
         act = "scorecard.reverse-reprimand" if withdrawal else "scorecard.adjust"
         if withdrawal:
             amount = points - (card.figure(criterion, Layer.AGREED) or 0)
-            del asked["points"]
-            asked |= {"withdrawal": withdrawal, "amount": viet_whole(amount)}
+            del prefill["points"]
+            prefill |= {"withdrawal": withdrawal, "amount": viet_whole(amount)}
         if meeting := card.meeting_that_set(criterion):
-            asked["meeting"] = Meeting.part(meeting, "meeting")
-        return leaders.reviewer(cluster), OwedAct(act, asked)
+            prefill["meeting"] = Meeting.part(meeting, "meeting")
+        return leaders.reviewer(cluster), OwedAct(act, prefill)
     if is_councils or card.is_determinable(leaders.rules):
-        asked |= {"withdrawals": withdrawal} if withdrawal else {}
-        return leaders.owes(Role.COUNCIL, None), OwedAct("scorecard.determine", asked)
+        prefill |= {"withdrawals": withdrawal} if withdrawal else {}
+        return leaders.owes(Role.COUNCIL, None), OwedAct("scorecard.determine", prefill)
     return None
 
 
@@ -66,28 +66,28 @@ def card_debts(
     unit = card.code(2)
     now = card.figures(Layer.COUNCIL)
     # A reprimand that moves a line by its amount takes the remainder along.
-    figured = card.but(past=tuple(r for r in card.past if not moves_by_amount(r.facts)))
+    explicit_card = card.but(past=tuple(r for r in card.past if not moves_by_amount(r.facts)))
     for code, amount, fact, cause in _remainders(history):
         figure = card.figure(code, Layer.COUNCIL)
-        if figure is None or is_set_after(figured, code, cause):
+        if figure is None or is_set_after(explicit_card, code, cause):
             continue
-        if who := setting(leaders, cluster, card, code, figure - amount):
+        if remedy := setting(leaders, cluster, card, code, figure - amount):
             yield Debt(
                 code="REMAINDER", unit=unit, fact=fact, cause=cause.position,
                 says=f"tiêu chí {code} vẫn {'tăng' if amount > 0 else 'giảm'} "
                 f"{viet_whole(abs(amount))} điểm không thuộc việc nào còn hiệu lực",
-                debtor=who[0], step="sửa điểm, hoặc ghi lại điểm hiện có", ways=(who[1],),
+                debtor=remedy[0], step="sửa điểm, hoặc ghi lại điểm hiện có", ways=(remedy[1],),
             )  # fmt: skip
     flags = {r.facts.criterion: r for r in card.past if type(r.facts) is RecomputationFlagged}
     for code, points in card.due.items():
         if points == now.get(code) or is_set_after(card, code, flags[code]):
             continue
-        if who := setting(leaders, cluster, card, code, points):
+        if remedy := setting(leaders, cluster, card, code, points):
             yield Debt(
                 code="RECOMPUTATION_DUE", unit=unit, fact=card.figures_at,
                 cause=flags[code].position,
                 says=f"tiêu chí {code} đã khóa, nay tính lại là {viet_whole(points)} điểm",
-                debtor=who[0], step="sửa điểm, hoặc ghi lại điểm hiện có", ways=(who[1],),
+                debtor=remedy[0], step="sửa điểm, hoặc ghi lại điểm hiện có", ways=(remedy[1],),
             )  # fmt: skip
 
 
@@ -99,13 +99,17 @@ def _remainders(history: Sequence[AnyRecorded]) -> Iterator[tuple[str, Decimal, 
             left.clear()
         elif row.kind == "REMAINDER":
             left.setdefault(row.criterion, []).append(row)
-    meant: dict[int, AnyRecorded] = {}
-    for r in history if left else ():
-        meant[r.position] = meant.get(r.facts.position, r) if type(r.facts) is EnteredInError else r
+    targets: dict[int, AnyRecorded] = {}
+    for recorded in history if left else ():
+        targets[recorded.position] = (
+            targets.get(recorded.facts.position, recorded)
+            if type(recorded.facts) is EnteredInError
+            else recorded
+        )
     for code, rows in left.items():
         causes = []
         for event in history:
-            target = meant[event.position]
+            target = targets[event.position]
             is_about_earlier = target is not event and target.order <= rows[-1].event.order
             if is_about_earlier and any(line.criterion == code for line in lines_set(target.facts)):
                 causes.append(event)
@@ -117,26 +121,26 @@ def withdrawal_debts(
     leaders: Leaders, season: str, cluster: str | None, units: Collection[str]
 ) -> Iterator[Debt]:
     """Yield the deductions of some units whose reprimands were withdrawn."""
-    read = leaders.read
-    among = [unit for unit in _with_withdrawals(read, season) if unit in units]
-    for paper in reprimands_in(read, season, among) if among else ():
+    reckoning = leaders.read
+    affected_units = [unit for unit in _with_withdrawals(reckoning, season) if unit in units]
+    for paper in reprimands_in(reckoning, season, affected_units) if affected_units else ():
         is_owed = paper.state == "WITHDRAWN_UNANSWERED" and paper.belongs_to in {None, season}
         if not (is_owed and paper.application and paper.withdrawal):
             continue
-        card = read.state(Scorecard, season, paper.unit)
-        held = [n for n in paper.lines if n.criterion in paper.owed]
-        line, cut = held[0], ", ".join(one.criterion for one in held)
+        card = reckoning.state(Scorecard, season, paper.unit)
+        owed_lines = [n for n in paper.lines if n.criterion in paper.owed]
+        line, cut = owed_lines[0], ", ".join(cost.criterion for cost in owed_lines)
         now = card.figure(line.criterion, Layer.COUNCIL)
         if now is None:
             continue
         points = min(now + line.lost, card.span_of(line.criterion)[1])
-        if who := setting(leaders, cluster, card, line.criterion, points, paper.withdrawal):
+        if remedy := setting(leaders, cluster, card, line.criterion, points, paper.withdrawal):
             yield Debt(
                 code="WITHDRAWAL_UNANSWERED", unit=paper.unit,
                 says=f"«{paper.document.printed}» đã thu hồi, chưa xét lại điểm đã trừ",
                 fact=paper.application.position, cause=paper.withdrawal,
-                debtor=who[0], step=f"trả lại điểm {cut}, hoặc ghi lại điểm hiện có",
-                ways=(who[1],),
+                debtor=remedy[0], step=f"trả lại điểm {cut}, hoặc ghi lại điểm hiện có",
+                ways=(remedy[1],),
             )  # fmt: skip
 
 
@@ -147,7 +151,7 @@ def _with_withdrawals(reckoning: Reckoning, season: str) -> tuple[str, ...]:
     units: set[str] = set()
     for batch in reckoning.states(ReprimandBatch).values():
         withdrawn = {*batch.withdrawn, *(code for code, _ in batch.spared)}
-        for paper in (one for one in batch.documents.values() if one.code in withdrawn):
+        for paper in (doc for doc in batch.documents.values() if doc.code in withdrawn):
             if batch.code(1) == season or (
                 (day := paper.document.date) and year.within(day) == day
             ):

@@ -1,4 +1,4 @@
-"""Debts on disagreements: what an ending has not yet brought."""
+"""Debts on disagreements: what was agreed or decided, but has not yet taken effect."""
 
 from collections.abc import Iterator
 from functools import partial
@@ -17,23 +17,23 @@ def dispute_debts(
     leaders: Leaders, cluster: str | None, state: Dispute, matter: DisputeMatter
 ) -> Iterator[Debt]:
     """Yield what is owed on a disagreement, besides its own next step."""
-    read, place = leaders.read, {"dispute": state.code(2)}
+    reckoning, place = leaders.read, {"dispute": state.code(2)}
     debt = partial(
         Debt, unit=matter.unit or matter.raised_by, dispute=state.code(2),
         fact=state.positions[0], cause=state.result,
     )  # fmt: skip
     reopen = OwedAct("dispute.reopen", place)
-    for card, criterion, points in unapplied_lines(read, state):
-        who, way = setting(leaders, cluster, card, criterion, points) or (None, None)
-        how = "Hội đồng đã quyết định" if state.is_decided else "đã thống nhất"
+    for card, criterion, points in unapplied_lines(reckoning, state):
+        debtor, way = setting(leaders, cluster, card, criterion, points) or (None, None)
+        basis = "Hội đồng đã quyết định" if state.is_decided else "đã thống nhất"
         yield debt(
-            code="UNAPPLIED_POINTS", unit=card.code(2), debtor=who or leaders.reviewer(cluster),
-            says=f"phiếu chưa có {viet_whole(points)} điểm {how} cho tiêu chí {criterion}",
+            code="UNAPPLIED_POINTS", unit=card.code(2), debtor=debtor or leaders.reviewer(cluster),
+            says=f"phiếu chưa có {viet_whole(points)} điểm {basis} cho tiêu chí {criterion}",
             step="ghi lại điểm, hoặc mở lại ý kiến", ways=(way, reopen) if way else (reopen,),
         )  # fmt: skip
     if state.awaits and (body := (remedy := remedy_of(leaders, cluster, state, matter)).awaited()):
-        referred = partial(debt, code="REFERRED", cause=remedy.decision.position, debtor=body)
-        yield from remedy.debts(referred, body)
+        referral_debt = partial(debt, code="REFERRED", cause=remedy.decision.position, debtor=body)
+        yield from remedy.debts(referral_debt, body)
     elif state.decision and state.outcome != "STANDS" and not state.decision.effects:
         is_ranking = cluster and matter.kind == "RANKING"
         for level in (

@@ -35,7 +35,10 @@ class OwedTold:
     code: str | None = None
 
     def is_owed_by(self, actor: Actor) -> bool:
-        """Tell whether it is a role's. An office is known by its code: old entries name no role."""
+        """Return whether `actor` owes the duty.
+
+        An office is recognised by its code alone, because old events name no role.
+        """
         of_units = {Role.HEAD, Role.DEPUTY, Role.MEMBER}
         is_office = self.role not in of_units and actor.role not in {*of_units, Role.ADMIN}
         return self.code == actor.body and (is_office or self.role == actor.role)

@@ -111,11 +111,11 @@ class Case(Value):
     def in_words(self) -> dict[str, str]:
         """Return its grade, its place and the verdict on each award, by what they are called."""
         views = {"Xếp loại": self.grade, "Xét theo thứ hạng": self.place}
-        said = {name: view.says for name, view in views.items() if view}
-        return said | {_called(v): verdict_words(v) for v in self.verdicts}
+        texts = {name: view.says for name, view in views.items() if view}
+        return texts | {_award_title(v): verdict_words(v) for v in self.verdicts}
 
 
-def _called(verdict: VerdictTold) -> str:
+def _award_title(verdict: VerdictTold) -> str:
     return verdict.name or AWARDS[verdict.requested]
 
 
@@ -177,7 +177,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     is supposed, an event left out is not there, a figure would leave its range, or a formula
     against the cluster's leader would give other points.
     """
-    cut, at = ledger.cut(scenario.as_of, scenario.valid_on)
+    cut, point = ledger.cut(scenario.as_of, scenario.valid_on)
     if not (scenario.without or scenario.decisions or scenario.regulation):
         raise Refused(
             both(
@@ -194,37 +194,39 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     without = left_out(ledger.journal, scenario, cut)
     units = _units(reckoning, scenario, without.events)
     on = scenario.valid_on or season.ends_on
-    supposed = _supposed(reckoning, scenario, without.events)
-    rosters, would_be = _rosters((reckoning, supposed), units, season, on)
+    hypothesis = _reckoning_under(reckoning, scenario, without.events)
+    rosters, would_be = _rosters((reckoning, hypothesis), units, season, on)
     for cluster in rosters if without.events else ():
         check_formulas(
             [reckoning.state(Scorecard, scenario.season, unit) for unit, _ in rosters[cluster]],
-            [supposed.state(Scorecard, scenario.season, unit) for unit, _ in would_be[cluster]],
+            [hypothesis.state(Scorecard, scenario.season, unit) for unit, _ in would_be[cluster]],
         )
-    members = (place.unit for c in rosters for place in (*rosters[c], *would_be[c]))
+    members = (place.unit for code in rosters for place in (*rosters[code], *would_be[code]))
     everyone = [*dict.fromkeys([*units, *members])]
     rules = ledger.regulations.of(season, on)
     successor = ledger.regulations.successor(rules, season.council, cut)
     status = status_on(rules, season.within(on), successor)
-    was = _outcomes(reckoning, scenario.season, everyone, rosters, rules, status, {})
+    actual = _outcomes(reckoning, scenario.season, everyone, rosters, rules, status, {})
     if other:  # a supposed regulation counts as in force
         rules, status = other, status_on(other, None, successor)
-    ceilings = {} if other else was.ceilings  # a scenario requests no further award
-    would = _outcomes(supposed, scenario.season, everyone, would_be, rules, status, ceilings)
+    ceilings = {} if other else actual.ceilings  # a scenario requests no further award
+    forecast = _outcomes(hypothesis, scenario.season, everyone, would_be, rules, status, ceilings)
     return Supposition(
-        as_of=cut_view(at),
+        as_of=cut_view(point),
         valid_on=scenario.valid_on,
         season=scenario.season,
-        units=tuple(_unit(unit, was.units[unit], would.units[unit]) for unit in everyone),
+        units=tuple(
+            _compare_unit(unit, actual.units[unit], forecast.units[unit]) for unit in everyone
+        ),
         clusters=tuple(
             ClusterSupposed(
-                cluster=c,
-                before=was.clusters[c][0],
-                after=would.clusters[c][0],
-                places_before=was.clusters[c][1],
-                places_after=would.clusters[c][1],
+                cluster=code,
+                before=actual.clusters[code][0],
+                after=forecast.clusters[code][0],
+                places_before=actual.clusters[code][1],
+                places_after=forecast.clusters[code][1],
             )
-            for c in rosters
+            for code in rosters
         ),
         consequences=without.consequences,
         resting=without.resting,
@@ -232,36 +234,36 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
 
 
 def _rosters(
-    both: Sequence[Reckoning], units: Sequence[str], season: Season, on: date
+    reckonings: Sequence[Reckoning], units: Sequence[str], season: Season, on: date
 ) -> list[dict[str, list[MemberPlace]]]:
     """Return the places in the units' clusters, as they are and as they would be without events.
 
     A unit's clusters are those that the memberships known at the cut say, with the events or
     without them.
     """
-    was, would = (read.states(Cluster, undated=True) for read in both)
+    actual, forecast = (reckoning.states(Cluster, undated=True) for reckoning in reckonings)
     of_units = {
         cluster
-        for clusters in (was, would)
+        for clusters in (actual, forecast)
         for unit in units
         if (cluster := belongs_to(_memberships(clusters, unit, season), on, season)) is not None
     }
     return [
-        {c: places(of[c], season, on) if c in of else [] for c in sorted(of_units)}
-        for of in (was, would)
+        {c: places(side[c], season, on) if c in side else [] for c in sorted(of_units)}
+        for side in (actual, forecast)
     ]
 
 
 def _memberships(clusters: Mapping[str, Cluster], unit: str, season: Season) -> list[Membership]:
     """Return a unit's memberships in clusters of the season's council, the earliest first."""
-    found = [
+    memberships = [
         Membership(code, unit, binding.from_day, binding.to_day)
         for code, cluster in sorted(clusters.items())
         if cluster.council == season.council
         for binding in cluster.memberships
         if binding.what == unit
     ]
-    return sorted(found, key=attrgetter("from_day"))
+    return sorted(memberships, key=attrgetter("from_day"))
 
 
 def _units(reckoning: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded]) -> list[str]:
@@ -313,16 +315,16 @@ def _dispute(reckoning: Reckoning, season: str, code: str) -> Dispute:
     return dispute
 
 
-def _supposed(
+def _reckoning_under(
     reckoning: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
 ) -> Reckoning:
     """Return the remaining events, followed by the supposed decisions."""
     coming: list[AnyRecorded] = []
-    gone = {r.position for r in without}
-    supposed, groups = _points(reckoning, scenario, without)
-    for stream, points in supposed.items():
+    omissions = {r.position for r in without}
+    points_by_card, groups = _points(reckoning, scenario, without)
+    for stream, points in points_by_card.items():
         history, after = reckoning.histories([stream])[stream], reckoning.cut.position + len(coming)
-        coming += settings(history, gone, points, after, groups.get(stream), exact=True)
+        coming += settings(history, omissions, points, after, groups.get(stream), exact=True)
     remaining = reckoning.supposing(coming, without)
     cards: dict[str, Scorecard] = {}
 
@@ -332,10 +334,10 @@ def _supposed(
             cards[stream] = remaining.state(Scorecard, scenario.season, unit)
         return cards[stream]
 
-    for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
+    for offset, decision in enumerate(scenario.decisions, start=len(coming) + 1):
         stream, facts = _event(reckoning, scenario.season, decision, card_of)
         if facts is not None:
-            coming.append(event := imagined(stream, facts, reckoning.cut.position + n))
+            coming.append(event := imagined(stream, facts, reckoning.cut.position + offset))
             if stream in cards:
                 cards[stream] = cards[stream].after(event)
     return reckoning.supposing(coming, without)
@@ -348,17 +350,17 @@ def _points(
 
     The second result has by scorecard the groups on which points are supposed to be deducted.
     """
-    gone = {r.position for r in without}
-    named = [r for r in without if r.position in scenario.without]
-    costs = _withdrawn_costs(reckoning.supposing((), named), scenario)
+    omissions = {r.position for r in without}
+    scenario_events = [r for r in without if r.position in scenario.without]
+    costs = _withdrawn_costs(reckoning.supposing((), scenario_events), scenario)
     cards = {r.stream for r in without if Scorecard.owns(r.stream)} | costs.keys()
     deductions = [d for d in scenario.decisions if type(d) is DeductReprimand]
     cards.update(Scorecard.stream_id(scenario.season, d.unit) for d in deductions)
-    supposed = {}
+    points_by_card = {}
     for stream, history in reckoning.histories(sorted(cards)).items():
-        points = supposed[stream] = points_without(history, gone)
+        points = points_by_card[stream] = points_without(history, omissions)
         if stream in costs:
-            base = points_without(history, {r.position for r in named})
+            base = points_without(history, {r.position for r in scenario_events})
             _give_back(
                 reckoning.state(Scorecard, scenario.season, Scorecard.part(stream, "unit")),
                 points,
@@ -369,15 +371,15 @@ def _points(
     for deduction in deductions:
         code = deduction.criterion
         card = reckoning.state(Scorecard, scenario.season, deduction.unit)
-        card, points = with_group(reckoning, card, code), supposed[card.stream]
+        card, points = with_group(reckoning, card, code), points_by_card[card.stream]
         if not points.keys() >= {*card.groups.get(code, [code])} or not card.has(code):
             raise _no_criterion(deduction.unit, code)
-        known = groups[card.stream] = {**groups.get(card.stream, {}), **card.groups}
-        card = card.but(groups=known)
-        figure = card.group_figure(code, points) if code in known else points[code]
+        card_groups = groups[card.stream] = {**groups.get(card.stream, {}), **card.groups}
+        card = card.but(groups=card_groups)
+        figure = card.group_figure(code, points) if code in card_groups else points[code]
         card.check_points(code, left := (figure or NOTHING) - deduction.points)
         points |= card.as_line(code, left, points)
-    return supposed, groups
+    return points_by_card, groups
 
 
 def _give_back(
@@ -403,13 +405,17 @@ def _withdrawn_costs(
 ) -> dict[str, dict[str, list[LineCost]]]:
     """Return by scorecard and criterion what the withdrawn documents cost, in any copy."""
     season, decisions = scenario.season, scenario.decisions
-    named = {(season, d.batch, d.document) for d in decisions if type(d) is WithdrawReprimand}
-    papers = reprimands_in(reckoning, season) if named else ()
-    own = {
-        (p.unit, p.duplicate_of or p.place) for p in papers if (p.season, p.batch, p.code) in named
+    withdrawals = {(season, d.batch, d.document) for d in decisions if type(d) is WithdrawReprimand}
+    papers = reprimands_in(reckoning, season) if withdrawals else ()
+    paper_keys = {
+        (row.unit, row.duplicate_of or row.place)
+        for row in papers
+        if (row.season, row.batch, row.code) in withdrawals
     }
     costs: dict[str, dict[str, list[LineCost]]] = {}
-    for paper in (p for p in papers if (p.unit, p.place) in own and p.belongs_to == season):
+    for paper in (
+        row for row in papers if (row.unit, row.place) in paper_keys and row.belongs_to == season
+    ):
         for line in paper.lines:
             lines = costs.setdefault(Scorecard.stream_id(season, paper.unit), {})
             lines.setdefault(line.criterion, []).append(line)
@@ -473,18 +479,18 @@ def _event(
             )
             return PartyRating.stream_id(season, f"gia-dinh-{unit}"), rating
         case FindShortcoming(unit=unit, shortcoming=kind):
-            found = ShortcomingFound(code="gia-dinh", kind=kind, document=SUPPOSED_PAPER)
-            return Conduct.stream_id(season, unit), found
+            shortcoming = ShortcomingFound(code="gia-dinh", kind=kind, document=SUPPOSED_PAPER)
+            return Conduct.stream_id(season, unit), shortcoming
         case WithdrawReprimand() | DeductReprimand():
             return "", None
 
 
-def _unit(unit: str, was: _Case, would: _Case) -> UnitSupposed:
-    shift = shift_of(unit, was.allotment, would.allotment)
-    changed = shift.before != shift.after or was.own != would.own
+def _compare_unit(unit: str, actual: _Case, forecast: _Case) -> UnitSupposed:
+    shift = shift_of(unit, actual.allotment, forecast.allotment)
+    is_changed = shift.before != shift.after or actual.own != forecast.own
     return UnitSupposed(
-        unit=unit, before=was.outcome, after=would.outcome, changed=changed, shift=shift,
-        states=StatePair(unit, was.state, would.state),
+        unit=unit, before=actual.outcome, after=forecast.outcome, changed=is_changed, shift=shift,
+        states=StatePair(unit, actual.state, forecast.state),
     )  # fmt: skip
 
 
@@ -505,33 +511,33 @@ def _outcomes(
         ).id
     )
 
-    def graded(facts: Facts) -> Facts:
+    def drop_foreign_grade(facts: Facts) -> Facts:
         """Drop a grade that was decided under another regulation."""
         return facts if is_adopted else facts._replace(grade=None)
 
     def case(
-        one: MemberResult,
-        has: Allotment,
+        member: MemberResult,
+        share: Allotment,
         state: AwardState,
         row: Standing | None = None,
         full: Placing | None = None,
     ) -> _Case:
-        facts, grade = graded(one.facts), row.grade if row else None
+        facts, grade = drop_foreign_grade(member.facts), row.grade if row else None
         if rules.grades and grade is None:
             grade = grade_of_unit(grade_of(facts, rules), facts, rules)
         verdicts = [*assess_each(facts, rules, rules.requestable)]
         outcome = Case(
-            figure=one.score.figure,
-            layer=one.score.layer,
-            lacking=one.score.lacking,
+            figure=member.score.figure,
+            layer=member.score.layer,
+            lacking=member.score.lacking,
             regulation=rules.id,
             regulation_status=status,
-            verdicts=verdict_views(verdicts, rules, full, one.unit),
+            verdicts=verdict_views(verdicts, rules, full, member.unit),
             grade=grade,
             place=row.place if row else None,
         )
-        own = verdict_views(verdicts, rules, None, one.unit)
-        return _Case(outcome, has, (outcome.layer, own, grade), state)
+        own_verdicts = verdict_views(verdicts, rules, None, member.unit)
+        return _Case(outcome, share, (outcome.layer, own_verdicts, grade), state)
 
     cases, clusters, ceilings = {}, {}, {**given_ceilings}
     day = reckoning.state(Season, season, undated=True).within(reckoning.valid_on or date.max)
@@ -542,17 +548,19 @@ def _outcomes(
         result = result_of(season, cluster, members, rules, histories)
         if cluster not in ceilings:
             ceilings[cluster] = result.as_asked.ceilings
-        capped = replace(result, ceilings=ceilings[cluster])
-        placing, full = capped.placing, result.placing if result.is_placed else None
+        capped_result = replace(result, ceilings=ceilings[cluster])
+        placing, full = capped_result.placing, result.placing if result.is_placed else None
         names = member_names(reckoning, members, day)
-        grants = grants_of(one.award for one in result.units.values())
+        grants = grants_of(member.award for member in result.units.values())
         rows = ranked(members, result.scores, names, rules, placing, grants)
         clusters[cluster] = rows, places_of_awards(placing, rules)
         for row in (row for row in rows if not row.left_on):
-            has = allotment(placing, row.unit)
-            state = award_state(capped, row.unit)
-            cases[row.unit] = case(result.units[row.unit], has, state, row, full)
+            share = allotment(placing, row.unit)
+            state = award_state(capped_result, row.unit)
+            cases[row.unit] = case(result.units[row.unit], share, state, row, full)
     others = own_results(reckoning, season, (unit for unit in units if unit not in cases), rules)
-    for unit, one in others.items():
-        cases[unit] = case(one, Allotment(total=one.score.figure), state_outside_clusters(one))
+    for unit, member in others.items():
+        cases[unit] = case(
+            member, Allotment(total=member.score.figure), state_outside_clusters(member)
+        )
     return _Outcomes(cases, clusters, ceilings)
