@@ -125,8 +125,8 @@ class Organisation(State):
 
     def exists(self, on: date) -> bool:
         """Return whether the organisation exists on the date `on`."""
-        begun = self.from_day is not None and self.from_day <= on
-        return begun and (self.to_day is None or on <= self.to_day)
+        has_begun = self.from_day is not None and self.from_day <= on
+        return has_begun and (self.to_day is None or on <= self.to_day)
 
     def dissolve(
         self,
@@ -198,12 +198,12 @@ class Organisation(State):
         """
         self._there()
         faults = Faults(self.clause)
-        there = self.exists(from_day)
+        exists = self.exists(from_day)
         with faults.at():
             must_be_others(self.code(1), shares, under=self.clause, field="transfers")
         with faults.at():
             must_be_there(
-                self.names.last, from_day, there=there, under=self.clause, field="transfers"
+                self.names.last, from_day, there=exists, under=self.clause, field="transfers"
             )
         faults.refuse()
         return self.inherited(
@@ -258,11 +258,11 @@ class Organisation(State):
             )
         return self.from_day
 
-    def _over(self, where: str) -> Refused:
-        """Build the error that says the organisation is dissolved, for the input field `where`."""
+    def _over(self, field_name: str) -> Refused:
+        """Build the error that says the organisation is dissolved, pointing at an input field."""
         last = viet_day(self.to_day) if self.to_day else ""
         says = f"{self.noun} {self.names.last} đã kết thúc hoạt động sau ngày {last}"
-        return Refused(says, under=self.clause, field=where)
+        return Refused(says, under=self.clause, field=field_name)
 
     # The fold
 

@@ -151,16 +151,18 @@ _FATES: dict[Fate, str] = {
 }
 
 
-def fate_of(document: DocumentRef, known: Iterable[Noted], season: str) -> Noted | None:
+def fate_of(document: DocumentRef, entries: Iterable[Noted], season: str) -> Noted | None:
     """Return the register entry that recalled or replaced a document, or None if it is in force.
 
     Document numbers restart every year. So unless both references state a year, an entry matches
     only if it is in the register of `season`.
     """
-    for noted in known:
-        is_near = (states_year(document) and states_year(noted.document)) or noted.season == season
-        if is_near and noted.fate != "CORRECTED" and same_paper(noted.document, document):
-            return noted
+    for entry in entries:
+        is_comparable = (
+            states_year(document) and states_year(entry.document)
+        ) or entry.season == season
+        if is_comparable and entry.fate != "CORRECTED" and same_paper(entry.document, document):
+            return entry
     return None
 
 
@@ -174,48 +176,56 @@ def number_of(document: DocumentRef) -> str:
     return _identity(document).number
 
 
-def same_numbered(one: DocumentRef, other: DocumentRef) -> bool:
+def same_numbered(first: DocumentRef, second: DocumentRef) -> bool:
     """Return whether two references have the same, non-empty number and mean the same document."""
-    return number_of(one) == number_of(other) != "" and same_paper(one, other)
+    return number_of(first) == number_of(second) != "" and same_paper(first, second)
 
 
-def is_one_paper(one: DocumentRef | None, other: DocumentRef | None) -> bool:
+def is_one_paper(first: DocumentRef | None, second: DocumentRef | None) -> bool:
     """Return whether two references have the same issuer, number, symbol and year.
 
     Their days may differ, as those of a document and its corrected copy do.
     """
-    if not (one and other):
+    if not (first and second):
         return False
-    days = (paper.date or printed_day(paper.printed) for paper in (one, other))
+    days = (paper.date or printed_day(paper.printed) for paper in (first, second))
     years = {day.year for day in days if day}
-    return len(years) <= 1 and same_numbered(_undated(one), _undated(other))
+    return len(years) <= 1 and same_numbered(_without_date(first), _without_date(second))
 
 
-def _undated(paper: DocumentRef) -> DocumentRef:
+def _without_date(paper: DocumentRef) -> DocumentRef:
     return paper.model_copy(update={"date": None, "printed": PRINTED_DAY.sub("", paper.printed)})
 
 
-def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
+def same_paper(first: DocumentRef, second: DocumentRef) -> bool:
     """Return whether two references, which may be incomplete, mean the same document.
 
     They do if issuer, number, symbol and year agree. With less information, the number and symbol
     or the title must match, and the dates and issuers must not conflict. A shortened issuer, such
     as «UBND quận», matches a longer name that contains it.
     """
-    mine = _identity(one)
-    its = _identity(other)
-    key = one.key()
-    also = other.key()
-    if key and also and (key[1:] != also[1:] or mine.issuer == its.issuer):
-        return key[1:] == also[1:]
-    short, long = sorted((mine.issuer, its.issuer), key=len)
-    same_day = all(len({*both} - {None}) <= 1 for both in zip(mine.when, its.when, strict=True))
+    first_id = _identity(first)
+    second_id = _identity(second)
+    first_key = first.key()
+    second_key = second.key()
+    if (
+        first_key
+        and second_key
+        and (first_key[1:] != second_key[1:] or first_id.issuer == second_id.issuer)
+    ):
+        return first_key[1:] == second_key[1:]
+    short, long = sorted((first_id.issuer, second_id.issuer), key=len)
+    same_day = all(
+        len({*pair} - {None}) <= 1 for pair in zip(first_id.when, second_id.when, strict=True)
+    )
     if not (same_day and f" {short}" in f" {long}"):
         return False
-    same_title = one.printed.casefold() == other.printed.casefold()
-    if not (mine.number and its.number):  # documents can share a title until they are numbered
-        return same_title and len({one.sha256, other.sha256} - {None}) <= 1
-    return same_title or mine.number == its.number
+    same_title = first.printed.casefold() == second.printed.casefold()
+    if not (
+        first_id.number and second_id.number
+    ):  # documents can share a title until they are numbered
+        return same_title and len({first.sha256, second.sha256} - {None}) <= 1
+    return same_title or first_id.number == second_id.number
 
 
 def paper_marks(document: DocumentRef) -> set[object]:
@@ -264,9 +274,9 @@ _LONG_NAMES = re.compile(
 @lru_cache(maxsize=4096)  # lists compare each document with all others
 def _identity(document: DocumentRef) -> _Identity:
     title = _SPACED.sub(r"\1", document.printed)
-    read = printed_number(title)
-    number = document.number or read.get("number")
-    symbol = document.symbol or read.get("symbol")
+    title_parts = printed_number(title)
+    number = document.number or title_parts.get("number")
+    symbol = document.symbol or title_parts.get("symbol")
     bare = PRINTED_DAY.sub("", PRINTED_SUBJECT.sub("", title))
     place, year = _AFTER_SYMBOL.findall(bare.partition(symbol)[2] if symbol else "")[0]
     issuer = document.issuer or bare.partition(" của ")[2] or place
@@ -351,10 +361,14 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         faults = Faults()
         with faults.at():
             self._in_force(document)
-        by = faults.basis(letter, f"đính chính văn bản phải dẫn công văn ({RULE})", field="letter")
+        cited_letter = faults.basis(
+            letter, f"đính chính văn bản phải dẫn công văn ({RULE})", field="letter"
+        )
         faults.basis(reason, _BECAUSE, field="reason")
         faults.refuse()
-        return DocumentCorrected(document=document, letter=by, units=tuple(units), reason=reason)
+        return DocumentCorrected(
+            document=document, letter=cited_letter, units=tuple(units), reason=reason
+        )
 
     def recall(
         self,
@@ -368,29 +382,37 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         faults = Faults()
         with faults.at():
             self._in_force(document)
-        by = faults.basis(
+        cited_recall = faults.basis(
             recall, f"thu hồi văn bản phải dẫn văn bản thu hồi ({RULE})", field="recall"
         )
         faults.basis(reason, _BECAUSE, field="reason")
         faults.refuse()
-        return DocumentRecalled(document=document, recall=by, units=tuple(units), reason=reason)
+        return DocumentRecalled(
+            document=document, recall=cited_recall, units=tuple(units), reason=reason
+        )
 
     def _in_force(self, document: DocumentRef, *, field: str = "document") -> None:
-        if noted := fate_of(document, self.noted, self.code(1)):
-            what = "được thay thế" if noted.fate == "REPLACED" else "bị thu hồi"
+        if entry := fate_of(document, self.noted, self.code(1)):
+            fate = "được thay thế" if entry.fate == "REPLACED" else "bị thu hồi"
             raise Refused(
-                f"{document.printed} đã {what} tại sự kiện số {noted.position}", field=field
+                f"{document.printed} đã {fate} tại sự kiện số {entry.position}", field=field
             )
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Apply one event and return the new state."""
-        at = recorded.position, self.code(1)
+        origin = recorded.position, self.code(1)
         match recorded.facts:
-            case DocumentReplaced(document=document, replacement=by):
-                return replace(self, noted=(*self.noted, Noted(document, "REPLACED", by, *at)))
-            case DocumentCorrected(document=document, letter=by):
-                return replace(self, noted=(*self.noted, Noted(document, "CORRECTED", by, *at)))
-            case DocumentRecalled(document=document, recall=by):
-                return replace(self, noted=(*self.noted, Noted(document, "RECALLED", by, *at)))
+            case DocumentReplaced(document=document, replacement=cause):
+                return replace(
+                    self, noted=(*self.noted, Noted(document, "REPLACED", cause, *origin))
+                )
+            case DocumentCorrected(document=document, letter=cause):
+                return replace(
+                    self, noted=(*self.noted, Noted(document, "CORRECTED", cause, *origin))
+                )
+            case DocumentRecalled(document=document, recall=cause):
+                return replace(
+                    self, noted=(*self.noted, Noted(document, "RECALLED", cause, *origin))
+                )
             case _:
                 return self

@@ -42,7 +42,7 @@ LastDay = Annotated[
 _Acting = Annotated[Literal[True] | None, Called("Khóa ghi sổ")]
 
 
-def _called(number: int, acting: _Acting) -> str:
+def _pass_label(number: int, acting: _Acting) -> str:
     return phrase(
         "khóa ghi sổ số {number}" if acting else "khóa đọc số liệu số {number}", number=number
     )
@@ -69,7 +69,7 @@ class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa cho 
             "Người vận hành cấp {name}, dùng đến hết ngày {until}"
             if self.by_operator
             else "Cấp {name}, dùng đến hết ngày {until}",
-            name=_called(self.number, self.acting),
+            name=_pass_label(self.number, self.acting),
             until=self.until,
         )
 
@@ -86,7 +86,7 @@ class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khó
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return phrase("Thu hồi {pass_name}", pass_name=_called(self.number, self.acting))
+        return phrase("Thu hồi {pass_name}", pass_name=_pass_label(self.number, self.acting))
 
 
 @dataclass(frozen=True, kw_only=True)

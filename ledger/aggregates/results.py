@@ -67,19 +67,19 @@ class ResultYear(NamedTuple):
     is_school: bool = False
 
     @classmethod
-    def read(cls, written: str) -> ResultYear:
+    def read(cls, text: str) -> ResultYear:
         """Parse a calendar or school year. Raises Refused for other text, or for a longer period.
 
         >>> ResultYear.read("Năm học 2024 – 2025").label, ResultYear.read("2023").ends_on.month
         ('2024-2025', 12)
         """
-        found = _YEAR.fullmatch(" ".join(fold_marks(written).split()))
-        if found is None:
+        match = _YEAR.fullmatch(" ".join(fold_marks(text).split()))
+        if match is None:
             raise Refused("năm phải ghi như 2023, hoặc 2022-2023 nếu là năm học", field="year")
-        if found[2] and int(found[2]) != int(found[1]) + 1:
-            says = f"{written} không phải một năm; sổ không ghi khen thưởng theo giai đoạn"
+        if match[2] and int(match[2]) != int(match[1]) + 1:
+            says = f"{text} không phải một năm; sổ không ghi khen thưởng theo giai đoạn"
             raise Refused(says, field="year")
-        return cls(int(found[1]), is_school=bool(found[2]))
+        return cls(int(match[1]), is_school=bool(match[2]))
 
     @property
     def label(self) -> str:
@@ -97,9 +97,11 @@ class ResultYear(NamedTuple):
         return date(self.first + 1, 8, 31) if self.is_school else date(self.first, 12, 31)
 
 
-def same_name(one: str | None, other: str | None) -> bool:
+def same_name(first: str | None, second: str | None) -> bool:
     """Return whether two names of results are equal, ignoring diacritics, case and punctuation."""
-    return re.findall(r"\w+", fold_marks(one or "")) == re.findall(r"\w+", fold_marks(other or ""))
+    return re.findall(r"\w+", fold_marks(first or "")) == re.findall(
+        r"\w+", fold_marks(second or "")
+    )
 
 
 class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tích theo văn bản"):
@@ -173,7 +175,7 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
 
     def _of(self, year: ResultYear, kind: ResultKind) -> list[ResultRecorded]:
         """Return a year's results of one kind that are not cancelled."""
-        valid = (one.facts for one in self.kept if not one.cancelled)
+        valid = (entry.facts for entry in self.kept if not entry.cancelled)
         return [facts for facts in valid if (facts.year, facts.kind) == (year.label, kind)]
 
     def has(self, year: ResultYear, kind: ResultKind, name: str | None) -> bool:
@@ -200,8 +202,8 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
         faults.check(year.starts_on <= on, f"năm {year.label} chưa bắt đầu", field="year")
         if kind == "NOTHING":
             faults.check(not name, "không được khen thưởng thì để trống kết quả", field="name")
-            awarded = self._of(year, "AWARD")
-            faults.check(not awarded, f"năm {year.label} đơn vị đã có khen thưởng", field="kind")
+            awards = self._of(year, "AWARD")
+            faults.check(not awards, f"năm {year.label} đơn vị đã có khen thưởng", field="kind")
         else:
             faults.given(name, "phải ghi kết quả", field="name")
             faults.paper(document, "ghi thành tích")
@@ -232,18 +234,18 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
 
         Raises Refused if there is no such result, it is already cancelled, or no document is cited.
         """
-        meant = next((one for one in self.kept if one.position == result), None)
-        if meant is None:
+        target = next((entry for entry in self.kept if entry.position == result), None)
+        if target is None:
             raise Refused(f"sự kiện số {result} không ghi thành tích nào", field="result")
         faults = Faults()
-        faults.check(not meant.cancelled, "thành tích này đã bị hủy", field="result")
+        faults.check(not target.cancelled, "thành tích này đã bị hủy", field="result")
         paper = faults.paper(document, "hủy thành tích")
         faults.refuse()
         return ResultCancelled(
             result=result,
             unit=self.code(1),
-            year=meant.facts.year,
-            name=meant.facts.name or RESULT_KINDS[meant.facts.kind],
+            year=target.facts.year,
+            name=target.facts.name or RESULT_KINDS[target.facts.kind],
             document=paper,
             reason=reason,
         )
@@ -254,8 +256,11 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
             case ResultRecorded() as e:
                 return replace(self, kept=(*self.kept, KeptResult(e, recorded.position)))
             case ResultCancelled(result=result):
-                at = recorded.position
-                kept = (k._replace(cancelled=at) if k.position == result else k for k in self.kept)
-                return replace(self, kept=tuple(kept))
+                position = recorded.position
+                entries = (
+                    entry._replace(cancelled=position) if entry.position == result else entry
+                    for entry in self.kept
+                )
+                return replace(self, kept=tuple(entries))
             case _:
                 return self

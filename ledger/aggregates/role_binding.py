@@ -192,8 +192,8 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
 
         Raises Refused if the person does not hold the role on that date, or it already ends then.
         """
-        held = Held(body, role)
-        if not (held in self.held(to_day) if at_once else self.bindings.running(held, to_day)):
+        post = Held(body, role)
+        if not (post in self.held(to_day) if at_once else self.bindings.running(post, to_day)):
             says = both(
                 f"ngày {viet_day(to_day)} người này không đang giữ vai trò {role.viet} của {body}",
                 f"On {to_day} this person has no role {role.value} of {body} that could be ended.",
@@ -208,14 +208,14 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
         """Apply one event and return the new state."""
         match recorded.facts:
             case RoleGranted() as e:
-                held = Held(e.body, e.role)
-                return replace(self, bindings=self.bindings.bound(held, e.from_day, e.to_day))
+                post = Held(e.body, e.role)
+                return replace(self, bindings=self.bindings.bound(post, e.from_day, e.to_day))
             case RoleEnded(at_once=True) as e:
-                held = Held(e.body, e.role)
-                bindings = self.bindings.cut_before(held, e.to_day)
-                return replace(self, bindings=bindings, ended_at_once=self.ended_at_once | {held})
+                post = Held(e.body, e.role)
+                bindings = self.bindings.cut_before(post, e.to_day)
+                return replace(self, bindings=bindings, ended_at_once=self.ended_at_once | {post})
             case RoleEnded() as e:
-                held = Held(e.body, e.role)
-                return replace(self, bindings=self.bindings.cut(held, e.to_day))
+                post = Held(e.body, e.role)
+                return replace(self, bindings=self.bindings.cut(post, e.to_day))
             case _:
                 return self

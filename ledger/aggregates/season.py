@@ -86,7 +86,7 @@ class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua")
         )
 
 
-def _named(regulation: str, title: str | None) -> str:
+def _name_regulation(regulation: str, title: str | None) -> str:
     """Return how Vietnamese messages refer to a regulation: by title, or else by code."""
     return f"«{title}»" if title else f"quy định {regulation}"
 
@@ -116,11 +116,12 @@ class RegulationAdopted(
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
         return (
-            f"Áp dụng {_named(self.regulation, self.title)} từ ngày {viet_day(self.from_day)}"
-            f"{as_per(self.document)} (mã kiểm SHA-256 {self.digest[:12]}…){self._out_of_date()}"
+            f"Áp dụng {_name_regulation(self.regulation, self.title)} "
+            f"từ ngày {viet_day(self.from_day)}"
+            f"{as_per(self.document)} (mã kiểm SHA-256 {self.digest[:12]}…){self._expiry_warning()}"
         )
 
-    def _out_of_date(self) -> str:
+    def _expiry_warning(self) -> str:
         """Return a warning if the regulation expires before the season ends, else ""."""
         if self.served_until is None:
             return ""
@@ -205,8 +206,8 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
 
         For a date before any regulation applies, return the earliest regulation.
         """
-        begun = [r for r in self.regulations if r.from_day <= on]
-        return next(iter(reversed(begun)), next(iter(self.regulations), None))
+        in_effect = [r for r in self.regulations if r.from_day <= on]
+        return next(iter(reversed(in_effect)), next(iter(self.regulations), None))
 
     def outside(self, on: date) -> str:
         """Say in Vietnamese that a date lies outside the season, and which days the season has."""
@@ -273,8 +274,9 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         last = self._open()
         if valid_from and from_day < valid_from:
             raise Refused(
-                f"{_named(regulation, title)} dùng từ ngày {viet_day(valid_from)}; ngày áp dụng "
-                f"{viet_day(from_day)} ở trước đó, hãy chọn ngày từ {viet_day(valid_from)}",
+                f"{_name_regulation(regulation, title)} dùng từ ngày {viet_day(valid_from)}; "
+                f"ngày áp dụng {viet_day(from_day)} ở trước đó, "
+                f"hãy chọn ngày từ {viet_day(valid_from)}",
                 field="from_day",
             )
         if from_day > last:
@@ -282,25 +284,26 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
                 f"ngày áp dụng {viet_day(from_day)} ở sau ngày cuối năm thi đua {viet_day(last)}",
                 field="from_day",
             )
-        if same := next((r for r in self.regulations if r.from_day == from_day), None):
+        if clash := next((r for r in self.regulations if r.from_day == from_day), None):
             raise Refused(
                 f"từ ngày {viet_day(from_day)} năm thi đua đã áp dụng "
-                f"{_named(same.regulation, same.title)}",
+                f"{_name_regulation(clash.regulation, clash.title)}",
                 field="from_day",
             )
         standing = self.regulation(from_day)
         if standing and (standing.regulation, standing.digest) == (regulation, digest):
             raise Refused(
-                f"năm thi đua đang áp dụng {_named(regulation, title)}", field="regulation"
+                f"năm thi đua đang áp dụng {_name_regulation(regulation, title)}",
+                field="regulation",
             )
-        late = ended if ended and ended.last_day < last else None
+        early_expiry = ended if ended and ended.last_day < last else None
         return RegulationAdopted(
             regulation=regulation,
             digest=digest,
             from_day=from_day,
             document=document,
-            served_until=late.last_day if late else None,
-            instead=late.instead if late else None,
+            served_until=early_expiry.last_day if early_expiry else None,
+            instead=early_expiry.instead if early_expiry else None,
             title=title,
         )
 
@@ -371,8 +374,8 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
                     council=e.council,
                 )
             case RegulationAdopted() as e:
-                adopted = Adopted(e.from_day, e.regulation, e.digest, e.title)
-                return replace(self, regulations=tuple(sorted((*self.regulations, adopted))))
+                adoption = Adopted(e.from_day, e.regulation, e.digest, e.title)
+                return replace(self, regulations=tuple(sorted((*self.regulations, adoption))))
             case SeasonClosed():
                 return replace(self, closed=True)
             case NameCorrected() as e if self.name:

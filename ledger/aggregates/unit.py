@@ -236,10 +236,11 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
     def must_be_succeeded_by(self, successor: str) -> None:
         """Raise Refused unless a dissolution or division names `successor` as a successor."""
         if successor not in self.successors:
-            known = ", ".join(self.successors) or "chưa ghi đơn vị nào"
+            successors = ", ".join(self.successors) or "chưa ghi đơn vị nào"
             raise Refused(
                 f"đơn vị {successor} không phải là đơn vị kế thừa của {self.code(1)}; "
-                f"đơn vị kế thừa đã ghi nhận: {known}; ghi nhận việc sáp nhập, chia tách trước",
+                f"đơn vị kế thừa đã ghi nhận: {successors}; "
+                "ghi nhận việc sáp nhập, chia tách trước",
                 under=MEMBERS,
                 field="successor",
             )

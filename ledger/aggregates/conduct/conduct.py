@@ -483,7 +483,7 @@ class Conduct(
     def record_deep_review(
         self,
         code: str,
-        subject: Reviewed,
+        reviewed: Reviewed,
         *,
         as_of: date,
         document: DocumentRef | None,
@@ -503,7 +503,7 @@ class Conduct(
         faults.refuse()
         return DeepReviewRecorded(
             code=code,
-            reviewed=subject,
+            reviewed=reviewed,
             person=person,
             as_of=as_of,
             document=basis,

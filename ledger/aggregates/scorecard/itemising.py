@@ -51,7 +51,7 @@ class Itemising(Computing):
 
     def planned(  # noqa: C901 — one pass over the figures
         self,
-        stated: Sequence[StatedFigure],
+        stated_figures: Sequence[StatedFigure],
         layer: Layer,
         *,
         alongside: Collection[str] = (),
@@ -67,7 +67,7 @@ class Itemising(Computing):
         gives all the lines of a group, the group becomes their sum.
 
         Args:
-            stated: The command's figures, each for a different code.
+            stated_figures: The command's figures, each for a different code.
             layer: The layer that has the scorecard's current points.
             alongside: Groups that the same document states in another event.
             as_given: Omit no figure, and derive no group's figure from its lines.
@@ -81,48 +81,56 @@ class Itemising(Computing):
             Refused: A change lacks the answer `itemises`, or takes a group out of its range.
         """
         faults = Faults()
-        known = self.figures(layer)
+        current = self.figures(layer)
         plan: list[PlannedFigure] = []
-        answers = {figure.criterion: figure.itemises for figure in stated}
-        named = {*answers, *alongside}
-        moved_by: dict[str, int] = {}
-        summed = {} if as_given else self._given_in_full(stated, named, layer)
+        answers = {figure.criterion: figure.itemises for figure in stated_figures}
+        stated_codes = {*answers, *alongside}
+        changed_by: dict[str, int] = {}
+        summed_groups = (
+            {} if as_given else self._fully_stated_groups(stated_figures, stated_codes, layer)
+        )
         may_omit = since is not None or not (as_given or replays)
-        codes = [*enumerate(answers), *((n, group) for group, n in summed.items())]
+        codes = [*enumerate(answers), *((index, group) for group, index in summed_groups.items())]
         if since or skips_groups:
-            codes = [(n, code) for n, code in codes if (code in self.groups) != skips_groups]
-        for n, code in sorted(codes, key=lambda pair: inner_first(self.groups, pair[1])):
-            points: Decimal | None = stated[n].points
-            if code in summed:
-                points = self.group_figure(code, {**known, rest_of(code): NOTHING})
-            before = self.group_figure(code, known) if code in self.groups else known.get(code)
-            is_moved = code in moved_by or (since and since.figure(code, layer) != before)
+            codes = [
+                (index, code) for index, code in codes if (code in self.groups) != skips_groups
+            ]
+        for index, code in sorted(codes, key=lambda pair: inner_first(self.groups, pair[1])):
+            points: Decimal | None = stated_figures[index].points
+            if code in summed_groups:
+                points = self.group_figure(code, {**current, rest_of(code): NOTHING})
+            before = self.group_figure(code, current) if code in self.groups else current.get(code)
+            is_moved = code in changed_by or (since and since.figure(code, layer) != before)
             if points is None or (points == before and is_moved and may_omit):
                 continue
             outer = above(self.groups, code)
-            inherited = (answers[c] for c in (code, *outer) if answers.get(c) is not None)
-            itemises = next(inherited, None) if outer else None
-            asked = [g for g in self.unitemised(code, layer) if g not in {*named, *summed}]
-            kept = {group: self.group_figure(group, known) for group in asked}
-            plan.append(PlannedFigure(n, code, points, itemises=itemises))
-            known |= self.as_line(code, points, known)
+            outer_answers = (answers[c] for c in (code, *outer) if answers.get(c) is not None)
+            itemises = next(outer_answers, None) if outer else None
+            open_groups = [
+                group
+                for group in self.unitemised(code, layer)
+                if group not in {*stated_codes, *summed_groups}
+            ]
+            figures_before = {group: self.group_figure(group, current) for group in open_groups}
+            plan.append(PlannedFigure(index, code, points, itemises=itemises))
+            current |= self.as_line(code, points, current)
             if points == before:
                 continue
-            moved_by |= dict.fromkeys(outer, n)
-            if asked and not replays:
+            changed_by |= dict.fromkeys(outer, index)
+            if open_groups and not replays:
                 faults.check(
-                    itemises is not None, self._question(code, asked[0], layer), under=REVIEW,
-                    path=("lines", n, "itemises") if is_list else ("itemises",),
+                    itemises is not None, self._question(code, open_groups[0], layer), under=REVIEW,
+                    path=("lines", index, "itemises") if is_list else ("itemises",),
                 )  # fmt: skip
-            for group, figure in kept.items() if itemises else ():
-                if figure is not None and figure != self.group_figure(group, known):
-                    plan.append(PlannedFigure(n, group, figure, restates=code))
-                    known |= self.as_line(group, figure, known)
+            for group, figure in figures_before.items() if itemises else ():
+                if figure is not None and figure != self.group_figure(group, current):
+                    plan.append(PlannedFigure(index, group, figure, restates=code))
+                    current |= self.as_line(group, figure, current)
         faults.refuse()
-        for group, n in () if replays else moved_by.items():
-            if group not in {TOTAL_LINE, *named, *summed}:
+        for group, index in () if replays else changed_by.items():
+            if group not in {TOTAL_LINE, *stated_codes, *summed_groups}:
                 self._check_range(
-                    faults, group, known, self.figure(group, layer), n if is_list else None
+                    faults, group, current, self.figure(group, layer), index if is_list else None
                 )
         faults.refuse()
         return plan
@@ -145,17 +153,17 @@ class Itemising(Computing):
                     under=SCALE,
                 )
 
-    def _given_in_full(
-        self, stated: Sequence[StatedFigure], named: Collection[str], layer: Layer
+    def _fully_stated_groups(
+        self, figures: Sequence[StatedFigure], stated_codes: Collection[str], layer: Layer
     ) -> dict[str, int]:
         """Return the groups with a rest whose lines are all stated, each with one line's index."""
         groups = {}
-        for n, (code, _, itemises) in enumerate(stated):
+        for index, (code, _, itemises) in enumerate(figures):
             for group in self.unitemised(code, layer) if itemises is None else ():
-                inner = (f.criterion for f in stated if group in above(self.groups, f.criterion))
-                given = {leaf for c in inner for leaf in self.groups.get(c, (c,))}
-                if group not in named and given >= {*self.groups[group]}:
-                    groups[group] = n
+                inner = (f.criterion for f in figures if group in above(self.groups, f.criterion))
+                stated_leaves = {leaf for c in inner for leaf in self.groups.get(c, (c,))}
+                if group not in stated_codes and stated_leaves >= {*self.groups[group]}:
+                    groups[group] = index
         return groups
 
     def _question(self, code: str, group: str, layer: Layer) -> str:
@@ -168,11 +176,11 @@ class Itemising(Computing):
         )
 
     def _check_range(
-        self, faults: Faults, group: str, known: Lines, before: Decimal | None, line: int | None
+        self, faults: Faults, group: str, points: Lines, before: Decimal | None, line: int | None
     ) -> None:
         """Add an error if the changes below a group have taken it out of its range."""
         low, high = self.span_of(group)
-        after = self.group_figure(group, known)
+        after = self.group_figure(group, points)
         faults.check(
             after is None or after == before or low <= after <= high,
             both(

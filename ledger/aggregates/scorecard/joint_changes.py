@@ -38,19 +38,19 @@ def head_alone(events: Iterable[AnyRecorded]) -> HeadAlone:
     joined_by: list[AnyRecorded] = []
     for recorded in sorted(events, key=lambda r: r.position):
         match recorded.facts:
-            case CriterionAdjusted(meeting=None, restates=None) | ReprimandApplied() as moved:
+            case CriterionAdjusted(meeting=None, restates=None) | ReprimandApplied() as facts:
                 # The head's own claim that a meeting decided still needs the deputy's confirmation.
-                if moved.by_meeting and recorded.by.role != "HEAD":
+                if facts.by_meeting and recorded.by.role != "HEAD":
                     continue
-                if recorded.author.role == "HEAD" and not moved.with_deputy:
+                if recorded.author.role == "HEAD" and not facts.with_deputy:
                     alone.append(recorded)
                     waiting[recorded.position] = recorded
                     joined_by.clear()
                 continue
             case ReviewCompleted(with_deputy=True):
                 waiting.clear()
-            case ChangesConfirmed() as confirmed:
-                for change in confirmed.changes:
+            case ChangesConfirmed() as confirmation:
+                for change in confirmation.changes:
                     waiting.pop(change.position, None)
             case _:
                 continue

@@ -33,14 +33,14 @@ class LineMovement(NamedTuple):
     computed: Computed | None = None
 
 
-def lines_set(facts: Event, settled: Container[str] = ()) -> Sequence[LineMovement]:
+def lines_set(facts: Event, agreed_codes: Container[str] = ()) -> Sequence[LineMovement]:
     """Return the event's change of points for each criterion, or nothing if it sets no points.
 
-    `settled` holds the criteria whose points the cluster's meeting has set. A reprimand or its
+    `agreed_codes` holds the criteria whose points the cluster's meeting has set. A reprimand or its
     reversal changes the AGREED layer for those criteria, and the REVIEW layer for the others.
     """
-    read = _LINES_SET.get(type(facts))
-    return read(facts, settled) if read else ()
+    reader = _LINES_SET.get(type(facts))
+    return reader(facts, agreed_codes) if reader else ()
 
 
 def with_restatements(facts: Event) -> list[tuple[LineMovement, str | None]]:
@@ -61,9 +61,9 @@ def starts_from(facts: Event, other: Event) -> bool:
 
 def sets_same_criterion(facts: Event, other: Event) -> bool:
     """Return whether two events both set a criterion, directly or by a figure for its group."""
-    lines = {line.criterion for line in lines_set(other)} | covered(other)
-    own = {line.criterion for line in lines_set(facts)} | covered(facts)
-    return bool(lines & own)
+    other_codes = {line.criterion for line in lines_set(other)} | covered(other)
+    codes = {line.criterion for line in lines_set(facts)} | covered(facts)
+    return bool(other_codes & codes)
 
 
 def covered(facts: Event) -> set[str]:
@@ -98,7 +98,9 @@ def moves_by_amount(facts: Event) -> bool:
 def lowers_points(facts: Event) -> bool:
     """Return whether an event sets points, and only to less than they were."""
     lines = lines_set(facts)
-    return bool(lines) and all(n.before is not None and n.after < n.before for n in lines)
+    return bool(lines) and all(
+        line.before is not None and line.after < line.before for line in lines
+    )
 
 
 def is_early(facts: Event) -> bool:
@@ -112,38 +114,49 @@ def is_set_after(card: Scorecard, criterion: str, event: AnyRecorded) -> bool:
     return any(line.criterion == criterion for line in later)
 
 
-def _changed(e: CriterionAdjusted | LineRecomputed, _: Container[str]) -> Sequence[LineMovement]:
-    return (LineMovement(e.layer, e.criterion, e.before, e.after, e.computed),)
-
-
-def _scored(e: CriterionScored, _: Container[str]) -> Sequence[LineMovement]:
-    return (LineMovement("REVIEW", e.criterion, e.self_scored, e.after, e.computed),)
-
-
-def _sent(e: SelfScoreSubmitted, _: Container[str]) -> Sequence[LineMovement]:
-    return [LineMovement(e.layer, n.criterion, None, n.points, n.computed) for n in e.lines]
-
-
-def _reprimanded(
-    e: ReprimandApplied | ReprimandReversed, settled: Container[str]
+def _lines_of_change(
+    facts: CriterionAdjusted | LineRecomputed, _: Container[str]
 ) -> Sequence[LineMovement]:
-    is_agreed = e.criterion in settled or (e.covers and any(c in settled for c in e.covers))
+    return (LineMovement(facts.layer, facts.criterion, facts.before, facts.after, facts.computed),)
+
+
+def _lines_of_scoring(facts: CriterionScored, _: Container[str]) -> Sequence[LineMovement]:
+    return (
+        LineMovement("REVIEW", facts.criterion, facts.self_scored, facts.after, facts.computed),
+    )
+
+
+def _lines_of_self_score(facts: SelfScoreSubmitted, _: Container[str]) -> Sequence[LineMovement]:
+    return [
+        LineMovement(facts.layer, line.criterion, None, line.points, line.computed)
+        for line in facts.lines
+    ]
+
+
+def _lines_of_reprimand(
+    facts: ReprimandApplied | ReprimandReversed, agreed_codes: Container[str]
+) -> Sequence[LineMovement]:
+    is_agreed = facts.criterion in agreed_codes or (
+        facts.covers and any(c in agreed_codes for c in facts.covers)
+    )
     layer = "AGREED" if is_agreed else "REVIEW"
-    return (LineMovement(layer, e.criterion, e.before, e.after),)
+    return (LineMovement(layer, facts.criterion, facts.before, facts.after),)
 
 
-def _decided(e: CouncilScoreDetermined, _: Container[str]) -> Sequence[LineMovement]:
-    return [LineMovement("COUNCIL", n.criterion, n.before, n.after) for n in e.lines]
+def _lines_of_decision(facts: CouncilScoreDetermined, _: Container[str]) -> Sequence[LineMovement]:
+    return [
+        LineMovement("COUNCIL", line.criterion, line.before, line.after) for line in facts.lines
+    ]
 
 
 _LINES_SET: dict[type[Event], Callable[[Any, Container[str]], Sequence[LineMovement]]] = {
-    CriterionAdjusted: _changed,
-    LineRecomputed: _changed,
-    CriterionScored: _scored,
-    SelfScoreSubmitted: _sent,
-    ReprimandApplied: _reprimanded,
-    ReprimandReversed: _reprimanded,
-    CouncilScoreDetermined: _decided,
+    CriterionAdjusted: _lines_of_change,
+    LineRecomputed: _lines_of_change,
+    CriterionScored: _lines_of_scoring,
+    SelfScoreSubmitted: _lines_of_self_score,
+    ReprimandApplied: _lines_of_reprimand,
+    ReprimandReversed: _lines_of_reprimand,
+    CouncilScoreDetermined: _lines_of_decision,
 }
 """Keyed by event class for speed: a read model looks up every event of a scorecard here."""
 SETTING_TOPICS = tuple(kind.topic for kind in _LINES_SET)
@@ -161,30 +174,30 @@ def movements(
     it.
     """
     counting = {recorded.position for recorded in standing(history)}
-    idle = _idle(stream, history) if any(map(_recomputed, history)) else set()
-    settled: set[str] = set()
+    idle = _idle_recomputations(stream, history) if any(map(_is_recomputation, history)) else set()
+    agreed_codes: set[str] = set()
     for recorded in history:
-        moves = () if recorded.position in idle else lines_set(recorded.facts, settled)
+        moves = () if recorded.position in idle else lines_set(recorded.facts, agreed_codes)
         yield recorded, moves
         for move in moves:
             if move.layer == "AGREED" and recorded.position in counting:
-                settled.add(move.criterion)
+                agreed_codes.add(move.criterion)
 
 
-def _recomputed(recorded: AnyRecorded) -> bool:
+def _is_recomputation(recorded: AnyRecorded) -> bool:
     return type(recorded.facts) is LineRecomputed
 
 
-def _idle(stream: str, history: Sequence[AnyRecorded]) -> set[int]:
+def _idle_recomputations(stream: str, history: Sequence[AnyRecorded]) -> set[int]:
     """Return the positions of the recomputation events that have no effect on replay.
 
     This happens when, after an earlier event is voided, the formula may no longer update the
     points.
     """
-    found = set()
+    positions = set()
     card = Scorecard(stream=stream)
     for recorded in standing(history):
-        if _recomputed(recorded) and not card.takes(recorded.facts.criterion):
-            found.add(recorded.position)
+        if _is_recomputation(recorded) and not card.takes(recorded.facts.criterion):
+            positions.add(recorded.position)
         card = card.after(recorded)
-    return found
+    return positions

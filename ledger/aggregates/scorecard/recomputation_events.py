@@ -27,15 +27,18 @@ name_codes(RecomputedLayer, {"SELF": "tự chấm", "REVIEW": "rà soát"})
 MovedBy = Annotated[UnitCode, Called("Do kết quả của đơn vị")]
 
 
-def _because(position: int, unit: str | None) -> str:
+def _describe_cause(position: int, unit: str | None) -> str:
     return f"do sự kiện số {position}" + (f" của đơn vị {unit}" if unit else "")
 
 
-def _leading(how: Computed) -> str:
-    if how.leader is None:
+def _describe_leader(computation: Computed) -> str:
+    if computation.leader is None:
         return ""
-    target = f" trên chỉ tiêu {how.leader.target}" if how.leader.target else ""
-    return f", so với đơn vị dẫn đầu {how.leader.unit} đạt {how.leader.measured}{target}"
+    target = f" trên chỉ tiêu {computation.leader.target}" if computation.leader.target else ""
+    return (
+        f", so với đơn vị dẫn đầu {computation.leader.unit} "
+        f"đạt {computation.leader.measured}{target}"
+    )
 
 
 class LineRecomputed(
@@ -71,7 +74,7 @@ class LineRecomputed(
         return (
             f"Tính lại tiêu chí {self.criterion} của đơn vị {self.unit}: "
             f"từ {viet(self.before)} thành {viet(self.after)} điểm, "
-            f"{_because(self.because_of, self.moved_by)}{_leading(self.computed)}"
+            f"{_describe_cause(self.because_of, self.moved_by)}{_describe_leader(self.computed)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -105,7 +108,7 @@ class RecomputationFlagged(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         line = f"Tiêu chí {self.criterion} của đơn vị {self.unit}"
-        because = _because(self.because_of, self.moved_by)
+        because = _describe_cause(self.because_of, self.moved_by)
         if self.computed.points == self.standing:
             return (
                 f"{line} tính lại vẫn là {viet(self.standing)} điểm, {because}; "
@@ -113,7 +116,7 @@ class RecomputationFlagged(
             )
         return (
             f"{line} đã khóa ở {viet(self.standing)} điểm, tính lại là "
-            f"{viet(self.computed.points)}, {because}{_leading(self.computed)}; "
+            f"{viet(self.computed.points)}, {because}{_describe_leader(self.computed)}; "
             "chờ Hội đồng quyết định"
         )
 

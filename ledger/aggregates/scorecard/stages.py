@@ -90,9 +90,9 @@ _LEFT_BY = {
 
 
 def act_towards(
-    stage: CardStage, wanted: Collection[CardStage], rules: Regulation | None = None
+    stage: CardStage, targets: Collection[CardStage], rules: Regulation | None = None
 ) -> str | None:
-    """Return the name of the next command that advances a scorecard towards a `wanted` stage.
+    """Return the name of the next command that advances a scorecard towards a `targets` stage.
 
     Returns None if the scorecard has already reached or passed the earliest wanted stage.
 
@@ -100,7 +100,7 @@ def act_towards(
     ('scorecard.open-review', None)
     """
     order = [*CardStage]
-    if order.index(stage) >= min(map(order.index, wanted)):
+    if order.index(stage) >= min(map(order.index, targets)):
         return None
     is_ready = rules and stage in before_agreement(rules)
     return _LEFT_BY[CardStage.REVIEWED if is_ready else stage]

@@ -81,9 +81,9 @@ class DocumentAdopted(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
-        what = f"{VIET_ADOPTED[self.kind]} {self.document.printed}"
-        signed = f"{', '.join(self.signers)} ký {what}"
-        done = signed if self.kind == "PLEDGE" else f"Thông qua {what}"
+        paper = f"{VIET_ADOPTED[self.kind]} {self.document.printed}"
+        signing = f"{', '.join(self.signers)} ký {paper}"
+        action = signing if self.kind == "PLEDGE" else f"Thông qua {paper}"
         due = (
             f"; hạn gửi điểm tự chấm đến hết ngày {viet_day(self.self_score_due)}"
             if self.self_score_due
@@ -91,8 +91,8 @@ class DocumentAdopted(
         )
         instead = f", thay văn bản tại sự kiện số {self.replaces}" if self.replaces else ""
         on = f"ngày {viet_day(self.adopted_on)}"
-        when = "" if done.endswith(on) else f" {on}"
-        return f"{done}{when}{_at(self.meeting)}{instead}{due}"
+        when = "" if action.endswith(on) else f" {on}"
+        return f"{action}{when}{_at_meeting(self.meeting)}{instead}{due}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the cluster's member units on the date of adoption."""
@@ -122,10 +122,10 @@ class ModelRegistered(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
-        to = ", ".join(VIET_RECIPIENT[r] for r in self.sent_to)
+        recipients = ", ".join(VIET_RECIPIENT[r] for r in self.sent_to)
         return (
             f"Đơn vị {self.unit} đăng ký {VIET_MODEL[self.kind]} «{self.title}» "
-            f"ngày {viet_day(self.registered_on)}, gửi {to}{as_per(self.document)}"
+            f"ngày {viet_day(self.registered_on)}, gửi {recipients}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -160,10 +160,10 @@ class ModelIntroduced(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
-        known = f" (đăng ký tại sự kiện số {self.model})" if self.model else ""
+        registration = f" (đăng ký tại sự kiện số {self.model})" if self.model else ""
         return (
             f"Đơn vị {self.by_unit} giới thiệu mô hình, cách làm «{self.title}» "
-            f"của {self.unit}{known}{_at(self.meeting)}{as_per(self.document)}"
+            f"của {self.unit}{registration}{_at_meeting(self.meeting)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -256,10 +256,10 @@ class ReportSubmitted(
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
         channel = f" (qua {self.through})" if self.through else ""
-        what = "kết quả thi đua của cụm, khối" if self.of_cluster else "của đơn vị"
-        to = f"gửi Hội đồng TĐKT{channel}" if self.of_cluster else "gửi cụm, khối trưởng"
+        subject = "kết quả thi đua của cụm, khối" if self.of_cluster else "của đơn vị"
+        recipient = f"gửi Hội đồng TĐKT{channel}" if self.of_cluster else "gửi cụm, khối trưởng"
         return (
-            f"Đơn vị {self.unit} báo cáo {VIET_PERIOD[self.period]} {what}, {to} "
+            f"Đơn vị {self.unit} báo cáo {VIET_PERIOD[self.period]} {subject}, {recipient} "
             f"ngày {viet_day(self.sent_on)}{as_per(self.document)}"
         )
 
@@ -325,7 +325,7 @@ class AgreedScoresReported(
         channel = f" (qua {self.through})" if self.through else ""
         return (
             f"Báo cáo Thường trực Hội đồng{channel} kết quả chấm điểm đã thống nhất"
-            f"{_at(self.meeting)}, ngày {viet_day(self.sent_on)}{as_per(self.document)}"
+            f"{_at_meeting(self.meeting)}, ngày {viet_day(self.sent_on)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -358,12 +358,12 @@ class ActivityHeld(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
-        asked = f", theo chỉ đạo tại {self.direction.printed}" if self.direction else ""
-        took = ", ".join(self.took_part) or "không đơn vị nào"
+        direction = f", theo chỉ đạo tại {self.direction.printed}" if self.direction else ""
+        attendees = ", ".join(self.took_part) or "không đơn vị nào"
         away = f"; không tham gia: {', '.join(self.stayed_away)}" if self.stayed_away else ""
         return (
-            f"Tổ chức hoạt động «{self.title}» ngày {viet_day(self.held_on)}{asked}: "
-            f"{took} tham gia{away}{as_per(self.document)}"
+            f"Tổ chức hoạt động «{self.title}» ngày {viet_day(self.held_on)}{direction}: "
+            f"{attendees} tham gia{away}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -402,12 +402,12 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
-        who = "Bộ phận giúp việc cụm, khối" if self.by_helper else "Thường trực Hội đồng TĐKT"
+        sender = "Bộ phận giúp việc cụm, khối" if self.by_helper else "Thường trực Hội đồng TĐKT"
         units = ", ".join(self.units)
         whom = f"cụm, khối (qua {units})" if self.whole_cluster else units
         return (
-            f"{who} đôn đốc {whom} về việc {DUTIES.named(self.duty)}, ngày {viet_day(self.sent_on)}"
-            f"{as_per(self.document)}"
+            f"{sender} đôn đốc {whom} về việc {DUTIES.named(self.duty)}, "
+            f"ngày {viet_day(self.sent_on)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -415,6 +415,6 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
         return self.units
 
 
-def _at(meeting: str | None) -> str:
+def _at_meeting(meeting: str | None) -> str:
     """Return the Vietnamese phrase "at meeting X" for a meeting's stream id, or "" for None."""
     return f" tại cuộc họp {meeting.rpartition('/')[2]}" if meeting else ""

@@ -154,9 +154,9 @@ class Work(State):
         faults = Faults(ACTIVITIES)
         faults.once(took_part, field="took_part")
         faults.once(stayed_away, field="stayed_away")
-        for n, unit in enumerate(stayed_away):
+        for index, unit in enumerate(stayed_away):
             says = f"{unit} ghi hai lần, vừa tham gia vừa không tham gia"
-            faults.check(unit not in took_part, says, path=("stayed_away", n))
+            faults.check(unit not in took_part, says, path=("stayed_away", index))
         faults.check(
             took_part or stayed_away,
             "phải ghi đơn vị tham gia hoặc không tham gia",
@@ -189,10 +189,10 @@ class Work(State):
         The sender is the head's support staff if `by_helper`, and otherwise the council's
         secretariat. Raises Refused if `units` is empty or has duplicates.
         """
-        under = FOLLOWING if by_helper else URGING
-        once(units, under, "units")
+        clause = FOLLOWING if by_helper else URGING
+        once(units, clause, "units")
         if not units:
-            raise Refused("phải nêu đơn vị được đôn đốc", under=under, field="units")
+            raise Refused("phải nêu đơn vị được đôn đốc", under=clause, field="units")
         return Reminded(
             by_helper=by_helper,
             duty=duty,
@@ -204,8 +204,8 @@ class Work(State):
         )
 
 
-def once(codes: Sequence[str], under: str, where: str) -> None:
-    """Raise Refused if `codes` has duplicates, citing the clause `under` and the field `where`."""
+def once(codes: Sequence[str], under: str, field: str) -> None:
+    """Raise Refused if `codes` has duplicates, citing the clause `under` and the field `field`."""
     faults = Faults()
-    faults.once(codes, under=under, field=where)
+    faults.once(codes, under=under, field=field)
     faults.refuse()

@@ -92,7 +92,9 @@ class ClusterYear(
     def standing(self, kind: Adoptable) -> tuple[int, ...]:
         """Return the event positions of the documents of this kind still in force, oldest first."""
         return tuple(
-            p for p, paper in self.papers.items() if paper.kind == kind and not paper.replaced_by
+            position
+            for position, paper in self.papers.items()
+            if paper.kind == kind and not paper.replaced_by
         )
 
     @property
@@ -123,16 +125,16 @@ class ClusterYear(
         self-score deadline. Raises Refused with all errors in the document, the signers, the
         deadline, the version replaced and the meeting.
         """
-        what = VIET_ADOPTED[kind]
-        under = PLEDGE if kind == "PLEDGE" else RULES
+        kind_name = VIET_ADOPTED[kind]
+        clause = PLEDGE if kind == "PLEDGE" else RULES
         document, adopted_on, signers, replaces, self_score_due, content = draft
-        faults = Faults(under)
-        paper = faults.paper(document, what)
+        faults = Faults(clause)
+        paper = faults.paper(document, kind_name)
         with faults.at():
             self._signed(kind, signers, members)
         if faults.check(
             kind == "REGULATION" or self_score_due is None,
-            f"{what} không quy định hạn gửi điểm tự chấm; hạn này ghi trong quy chế",
+            f"{kind_name} không quy định hạn gửi điểm tự chấm; hạn này ghi trong quy chế",
             field="self_score_due",
         ):
             faults.check(
@@ -142,9 +144,9 @@ class ClusterYear(
                 field="self_score_due",
             )
         with faults.at():
-            self._replacing(kind, replaces, under)
+            self._check_replacement(kind, replaces, clause)
         with faults.at():
-            _at_session(kind, adopted_on, session, under)
+            _check_session(kind, adopted_on, session, clause)
         faults.refuse()
         return DocumentAdopted(
             kind=kind,
@@ -173,12 +175,12 @@ class ClusterYear(
             raise Refused("giao ước phải ghi các đơn vị ký kết", under=PLEDGE, field="signers")
         faults = Faults()
         faults.once(signers, under=PLEDGE, field="signers")
-        for n, unit in enumerate(signers):
+        for index, unit in enumerate(signers):
             says = f"{unit} không phải là thành viên cụm, khối ngày ký"
-            faults.check(unit in members, says, under=PLEDGE, path=("signers", n))
+            faults.check(unit in members, says, under=PLEDGE, path=("signers", index))
         faults.refuse()
 
-    def _replacing(self, kind: Adoptable, replaces: int | None, under: str) -> None:
+    def _check_replacement(self, kind: Adoptable, replaces: int | None, clause: str) -> None:
         """Raise Refused if `replaces` is given but is not a current document of the same kind.
 
         New operating rules must replace the current rules, if there are any.
@@ -188,14 +190,14 @@ class ClusterYear(
             raise Refused(
                 f"sự kiện số {replaces} không phải là {VIET_ADOPTED[kind]} đang có hiệu lực "
                 "của cụm, khối",
-                under=under,
+                under=clause,
                 field="replaces",
             )
         if kind == "REGULATION" and standing and replaces is None:
             raise Refused(
                 f"cụm, khối đã có quy chế tại sự kiện số {standing[-1]}; quy chế mới phải nêu "
                 "là thay cho sự kiện đó",
-                under=under,
+                under=clause,
                 field="replaces",
             )
 
@@ -250,24 +252,24 @@ class ClusterYear(
         Refused if `model` is unknown or contradicts `title` or `unit`, or if a new practice has no
         title.
         """
-        known = self._model(model, FINDING_MODELS) if model is not None else None
-        whose, called = (known.unit, known.title) if known else (unit or by_unit, title)
-        if known and (unit not in {None, whose} or title not in {None, called}):
+        practice = self._require_model(model, FINDING_MODELS) if model is not None else None
+        owner, name = (practice.unit, practice.title) if practice else (unit or by_unit, title)
+        if practice and (unit not in {None, owner} or title not in {None, name}):
             raise Refused(
-                f"sự kiện số {model} là «{called}» của đơn vị {whose}",
+                f"sự kiện số {model} là «{name}» của đơn vị {owner}",
                 under=FINDING_MODELS,
                 field="model",
             )
-        if not called:
+        if not name:
             raise Refused(
                 "phải nêu tên mô hình, cách làm hoặc sự kiện đăng ký nó",
                 under=FINDING_MODELS,
                 field="title",
             )
         return ModelIntroduced(
-            unit=whose,
+            unit=owner,
             by_unit=by_unit,
-            title=called,
+            title=name,
             model=model,
             meeting=meeting,
             document=document,
@@ -286,30 +288,30 @@ class ClusterYear(
 
         Raises Refused if the practice is unknown, or `units` has duplicates or includes its owner.
         """
-        known = self._model(model, MODELS)
+        practice = self._require_model(model, MODELS)
         faults = Faults(MODELS)
         faults.once(units, field="units")
         faults.check(
-            known.unit not in units,
-            f"«{known.title}» là của chính đơn vị {known.unit}",
+            practice.unit not in units,
+            f"«{practice.title}» là của chính đơn vị {practice.unit}",
             field="units",
         )
         faults.refuse()
         return ModelSpread(
             model=model,
-            title=known.title,
-            unit=known.unit,
+            title=practice.title,
+            unit=practice.unit,
             units=tuple(units),
             document=document,
             content=content,
         )
 
-    def _model(self, position: int, under: str) -> Model:
+    def _require_model(self, position: int, clause: str) -> Model:
         """Return the model practice recorded at an event position. Raises Refused if none is."""
         if position not in self.models:
             raise Refused(
                 f"sự kiện số {position} không phải là mô hình, chuyên đề của cụm, khối này",
-                under=under,
+                under=clause,
                 field="model",
             )
         return self.models[position]
@@ -332,8 +334,8 @@ class ClusterYear(
                 return self
 
 
-def _at_session(
-    kind: Adoptable, adopted_on: date, session: ClusterSession | None, under: str
+def _check_session(
+    kind: Adoptable, adopted_on: date, session: ClusterSession | None, clause: str
 ) -> None:
     """Check that a document could have been adopted at the given meeting, if there is one.
 
@@ -342,7 +344,7 @@ def _at_session(
     """
     if session is None:
         return
-    faults = Faults(under)
+    faults = Faults(clause)
     faults.check(
         session.held_on <= adopted_on <= (session.ended_on or session.held_on),
         f"cuộc họp diễn ra ngày {viet_day(session.held_on)}, không phải ngày "
