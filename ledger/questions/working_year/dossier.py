@@ -398,14 +398,12 @@ def dossier(
     year = Season.folded(own_streams[0], season_events)
     state = Cluster.folded(own_streams[1], cluster_events)
     members = places(state, year)
-    seasons = _of_council(
-        year,
-        [
-            Season.folded(stream, history)
-            for stream, history in histories.items()
-            if stream in season_streams
-        ],
-    )
+    all_seasons = [
+        Season.folded(stream, history)
+        for stream, history in histories.items()
+        if stream in season_streams
+    ]
+    seasons = _of_council(year, all_seasons)
     has_issued_rules = any(adoption.regulation not in SHIPPED for adoption in year.regulations)
     moved_units = (
         _moved_on(sources, year, cluster) if any(m.left_on for m in members) else frozenset()
@@ -429,19 +427,8 @@ def dossier(
     )
     council = Council.stream_id(year.council)
     by_stream = dict(sources.histories([*streams, *others, council]))
-    meetings = {
-        vars(event.facts).get("meeting") or ""
-        for history in by_stream.values()
-        for event in history
-    }
-    if missing_meetings := [
-        stream
-        for stream in meetings - by_stream.keys()
-        if stream.startswith(Meeting.stream_prefix(season))
-    ]:
-        by_stream |= sources.histories(
-            sorted(missing_meetings)
-        )  # such as those of a unit's former cluster
+    if missing_meetings := _unread_meetings(by_stream, season):
+        by_stream |= sources.histories(missing_meetings)
     council_events = by_stream.pop(council, ())
     elsewhere = [event for stream in others for event in standing(by_stream[stream])]
     regulations = regulations or regulations_in(sources)
@@ -469,6 +456,17 @@ def dossier(
         if council_events
         else date.min,
     )
+
+
+def _unread_meetings(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> list[str]:
+    """Return the streams of the season's meetings that `histories` refer to but do not include.
+
+    The meetings of a unit's former cluster are an example.
+    """
+    events = (event for history in histories.values() for event in history)
+    meetings = {vars(event.facts).get("meeting") or "" for event in events}
+    prefix = Meeting.stream_prefix(season)
+    return sorted(stream for stream in meetings - histories.keys() if stream.startswith(prefix))
 
 
 @reckoned

@@ -222,10 +222,8 @@ def _meetings(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -
     asked = rules_at_hand(ledger, season).asks_for("meeting.concurrence")
     if actor.role not in {Role.STANDING_BODY, Role.HEAD} or not asked:
         return
-    clusters, wanted, says, act = (
-        _of_role(ledger, reckoning, season, actor),
-        *_WORDS_ON_MEETINGS[actor.role],
-    )
+    clusters = _of_role(ledger, reckoning, season, actor)
+    wanted, says, act = _WORDS_ON_MEETINGS[actor.role]
     for meeting in _not_held(reckoning, season):
         if (
             isinstance(meeting.past[-1].facts, wanted)
@@ -406,10 +404,8 @@ def _complaints(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor)
     for code, state in reckoning.states(Complaint, season).items():
         if state.matter is None or state.stage not in _COMPLAINT_STEPS:
             continue
-        [against], (kind, act, step) = (
-            reckoning.chosen([state.matter.against]),
-            _COMPLAINT_STEPS[state.stage],
-        )
+        [against] = reckoning.chosen([state.matter.against])
+        kind, act, step = _COMPLAINT_STEPS[state.stage]
         is_first, is_theirs = state.instance == "FIRST", against.whose == actor.body
         if actor.role is Role.STANDING_BODY or (is_theirs if is_first else actor.role is Role.CITY):
             known_on = state.known_on  # none if its receipt was declared an error
@@ -455,7 +451,8 @@ def _open_cards(
     reckoning: Reckoning, season: str, cluster: str, regulation: str
 ) -> tuple[tuple[str, ...], list[Scorecard], set[str]]:
     """Return the units that wait for the council, the cards that take points, and their scorers."""
-    rules, stages = reckoning.regulations.by_id(regulation), stages_in(reckoning, season, cluster)
+    rules = reckoning.regulations.by_id(regulation)
+    stages = stages_in(reckoning, season, cluster)
     result = cluster_result(reckoning, season, cluster)
     members = result.units
     cards = {unit: members[unit].card for unit in stages if stages[unit] in TAKES}
@@ -476,16 +473,17 @@ def _conditions(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor)
     for cluster in _of_role(ledger, reckoning, season, actor):
         members = cluster_result(reckoning, season, cluster).units
         is_open = not any(member.award.decisions for member in members.values())
-        units = tuple(
-            unit
-            for unit, stage in stages_in(reckoning, season, cluster).items()
-            if not (award := members[unit].award).decisions
-            and (award.proposals or (is_open and (award.nominated or stage is CardStage.VERIFIED)))
-            and asked - {answer.code for answer in members[unit].facts.confirmed}
-        )
+        units = []
+        for unit, stage in stages_in(reckoning, season, cluster).items():
+            award = members[unit].award
+            is_candidate = not award.decisions and (
+                award.proposals or (is_open and (award.nominated or stage is CardStage.VERIFIED))
+            )
+            if is_candidate and asked - {answer.code for answer in members[unit].facts.confirmed}:
+                units.append(unit)
         if units:
             yield Turn(
-                says="Xác nhận điều kiện trước khi khen thưởng", cluster=cluster, units=units,
+                says="Xác nhận điều kiện trước khi khen thưởng", cluster=cluster, units=(*units,),
                 act="conduct.confirm-conditions", asked={"unit": units[0]},
             )  # fmt: skip
 
@@ -579,7 +577,8 @@ def before_council(
     the awards that need none: in each cluster whose sent cards the council has verified, and in
     the place of a cancelled grant.
     """
-    rules, reckoning = rules_at_hand(ledger, season), ledger.reckoning()
+    rules = rules_at_hand(ledger, season)
+    reckoning = ledger.reckoning()
     awards = (register or award_register(ledger, season)).awards
     nominated = _undecided(awards, rules)
     awaited = awaited_awards(ledger, season) if nominated else {}
@@ -588,31 +587,33 @@ def before_council(
         for award in nominated
         if (not _is_lost(ledger, season, award) if award.beside else award.unit in awaited)
     ]
-    settled = {
-        a.unit for a in awards if not a.beside and (a.nominated or a.proposed_by or a.authority)
-    }
+    settled = {award.unit for award in awards if not award.beside and _has_step(award)}
     # A unit whose nomination has ended may still wait for the lower award that it is allowed.
     waiting = [
         a for a in waiting if not a.passed_over and not (a.dropped and a.allowed_now == a.level)
     ]
-    waiting += (
-        a
-        for a in awards
-        if a.status == "PREPARED" and a.ballot_met and not a.ended and a.unit not in settled
-    )
+    waiting += (a for a in awards if _passed_ballot_only(a) and a.unit not in settled)
     for cluster in () if rules.is_shipped else rosters(reckoning, season, None):
         if {*stages_in(reckoning, season, cluster).values()} <= _TO_GRADE | _UNSENT:
-            waiting += (
-                award
-                for award in placed_awards(ledger, season, cluster, awards)
-                if not (award.authority or award in waiting)
-                and (award.level in rules.titles or award.unit not in settled)
-            )
+            for award in placed_awards(ledger, season, cluster, awards):
+                is_new = not (award.authority or award in waiting)
+                if is_new and (award.level in rules.titles or award.unit not in settled):
+                    waiting.append(award)
     known = {(award.unit, award.level): award for award in awards}
     for cluster in sorted({a.cluster for a in awards if a.cluster and a.status == "CANCELLED"}):
         vacated = (known.get((a.unit, a.level), a) for a in vacated_awards(ledger, season, cluster))
         waiting += [award for award in vacated if award not in waiting]
     return waiting
+
+
+def _has_step(award: AwardTold) -> bool:
+    """Return whether an award was nominated, proposed or decided."""
+    return bool(award.nominated or award.proposed_by or award.authority)
+
+
+def _passed_ballot_only(award: AwardTold) -> bool:
+    """Return whether an award is only prepared so far, has passed its ballot and has not ended."""
+    return bool(award.status == "PREPARED" and award.ballot_met and not award.ended)
 
 
 def _undecided(awards: Sequence[AwardTold], rules: Regulation) -> list[AwardTold]:

@@ -4,7 +4,7 @@ For steps and quotas the events of each award are checked in order. A finding be
 that breaks a rule, and is cured by the event after which the rule is met again (R-25, R-26).
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from ledger.aggregates.award import (
@@ -36,6 +36,7 @@ from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
 from ledger.rulebook.awarding import AwardCase, Contradiction, contradictions, void_grounds
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
+from ledger.rulebook.regulation import Regulation
 
 _TOLD_APART = frozenset({"AGAINST_RULES", "OVER_QUOTA"})
 """What has findings of its own."""
@@ -199,9 +200,8 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
     guidance = guidance_of(dossier)
     histories = _awards(dossier)
     firsts: dict[str, AnyRecorded] = {}
-    for event in sorted(
-        (event for h in histories.values() for event in h), key=lambda event: event.order
-    ):
+    events = (event for history in histories.values() for event in history)
+    for event in sorted(events, key=lambda event: event.order):
         for step in steps_in([event]):
             firsts.setdefault(step, event)
 
@@ -229,20 +229,26 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
             cases = (
                 case_of_award(state, lv, guidance) for lv in dossier.rules.in_order(state.levels)
             )
-            gaps: dict[tuple[Level, str], _Gap] = {}
-            for case in cases:
-                for fault in contradictions(case, dossier.rules):
-                    is_skipped = fault.code in _TOLD_APART or (
-                        fault.code == "NOT_NOMINATED"
-                        and was_nominated(history[:count], case.level, dossier.rules)
-                    )
-                    if not is_skipped:
-                        gaps[case.level, fault.code] = recorded, case, fault.code
+            gaps = _gaps_after(history[:count], cases, dossier.rules)
             for key in [k for k in open_gaps if k not in gaps]:
                 yield to_finding(open_gaps.pop(key), recorded)
             for key, gap in gaps.items():
                 open_gaps.setdefault(key, gap)
         yield from (to_finding(gap, None) for gap in open_gaps.values())
+
+
+def _gaps_after(
+    history: Sequence[AnyRecorded], cases: Iterable[AwardCase], rules: Regulation
+) -> dict[tuple[Level, str], _Gap]:
+    """Return what a unit's awards lack after the last event of `history`, by level and code."""
+    gaps: dict[tuple[Level, str], _Gap] = {}
+    for case in cases:
+        for fault in contradictions(case, rules):
+            if fault.code in _TOLD_APART:
+                continue
+            if fault.code != "NOT_NOMINATED" or not was_nominated(history, case.level, rules):
+                gaps[case.level, fault.code] = history[-1], case, fault.code
+    return gaps
 
 
 def over_quota(dossier: Dossier) -> Iterator[Finding]:

@@ -218,7 +218,8 @@ def _against(
     kinds = {(position, is_paper) for position, is_paper, _ in made}
     mixed = [one for position, is_paper, one in made if (position, not is_paper) in kinds]
     counted_once = [one for one in charges if one.paper or one not in mixed]
-    limit, deducted = dossier.rules.scale.penalty_highest, _deducted(card, counted_once)
+    limit = dossier.rules.scale.penalty_highest
+    deducted = _deducted(card, counted_once)
 
     def in_all(some: Sequence[Charge]) -> Decimal:
         points = sum((one.due for one in some), _NOTHING)
@@ -265,7 +266,8 @@ def _deducted(card: Scorecard, charges: Sequence[Charge]) -> Decimal:
     On a card without lines for deductions, all that was taken off the self-score counts.
     """
     penalties = {code: _NOTHING for code, leaf in card.leaves.items() if leaf.type == "penalty"}
-    start, now = penalties or card.own or card.counting, {**card.own, **card.figures(Layer.COUNCIL)}
+    start = penalties or card.own or card.counting
+    now = {**card.own, **card.figures(Layer.COUNCIL)}
     lost = {code: max(was - now.get(code, was), _NOTHING) for code, was in start.items()}
     held: dict[str, Decimal] = defaultdict(Decimal)
     for line in (line for one in charges for line in one.lines if line.criterion not in penalties):

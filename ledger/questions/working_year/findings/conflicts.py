@@ -46,7 +46,8 @@ def conflicting_grounds(reckoning: Reckoning, dossier: Dossier) -> Iterator[Find
         # Of two events that share several lines, one that is still open is told.
         for one in sorted(inversions(valid), key=lambda one: bool(one.ended_by)):
             named = {unit for r in (one.older, *one.later) for unit in units_of(r)}
-            conflict, cure = out_of_order(one), cured(filter(None, [one.ended_by]))
+            conflict = out_of_order(one)
+            cure = cured(filter(None, [one.ended_by]))
             yield from (finding(conflict, unit, cure) for unit in members if unit in named)
             if not named and cluster_of(valid[0]) in {None, dossier.cluster.code(1)}:
                 yield finding(conflict, None, cure)

@@ -63,7 +63,8 @@ def voided_before_ledger(dossier: Dossier, known: Iterable[Duty]) -> Iterator[Fi
         if stream in dossier.streams
     }
     for met in duties(replace(dossier, streams={**dossier.streams, **entered}, by_class={})):
-        duty, void = excused.get(met.key), dossier.void.intersection(met.done_by)
+        duty = excused.get(met.key)
+        void = dossier.void.intersection(met.done_by)
         if duty and duty.due and met.done_on and void:
             yield Finding(
                 code=f"VOIDED_{duty.code}", clause=duty.clause, rule=_RULES.get(duty.code, "R-06"),

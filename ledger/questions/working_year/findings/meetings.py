@@ -34,11 +34,12 @@ def quorum(of: Dossier) -> Iterator[Finding]:
     for sitting, held in _held(of):
         if held.facts.quorate:
             continue
+        of_kind = (other.valid for other in of.sittings if other.kind is sitting.kind)
         later = [
-            s.held for s in of.sittings
-            if s.kind is sitting.kind and s.held and s.held.facts.quorate
-            and s.held.order > held.order and not s.held.facts.is_attendance_assumed
-        ]  # fmt: skip
+            event
+            for event in of_kind
+            if event and event.order > held.order and not event.facts.is_attendance_assumed
+        ]
         part, whole = held.facts.quorum_of
         yield Finding(
             code="NO_QUORUM", clause=of.rules.quorum.clause if of.rules.quorum else None,

@@ -82,12 +82,7 @@ def resized(dossier: Dossier) -> Iterator[Finding]:
                 later
                 for later in dossier.streams[stream]
                 if later.order > r.order
-                if later.position in ended
-                or (
-                    isinstance(later.facts, CouncilScoreDetermined)
-                    and later.first_recorded_at > copy.recorded_at
-                    and any(line.criterion == e.criterion for line in later.facts.lines)
-                )
+                and (later.position in ended or _council_decides(later, e.criterion, after=copy))
             )
             yield Finding(
                 code="REPRIMAND_RESIZED", clause=clause_about("reprimand.batch"), rule="R-28",
@@ -99,8 +94,18 @@ def resized(dossier: Dossier) -> Iterator[Finding]:
                     event=r.position,
                 ),
                 unit=unit, positions=(r.position,),
-                arose_on=min(copy.recorded_at.astimezone(VIETNAM).date(), dossier.on), **cured(mending),
+                arose_on=min(copy.recorded_at.astimezone(VIETNAM).date(), dossier.on),
+                **cured(mending),
             )  # fmt: skip
+
+
+def _council_decides(event: AnyRecorded, criterion: str, *, after: AnyRecorded) -> bool:
+    """Return whether the council sets a criterion in `event`, first recorded after `after`."""
+    return (
+        isinstance(event.facts, CouncilScoreDetermined)
+        and event.first_recorded_at > after.recorded_at
+        and any(line.criterion == criterion for line in event.facts.lines)
+    )
 
 
 def _twice(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[Finding]:

@@ -254,7 +254,8 @@ def corrected_notices(dossier: Dossier) -> Iterator[Finding]:
             told = (FactVersions(card).first_told(notice) or notice).facts.total
             anew: list[AnyRecorded] = [*notices, *dossier.of(ScoresAgreed, stream)]
             yield Finding(
-                code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13", unit=unit.unit,
+                code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13",
+                unit=unit.unit,
                 says=phrase(
                     "Điểm của {unit} được sửa sau khi đã thông báo kết quả: đã thông báo {told}, "
                     "sửa thành {total} điểm",
@@ -460,11 +461,11 @@ def without_cluster(dossier: Dossier) -> Iterator[Finding]:
     after = last + ONE_DAY
     (ended,) = dossier.of(ClusterDissolved, "cluster")
     gone = {r.stream.split("/")[1]: r.facts.to_day for r in dossier.of(UnitDissolved, "unit")}
+    all_admissions = [r for r in dossier.elsewhere if isinstance(r.facts, MemberAdmitted)]
     for unit in dossier.cluster.roster(last):
         joined = [
-            r for r in dossier.elsewhere
-            if isinstance(r.facts, MemberAdmitted) and r.facts.unit == unit
-            and (r.facts.to_day is None or r.facts.to_day >= after)
+            r for r in all_admissions
+            if r.facts.unit == unit and (r.facts.to_day is None or r.facts.to_day >= after)
         ]  # fmt: skip
         at_once = any(r.facts.from_day <= after for r in joined)
         if (
