@@ -88,28 +88,34 @@ def step_verdict(
     histories = histories_about(desk, season, unit)
     on, rules = desk.mandate.on, desk.scope.rules
     award = desk.ledger.state(Award, season, unit)
-    read = {**versions(histories), award.stream: award.version}
+    read_versions = {**versions(histories), award.stream: award.version}
     higher = level
 
     def without(events: Sequence[AnyRecorded]) -> Relied:
-        of = case_without(histories, award, on, events)
-        return relied(of, level, award, desk.ledger.regulations.by_id(of.regulation), higher)
+        unit_case = case_without(histories, award, on, events)
+        return relied(
+            unit_case, level, award, desk.ledger.regulations.by_id(unit_case.regulation), higher
+        )
 
     later = facts_after(histories, unit, on) if desk.mandate.dated else []
-    then = without(later)
-    if _falls_below(level, then):
-        found = _lowering(
-            desk, award, level, histories, read, rules, on if desk.mandate.dated else None
+    day_verdict = without(later)
+    if _falls_below(level, day_verdict):
+        demotion = _lowering(
+            desk, award, level, histories, read_versions, rules, on if desk.mandate.dated else None
         )
         # A nomination counts as the lowered one only below a numbered award of other conditions.
-        is_plain = found and found.is_numbered and found.higher not in omitted_awards(rules, ())
-        if found and (is_plain or not nominates):
-            higher = found.higher
-            then = without(later)
-    now = without(()) if later else then
-    moved = partial(needs_review, level, then, rules=rules)
-    causes = (r for n, r in enumerate(later, 1) if moved(without(later[n:])))
-    return StepVerdict(then, now, next(causes) if moved(now) else None, read)
+        is_plain = (
+            demotion and demotion.is_numbered and demotion.higher not in omitted_awards(rules, ())
+        )
+        if demotion and (is_plain or not nominates):
+            higher = demotion.higher
+            day_verdict = without(later)
+    now = without(()) if later else day_verdict
+    calls_for_review = partial(needs_review, level, day_verdict, rules=rules)
+    causes = (r for n, r in enumerate(later, 1) if calls_for_review(without(later[n:])))
+    return StepVerdict(
+        day_verdict, now, next(causes) if calls_for_review(now) else None, read_versions
+    )
 
 
 def _falls_below(level: Level, verdict: Relied) -> bool:
@@ -120,12 +126,15 @@ def _lowering(
     desk: ActContext,
     award: Award,
     level: Level,
-    own: Histories,
-    read: dict[str, int],
+    own_histories: Histories,
+    read_versions: dict[str, int],
     rules: Regulation,
     day: date | None = None,
 ) -> Lowering | None:
-    """Return how the placing lowers a unit with its `own` histories; `read` gets the rivals'."""
+    """Return how the cluster's ranking lowers a unit's award, or None if it does not.
+
+    The versions of the rival units' streams are added to `read_versions`.
+    """
     season = award.code(1)
     year = desk.ledger.state(Season, season)
     for cluster in desk.ledger.states(Cluster).values():
@@ -133,8 +142,8 @@ def _lowering(
         if cluster.council == year.council and (award.code(2), None) in members:
             streams = (kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT)
             rivals = desk.ledger.journal.histories([Guidance.stream_id(season), *streams])
-            read |= versions(rivals) | read
-            return lowering({**rivals, **own}, cluster, award, level, rules, day)
+            read_versions |= versions(rivals) | read_versions
+            return lowering({**rivals, **own_histories}, cluster, award, level, rules, day)
     return None
 
 
@@ -144,8 +153,8 @@ def verdict_now(
     """Return the verdict on a unit's grant from everything known, and the versions it relies on."""
     histories = histories_about(desk, season, unit)
     award = award or desk.ledger.state(Award, season, unit)
-    of = case_of(season, unit, histories, desk.mandate.on)
-    verdict = relied(of, level, award, desk.ledger.regulations.by_id(of.regulation))
+    unit_case = case_of(season, unit, histories, desk.mandate.on)
+    verdict = relied(unit_case, level, award, desk.ledger.regulations.by_id(unit_case.regulation))
     return verdict, {**versions(histories), award.stream: award.version}
 
 
@@ -163,11 +172,11 @@ def flags_on_late_grants(
 
         return Act(Award, grant.stream, lambda award: partial(flag, award), on=min(days_of(cause)))
 
-    if any(judged.cause for judged in verdicts.values()):
-        for n, made in enumerate(imagined(desk, acts)):
-            _, now, cause, _ = verdicts[Award.part(made.stream, "unit"), made.facts.level]
-            if cause and type(made.facts) is AwardDecided and made.facts.outcome == "GRANTED":
-                yield deciding(n, made, cause, now)
+    if any(verdict.cause for verdict in verdicts.values()):
+        for index, event in enumerate(imagined(desk, acts)):
+            _, now, cause, _ = verdicts[Award.part(event.stream, "unit"), event.facts.level]
+            if cause and type(event.facts) is AwardDecided and event.facts.outcome == "GRANTED":
+                yield deciding(index, event, cause, now)
 
 
 def flags_after(
@@ -180,26 +189,36 @@ def flags_after(
     """
     awards = desk.states(Award, [*grounds])
     flags, reliance = list[Act[Award]](), {award.stream: award.version for award in awards}
-    granted = [award for award in awards if any(map(award.granted, award.decisions))]
-    if not granted:
+    granted_awards = [award for award in awards if any(map(award.granted, award.decisions))]
+    if not granted_awards:
         return flags, reliance
     of_acts = desk.ledger.journal.histories([act.stream for act in acts])
     reliance = versions(of_acts) | reliance
-    made = imagined(desk, acts)
+    new_events = imagined(desk, acts)
     # Lines that a void recomputes have earlier days, but an award is in doubt only from the void.
-    voids = {r.position for r in made if isinstance(r.facts, EnteredInError)}
-    recomputed = {r.stream for r in made if getattr(r.facts, "because_of", None) in voids}
-    for award in granted:
+    voids = {event.position for event in new_events if isinstance(event.facts, EnteredInError)}
+    recomputed_streams = {
+        event.stream for event in new_events if getattr(event.facts, "because_of", None) in voids
+    }
+    for award in granted_awards:
         streams = grounds[award.stream]
-        causes = [n for n, event in enumerate(made) if event.stream in streams and may_move(event)]
+        causes = [
+            index
+            for index, event in enumerate(new_events)
+            if event.stream in streams and may_move(event)
+        ]
         if not causes:
             continue
         before = histories_about(desk, award.code(1), award.code(2))
         reliance = versions(before) | reliance  # the version read first is the one relied on
         is_dated = any(
-            act.on for act in acts if act.stream in streams and act.stream not in recomputed
+            act.on for act in acts if act.stream in streams and act.stream not in recomputed_streams
         )
-        steps = _steps(made, causes) if is_dated else [_Step(causes[0], made, desk.mandate.on)]
+        steps = (
+            _steps(new_events, causes)
+            if is_dated
+            else [_Step(causes[0], new_events, desk.mandate.on)]
+        )
         flags += _flags(desk, award, before, steps, reliance)
     return flags, reliance
 
@@ -212,17 +231,21 @@ class _Step(NamedTuple):
     on: date
 
 
-def _steps(made: Sequence[AnyRecorded], causes: Sequence[int]) -> Iterator[_Step]:
-    """Yield a file's changes as its acts would make them; a voiding goes with its replacement."""
-    facts = [n for n in causes if not isinstance(made[n].facts, EnteredInError)] or causes
+def _steps(new_events: Sequence[AnyRecorded], causes: Sequence[int]) -> Iterator[_Step]:
+    """Split a command's events into successive changes; a void is grouped with its replacement."""
+    facts = [n for n in causes if not isinstance(new_events[n].facts, EnteredInError)] or causes
     for _, (*step,) in groupby(
-        facts, lambda n: getattr(made[n].facts, "because_of", made[n].position)
+        facts, lambda n: getattr(new_events[n].facts, "because_of", new_events[n].position)
     ):
-        yield _Step(step[0], made[: step[-1] + 1], made[step[0]].on)
+        yield _Step(step[0], new_events[: step[-1] + 1], new_events[step[0]].on)
 
 
 def _flags(
-    desk: ActContext, award: Award, before: Histories, steps: Iterable[_Step], read: dict[str, int]
+    desk: ActContext,
+    award: Award,
+    before: Histories,
+    steps: Iterable[_Step],
+    read_versions: dict[str, int],
 ) -> Iterator[Act[Award]]:
     """Yield the flags on one unit's granted awards, for each step that changes their verdict."""
     season = award.code(1)
@@ -231,31 +254,37 @@ def _flags(
     history = desk.ledger.journal.history(award.stream)
     days = {r.position: min(r.on, today) for r in history}
     after = before
-    flagged = set[Level]()
-    for because, made, on in steps:
-        was = case_of(season, unit, after, on)
-        after = with_events(before, made)
+    flagged_levels = set[Level]()
+    for because, new_events, on in steps:
+        old_case = case_of(season, unit, after, on)
+        after = with_events(before, new_events)
         now = case_of(season, unit, after, on)
-        cause = CAUSES[kind_of(made[because].stream)]
+        cause = CAUSES[kind_of(new_events[because].stream)]
         rules = desk.ledger.regulations.by_id(now.regulation)
         card = after[Scorecard.stream_id(season, unit)]
-        left = Award.folded(
-            award.stream, [*history, *(r for r in made if r.stream == award.stream)]
+        new_award = Award.folded(
+            award.stream, [*history, *(r for r in new_events if r.stream == award.stream)]
         )
         for level in (level for level in award.decisions if level in rules.rank):
             verdict, higher = relied(now, level, award, rules), None
-            grant = left.decisions.get(level)
+            grant = new_award.decisions.get(level)
             if _falls_below(level, verdict) and (
-                found := _lowering(desk, award, level, after, read, rules)
+                demotion := _lowering(desk, award, level, after, read_versions, rules)
             ):
-                verdict = relied(now, level, award, rules, higher := found.higher)
-            then = _as_corrected(left, grant, card, verdict) if grant else None
-            is_first = grant and not (grant.moved or level in flagged)
-            if is_first and then and not needs_review(level, then, verdict, rules):
+                verdict = relied(now, level, award, rules, higher := demotion.higher)
+            grant_verdict = _as_corrected(new_award, grant, card, verdict) if grant else None
+            is_first = grant and not (grant.moved or level in flagged_levels)
+            if (
+                is_first
+                and grant_verdict
+                and not needs_review(level, grant_verdict, verdict, rules)
+            ):
                 continue  # it is no worse than it was granted, and no flag is left to close
-            if award.granted(level) and verdict.differs(relied(was, level, award, rules, higher)):
-                flagged.add(level)
-                flag = _flag(award.stream, level, cause, (then, verdict), because, rules)
+            if award.granted(level) and verdict.differs(
+                relied(old_case, level, award, rules, higher)
+            ):
+                flagged_levels.add(level)
+                flag = _flag(award.stream, level, cause, (grant_verdict, verdict), because, rules)
                 yield replace(flag, on=max(on, days[award.decisions[level].position]))
 
 
@@ -279,11 +308,11 @@ def _flag(
     rules: Regulation,
 ) -> Act[Award]:
     """Return the flag caused by the nth event of the act, whose position is known once recorded."""
-    then, now = verdicts
+    grant_verdict, now = verdicts
 
     def decision(award: Award) -> Callable[[int], Event]:
         return lambda first: award.flag_review(
-            level, because_of=first + nth, cause=cause, then=then, now=now, rules=rules
+            level, because_of=first + nth, cause=cause, then=grant_verdict, now=now, rules=rules
         )
 
     return Act(Award, stream, decision)

@@ -107,17 +107,19 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     """
     registered_units(desk, [r.unit for r in results], "results")
     if meeting is None:
-        return _ballot(desk, season, level, "COUNCIL", (members, present, in_writing), results,
-                       None, document)  # fmt: skip
-    held = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.COUNCIL)
+        return _record_ballots(
+            desk, season, level, "COUNCIL", (members, present, in_writing), results, None, document
+        )
+    session = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.COUNCIL)
     desk.faults.check(
-        members == len(held.members),
-        f"Hội đồng có {len(held.members)} thành viên theo biên bản cuộc họp {meeting}",
+        members == len(session.members),
+        f"Hội đồng có {len(session.members)} thành viên theo biên bản cuộc họp {meeting}",
         under=STANDARD,
         field="members",
     )
-    return _ballot(desk, season, level, "COUNCIL", (members, present, in_writing), results,
-                   held, document)  # fmt: skip
+    return _record_ballots(
+        desk, season, level, "COUNCIL", (members, present, in_writing), results, session, document
+    )
 
 
 @act(
@@ -142,26 +144,26 @@ def record_cluster_ballot(
 ) -> Receipt:
     """Record how a cluster's year-end conference voted, by the attendance in its minutes."""
     del cluster
-    held = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
-    for n, result in enumerate(results):
+    conference = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
+    for index, result in enumerate(results):
         desk.faults.check(
-            result.unit in held.members,
+            result.unit in conference.members,
             f"{result.unit} không phải thành viên cụm, khối ngày hội nghị",
             under=clause_about("cluster.members"),
-            path=("results", n),
+            path=("results", index),
         )
-    count = (len(held.members), len(held.present), in_writing)
-    return _ballot(desk, season, level, "CLUSTER", count, results, held, document)
+    count = (len(conference.members), len(conference.present), in_writing)
+    return _record_ballots(desk, season, level, "CLUSTER", count, results, conference, document)
 
 
-def _ballot(
+def _record_ballots(
     desk: Desk,
     season: str,
     level: Level,
     voters: Voters,
     count: tuple[int, int | None, int | None],
     results: Sequence[CountedVotes],
-    held: Meeting | None,
+    meeting: Meeting | None,
     document: DocumentRef | None,
 ) -> Receipt:
     """Record one ballot for each unit, all in one transaction."""
@@ -170,12 +172,14 @@ def _ballot(
     if not results:
         raise Refused("phải nêu đơn vị được bỏ phiếu", under=STANDARD, field="results")
     members, present, _ = count
-    came = [n for n in (present, len(held.present) if held else None) if n is not None]
+    came = [
+        index for index in (present, len(meeting.present) if meeting else None) if index is not None
+    ]
     short_of = share_missed(
         min(came, default=members), members, desk.scope.rules, council=voters == "COUNCIL"
     )
 
-    def on(n: int, result: CountedVotes) -> Act[Any]:
+    def on(index: int, result: CountedVotes) -> Act[Any]:
         votes = Votes(*count, result.in_favour, result.against, result.blank)
 
         def decision(award: Award) -> Event:
@@ -183,25 +187,32 @@ def _ballot(
                 level,
                 voters,
                 votes,
-                meeting=held.stream if held else None,
+                meeting=meeting.stream if meeting else None,
                 document=document,
                 rules=desk.scope.rules,
                 short_of=short_of,
             )
 
         stream = AWARD.format(season=season, unit=result.unit)
-        return Act(Award, stream, of_part(decision, "results", n))
+        return Act(Award, stream, of_part(decision, "results", index))
 
-    relies_on = {held.stream: held.version} if held else {}
-    receipt = desk.record([on(n, result) for n, result in enumerate(results)], relies_on=relies_on)
-    if held is None or held.held_on is None or voters != "COUNCIL":
+    relies_on = {meeting.stream: meeting.version} if meeting else {}
+    receipt = desk.record(
+        [on(index, result) for index, result in enumerate(results)], relies_on=relies_on
+    )
+    if meeting is None or meeting.held_on is None or voters != "COUNCIL":
         return receipt
     streams = [AWARD.format(season=season, unit=result.unit) for result in results]
-    later = [a.code(2) for a in desk.states(Award, streams) if _nominated_after(a, held.held_on)]
+    later = [
+        award.code(2)
+        for award in desk.states(Award, streams)
+        if _nominated_after(award, meeting.held_on)
+    ]
     if not later:
         return receipt
     says = (
-        f"phiên họp ngày {viet_day(held.held_on)} diễn ra trước ngày suy tôn {', '.join(later)}; "
+        f"phiên họp ngày {viet_day(meeting.held_on)} diễn ra trước ngày suy tôn "
+        f"{', '.join(later)}; "
         "hãy xem lại có đúng phiên họp không"
     )
     return receipt._replace(notices=(*receipt.notices, says))
@@ -236,7 +247,7 @@ def publish(
     """Record that a unit nominated for an award was made public, from a first to a last day."""
     must_be_award(desk, level)
     return desk.on(Award, season, unit).decide(
-        lambda a: a.procedure.publish(
+        lambda award: award.procedure.publish(
             level,
             first_day=first_day,
             last_day=last_day,
@@ -266,11 +277,11 @@ def find_standards(
     document: Paper = None,
 ) -> Receipt:
     """Record which standards of the law a unit was found to meet for an award (B.III.1.1)."""
-    for n, found in enumerate(standards):
-        standard_in_words(desk, found.standard, "standards", n, "standard")
+    for index, finding in enumerate(standards):
+        standard_in_words(desk, finding.standard, "standards", index, "standard")
     must_be_award(desk, level)
     return desk.on(Award, season, unit).decide(
-        lambda a: a.procedure.find_standards(
+        lambda award: award.procedure.find_standards(
             level, standards, document=document, rules=desk.scope.rules
         )
     )
@@ -310,13 +321,13 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
     """Record an award file as received, checked against the current annual guidance (B.III.3)."""
     guidance = asked_for(desk, season, items, "items")
     must_be_award(desk, level)
-    measured = Received(guidance.deadline, guidance.missing(items), guidance.issued or None)
+    assessment = Received(guidance.deadline, guidance.missing(items), guidance.issued or None)
     return desk.on(Award, season, unit).decide(
-        lambda a: a.procedure.receive_file(
+        lambda award: award.procedure.receive_file(
             level,
             received_on=received_on or desk.mandate.on,
             items=items,
-            measured=measured,
+            measured=assessment,
             women=women,
             people=people,
             rules=desk.scope.rules,
@@ -351,7 +362,7 @@ def find_file_incomplete(
     asked_for(desk, season, [m if is_code(m) else None for m in missing], "missing")
     rules = rules_of_recorded(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
-        lambda a: a.find_file_incomplete(
+        lambda award: award.find_file_incomplete(
             level, missing, reason=reason, document=document, rules=rules
         )
     )
@@ -363,14 +374,14 @@ def asked_for(desk: Desk, season: str, papers: Sequence[str | None], *path: str 
     Until the guidance lists any documents, all are accepted.
     """
     guidance = desk.ledger.state(Guidance, season)
-    asked = {item.code: item.name for item in guidance.items}
-    listed = "; ".join(f"{code} ({name})" for code, name in asked.items())
-    for n, paper in enumerate(papers):
+    required_items = {item.code: item.name for item in guidance.items}
+    item_list = "; ".join(f"{code} ({name})" for code, name in required_items.items())
+    for index, paper in enumerate(papers):
         desk.faults.check(
-            paper is None or not asked or paper in asked,
-            f"không có giấy tờ {paper} trong hướng dẫn hằng năm; hướng dẫn có: {listed}",
+            paper is None or not required_items or paper in required_items,
+            f"không có giấy tờ {paper} trong hướng dẫn hằng năm; hướng dẫn có: {item_list}",
             under=DOSSIER,
-            path=(*path, n),
+            path=(*path, index),
         )
     return guidance
 
@@ -397,5 +408,5 @@ def return_file(
     """Return an award file to the unit."""
     rules = rules_of_recorded(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
-        lambda a: a.return_file(level, reason=reason, document=document, rules=rules)
+        lambda award: award.return_file(level, reason=reason, document=document, rules=rules)
     )

@@ -80,19 +80,21 @@ FOR_AUTHORITY = standing_body(BodyKind.CITY, BodyKind.DISTRICT, BodyKind.OTHER)
 AUTHORITY_RIGHTS = (CITY, DISTRICT, FOR_AUTHORITY)
 
 
-def must_be_award(desk: Desk, level: Level, among: Sequence[Level] | None = None) -> None:
-    """Raise Refused unless `level` is in `among`, by default the current regulation's awards."""
+def must_be_award(desk: Desk, level: Level, allowed_levels: Sequence[Level] | None = None) -> None:
+    """Raise Refused unless `level` is in `allowed_levels`, by default the regulation's awards."""
     rules = desk.scope.rules
-    accepted = tuple(rules.rank) if among is None else among
-    if level in accepted:
+    valid_levels = tuple(rules.rank) if allowed_levels is None else allowed_levels
+    if level in valid_levels:
         return
     if level in rules.rank:
         says = f"{rules.award_name(level)} không suy tôn ở đây được"
     else:
         says = f"quy định đang áp dụng không có mức khen thưởng «{level}»"
-    listed = ", ".join(f"{code} ({rules.award_name(code)})" for code in accepted)
-    hint = f"chỉ nhận: {listed}" if listed else "quy định này không nêu mức nào như vậy"
-    english = f"The award {level} is not accepted here. Accepted: {', '.join(accepted) or 'none'}."
+    level_list = ", ".join(f"{code} ({rules.award_name(code)})" for code in valid_levels)
+    hint = f"chỉ nhận: {level_list}" if level_list else "quy định này không nêu mức nào như vậy"
+    english = (
+        f"The award {level} is not accepted here. Accepted: {', '.join(valid_levels) or 'none'}."
+    )
     raise Refused(
         both(f"{says}; {hint}", english), under=clause_about("award.threshold"), field="level"
     )
@@ -104,8 +106,8 @@ def must_be_awards(desk: Desk, field: str, levels: Iterable[Level]) -> None:
     Raises Refused, reporting each invalid item by its index in `field`.
     """
     faults = Faults()
-    for n, level in enumerate(levels):
-        with faults.at(field, n):
+    for index, level in enumerate(levels):
+        with faults.at(field, index):
             must_be_award(desk, level)
     faults.refuse()
 
@@ -150,11 +152,12 @@ def nominate(
     as made at that conference if `on` is a later day, or if it later replaces one of its nominees.
     """
     must_be_award(desk, level, desk.scope.rules.requestable)
-    held = cluster_meeting(desk, season, meeting, "YEAREND")
+    conference = cluster_meeting(desk, season, meeting, "YEAREND")
     desk.faults.check(
-        unit in (held.members if held else roster(desk)),
+        unit in (conference.members if conference else roster(desk)),
         both(
-            f"đơn vị {unit} không phải thành viên cụm, khối{' ngày hội nghị' if held else ''}",
+            f"đơn vị {unit} không phải thành viên cụm, khối"
+            f"{' ngày hội nghị' if conference else ''}",
             f"{unit} is not a member of the cluster.",
         ),
         under=clause_about("cluster.members"),
@@ -162,18 +165,18 @@ def nominate(
     )
     verdict, *_, relies_on = step_verdict(desk, season, unit, level, nominates=True)
     return desk.on(Award, season, unit).decide(
-        lambda a: a.nominate(
+        lambda award: award.nominate(
             level,
-            meeting=held.stream if held else None,
-            quorate=held is None or held.quorate,
+            meeting=conference.stream if conference else None,
+            quorate=conference is None or conference.quorate,
             verdict=verdict,
             document=document,
             conflict=conflict(desk, unit),
             by_meeting=desk.by_meeting,
-            after_meeting=bool(held and _is_made_after(desk, held, season, level)),
+            after_meeting=bool(conference and _is_made_after(desk, conference, season, level)),
             rules=desk.scope.rules,
         ),
-        relies_on={held.stream: held.version, **relies_on} if held else relies_on,
+        relies_on={conference.stream: conference.version, **relies_on} if conference else relies_on,
     )
 
 
@@ -193,22 +196,23 @@ def _is_made_after(desk: Desk, meeting: Meeting, season: str, level: Level) -> b
     nominees = {
         award.code(2): award
         for award in awards
-        for r in award.past
-        if type(e := r.facts) is AwardNominated and (e.meeting, e.level) == (meeting.stream, level)
+        for event in award.past
+        if type(facts := event.facts) is AwardNominated
+        and (facts.meeting, facts.level) == (meeting.stream, level)
     }
     if any(
         not award.is_nominated(level) or award.status(level) in {"REFUSED", "CANCELLED"}
         for award in nominees.values()
     ):
         return True
-    lost = lost_places(reckoning, season, meeting.cluster or "") if nominees else ()
-    return any(one.level == level and one.unit in nominees for one in lost)
+    lost_slots = lost_places(reckoning, season, meeting.cluster or "") if nominees else ()
+    return any(slot.level == level and slot.unit in nominees for slot in lost_slots)
 
 
 def _is_after(meeting: Meeting, day: date) -> bool:
     """Return whether a day is later than a meeting, and is not the day of its minutes."""
-    held = (r for r in meeting.past if type(r.facts) is MeetingHeld)
-    return all(day > r.facts.held_on and day != r.on for r in held)
+    holdings = (r for r in meeting.past if type(r.facts) is MeetingHeld)
+    return all(day > r.facts.held_on and day != r.on for r in holdings)
 
 
 @act(
@@ -238,7 +242,7 @@ def propose(
     must_be_award(desk, level)
     verdict, *_, relies_on = step_verdict(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
-        lambda a: a.propose(
+        lambda award: award.propose(
             level,
             proposer(desk),
             submitted_by=submitter(desk),
@@ -263,8 +267,10 @@ def proposer(desk: Desk) -> CouncilOrDistrict:
 
 def submitter(desk: Desk) -> str | None:
     """Return the secretariat's code if it is proposing an award in its own name, else None."""
-    by = desk.mandate.by
-    return by.body if by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of else None
+    author = desk.mandate.by
+    return (
+        author.body if author.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of else None
+    )
 
 
 @act(
@@ -293,8 +299,8 @@ def return_proposal(
 ) -> Receipt:
     """Send an award proposal back to its proposer. Only a higher authority may do so."""
     rules = rules_of_recorded(desk, season, unit, level)
-    who = _authority(desk, None, level, rules)
-    if who == proposed_by:
+    authority = _authority(desk, None, level, rules)
+    if authority == proposed_by:
         raise NotAllowed(
             both(
                 f"đề nghị của {body_name(proposed_by, rules)} do cấp trên trả lại",
@@ -303,8 +309,8 @@ def return_proposal(
             under=clause_about("award.propose"),
         )
     return desk.on(Award, season, unit).decide(
-        lambda a: a.return_proposal(
-            level, proposed_by, returned_by=who, document=document, reason=reason, rules=rules
+        lambda award: award.return_proposal(
+            level, proposed_by, returned_by=authority, document=document, reason=reason, rules=rules
         )
     )
 
@@ -338,45 +344,45 @@ def decide(
     Only the authority responsible for an award can grant it; a lower one may refuse or defer it.
     """
     must_be_award(desk, level)
-    who = decider(desk, outcome, level, authority)
-    judged = step_verdict(desk, season, unit, level)
+    acting_authority = decider(desk, outcome, level, authority)
+    verdicts = step_verdict(desk, season, unit, level)
     deciding = Act(
         Award,
         Award.stream_id(season, unit),
-        lambda a: a.decide(
+        lambda award: award.decide(
             outcome,
             level,
-            authority=who,
+            authority=acting_authority,
             document=document,
-            verdict=judged.then,
+            verdict=verdicts.then,
             reason=reason,
             rules=desk.scope.rules,
         ),
     )
-    flags = flags_on_late_grants(desk, [deciding], {(unit, level): judged})
-    return desk.record([deciding, *flags], relies_on=judged.relies_on)
+    flags = flags_on_late_grants(desk, [deciding], {(unit, level): verdicts})
+    return desk.record([deciding, *flags], relies_on=verdicts.relies_on)
 
 
 def decider(
-    desk: Desk, outcome: Outcome, level: Level, named: Authority | None = None
+    desk: Desk, outcome: Outcome, level: Level, named_authority: Authority | None = None
 ) -> Authority:
     """Return the authority to which an award decision is attributed.
 
-    Raises NotAllowed if the author cannot act for `named`, or if the outcome is GRANTED and only
-    another authority can grant this award.
+    Raises NotAllowed if the author cannot act for `named_authority`, or if the outcome is GRANTED
+    and only another authority can grant this award.
     """
     rules = desk.scope.rules
-    who = _authority(desk, named, level, rules)
-    if outcome == "GRANTED" and who != rules.grantor(level):
+    authority = _authority(desk, named_authority, level, rules)
+    if outcome == "GRANTED" and authority != rules.grantor(level):
         raise NotAllowed(
             both(
                 f"{rules.award_name(level)} do {body_name(rules.grantor(level), rules)} tặng, "
-                f"không do {body_name(who, rules)}",
-                f"{level} is granted by {rules.grantor(level)}, not by {who}.",
+                f"không do {body_name(authority, rules)}",
+                f"{level} is granted by {rules.grantor(level)}, not by {authority}.",
             ),
             under=clause_about("award.propose"),
         )
-    return who
+    return authority
 
 
 def _has_granted(award: Award, _body: str, role: str, _rules: Regulation) -> bool:
@@ -385,7 +391,9 @@ def _has_granted(award: Award, _body: str, role: str, _rules: Regulation) -> boo
     The city and the district must have granted an award that is still valid. Other roles always
     qualify, because a clerk names the granting authority in the request.
     """
-    grantors = {one.authority for level, one in award.decisions.items() if award.granted(level)}
+    grantors = {
+        decision.authority for level, decision in award.decisions.items() if award.granted(level)
+    }
     return role not in _GRANTORS or role in grantors
 
 
@@ -412,42 +420,45 @@ def cancel(
 ) -> Receipt:
     """Cancel a granted award. Only the authority that granted it may do so."""
     rules = rules_of_recorded(desk, season, unit, level)
-    who = _authority(desk, authority, level, rules)
+    acting_authority = _authority(desk, authority, level, rules)
     return desk.on(Award, season, unit).decide(
-        lambda a: a.cancel(
-            level, ground, authority=who, document=document, reason=reason, rules=rules
+        lambda award: award.cancel(
+            level, ground, authority=acting_authority, document=document, reason=reason, rules=rules
         )
     )
 
 
-def _authority(desk: Desk, named: Authority | None, level: Level, rules: Regulation) -> Authority:
+def _authority(
+    desk: Desk, named_authority: Authority | None, level: Level, rules: Regulation
+) -> Authority:
     """Return the authority (city, district or Prime Minister) for which the author is acting.
 
     This is the author's own, or the one on whose behalf the secretariat enters the command; any
     organisation other than the city or the district stands for the Prime Minister. Failing both, it
-    is `named`, or else the authority that grants `level`. Raises NotAllowed if `named` conflicts
-    with the author's authority.
+    is `named_authority`, or else the authority that grants `level`. Raises NotAllowed if
+    `named_authority` conflicts with the author's authority.
     """
-    own: dict[Role, Authority] = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
-    by = desk.mandate.by.role
-    mine = own.get(by)
-    if mine is None and (stead := desk.mandate.on_behalf_of):
+    authority_by_role: dict[Role, Authority] = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
+    role = desk.mandate.by.role
+    own_authority = authority_by_role.get(role)
+    if own_authority is None and (stead := desk.mandate.on_behalf_of):
         kind = desk.ledger.state(Body, stead).kind
         of_kind: dict[BodyKind | None, Authority] = {
             BodyKind.CITY: "CITY",
             BodyKind.DISTRICT: "DISTRICT",
         }
-        mine = of_kind.get(kind, "PRIME_MINISTER")
-    who = named or mine or rules.grantor(level)
-    if mine is not None and who != mine:
+        own_authority = of_kind.get(kind, "PRIME_MINISTER")
+    authority = named_authority or own_authority or rules.grantor(level)
+    if own_authority is not None and authority != own_authority:
         raise NotAllowed(
             both(
-                f"quyết định của {body_name(who, rules)} không do {body_name(mine, rules)} đưa ra",
-                f"{mine} cannot make a decision of {who}.",
+                f"quyết định của {body_name(authority, rules)} "
+                f"không do {body_name(own_authority, rules)} đưa ra",
+                f"{own_authority} cannot make a decision of {authority}.",
             ),
             under=clause_about("award.propose"),
         )
-    return who
+    return authority
 
 
 @act(
@@ -474,17 +485,19 @@ def flag_review(
     `because_of` is that event's position. It must concern the unit and come after the grant.
     """
     must_be_award(desk, level)
-    about = {}
+    sort_positions = {}
     for stream, history in histories_about(desk, season, unit).items():
         if not PartyRating.owns(stream) or any(unit in event.facts.concerns() for event in history):
             for event in history:
-                about[event.position] = event.stands_at if carried_from(event) else event.position
+                sort_positions[event.position] = (
+                    event.stands_at if carried_from(event) else event.position
+                )
     verdict, relies_on = verdict_now(desk, season, unit, level)
 
     def decision(award: Award) -> AwardReviewFlagged:
         places = {r.position: r.stands_at for r in award.past}
         if award.granted(level) and (
-            about.get(because_of, 0) < places[award.decisions[level].position]
+            sort_positions.get(because_of, 0) < places[award.decisions[level].position]
         ):
             raise Refused(
                 f"sự kiện số {because_of} không phải là sự kiện về đơn vị sau quyết định tặng",
@@ -530,23 +543,27 @@ def close_review(
     """
     rules, role = rules_of_recorded(desk, season, unit, level), desk.mandate.by.role
     award = desk.ledger.state(Award, season, unit)
-    read: dict[str, int] = {}
-    lost = lost_places(desk.ledger.reckoning(), season, desk.scope.cluster or "")
-    is_lost = any((one.unit, one.level) == (unit, level) for one in lost)
+    read_versions: dict[str, int] = {}
+    lost_slots = lost_places(desk.ledger.reckoning(), season, desk.scope.cluster or "")
+    is_lost = any((slot.unit, slot.level) == (unit, level) for slot in lost_slots)
     if complaint or role in _GRANTORS or not (is_lost or award.is_flagged(level)):
         complaints = desk.ledger.states(Complaint, season)
-        upheld = filter(None, (overruled_by(one, award) for one in complaints.values()))
-        meant = [u for u in upheld if u.level == level and complaint in {None, u.complaint}]
-        if role in _GRANTORS and not (meant and role == award.decisions[level].authority):
+        upheld = filter(None, (overruled_by(case, award) for case in complaints.values()))
+        rulings = [u for u in upheld if u.level == level and complaint in {None, u.complaint}]
+        if role in _GRANTORS and not (rulings and role == award.decisions[level].authority):
             raise NotAllowed("cấp đã tặng chỉ ghi việc sửa đổi quyết định của mình sau khiếu nại")
-        if amended := next((one.complaint for one in meant if one.may_stay), None):
-            complaint = amended
-            read = {state.stream: state.version for state in (award, complaints[amended])}
-        elif meant or complaint:
+        if amending_complaint := next(
+            (ruling.complaint for ruling in rulings if ruling.may_stay), None
+        ):
+            complaint = amending_complaint
+            read_versions = {
+                state.stream: state.version for state in (award, complaints[amending_complaint])
+            }
+        elif rulings or complaint:
             says = "chỉ giữ được khen thưởng khi khiếu nại được giải quyết theo hướng sửa đổi"
             desk.faults.add(Refused(says, field="complaint"))
     return desk.on(Award, season, unit).decide(
-        lambda a: a.close_review(
+        lambda award: award.close_review(
             level,
             reason=reason,
             document=document,
@@ -554,5 +571,5 @@ def close_review(
             complaint=complaint,
             is_lost=is_lost,
         ),
-        relies_on=read,
+        relies_on=read_versions,
     )

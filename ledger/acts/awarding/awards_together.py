@@ -110,8 +110,8 @@ def receive_files(
     of_cluster(desk, [line.unit for line in lines], "lines")
     must_be_awards(desk, "lines", (line.level for line in lines))
     guidance = asked_for(desk, season, (), "lines")
-    for n, line in enumerate(lines):
-        asked_for(desk, season, line.items, "lines", n, "items")
+    for index, line in enumerate(lines):
+        asked_for(desk, season, line.items, "lines", index, "items")
 
     def receiving(award: Award, line: FileOfUnit) -> Event:
         return award.procedure.receive_file(
@@ -127,7 +127,9 @@ def receive_files(
             document=document,
         )
 
-    return _each(desk, season, lines, receiving, {guidance.stream: guidance.version}, DOSSIER)
+    return _record_lines(
+        desk, season, lines, receiving, {guidance.stream: guidance.version}, DOSSIER
+    )
 
 
 @act(
@@ -167,19 +169,19 @@ def find_standards(
     del cluster  # it is the scope
     of_cluster(desk, [line.unit for line in lines], "lines")
     must_be_awards(desk, "lines", (line.level for line in lines))
-    for n, standard in enumerate(standards):
-        standard_in_words(desk, standard, "standards", n)
+    for index, standard in enumerate(standards):
+        standard_in_words(desk, standard, "standards", index)
 
     def finding(award: Award, line: StandardsOfUnit) -> Event:
-        found = [
+        findings = [
             StandardFound(standard=standard, met=standard not in line.unmet)
             for standard in dict.fromkeys((*standards, *line.unmet))
         ]
         return award.procedure.find_standards(
-            line.level, found, document=document, rules=desk.scope.rules
+            line.level, findings, document=document, rules=desk.scope.rules
         )
 
-    return _each(desk, season, lines, finding)
+    return _record_lines(desk, season, lines, finding)
 
 
 @act(
@@ -222,7 +224,7 @@ def publish_awards(
             rules=desk.scope.rules,
         )
 
-    return _each(desk, season, lines, publishing)
+    return _record_lines(desk, season, lines, publishing)
 
 
 @act(
@@ -245,7 +247,7 @@ def propose_all(
     document: Paper = None,
 ) -> Receipt:
     """Propose several units by one document, as the council or the district."""
-    _of_council(desk, lines)
+    _require_council_units(desk, lines)
     must_be_awards(desk, "lines", (line.level for line in lines))
     verdicts, relies_on = _verdicts(desk, season, lines)
 
@@ -261,7 +263,7 @@ def propose_all(
             rules=desk.scope.rules,
         )
 
-    return _each(desk, season, lines, proposing, relies_on)
+    return _record_lines(desk, season, lines, proposing, relies_on)
 
 
 @act(
@@ -291,34 +293,34 @@ def decide_all(
 
     NotAllowed: another authority grants one of the awards.
     """
-    _of_council(desk, lines)
+    _require_council_units(desk, lines)
     must_be_awards(desk, "lines", (line.level for line in lines))
-    who = {line: decider(desk, line.outcome, line.level) for line in lines}
+    authorities = {line: decider(desk, line.outcome, line.level) for line in lines}
     verdicts, relies_on = _verdicts(desk, season, lines)
 
     def deciding(award: Award, line: DecisionOnUnit) -> Event:
         return award.decide(
             line.outcome,
             line.level,
-            authority=who[line],
+            authority=authorities[line],
             document=document,
             verdict=verdicts[line.unit, line.level].then,
             reason=line.reason,
             rules=desk.scope.rules,
         )
 
-    return _each(desk, season, lines, deciding, relies_on, verdicts=verdicts)
+    return _record_lines(desk, season, lines, deciding, relies_on, verdicts=verdicts)
 
 
-def _of_council(desk: Desk, lines: Sequence[UnitAward]) -> None:
+def _require_council_units(desk: Desk, lines: Sequence[UnitAward]) -> None:
     """Refuse units that were in no cluster of the season's council."""
-    ours = {unit for units in units_by_cluster(desk).values() for unit in units}
-    for n, line in enumerate(lines):
+    council_units = {unit for units in units_by_cluster(desk).values() for unit in units}
+    for index, line in enumerate(lines):
         desk.faults.check(
-            line.unit in ours,
+            line.unit in council_units,
             f"{line.unit} không thuộc cụm, khối nào của Hội đồng trong năm thi đua này",
             under=clause_about("cluster.members"),
-            path=("lines", n, "unit"),
+            path=("lines", index, "unit"),
         )
 
 
@@ -328,37 +330,39 @@ def _verdicts(
     """Return the verdict on each award, and the versions of the streams that they rest on."""
     verdicts, relies_on = {}, dict[str, int]()
     for line in lines:
-        verdicts[line.unit, line.level] = judged = step_verdict(desk, season, line.unit, line.level)
-        relies_on = judged.relies_on | relies_on  # the version read first is the one relied on
+        verdicts[line.unit, line.level] = verdict = step_verdict(
+            desk, season, line.unit, line.level
+        )
+        relies_on = verdict.relies_on | relies_on  # the version read first is the one relied on
     return verdicts, relies_on
 
 
-def _each[L: UnitAward](
+def _record_lines[L: UnitAward](
     desk: Desk,
     season: str,
     lines: Sequence[L],
     decide: Callable[[Award, L], Event],
     relies_on: dict[str, int] | None = None,
-    under: str | None = None,
+    clause: str | None = None,
     verdicts: Mapping[tuple[str, Level], StepVerdict] | None = None,
 ) -> Receipt:
     """Record one decision for each line; a unit's lines are decided together."""
     desk.faults.once(
         ((line.unit, line.level) for line in lines),
         "một mức khen thưởng của một đơn vị ghi hai lần",
-        under=under,
+        under=clause,
         field="lines",
     )
 
     def on(unit: str) -> Act[Any]:
         def decision(award: Award) -> Sequence[Event]:
-            faults, found = Faults(), []
-            for n, line in enumerate(lines):
+            faults, events = Faults(), []
+            for index, line in enumerate(lines):
                 if line.unit == unit:
-                    with faults.at("lines", n):
-                        found.append(decide(award, line))
+                    with faults.at("lines", index):
+                        events.append(decide(award, line))
             faults.refuse()
-            return found
+            return events
 
         return Act(Award, AWARD.format(season=season, unit=unit), decision)
 

@@ -65,7 +65,7 @@ def on_record(desk: Desk, season: str, unit: str, decision: Callable[[Conduct], 
     return desk.on(Conduct, season, unit).decide(decision)
 
 
-def _naming_others(
+def _with_open_inspections(
     desk: Desk, season: str, unit: str, inspection: str, receipt: Receipt
 ) -> Receipt:
     """Add to the receipt of a step on one inspection which others still defer the unit's awards."""
@@ -128,7 +128,7 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
         desk,
         season,
         unit,
-        lambda c: c.open_inspection(
+        lambda conduct: conduct.open_inspection(
             code,
             body=body,
             signs_of_violation=signs_of_violation,
@@ -166,11 +166,11 @@ def conclude_inspection(
         desk,
         season,
         unit,
-        lambda c: c.conclude_inspection(
+        lambda conduct: conduct.conclude_inspection(
             inspection, outcome, document=document, conclusion=conclusion
         ),
     )
-    return _naming_others(desk, season, unit, inspection, receipt)
+    return _with_open_inspections(desk, season, unit, inspection, receipt)
 
 
 @act(
@@ -193,9 +193,12 @@ def complete_remediation(
 ) -> Receipt:
     """Record that a conclusion or recommendation was remedied in full."""
     receipt = on_record(
-        desk, season, unit, lambda c: c.complete_remediation(inspection, document=document)
+        desk,
+        season,
+        unit,
+        lambda conduct: conduct.complete_remediation(inspection, document=document),
     )
-    return _naming_others(desk, season, unit, inspection, receipt)
+    return _with_open_inspections(desk, season, unit, inspection, receipt)
 
 
 @act(
@@ -224,11 +227,11 @@ def approve_exception(
         desk,
         season,
         unit,
-        lambda c: c.approve_exception(
+        lambda conduct: conduct.approve_exception(
             inspection, authority=authority, document=document, reason=reason
         ),
     )
-    return _naming_others(desk, season, unit, inspection, receipt)
+    return _with_open_inspections(desk, season, unit, inspection, receipt)
 
 
 @act(
@@ -257,7 +260,7 @@ def revoke_exception(
         desk,
         season,
         unit,
-        lambda c: c.revoke_exception(
+        lambda conduct: conduct.revoke_exception(
             inspection, authority=authority, document=document, reason=reason
         ),
     )
@@ -294,7 +297,7 @@ def record_discipline(  # noqa: PLR0913 — each is a field of the body
         desk,
         season,
         unit,
-        lambda c: c.record_discipline(
+        lambda conduct: conduct.record_discipline(
             code,
             form,
             leader=leader,
@@ -339,7 +342,7 @@ def annul_discipline(
         season,
         unit,
         discipline,
-        lambda c: c.annul_discipline(discipline, document=document, reason=reason),
+        lambda conduct: conduct.annul_discipline(discipline, document=document, reason=reason),
     )
 
 
@@ -370,7 +373,7 @@ def record_prosecution(
         desk,
         season,
         unit,
-        lambda c: c.record_prosecution(
+        lambda conduct: conduct.record_prosecution(
             code, stage, person=person, document=document, offence_unit=offence_unit
         ),
     )
@@ -400,7 +403,7 @@ def advance_prosecution(
         season,
         unit,
         prosecution,
-        lambda c: c.advance_prosecution(prosecution, document=document),
+        lambda conduct: conduct.advance_prosecution(prosecution, document=document),
     )
 
 
@@ -428,7 +431,7 @@ def end_prosecution(
         season,
         unit,
         prosecution,
-        lambda c: c.end_prosecution(prosecution, outcome, document=document),
+        lambda conduct: conduct.end_prosecution(prosecution, outcome, document=document),
     )
 
 
@@ -459,7 +462,7 @@ def record_deep_review(  # noqa: PLR0913 — each is a field of the body
         desk,
         season,
         unit,
-        lambda c: c.record_deep_review(
+        lambda conduct: conduct.record_deep_review(
             code, reviewed, as_of=as_of, document=document, result=result, person=person
         ),
     )

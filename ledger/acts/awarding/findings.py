@@ -68,31 +68,31 @@ def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
     If one of them is a reprimand that had cost the unit points already, the event says so (R-20).
     """
     grounds = desk.ledger.journal.chosen(relies_on)
-    known = {event.position for event in grounds}
+    found_positions = {event.position for event in grounds}
     faults = Faults()
-    for n, position in enumerate(relies_on):
-        there = position in known
-        faults.check(there, f"không có sự kiện số {position}", path=("relies_on", n))
+    for index, position in enumerate(relies_on):
+        exists = position in found_positions
+        faults.check(exists, f"không có sự kiện số {position}", path=("relies_on", index))
     faults.refuse()
-    at = council_meeting(desk, season, meeting)
+    session = council_meeting(desk, season, meeting)
     card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
     cost = already_cost(grounds, document, batches_known(desk), card, seasons_known(desk))
     finding = Act(
         Conduct,
         CONDUCT.format(season=season, unit=unit),
-        lambda c: c.find_shortcoming(
+        lambda conduct: conduct.find_shortcoming(
             code,
             kind,
             document=document,
             ground=ground,
-            meeting=at,
+            meeting=session,
             occurred_on=occurred_on,
             relies_on=relies_on,
             double_effect=cost,
         ),
     )
-    relied = {card.stream: card.version}
-    return desk.record([finding], relies_on=relied)
+    card_version = {card.stream: card.version}
+    return desk.record([finding], relies_on=card_version)
 
 
 @act(
@@ -118,7 +118,7 @@ def withdraw_shortcoming(
         desk,
         season,
         unit,
-        lambda c: c.withdraw_shortcoming(shortcoming, document=document, reason=reason),
+        lambda conduct: conduct.withdraw_shortcoming(shortcoming, document=document, reason=reason),
     )
 
 
@@ -145,14 +145,14 @@ def replace_condition(  # noqa: PLR0913 — each is a field of the body
     reason: Reason = None,
 ) -> Receipt:
     """Accept another assessment in place of a party rating that the unit cannot have (R-18)."""
-    at = council_meeting(desk, season, meeting)
+    session = council_meeting(desk, season, meeting)
     named_in_words(desk, assessed_by, "assessed_by", under=clause_about("party.condition"))
     return on_record(
         desk,
         season,
         unit,
-        lambda c: c.replace_condition(
-            code, level, assessed_by=assessed_by, document=document, reason=reason, meeting=at
+        lambda conduct: conduct.replace_condition(
+            code, level, assessed_by=assessed_by, document=document, reason=reason, meeting=session
         ),
     )
 
@@ -180,7 +180,7 @@ def withdraw_replacement(
         desk,
         season,
         unit,
-        lambda c: c.withdraw_replacement(replacement, document=document, reason=reason),
+        lambda conduct: conduct.withdraw_replacement(replacement, document=document, reason=reason),
     )
 
 
@@ -220,15 +220,19 @@ def confirm_conditions(
 ) -> Receipt:
     """Answer, for one unit or several, the conditions and clauses that are applied by hand."""
     registered_units(desk, alike, "alike")
-    asked = {one.code: condition_name(one) for one in to_confirm(desk.scope.rules)}
+    conditions = {
+        condition.code: condition_name(condition) for condition in to_confirm(desk.scope.rules)
+    }
     units = list(dict.fromkeys([unit, *alike]))
     acts: list[Act[Any]] = [
         Act(
             Conduct,
-            CONDUCT.format(season=season, unit=one),
-            lambda c: c.confirm_conditions(asked, applies, document=document, reason=reason),
+            CONDUCT.format(season=season, unit=code),
+            lambda conduct: conduct.confirm_conditions(
+                conditions, applies, document=document, reason=reason
+            ),
         )
-        for one in units
+        for code in units
     ]
     return desk.record(acts)
 
@@ -265,29 +269,31 @@ def attribute(
     """
     registered_units(desk, [to], "to")
     records = dict(records_of(desk, season, unit, code))
-    own, history = next(iter(records.items()))
+    own_stream, history = next(iter(records.items()))
     other = CONDUCT.format(season=season, unit=to)
     if other not in records:
         records |= desk.ledger.journal.histories([other])
     acts: list[Act[Any]] = [
         *acts_on_records(
-            records, code, lambda c: c.attribute(code, to, document=document, reason=reason)
+            records,
+            code,
+            lambda conduct: conduct.attribute(code, to, document=document, reason=reason),
         )
     ]
     if not has_case(records[other], code, history):
-        events = _facts(desk, own, code)
-        acts.append(Act(Conduct, other, lambda c: _copied(c, events), caused_by=0))
+        events = _case_events(desk, own_stream, code)
+        acts.append(Act(Conduct, other, lambda conduct: _check_copy(conduct, events), caused_by=0))
     return desk.record(acts, relies_on=versions(records))
 
 
-def _facts(desk: Desk, stream: str, code: str) -> Sequence[Event]:
+def _case_events(desk: Desk, stream: str, code: str) -> Sequence[Event]:
     """Return the events of a discipline or prosecution, except those that attribute it."""
     history = standing(desk.ledger.journal.history(stream))
     of_code = [e.facts for e in history if getattr(e.facts, "code", None) == code]
     return [e for e in of_code if not isinstance(e, ConductAttributed)]
 
 
-def _copied(record: Conduct, events: Sequence[Event]) -> Sequence[Event]:
+def _check_copy(record: Conduct, events: Sequence[Event]) -> Sequence[Event]:
     """Return the events for another unit's record; Refused when the code is used there already."""
     first = events[0] if events else None
     if isinstance(first, DisciplineRecorded | ProsecutionRecorded):

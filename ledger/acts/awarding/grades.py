@@ -62,7 +62,7 @@ def decide(
 ) -> Receipt:
     """Record a unit's grade, in place of an earlier one, even if it contradicts the rules."""
     line = GradeLine(unit=unit, grade=grade, reason=reason)
-    return _record(desk, season, [line], document, meeting, listed=False)
+    return _record(desk, season, [line], document, meeting, is_list=False)
 
 
 @act(
@@ -92,7 +92,7 @@ def decide_all(
     units = [line.unit for line in lines]
     desk.faults.once(units, field="lines")
     with_cards_here(desk, units, "lines")
-    return _record(desk, season, lines, document, meeting, listed=True)
+    return _record(desk, season, lines, document, meeting, is_list=True)
 
 
 def _record(
@@ -102,9 +102,9 @@ def _record(
     document: DocumentRef | None,
     meeting: str | None,
     *,
-    listed: bool,
+    is_list: bool,
 ) -> Receipt:
-    """Record the grades; `listed`: the lines are a list in the act's body."""
+    """Record the grades; `is_list`: the lines are a list in the act's body."""
     if desk.scope.cluster is None:
         says = f"đơn vị không thuộc cụm, khối nào trong năm thi đua {season}"
         raise Refused(says, under=clause_about("cluster.members"), field="unit")
@@ -114,30 +114,30 @@ def _record(
         relies_on = versions(histories_about(desk, season, line.unit)) | relies_on
     day = desk.mandate.on if desk.mandate.dated else None
     desk.ledger.kept.expect_complete(recount_for=desk.mandate)
-    graded = cluster_grades(desk.ledger, season, desk.scope.cluster, decided_on=day)
-    before = {unit: one.decided.grade for unit, one in graded.items() if one.decided}
+    grades = cluster_grades(desk.ledger, season, desk.scope.cluster, decided_on=day)
+    before = {unit: entry.decided.grade for unit, entry in grades.items() if entry.decided}
     holders = Counter((before | {line.unit: line.grade for line in lines}).values())
 
     def deciding(line: GradeLine) -> Callable[[UnitGrade], GradeDecided]:
-        known = graded[line.unit]
-        is_contested = known.tied_for is not None and line.grade == known.by_rules.grade
+        unit_grade = grades[line.unit]
+        is_contested = unit_grade.tied_for is not None and line.grade == unit_grade.by_rules.grade
         return lambda state: state.decide(
             line.grade,
             desk.scope.rules,
-            known.by_rules,
+            unit_grade.by_rules,
             document=document,
             meeting=session,
             reason=line.reason,
-            too_many=is_contested and holders[line.grade] > (known.tied_for or 0),
+            too_many=is_contested and holders[line.grade] > (unit_grade.tied_for or 0),
         )
 
     acts = [
         Act(
             UnitGrade,
             grade_stream(season, line.unit),
-            of_part(deciding(line), "lines", n) if listed else deciding(line),
+            of_part(deciding(line), "lines", index) if is_list else deciding(line),
         )
-        for n, line in enumerate(lines)
-        if line.unit in graded
+        for index, line in enumerate(lines)
+        if line.unit in grades
     ]
     return desk.record(acts, relies_on=relies_on)

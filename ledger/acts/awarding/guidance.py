@@ -45,9 +45,9 @@ def issue(
     """Issue the guidance of a season: quotas by cluster (B.III.2), files and deadline (B.III.3)."""
     with desk.faults.at():
         must_be_awards(desk, "quotas", (q.level for q in quotas))
-    _of_council(desk, (q.cluster for q in quotas))
+    _require_council_clusters(desk, (q.cluster for q in quotas))
     return desk.on(Guidance, season).decide(
-        lambda g: g.issue(
+        lambda guidance: guidance.issue(
             quotas=quotas,
             items=dossier_items,
             deadline=dossier_deadline,
@@ -84,7 +84,7 @@ def decide_tie(
     must_be_award(desk, level)
     session = council_meeting(desk, season, meeting)
     return desk.on(Guidance, season).decide(
-        lambda g: g.decide_tie(
+        lambda guidance: guidance.decide_tie(
             cluster,
             level,
             units,
@@ -96,13 +96,18 @@ def decide_tie(
     )
 
 
-def _of_council(desk: Desk, clusters: Iterable[str]) -> None:
+def _require_council_clusters(desk: Desk, clusters: Iterable[str]) -> None:
     """Refuse clusters that do not exist or belong to another council."""
-    listed = list(clusters)
+    codes = list(clusters)
     faults = Faults()
-    known = desk.states(Cluster, [Cluster.stream_id(code) for code in dict.fromkeys(listed)])
-    here = {c.code(1) for c in known if c.council == desk.scope.council}
-    for n, code in enumerate(listed):
+    states = desk.states(Cluster, [Cluster.stream_id(code) for code in dict.fromkeys(codes)])
+    council_clusters = {c.code(1) for c in states if c.council == desk.scope.council}
+    for index, code in enumerate(codes):
         says = f"Hội đồng này không có cụm, khối {code}"
-        faults.check(code in here, says, under=clause_about("award.quota"), path=("quotas", n))
+        faults.check(
+            code in council_clusters,
+            says,
+            under=clause_about("award.quota"),
+            path=("quotas", index),
+        )
     faults.refuse()

@@ -23,21 +23,21 @@ MATTERS = Matters.stream_template
 OF_UNIT = "seasons/{season}/units/{unit}/matters"
 
 
-def named(desk: Desk, kind: str) -> str:
+def matter_kind_name(desk: Desk, kind: str) -> str:
     """Return the name of a kind of matter, from the first regulation that lists it.
 
     Refused: no regulation lists the kind.
     """
-    known: dict[str, str] = {
-        m.code: m.name for rules in map(regulation, SHIPPED) for m in rules.matters
+    names: dict[str, str] = {
+        matter.code: matter.name for rules in map(regulation, SHIPPED) for matter in rules.matters
     }
     desk.faults.check(
-        kind in known,
-        f"không có loại vụ việc {kind}; nhận: {', '.join(known)}",
+        kind in names,
+        f"không có loại vụ việc {kind}; nhận: {', '.join(names)}",
         under=DEFERRAL,
         field="kind",
     )
-    return known.get(kind, kind)
+    return names.get(kind, kind)
 
 
 @act(
@@ -64,12 +64,12 @@ def open_matter(  # noqa: PLR0913 — each is a field of the body
     subject: Subject | None = None,
 ) -> Receipt:
     """Record that a body began to verify a matter about the unit."""
-    name = named(desk, kind)
+    name = matter_kind_name(desk, kind)
     named_in_words(desk, body, "body", under=DEFERRAL)
-    opened = Act(
+    opening = Act(
         Matters,
         MATTERS.format(season=season, unit=unit),
-        lambda m: m.open(
+        lambda matters: matters.open(
             code,
             kind,
             name=name,
@@ -79,7 +79,7 @@ def open_matter(  # noqa: PLR0913 — each is a field of the body
             subject=subject,
         ),
     )
-    return desk.record([opened])
+    return desk.record([opening])
 
 
 @act(
@@ -102,9 +102,9 @@ def conclude_matter(
     conclusion: Conclusion | None = None,
 ) -> Receipt:
     """Record whether a violation was concluded in an open matter."""
-    concluded = Act(
+    concluding = Act(
         Matters,
         MATTERS.format(season=season, unit=unit),
         lambda m: m.conclude(matter, violation=violation, document=document, conclusion=conclusion),
     )
-    return desk.record([concluded])
+    return desk.record([concluding])

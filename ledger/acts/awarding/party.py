@@ -98,10 +98,10 @@ def record(  # noqa: PLR0913 — each is a field of the body
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     day = _as_of(desk, as_of, document)
     paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
-    rated, read = _rated(
+    rating_act, read_versions = _prepare_rating(
         desk, season, RatedOrganisation.of(organisation, level, covers, seen), paper
     )
-    return desk.record([rated], relies_on=read)
+    return desk.record([rating_act], relies_on=read_versions)
 
 
 class RatedOrganisation(Value):
@@ -138,9 +138,9 @@ class RatingPaper(NamedTuple):
     as_of_assumed: bool = False
 
 
-def _as_of(desk: Desk, stated: date | None, document: DocumentRef | None) -> date:
+def _as_of(desk: Desk, stated_day: date | None, document: DocumentRef | None) -> date:
     """Return a rating's as-of date: as stated, else the document's date, else the command's."""
-    return stated or (document.date if document else None) or desk.mandate.on
+    return stated_day or (document.date if document else None) or desk.mandate.on
 
 
 @act(
@@ -175,7 +175,9 @@ def record_all(  # noqa: PLR0913 — each is a field of the body
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     day = _as_of(desk, as_of, document)
     paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
-    return _all(desk, season, dict(enumerate({r.organisation: r for r in ratings}.values())), paper)
+    return _record_ratings(
+        desk, season, dict(enumerate({r.organisation: r for r in ratings}.values())), paper
+    )
 
 
 class RatedUnit(Value):
@@ -246,8 +248,8 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     day = _as_of(desk, as_of, document)
     paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
     organisations = desk.states_below(PartyOrganisation, PartyOrganisation.stream_prefix())
-    covering = {unit: one.code(1) for one in organisations for unit in one.units(day)}
-    ever_covered = {b.what for one in organisations for b in one.coverages}
+    covering = {unit: state.code(1) for state in organisations for unit in state.units(day)}
+    ever_covered = {b.what for state in organisations for b in state.coverages}
     begins = min(desk.ledger.state(Season, season).starts_on or day, day)
     if covered_from and covered_from > day:
         desk.faults.add(
@@ -260,24 +262,24 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
             )
         )
         covered_from = None  # so that the rows are checked too
-    whole = Combined(desk)
+    combination = Combined(desk)
     codes = NewCodes(desk.ledger)
     days: list[date] = []
     manager = rated_by_body or desk.mandate.on_behalf_of or desk.mandate.by.body
-    rated: dict[int, RatedOrganisation] = {}
+    rating_rows: dict[int, RatedOrganisation] = {}
     first: dict[str, RatedUnit] = {}
-    for n, row in enumerate(ratings):
+    for index, row in enumerate(ratings):
         if row.unit not in covering:
-            with whole.clerks_part("ratings", n) as part:
+            with combination.clerks_part("ratings", index) as part:
                 days.append(covered_from or (day if row.unit in ever_covered else begins))
-                covering[row.unit] = _own_organisation(
+                covering[row.unit] = _register_own_organisation(
                     part, row, days[-1], manager, codes, is_stated=bool(covered_from)
                 )
         if not (organisation := covering.get(row.unit)):
             continue
         other = first.setdefault(organisation, row)
         if other is row:
-            rated[n] = RatedOrganisation.of(organisation, row.level, (), row.seen)
+            rating_rows[index] = RatedOrganisation.of(organisation, row.level, (), row.seen)
         desk.faults.check(
             other.level == row.level,
             both(
@@ -287,11 +289,11 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
                 "rating.",
             ),
             under=clause_about("party.rating"),
-            path=("ratings", n, "level"),
+            path=("ratings", index, "level"),
         )
-    with whole.part() as part:
-        _all(part, season, rated, paper)
-    receipt = whole.record()
+    with combination.part() as part:
+        _record_ratings(part, season, rating_rows, paper)
+    receipt = combination.record()
     return receipt._replace(notices=(*receipt.notices, *_coverage_notices(days)))
 
 
@@ -307,7 +309,7 @@ def _coverage_notices(first_days: list[date]) -> list[str]:
     ]
 
 
-def _own_organisation(
+def _register_own_organisation(
     desk: Desk, row: RatedUnit, from_day: date, manager: str, codes: NewCodes, *, is_stated: bool
 ) -> str:
     """Register a new party organisation that covers just one unit, and return its code.
@@ -331,16 +333,20 @@ def _own_organisation(
     usual = phrase("Tổ chức đảng {unit}", unit=desk.ledger.state(Unit, unit).names.last)
     name = row.organisation_name or as_recorded(usual)
     code = codes.of(row.organisation_name or usual)
-    assumed = None if is_stated else ("from_day",)
+    assumed_fields = None if is_stated else ("from_day",)
     registered(desk, [manager], "managed_by", "body")
     desk.on(PartyOrganisation, code).decide(
-        new(lambda o: o.register(name, managed_by=manager, from_day=from_day, assumed=assumed))
+        new(
+            lambda state: state.register(
+                name, managed_by=manager, from_day=from_day, assumed=assumed_fields
+            )
+        )
     )
-    cover_unit(desk, code, unit, from_day, assumed=assumed)
+    cover_unit(desk, code, unit, from_day, assumed=assumed_fields)
     return code
 
 
-def _all(
+def _record_ratings(
     desk: Desk, season: str, ratings: Mapping[int, RatedOrganisation], paper: RatingPaper
 ) -> Receipt:
     """Record several party ratings in one transaction.
@@ -348,61 +354,65 @@ def _all(
     `ratings` is keyed by row index in the request, so that errors can point to their row.
     """
     acts, relies_on = [], dict[str, int]()
-    for n, rated in ratings.items():
-        with desk.faults.at("ratings", n):
-            one, read = _rated(desk, season, rated, paper, "ratings", n)
-            acts.append(one)
-            relies_on |= read
+    for index, row in ratings.items():
+        with desk.faults.at("ratings", index):
+            rating_act, read_versions = _prepare_rating(desk, season, row, paper, "ratings", index)
+            acts.append(rating_act)
+            relies_on |= read_versions
     return desk.record(acts, relies_on=relies_on)
 
 
-def _rated(
-    desk: Desk, season: str, rated: RatedOrganisation, paper: RatingPaper, *way: str | int
+def _prepare_rating(
+    desk: Desk, season: str, row: RatedOrganisation, paper: RatingPaper, *path: str | int
 ) -> tuple[Act[PartyRating], dict[str, int]]:
     """Validate one party rating, and return its pending command and the stream version it read.
 
-    `way` is the rating's field path in the request, for error messages.
+    `path` is the rating's field path in the request, for error messages.
     """
-    organisation = rated.organisation
-    organised = desk.ledger.state(PartyOrganisation, organisation)
-    covered = organised.units(paper.as_of)
-    if rated.seen:  # it replaces a provisional rating
-        certified = desk.ledger.state(PartyRating, season, organisation).certified
-        own = _rated_otherwise(desk, (season, organisation), certified, rated.level, paper.as_of)
-        covered += tuple(unit for unit in certified if unit not in {*covered, *own})
-    strange = [unit for unit in rated.covers if unit not in covered]
+    organisation = row.organisation
+    state = desk.ledger.state(PartyOrganisation, organisation)
+    covered_units = state.units(paper.as_of)
+    if row.seen:  # it replaces a provisional rating
+        certified_units = desk.ledger.state(PartyRating, season, organisation).certified
+        rated_elsewhere = _rated_otherwise(
+            desk, (season, organisation), certified_units, row.level, paper.as_of
+        )
+        covered_units += tuple(
+            unit for unit in certified_units if unit not in {*covered_units, *rated_elsewhere}
+        )
+    uncovered_units = [unit for unit in row.covers if unit not in covered_units]
     desk.faults.check(
-        not strange,
+        not uncovered_units,
         both(
             f"ngày {viet_day(paper.as_of)} tổ chức đảng {organisation} không bao gồm "
-            f"đơn vị {', '.join(strange)}",
-            f"The party organisation {organisation} does not cover {', '.join(strange)} on "
+            f"đơn vị {', '.join(uncovered_units)}",
+            f"The party organisation {organisation} does not cover {', '.join(uncovered_units)} on "
             f"{paper.as_of}.",
         ),
         under=clause_about("party.condition"),
-        path=(*way, "covers"),
+        path=(*path, "covers"),
         code="unknown",
         first_act="party-organisation.cover",
     )
-    who = _evaluator(desk, organised, paper.rated_by_body, paper.evaluator)
+    evaluator = _evaluator(desk, state, paper.rated_by_body, paper.evaluator)
     stream = RATING.format(season=season, organisation=organisation)
 
     def decision(rating: PartyRating) -> Event:
         return rating.record(
-            rated.level,
+            row.level,
             status=paper.status,
             rated_by=paper.rated_by,
             as_of=paper.as_of,
-            covers=rated.covers or covered,
+            covers=row.covers or covered_units,
             document=paper.document,
             rated_by_body=paper.rated_by_body,
-            seen=rated.seen,
-            evaluator=who,
+            seen=row.seen,
+            evaluator=evaluator,
             as_of_assumed=paper.as_of_assumed,
         )
 
-    deciding = Act(PartyRating, stream, of_part(decision, *way) if way else decision)
-    return deciding, {organised.stream: organised.version}
+    deciding = Act(PartyRating, stream, of_part(decision, *path) if path else decision)
+    return deciding, {state.stream: state.version}
 
 
 @act(
@@ -428,18 +438,18 @@ def revise(  # noqa: PLR0913 — each is a field of the body
     reason: Reason = None,
 ) -> Receipt:
     """Change a party organisation's rating; `seen` must be the level currently recorded."""
-    organised = desk.ledger.state(PartyOrganisation, organisation)
+    state = desk.ledger.state(PartyOrganisation, organisation)
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
-    who = _evaluator(desk, organised, rated_by_body, evaluator)
+    rater_kind = _evaluator(desk, state, rated_by_body, evaluator)
     return desk.on(PartyRating, season, organisation).decide(
-        lambda r: r.revise(
+        lambda rating: rating.revise(
             level,
             seen=seen,
             rated_by=rated_by,
             document=document,
             reason=reason,
             rated_by_body=rated_by_body,
-            evaluator=who,
+            evaluator=rater_kind,
         ),
     )
 
@@ -469,8 +479,10 @@ def certify_coverage(
     registered_units(desk, units, "units")
     named_in_words(desk, certified_by, "certified_by", under=clause_about("party.condition"))
     if (rating := desk.ledger.state(PartyRating, season, organisation).rating) and not desk.replays:
-        own = _rated_otherwise(desk, (season, organisation), units, rating.level, rating.as_of)
-        for unit, (home, level) in own.items():
+        rated_elsewhere = _rated_otherwise(
+            desk, (season, organisation), units, rating.level, rating.as_of
+        )
+        for unit, (home, level) in rated_elsewhere.items():
             says = both(
                 f"ngày {viet_day(rating.as_of)} đơn vị {unit} thuộc {home}, đã xếp loại "
                 f"«{PARTY_LEVELS[level]}»; nếu đơn vị đã chuyển đi, hãy ghi việc đó trước",
@@ -482,8 +494,8 @@ def certify_coverage(
 
     def decision(state: PartyRating) -> Event:
         event = state.certify_coverage(units, certified_by=certified_by, document=document)
-        if desk.mandate.dated and (rated := state.first_rated):
-            must_not_precede(desk.mandate.on, rated, field="on")
+        if desk.mandate.dated and (first_rating := state.first_rated):
+            must_not_precede(desk.mandate.on, first_rating, field="on")
         return event
 
     return desk.on(PartyRating, season, organisation).decide(decision)
@@ -520,45 +532,45 @@ def _rated_otherwise(
     `rating` is (season, organisation). The result maps each such unit to the other organisation's
     name and rating level.
     """
-    (season, organisation), found = rating, {}
-    known = desk.ledger.states(PartyOrganisation) if units else {}
+    (season, organisation), other_ratings = rating, {}
+    organisations = desk.ledger.states(PartyOrganisation) if units else {}
     for unit in units:
-        if home := covered_elsewhere(known, organisation, unit, as_of, as_of):
-            its = desk.ledger.state(PartyRating, season, home).rating
-            if its and unit in its.covers and its.level != level:
-                found[unit] = known[home].name or home, its.level
-    return found
+        if home := covered_elsewhere(organisations, organisation, unit, as_of, as_of):
+            home_rating = desk.ledger.state(PartyRating, season, home).rating
+            if home_rating and unit in home_rating.covers and home_rating.level != level:
+                other_ratings[unit] = organisations[home].name or home, home_rating.level
+    return other_ratings
 
 
 def _evaluator(
-    desk: Desk, organised: PartyOrganisation, body: str | None, given: Rater | None
+    desk: Desk, organisation: PartyOrganisation, body: str | None, stated_kind: Rater | None
 ) -> Rater | None:
     """Return how the rating body is related to the party organisation it rates (B.III.1.2-2).
 
     None means unknown or irrelevant: an office's custom regulation requires at most that the rater
-    is a party committee. Adds a validation error if `given` contradicts the registers.
+    is a party committee. Adds a validation error if `stated_kind` contradicts the registers.
     """
     registered(desk, [body], "rated_by_body", "body")
     rules = desk.scope.rules
     if body is None:
-        return given if rules.is_shipped else None
-    known = desk.ledger.state(Body, body)
+        return stated_kind if rules.is_shipped else None
+    rating_body = desk.ledger.state(Body, body)
     if not rules.is_shipped:
-        is_committee = known.kind is BodyKind.PARTY_COMMITTEE
+        is_committee = rating_body.kind is BodyKind.PARTY_COMMITTEE
         return "OTHER" if rules.party_committee_rates and not is_committee else None
-    above = desk.ledger.state(Body, known.under) if known.under else None
-    found = rater(
-        committee=known.kind is BodyKind.PARTY_COMMITTEE,
+    above = desk.ledger.state(Body, rating_body.under) if rating_body.under else None
+    actual_kind = rater(
+        committee=rating_body.kind is BodyKind.PARTY_COMMITTEE,
         under_committee=above is not None and above.kind is BodyKind.PARTY_COMMITTEE,
-        manages=organised.managed_by == body,
+        manages=organisation.managed_by == body,
     )
     desk.faults.check(
-        not known.names or given in {None, "OTHER", found},
+        not rating_body.names or stated_kind in {None, "OTHER", actual_kind},
         both(
-            f"theo sổ đăng ký, {body} là {ANY_RATERS[found]}",
-            f"The register gives {body} as a rater of the kind {found}.",
+            f"theo sổ đăng ký, {body} là {ANY_RATERS[actual_kind]}",
+            f"The register gives {body} as a rater of the kind {actual_kind}.",
         ),
         under=clause_about("party.condition"),
         field="evaluator",
     )
-    return given or found
+    return stated_kind or actual_kind

@@ -67,15 +67,20 @@ class ResultList:
         self.states: dict[str, UnitResults] = {}
 
     def take(
-        self, unit: str, written: str, kind: ResultKind, name: str | None, paper: DocumentRef | None
+        self,
+        unit: str,
+        year_text: str,
+        kind: ResultKind,
+        name: str | None,
+        paper: DocumentRef | None,
     ) -> ResultRecorded | None:
         """Return the event of a line; None if the unit has that result already. May be Refused."""
-        year, regulations = ResultYear.read(written), self._ledger.regulations
-        for own in self._seasons.get(unit, ()):
-            if own.year == year:
-                rules = regulations.of(own.season, own.season.within(date.max))
+        year, regulations = ResultYear.read(year_text), self._ledger.regulations
+        for entry in self._seasons.get(unit, ()):
+            if entry.year == year:
+                rules = regulations.of(entry.season, entry.season.within(date.max))
                 if _decides(rules, kind, name):
-                    raise DecidedInSeason(own.season)
+                    raise DecidedInSeason(entry.season)
         if unit not in self.states:
             self.states[unit] = self._ledger.state(UnitResults, unit)
         if (state := self.states[unit]).has(year, kind, name):
@@ -113,14 +118,14 @@ def _code(rules: Regulation, kind: ResultKind, name: str | None) -> str | None:
     """Return the code of a result, if the regulation has one of that name."""
     names: Mapping[str, list[tuple[str, str]]] = {
         "AWARD": [
-            (a.code, called)
-            for a in rules.awards
-            for called in (a.name, rules.award_name(a.code), rules.award_label(a.code))
+            (award.code, label)
+            for award in rules.awards
+            for label in (award.name, rules.award_name(award.code), rules.award_label(award.code))
         ],
         "GRADE": [(grade.code, grade.name) for grade in rules.grades],
         "PARTY_RATING": [*PARTY_LEVELS.items()],
     }
-    return next((code for code, called in names.get(kind, ()) if same_name(called, name)), None)
+    return next((code for code, label in names.get(kind, ()) if same_name(label, name)), None)
 
 
 @act(
@@ -147,21 +152,27 @@ def record(
     """Record results from papers, all of them or none; one that is known already is skipped."""
     registered_units(desk, [line.unit for line in lines], "lines")
     _expect_own(desk, (line.unit for line in lines))
-    listed = ResultList(desk.ledger, desk.mandate.on)
+    result_list = ResultList(desk.ledger, desk.mandate.on)
     acts: list[Act[UnitResults]] = []
-    again: list[str] = []
-    for n, line in enumerate(lines):
+    duplicate_lines: list[str] = []
+    for index, line in enumerate(lines):
         paper = line.document or (None if line.kind == "NOTHING" else document)
-        with desk.faults.at("lines", n):
-            if event := listed.take(line.unit, line.year, line.kind, line.name, paper):
+        with desk.faults.at("lines", index):
+            if event := result_list.take(line.unit, line.year, line.kind, line.name, paper):
                 acts.append(_recording(event.model_copy(update={"listing": listing})))
             else:
-                again.append(str(n + 1))
+                duplicate_lines.append(str(index + 1))
     desk.faults.refuse()
     if not acts:
         raise Refused("sổ đã có tất cả các kết quả này", field="lines")
-    receipt = desk.record(acts, relies_on={s.stream: s.version for s in listed.states.values()})
-    notices = (f"không ghi lại dòng {', '.join(again)}: sổ đã có kết quả đó",) if again else ()
+    receipt = desk.record(
+        acts, relies_on={s.stream: s.version for s in result_list.states.values()}
+    )
+    notices = (
+        (f"không ghi lại dòng {', '.join(duplicate_lines)}: sổ đã có kết quả đó",)
+        if duplicate_lines
+        else ()
+    )
     return receipt._replace(notices=notices)
 
 
@@ -192,10 +203,10 @@ def cancel(
     desk: Desk, *, result: ResultMeant, document: Paper = None, reason: ReasonText | None = None
 ) -> Receipt:
     """Record that a paper cancelled a result; it stays visible."""
-    meant = [r for r in desk.ledger.journal.chosen([result]) if UnitResults.owns(r.stream)]
-    if not meant:
+    events = [r for r in desk.ledger.journal.chosen([result]) if UnitResults.owns(r.stream)]
+    if not events:
         raise Refused(f"sự kiện số {result} không ghi thành tích nào", field="result")
-    _expect_own(desk, [meant[0].stream.partition("/")[2]])
+    _expect_own(desk, [events[0].stream.partition("/")[2]])
     return desk.decide(
-        UnitResults, meant[0].stream, lambda s: s.cancel(result, document=document, reason=reason)
+        UnitResults, events[0].stream, lambda s: s.cancel(result, document=document, reason=reason)
     )

@@ -28,8 +28,8 @@ Records = Mapping[str, Sequence[AnyRecorded]]
 
 def records_of(desk: Desk, season: str, unit: str, code: str) -> Records:
     """Return a unit's record, and every other that has or ever had its case."""
-    own = Conduct.stream_id(season, unit)
-    streams = {own, *desk.ledger.journal.streams(Conduct.stream_prefix(season))}
+    own_stream = Conduct.stream_id(season, unit)
+    streams = {own_stream, *desk.ledger.journal.streams(Conduct.stream_prefix(season))}
     histories = desk.ledger.journal.histories(sorted(streams))
     links = []
     for stream, history in histories.items():
@@ -37,17 +37,22 @@ def records_of(desk: Desk, season: str, unit: str, code: str) -> Records:
             if isinstance(event.facts, ConductAttributed) and event.facts.code == code:
                 units = event.facts.concerns()
                 links.append({stream, *(Conduct.stream_id(season, other) for other in units)})
-    linked = {own}
-    while more := set[str]().union(*(link for link in links if link & linked)) - linked:
-        linked |= more
-    others = sorted(linked - {own})
-    return {stream: histories.get(stream, ()) for stream in (own, *others)}
+    linked_streams = {own_stream}
+    while (
+        new_streams := set[str]().union(*(link for link in links if link & linked_streams))
+        - linked_streams
+    ):
+        linked_streams |= new_streams
+    others = sorted(linked_streams - {own_stream})
+    return {stream: histories.get(stream, ()) for stream in (own_stream, *others)}
 
 
-def has_case(record: Sequence[AnyRecorded], code: str, own: Sequence[AnyRecorded]) -> bool:
-    """Return whether a record has the same case as `own` under this code, not a different one."""
-    there, here = (_beginning(standing(r), code) for r in (record, own))
-    return there is not None and here is not None and _began_alike(there, here)
+def has_case(record: Sequence[AnyRecorded], code: str, own_record: Sequence[AnyRecorded]) -> bool:
+    """Return whether `code` denotes the same case on `record` as it does on `own_record`."""
+    other_start, own_start = (_beginning(standing(r), code) for r in (record, own_record))
+    return (
+        other_start is not None and own_start is not None and _began_alike(other_start, own_start)
+    )
 
 
 def on_case(
@@ -65,79 +70,83 @@ def acts_on_records(
     records: Records, code: str, decision: Callable[[Conduct], Event]
 ) -> list[Act[Conduct]]:
     """Return a decision's acts: on the first record, and wherever else it can be made."""
-    (own, history), *others = records.items()
+    (own_stream, history), *others = records.items()
     follow = [
         Act(Conduct, stream, decision, caused_by=0)
         for stream, other in others
-        if has_case(other, code, history) and _takes(decision, Conduct.folded(stream, other))
+        if has_case(other, code, history) and _is_accepted(decision, Conduct.folded(stream, other))
     ]
-    return [Act(Conduct, own, decision), *follow]
+    return [Act(Conduct, own_stream, decision), *follow]
 
 
 def falls_with(position: int, records: Records) -> dict[str, list[int]]:
-    """Return the positions, by record, of what else is void if an event of the first record is.
+    """Return, by record, the positions to void along with an event of the first record.
 
     That is the same event of the case on the other records. For an attribution or a declaration of
     error it is also everything that was recorded because of it, on the first record too.
     """
-    own = next(iter(records))
-    meant = next(recorded for recorded in records[own] if recorded.position == position)
-    one_act = isinstance(meant.facts, ConductAttributed | EnteredInError)
-    found: dict[str, list[int]] = {}
+    own_stream = next(iter(records))
+    target = next(recorded for recorded in records[own_stream] if recorded.position == position)
+    one_act = isinstance(target.facts, ConductAttributed | EnteredInError)
+    positions: dict[str, list[int]] = {}
     for stream, history in records.items():
-        gone = voided(history) | {position}
-        if stream == own and not one_act:
+        void_positions = voided(history) | {position}
+        if stream == own_stream and not one_act:
             continue
-        fallen = [r.position for r in history if r.position not in gone and _same(r, meant)]
+        fallen = [
+            event.position
+            for event in history
+            if event.position not in void_positions and _is_counterpart(event, target)
+        ]
         if fallen:
-            found[stream] = fallen
-    return found
+            positions[stream] = fallen
+    return positions
 
 
 def missed(
     desk: Desk,
     code: str,
     records: Records,
-    declared: Mapping[str, Sequence[int]],
+    voided_positions: Mapping[str, Sequence[int]],
     reason: str | None,
 ) -> list[Act[Chronicle]]:
     """Return the acts that bring the records of a case up to date after a declaration of error.
 
-    `declared` are the positions that it declares entered in error, by stream. A copy gets nothing
-    while its attribution is void. When the copy is valid again, it gets all that the case's first
-    record has gained meanwhile: events that are void there become void here, and the case counts
-    for the same unit. If the record of that unit has no valid copy, it gets a new one.
+    `voided_positions` are the positions that it declares entered in error, by stream. A copy gets
+    nothing while its attribution is void. When the copy is valid again, it gets all that the case's
+    first record has gained meanwhile: events that are void there become void here, and the case
+    counts for the same unit. If the record of that unit has no valid copy, it gets a new one.
     """
-    after = {s: standing(history, declared.get(s, ())) for s, history in records.items()}
+    after = {s: standing(history, voided_positions.get(s, ())) for s, history in records.items()}
     lacking: dict[str, list[Event]] = {}
-    for stream in declared:
+    for stream in voided_positions:
         began = _beginning(after[stream], code)
         if began is None or began.causation is None or began in standing(records[stream]):
             continue
-        first = after[_first(records, began)]
+        first = after[_origin_stream(records, began)]
         lacking[stream] = _difference(desk, code, began, first, after[stream], reason)
-    for stream in declared:
+    for stream in voided_positions:
         began = _beginning(after[stream], code)
         last = _attribution(after[stream], code)
-        if began is None or last is None or stream != _first(records, began):
+        if began is None or last is None or stream != _origin_stream(records, began):
             continue
-        to = stream.rpartition("/")[0] + f"/{last.facts.after}"
-        if to in records and _beginning(after[to], code) is None:
-            lacking[to] = _whole(desk, _said(after[stream], code))
+        target_stream = stream.rpartition("/")[0] + f"/{last.facts.after}"
+        if target_stream in records and _beginning(after[target_stream], code) is None:
+            lacking[target_stream] = _full_facts(desk, _case_events(after[stream], code))
     return [
-        Act(Chronicle, stream, _decided(events), caused_by=0)
+        Act(Chronicle, stream, _fixed_decision(events), caused_by=0)
         for stream, events in lacking.items()
         if events
     ]
 
 
-def _first(records: Records, began: AnyRecorded) -> str:
+def _origin_stream(records: Records, began: AnyRecorded) -> str:
     """Return the record on which a case was first recorded."""
     same_case = (r for h in records.values() for r in h if r.facts == began.facts)
     return min(same_case, key=attrgetter("position")).stream
 
 
-def _whole(desk: Desk, events: Sequence[AnyRecorded]) -> list[Event]:
+def _full_facts(desk: Desk, events: Sequence[AnyRecorded]) -> list[Event]:
     """Return the facts of events with their erasable parts."""
     return [r.facts for r in desk.ledger.journal.chosen([r.position for r in events])]
 
@@ -153,23 +162,26 @@ def _difference(
     """Return the events that a copy needs to agree with the first record."""
     origin = _beginning(source, code)
     same_case = origin is not None and origin.facts == began.facts
-    there = _said(source, code) if same_case else []
-    here = _said(copy, code)
-    void = [r for r in here if r.facts not in [t.facts for t in there]]
-    missing = [r for r in there if r.facts not in [h.facts for h in here]]
-    events: list[Event] = [
-        EnteredInError(position=r.position, units=r.facts.concerns(), reason=reason) for r in void
+    source_events = _case_events(source, code) if same_case else []
+    copy_events = _case_events(copy, code)
+    void = [event for event in copy_events if event.facts not in [t.facts for t in source_events]]
+    missing = [
+        event for event in source_events if event.facts not in [h.facts for h in copy_events]
     ]
-    events += _whole(desk, missing)
+    events: list[Event] = [
+        EnteredInError(position=event.position, units=event.facts.concerns(), reason=reason)
+        for event in void
+    ]
+    events += _full_facts(desk, missing)
     last, now = _attribution(source, code), _attribution(copy, code)
     counts_for = now.facts.after if now else began.stream.split("/")[2]
     if same_case and last and last.facts.after != counts_for:
-        (whole,) = _whole(desk, [last])
-        events.append(whole.model_copy(update={"before": counts_for}))
+        (attribution,) = _full_facts(desk, [last])
+        events.append(attribution.model_copy(update={"before": counts_for}))
     return events
 
 
-def _said(record: Sequence[AnyRecorded], code: str) -> list[AnyRecorded]:
+def _case_events(record: Sequence[AnyRecorded], code: str) -> list[AnyRecorded]:
     """Return the events of a case on a record, without the attributions."""
     of_code = [r for r in record if getattr(r.facts, "code", None) == code]
     return [r for r in of_code if not isinstance(r.facts, ConductAttributed)]
@@ -183,23 +195,23 @@ def _attribution(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None
     return None
 
 
-def _decided(events: Sequence[Event]) -> Callable[[Chronicle], Sequence[Event]]:
+def _fixed_decision(events: Sequence[Event]) -> Callable[[Chronicle], Sequence[Event]]:
     return lambda _: events
 
 
-def case_meant(desk: Desk, meant: AnyRecorded) -> str | None:
+def case_meant(desk: Desk, event: AnyRecorded) -> str | None:
     """Return the code of the case that an event, or a declaration of error about it, concerns."""
-    while isinstance(meant.facts, EnteredInError):
-        meant = desk.ledger.journal.at(meant.facts.position)
-    code = getattr(meant.facts, "code", None)
+    while isinstance(event.facts, EnteredInError):
+        event = desk.ledger.journal.at(event.facts.position)
+    code = getattr(event.facts, "code", None)
     return code if isinstance(code, str) else None
 
 
-def _same(recorded: AnyRecorded, meant: AnyRecorded) -> bool:
-    if isinstance(meant.facts, ConductAttributed | EnteredInError):
-        first = meant.causation or meant.position
+def _is_counterpart(recorded: AnyRecorded, target: AnyRecorded) -> bool:
+    if isinstance(target.facts, ConductAttributed | EnteredInError):
+        first = target.causation or target.position
         return first in {recorded.position, recorded.causation}
-    return bool(recorded.facts == meant.facts)
+    return bool(recorded.facts == target.facts)
 
 
 def _beginning(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None:
@@ -211,12 +223,12 @@ def _beginning(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None:
     return None
 
 
-def _began_alike(one: AnyRecorded, other: AnyRecorded) -> bool:
-    mine, its = one.facts.document, other.facts.document
-    return one.topic == other.topic and (same_paper(mine, its) if mine and its else mine is its)
+def _began_alike(event: AnyRecorded, other: AnyRecorded) -> bool:
+    mine, its = event.facts.document, other.facts.document
+    return event.topic == other.topic and (same_paper(mine, its) if mine and its else mine is its)
 
 
-def _takes(decision: Callable[[Conduct], Event], record: Conduct) -> bool:
+def _is_accepted(decision: Callable[[Conduct], Event], record: Conduct) -> bool:
     try:
         decision(record)
     except Refused:

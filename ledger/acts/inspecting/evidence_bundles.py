@@ -46,36 +46,42 @@ def make(
     It is about a unit's score, or about a disagreement and the score that it concerns. It shows
     the whole streams of `events` too, which must be of the same season.
     """
-    about = desk.scope.unit
-    if about is None or (unit is None) == (dispute is None):
+    subject_unit = desk.scope.unit
+    if subject_unit is None or (unit is None) == (dispute is None):
         raise Refused("phải chọn một trong hai: đơn vị hoặc ý kiến khác nhau", field="unit")
     ledger = desk.ledger
     cut = Cut(ledger.journal.head()[0])
-    known = ledger.journal.chosen([position for position in events if position <= cut.position])
-    further = {r.position: r.stream for r in known if is_of_season(r.stream, season)}
-    for n, position in enumerate(events):
+    extra_events = ledger.journal.chosen(
+        [position for position in events if position <= cut.position]
+    )
+    further = {r.position: r.stream for r in extra_events if is_of_season(r.stream, season)}
+    for index, position in enumerate(events):
         says = f"năm {season} không có sự kiện số {position}"
-        desk.faults.check(position in further, says, path=("events", n))
-    shown = ends(ledger, [*streams_shown(ledger, season, about, dispute, cut), *further.values()])
-    if not any(head.stream == Scorecard.stream_id(season, about) for head in shown):
+        desk.faults.check(position in further, says, path=("events", index))
+    heads = ends(
+        ledger, [*streams_shown(ledger, season, subject_unit, dispute, cut), *further.values()]
+    )
+    if not any(head.stream == Scorecard.stream_id(season, subject_unit) for head in heads):
         raise Refused(
-            f"chưa có phiếu chấm điểm của đơn vị {about} trong năm {season}", field="unit"
+            f"chưa có phiếu chấm điểm của đơn vị {subject_unit} trong năm {season}", field="unit"
         )
     reckoning = ledger.reckoning()
     today = ledger.today()
     story = story_of(
         reckoning,
         season,
-        about,
-        [head.stream for head in shown],
+        subject_unit,
+        [head.stream for head in heads],
         maker=desk.mandate.by.body,
-        moves=lambda override: any(e.unit == about for e in effects_of(reckoning, override, today)),
+        moves=lambda override: any(
+            effect.unit == subject_unit for effect in effects_of(reckoning, override, today)
+        ),
     )
     making = Act(
         EvidenceBundles,
-        BUNDLES.format(season=season, unit=about),
-        lambda b: b.make(
-            shown, dispute=dispute, without_reasons=without_reasons, reason=reason, story=story
+        BUNDLES.format(season=season, unit=subject_unit),
+        lambda bundles: bundles.make(
+            heads, dispute=dispute, without_reasons=without_reasons, reason=reason, story=story
         ),
     )
-    return desk.record([making], relies_on={head.stream: head.version for head in shown})
+    return desk.record([making], relies_on={head.stream: head.version for head in heads})

@@ -48,8 +48,10 @@ def ask(
     """Ask a unit, or the unit that leads its cluster in the season, to explain something."""
     scope, on = desk.scope, desk.mandate.on
     last = desk.ledger.journal.head()[0]
-    for n, position in enumerate(events):
-        desk.faults.check(position <= last, f"không có sự kiện số {position}", path=("events", n))
+    for index, position in enumerate(events):
+        desk.faults.check(
+            position <= last, f"không có sự kiện số {position}", path=("events", index)
+        )
     head = None
     if of_head:
         head = scope.cluster_state and scope.cluster_state.holder("HEAD", scope.day(on), season)

@@ -48,9 +48,9 @@ def replace(
     reason: Reason = None,
 ) -> Receipt:
     """Record that a document was replaced by another of equivalent form."""
-    _known(desk, units)
+    _check_units(desk, units)
     return desk.on(PaperRegister, season).decide(
-        lambda p: p.replace_paper(
+        lambda papers: papers.replace_paper(
             document,
             replacement,
             form=form,
@@ -79,9 +79,9 @@ def correct(
     reason: Reason = None,
 ) -> Receipt:
     """Record that a document was corrected by an official letter."""
-    _known(desk, units)
+    _check_units(desk, units)
     return desk.on(PaperRegister, season).decide(
-        lambda p: p.correct(document, letter, units=units, reason=reason)
+        lambda papers: papers.correct(document, letter, units=units, reason=reason)
     )
 
 
@@ -103,12 +103,12 @@ def recall(
     reason: Reason = None,
 ) -> Receipt:
     """Record that a document was recalled."""
-    _known(desk, units)
+    _check_units(desk, units)
     return desk.on(PaperRegister, season).decide(
-        lambda p: p.recall(document, recall, units=units, reason=reason)
+        lambda papers: papers.recall(document, recall, units=units, reason=reason)
     )
 
 
-def _known(desk: Desk, units: tuple[str, ...]) -> None:
+def _check_units(desk: Desk, units: tuple[str, ...]) -> None:
     desk.faults.once(units, field="units")
     registered_units(desk, units, "units")

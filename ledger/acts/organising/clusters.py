@@ -69,7 +69,7 @@ def establish(
     """Set up a cluster by a decision of the City, under a new code."""
     receipt = desk.on(Cluster, code).decide(
         new(
-            lambda c: c.establish(
+            lambda cluster: cluster.establish(
                 name, kind=kind, council=council, from_day=from_day, document=document
             )
         ),
@@ -126,7 +126,7 @@ def dissolve(
     A member that is not moved belongs to no cluster until one admits it; a finding says so.
     """
     once_each((m.unit for m in moves), "moves")
-    return _ended(desk, {cluster: moves}, to_day, document, "moves", DISSOLVE)
+    return _dissolve_and_move(desk, {cluster: moves}, to_day, document, "moves", DISSOLVE)
 
 
 @act(
@@ -161,13 +161,13 @@ def merge(
     desk.faults.refuse()
     ending = desk.states(Cluster, [CLUSTER.format(cluster=code) for code in clusters])
     moves = {
-        c.code(1): tuple(MemberMove(unit=u, cluster=cluster) for u in c.roster(to_day))
-        for c in ending
+        state.code(1): tuple(MemberMove(unit=u, cluster=cluster) for u in state.roster(to_day))
+        for state in ending
     }
-    return _ended(desk, moves, to_day, document, "clusters", MERGE)
+    return _dissolve_and_move(desk, moves, to_day, document, "clusters", MERGE)
 
 
-def _ended(
+def _dissolve_and_move(
     desk: Desk,
     moves: Mapping[str, Sequence[MemberMove]],
     to_day: date,
@@ -183,29 +183,29 @@ def _ended(
     coming: dict[str, list[str]] = {}
     for move in (m for of_one in moves.values() for m in of_one):
         coming.setdefault(move.cluster, []).append(move.unit)
-    known = {c.code(1): c for c in desk.states_below(Cluster, Cluster.stream_prefix())}
-    named = [*moves, *coming]
-    if strange := [c for c in named if c not in known or (c in moves and c in coming)]:
+    clusters = {c.code(1): c for c in desk.states_below(Cluster, Cluster.stream_prefix())}
+    codes = [*moves, *coming]
+    if invalid_codes := [c for c in codes if c not in clusters or (c in moves and c in coming)]:
         raise Refused(
-            f"{', '.join(strange)} không phải là cụm, khối khác, đang có, để nhận thành viên",
+            f"{', '.join(invalid_codes)} không phải là cụm, khối khác, đang có, để nhận thành viên",
             under=clause_about("cluster.members"),
             field=field,
         )
-    for code in named:
-        concerned = resolve(desk.ledger, {"cluster": code}, desk.mandate.on)
-        may = holders(concerned, "cluster.dissolve")
-        require(desk.ledger, says, clause_about("cluster.members"), may, *desk.in_office, concerned)
+    for code in codes:
+        scope = resolve(desk.ledger, {"cluster": code}, desk.mandate.on)
+        may = holders(scope, "cluster.dissolve")
+        require(desk.ledger, says, clause_about("cluster.members"), may, *desk.in_office, scope)
     acts = [
-        Act(Cluster, known[code].stream, _dissolving(to_day, document, of_one))
+        Act(Cluster, clusters[code].stream, _dissolving(to_day, document, of_one))
         for code, of_one in moves.items()
     ]
     first = to_day + ONE_DAY
-    reliance = {c.stream: c.version for c in known.values()}
+    reliance = {c.stream: c.version for c in clusters.values()}
     for code, units in coming.items():
-        others = [c for c in known.values() if c.code(1) not in {*moves, code}]
-        joins, relied = _joining(desk, units, first, None, document, others, field)
-        acts.append(Act(Cluster, known[code].stream, joins, caused_by=0))
-        reliance.update(relied)
+        others = [c for c in clusters.values() if c.code(1) not in {*moves, code}]
+        joins, unit_versions = _joining(desk, units, first, None, document, others, field)
+        acts.append(Act(Cluster, clusters[code].stream, joins, caused_by=0))
+        reliance.update(unit_versions)
     return desk.record(acts, relies_on=reliance)
 
 
@@ -243,8 +243,8 @@ def admit(
     """
     stream = CLUSTER.format(cluster=cluster)
     clusters = [c for c in desk.ledger.states(Cluster).values() if c.stream != stream]
-    joins, relied = _joining(desk, [unit], from_day, to_day, document, clusters)
-    reliance = {**relied, **{c.stream: c.version for c in clusters}}
+    joins, unit_versions = _joining(desk, [unit], from_day, to_day, document, clusters)
+    reliance = {**unit_versions, **{c.stream: c.version for c in clusters}}
     return desk.record([Act(Cluster, stream, joins)], relies_on=reliance)
 
 
@@ -267,8 +267,8 @@ def _joining(
     def decision(cluster: Cluster) -> list[Event]:
         return [admission(cluster, unit, others, from_day, to_day, document) for unit in joining]
 
-    placed = decision if field == "unit" else named_by(field, ("unit",), decision)
-    return placed, {u.stream: u.version for u in joining}
+    field_decision = decision if field == "unit" else named_by(field, ("unit",), decision)
+    return field_decision, {u.stream: u.version for u in joining}
 
 
 def admission(
@@ -285,8 +285,8 @@ def admission(
     """
     _must_exist([unit], from_day, "unit")
     code = unit.code(1)
-    held = ((other, other.memberships.clash(code, from_day, to_day)) for other in others)
-    elsewhere = next((f"{other.names.last} {b.days()}" for other, b in held if b), None)
+    clashes = ((other, other.memberships.clash(code, from_day, to_day)) for other in others)
+    elsewhere = next((f"{other.names.last} {b.days()}" for other, b in clashes if b), None)
     return cluster.admit(
         code, from_day=from_day, to_day=to_day, document=document, elsewhere=elsewhere
     )
@@ -346,7 +346,7 @@ def record_with_departures(
     """
     if not units or document is None:  # without a document, the acts themselves refuse
         return desk.record(acts, relies_on=relies_on)
-    ledger, (by, on) = desk.ledger, desk.in_office
+    ledger, (actor, on) = desk.ledger, desk.in_office
     clusters = desk.states_below(Cluster, Cluster.stream_prefix())
     author = desk.mandate.on_behalf_of or desk.mandate.by.body
     departures: dict[str, Act[Cluster]] = {}
@@ -354,7 +354,7 @@ def record_with_departures(
         if leaving := [unit for unit in units if cluster.memberships.running(unit, to_day)]:
             scope = resolve(ledger, {"cluster": cluster.code(1)}, desk.mandate.on)
             may = holders(scope, "cluster.leave")
-            right = require(ledger, LEAVE, clause_about("cluster.members"), may, by, on, scope)
+            right = require(ledger, LEAVE, clause_about("cluster.members"), may, actor, on, scope)
             above = body_above(ledger) if right == FOR_CITY else None
             departures[cluster.code(1)] = Act(
                 Cluster,
@@ -367,11 +367,11 @@ def record_with_departures(
     reliance = {**(relies_on or {}), **{c.stream: c.version for c in clusters}}
     receipt = desk.record([*acts, *departures.values()], relies_on=reliance)
     later = (
-        f"{desk.ledger.state(Unit, b.what).names.last} còn được ghi là thành viên của "
-        f"{cluster.names.last} {b.days()}; hãy tuyên bố việc đưa vào đó ghi nhầm"
+        f"{desk.ledger.state(Unit, term.what).names.last} còn được ghi là thành viên của "
+        f"{cluster.names.last} {term.days()}; hãy tuyên bố việc đưa vào đó ghi nhầm"
         for cluster in clusters
-        for b in cluster.memberships
-        if b.what in units and b.from_day > to_day
+        for term in cluster.memberships
+        if term.what in units and term.from_day > to_day
     )
     return receipt._replace(notices=(*receipt.notices, *later))
 

@@ -33,13 +33,13 @@ _ALSO_CALLED = {"thống nhất kết quả chấm điểm tại họp trừ b�
 """Further names by which a delegation may give an act."""
 
 
-def _act_named(given: object) -> object:
+def _act_named(text: object) -> object:
     """Return the code of an act that was given by its Vietnamese name; other values as they are."""
-    if not isinstance(given, str):
-        return given
-    title = given.strip().strip("«»").casefold()
-    named = (name for name, row in TABLE.items() if row.says.casefold() == title)
-    return next(named, _ALSO_CALLED.get(title, given))
+    if not isinstance(text, str):
+        return text
+    title = text.strip().strip("«»").casefold()
+    matches = (name for name, row in TABLE.items() if row.says.casefold() == title)
+    return next(matches, _ALSO_CALLED.get(title, text))
 
 
 DelegableAct = Annotated[DelegatedAct, BeforeValidator(_act_named)]
@@ -75,20 +75,20 @@ def introduce(
     document: Document | None = None,
 ) -> Receipt:
     """Introduce a member to lead a coming season, at this season's year-end conference."""
-    held = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
-    on = held.held_on or desk.mandate.on
+    conference = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
+    on = conference.held_on or desk.mandate.on
     return desk.on(Cluster, cluster).decide(
-        lambda c: c.introduce(
+        lambda state: state.introduce(
             unit,
             role,
             season=for_season,
             on=on,
-            quorate=held.quorate,
-            quorum_of=held.quorum_of,
-            meeting=held.stream,
+            quorate=conference.quorate,
+            quorum_of=conference.quorum_of,
+            meeting=conference.stream,
             document=document,
         ),
-        relies_on={held.stream: held.version},
+        relies_on={conference.stream: conference.version},
     )
 
 
@@ -119,12 +119,12 @@ def assign(
 
     Where the regulation sets no term, that is until the end of the season.
     """
-    term, of = rules(desk).leadership, desk.scope.season_state
+    term, season_state = rules(desk).leadership, desk.scope.season_state
     years = term.term_years if term else None
-    if to_day is None and term is None and of is not None:
-        to_day = of.ends_on
+    if to_day is None and term is None and season_state is not None:
+        to_day = season_state.ends_on
     return desk.on(Cluster, cluster).decide(
-        lambda c: c.assign(
+        lambda state: state.assign(
             unit,
             role,
             from_day=from_day,
@@ -162,7 +162,7 @@ def hand_over(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Let another unit take over a running term."""
     return desk.on(Cluster, cluster).decide(
-        lambda c: c.hand_over(
+        lambda state: state.hand_over(
             unit,
             role,
             from_day=from_day,
@@ -199,7 +199,7 @@ def end_leadership(
 ) -> Receipt:
     """End a term early."""
     return desk.on(Cluster, cluster).decide(
-        lambda c: c.end_leadership(
+        lambda state: state.end_leadership(
             unit, role, to_day=to_day, reason=reason, season=season, document=document
         )
     )
@@ -234,34 +234,34 @@ def delegate(  # noqa: PLR0913 — each is a field of the body
     `acts` limits it to some acts; without them, the Deputy may do all that a delegation allows.
     Without `season`, it is for the season that is ending if either unit leads that one only.
     """
-    _delegable(desk, acts)
+    _require_delegable(desk, acts)
     return desk.on(Cluster, cluster).decide(
-        lambda c: c.delegate(
+        lambda state: state.delegate(
             desk.mandate.by.body,
             deputy,
             scope=scope,
             from_day=from_day,
             to_day=to_day,
-            season=season or desk.scope.season or c.outgoing_season("DEPUTY", deputy, from_day),
+            season=season or desk.scope.season or state.outgoing_season("DEPUTY", deputy, from_day),
             document=document,
             acts=acts,
         )
     )
 
 
-def _delegable(desk: Desk, acts: Sequence[str]) -> None:
+def _require_delegable(desk: Desk, acts: Sequence[str]) -> None:
     """Refuse acts that cannot be delegated, and say which can."""
-    can = sorted(name for name, row in TABLE.items() if DELEGATED in row.may)
+    delegable_acts = sorted(name for name, row in TABLE.items() if DELEGATED in row.may)
     desk.faults.once(acts, field="acts")
-    allowed = "; ".join(f"«{TABLE[name].says}» ({name})" for name in can)
-    for n, name in enumerate(acts):
+    choices = "; ".join(f"«{TABLE[name].says}» ({name})" for name in delegable_acts)
+    for index, name in enumerate(acts):
         title = f"«{TABLE[name].says}»" if name in TABLE else f"«{name}»"
         desk.faults.check(
-            name in can,
+            name in delegable_acts,
             f"không ủy quyền việc {title} được; các việc ủy quyền được, ghi theo tên hoặc mã: "
-            f"{allowed}",
+            f"{choices}",
             under=clause_about("cluster.delegation"),
-            path=("acts", n),
+            path=("acts", index),
         )
 
 
@@ -290,5 +290,7 @@ def end_delegation(
     """End a delegation early; `season` names whose Head ends it, where seasons overlap."""
     del season  # it is the scope
     return desk.on(Cluster, cluster).decide(
-        lambda c: c.end_delegation(delegation, to_day=to_day, reason=reason, document=document)
+        lambda state: state.end_delegation(
+            delegation, to_day=to_day, reason=reason, document=document
+        )
     )

@@ -78,13 +78,15 @@ def name_person(
     desk: Desk, council: CouncilCode, person: Annotated[Code, NEW_CODE], *, name: Name
 ) -> Receipt:
     """Store the name of a person whom the council's events refer to by a code."""
-    version, held = _held(desk, council, person)
+    version, stored_name = _load_name(desk, council, person)
     return desk.record(
         [
             Act(
                 NameRegister,
                 REGISTER.format(council=council),
-                lambda r: r.name(person, known=held is not None, erased=_erased(held)),
+                lambda register: register.name(
+                    person, known=stored_name is not None, erased=_is_erased(stored_name)
+                ),
             )
         ],
         relies_on=version,
@@ -115,43 +117,47 @@ def erase_person(
     drafts, letterheads and the records of issued papers; the result lists these, and the events and
     files in which the name remains.
     """
-    version, held = _held(desk, council, person)
-    linked = accounts_of(desk.ledger, person)
-    also, beside = unlinking(person, linked) if linked else ([], [])
-    if also:
-        version |= keep_administrator(desk, also[0], "person")
+    version, stored_name = _load_name(desk, council, person)
+    accounts = accounts_of(desk.ledger, person)
+    unlink_acts, unlink_writes = unlinking(person, accounts) if accounts else ([], [])
+    if unlink_acts:
+        version |= keep_administrator(desk, unlink_acts[0], "person")
     paper = " ".join(map(str, document.model_dump(mode="json").values())) if document else None
-    names = [held.name, *earlier_names(desk.ledger, council, person)] if held and held.name else []
+    names = (
+        [stored_name.name, *earlier_names(desk.ledger, council, person)]
+        if stored_name and stored_name.name
+        else []
+    )
     for field, text in {"law": law, "reason": reason, "document": paper}.items():
         has_name = text and any(names_in(desk.ledger, text, name) for name in names)
         desk.faults.check(not has_name, "không được nêu chính tên phải xóa", field=field)
-    concerned = chain(
+    mentions = chain(
         *(touched(desk.ledger, person, name) for name in names),
         remaining(desk.ledger, council, person, [*names, *mail_addresses(desk.ledger, person)]),
     )
-    notices = tuple(dict.fromkeys(concerned)) if names else ()
+    notices = tuple(dict.fromkeys(mentions)) if names else ()
     receipt = desk.record(
         [
             Act(
                 NameRegister,
                 REGISTER.format(council=council),
-                lambda r: r.erase(
+                lambda register: register.erase(
                     person,
-                    known=held is not None,
-                    erased=_erased(held),
+                    known=stored_name is not None,
+                    erased=_is_erased(stored_name),
                     law=law,
                     reason=reason,
                     document=document,
                 ),
             ),
-            *also,
+            *unlink_acts,
         ],
         relies_on=version,
         beside=[
             marking_fields(council, person),
             clearing_titles(council, person),
             named(council, person, None),
-            *beside,
+            *unlink_writes,
         ],
     )
     return receipt._replace(notices=notices)
@@ -164,32 +170,43 @@ def naming(desk: Desk, council: str, persons: Sequence[NamedMember]) -> Naming:
     """
     if not persons:
         return Naming([], [], {})
-    version, _ = _held(desk, council, persons[0].member)
-    stored = desk.ledger.names(council, [one.member for one in persons])
-    desk.faults.once((one.member for one in persons), under=None, field="persons")
-    changed, writes = [], []
-    for n, one in enumerate(persons):
-        held = stored.get(one.member)
-        at = ("persons", n, "name")
-        if held is None:
-            desk.faults.check(one.name, "phải ghi họ và tên", path=at)
-        elif held.name is None:
-            desk.faults.check(held.name, f"tên của {one.member} {ERASED}, không ghi lại", path=at)
+    version, _ = _load_name(desk, council, persons[0].member)
+    stored_names = desk.ledger.names(council, [person.member for person in persons])
+    desk.faults.once((person.member for person in persons), under=None, field="persons")
+    changed_codes, writes = [], []
+    for index, person in enumerate(persons):
+        stored_name = stored_names.get(person.member)
+        path = ("persons", index, "name")
+        if stored_name is None:
+            desk.faults.check(person.name, "phải ghi họ và tên", path=path)
+        elif stored_name.name is None:
+            desk.faults.check(
+                stored_name.name, f"tên của {person.member} {ERASED}, không ghi lại", path=path
+            )
         else:
-            says = f"{one.member} đã có tên khác trong kho tên; người mới thì ghi vào dòng mới"
-            desk.faults.check(one.name in {None, held.name}, says, path=at)
-        if held is None or one.title not in {None, held.title}:
-            writes.append(titled(council, one.member, held.name if held else one.name, one.title))
-            changed.append(one.member)
+            says = f"{person.member} đã có tên khác trong kho tên; người mới thì ghi vào dòng mới"
+            desk.faults.check(person.name in {None, stored_name.name}, says, path=path)
+        if stored_name is None or person.title not in {None, stored_name.title}:
+            writes.append(
+                titled(
+                    council,
+                    person.member,
+                    stored_name.name if stored_name else person.name,
+                    person.title,
+                )
+            )
+            changed_codes.append(person.member)
     entering = Act(
         NameRegister,
         REGISTER.format(council=council),
-        lambda r: [r.name(code, known=code in stored, erased=False) for code in changed],
+        lambda register: [
+            register.name(code, known=code in stored_names, erased=False) for code in changed_codes
+        ],
     )
-    return Naming([entering] if changed else [], writes, version)
+    return Naming([entering] if changed_codes else [], writes, version)
 
 
-def _held(desk: Desk, council: str, person: str) -> tuple[dict[str, int], StoredName | None]:
+def _load_name(desk: Desk, council: str, person: str) -> tuple[dict[str, int], StoredName | None]:
     """Return what the store has on a person, and the version that the register had before.
 
     The version is read first: if anyone changes a name meanwhile, the register changes too and the
@@ -200,5 +217,5 @@ def _held(desk: Desk, council: str, person: str) -> tuple[dict[str, int], Stored
     return {stream: version}, desk.ledger.names(council, [person]).get(person)
 
 
-def _erased(held: StoredName | None) -> bool:
-    return held is not None and held.name is None
+def _is_erased(stored_name: StoredName | None) -> bool:
+    return stored_name is not None and stored_name.name is None

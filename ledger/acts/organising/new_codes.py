@@ -12,7 +12,7 @@ from ledger.ledger import Ledger
 _LONGEST = 32
 
 
-def code_from_name(name: str, taken: Iterable[str] = ()) -> str:
+def code_from_name(name: str, taken_codes: Iterable[str] = ()) -> str:
     """Return a code for a name that is none of those taken, in whichever case.
 
     A long name keeps its last words, which tell it from others, and the initials of those before.
@@ -26,13 +26,15 @@ def code_from_name(name: str, taken: Iterable[str] = ()) -> str:
     if len(words) == 1:  # sentences show codes as names, and «2026» or «A» may mean something else
         words.insert(0, "MA")
     shorter = (
-        "-".join(filter(None, ("".join(word[0] for word in words[:n]), *words[n:])))
-        for n in range(len(words))
+        "-".join(filter(None, ("".join(word[0] for word in words[:count]), *words[count:])))
+        for count in range(len(words))
     )
     stem = next((code for code in shorter if len(code) <= _LONGEST), words[0][:_LONGEST])
-    used = {code.upper() for code in taken}
-    numbered = (f"{stem}-{n}" if n > 1 else stem for n in range(1, len(used) + 2))
-    return next(code for code in numbered if code not in used)
+    used_codes = {code.upper() for code in taken_codes}
+    candidates = (
+        f"{stem}-{number}" if number > 1 else stem for number in range(1, len(used_codes) + 2)
+    )
+    return next(code for code in candidates if code not in used_codes)
 
 
 class NewCodes:
@@ -42,11 +44,11 @@ class NewCodes:
     codes while the ledger stays the same, so a preview shows those that will be recorded.
     """
 
-    def __init__(self, ledger: Ledger, taken: Iterable[str] = ()) -> None:
+    def __init__(self, ledger: Ledger, taken_codes: Iterable[str] = ()) -> None:
         """Take the ledger, and the codes that are about to be recorded besides."""
         kinds = (*CODED, "party-organisation")
         streams = (stream for kind in kinds for stream in ledger.journal.streams(f"{kind}/"))
-        self._taken = {CITY, *taken, *(stream.partition("/")[2] for stream in streams)}
+        self._taken = {CITY, *taken_codes, *(stream.partition("/")[2] for stream in streams)}
 
     def of(self, name: str) -> str:
         """Return a new code for a name."""

@@ -148,20 +148,24 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
     rules = desk.ledger.regulations.by_id(coming.regulation)
     desk = replace(desk, mandate=replace(desk.mandate, regulation=coming.regulation, rules=rules))
     opening = _Opening(desk, Combined(desk), season, coming, document, {**coming.members})
-    opening.changed = {(t.cluster, t.group): (n, t) for n, t in enumerate(tables) if t.criteria}
+    opening.changed = {
+        (table.cluster, table.group): (index, table)
+        for index, table in enumerate(tables)
+        if table.criteria
+    }
     desk.faults.once((f"{table.cluster}/{table.group}" for table in tables), field="tables")
     opening.notices += regulation_remarks(desk.ledger, this, coming.regulation, coming.ends_on)
     with opening.whole.part() as part:
         _open(part, this, coming)
-    for n, member in enumerate(members):
-        opening.move(member, ("members", n, "cluster"))
-    places = {row.cluster: ("clusters", n) for n, row in enumerate(clusters)}
+    for index, member in enumerate(members):
+        opening.move(member, ("members", index, "cluster"))
+    places = {row.cluster: ("clusters", index) for index, row in enumerate(clusters)}
     rows = {cluster: proposed_row(coming, cluster) for cluster in coming.clusters}
     for row in (rows | {row.cluster: row for row in clusters}).values():
         opening.carry(row, places.get(row.cluster, ("clusters",)), from_day)
-    for n, table in opening.changed.values():
+    for index, table in opening.changed.values():
         says = f"năm sau {table.cluster} không chép bộ tiêu chí này, nên không sửa ở đây được"
-        desk.faults.check(sound=False, says=says, path=("tables", n))
+        desk.faults.check(sound=False, says=says, path=("tables", index))
     receipt = opening.whole.record()
     names = names_now(desk.ledger)
     return receipt._replace(notices=(*receipt.notices, *map(names.within, opening.notices)))
@@ -169,13 +173,13 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
 
 def proposed_row(coming: ComingSeason, cluster: str) -> NextCluster:
     """Return what a cluster takes over if nobody changes it."""
-    known = coming.clusters[cluster]
+    proposal = coming.clusters[cluster]
     return NextCluster(
         cluster=cluster,
-        name=known.state.names.on(coming.starts_on),
-        head=known.leaders.get("HEAD"),
-        deputy=known.leaders.get("DEPUTY"),
-        criteria_of=cluster if known.criteria else None,
+        name=proposal.state.names.on(coming.starts_on),
+        head=proposal.leaders.get("HEAD"),
+        deputy=proposal.leaders.get("DEPUTY"),
+        criteria_of=cluster if proposal.criteria else None,
     )
 
 
@@ -191,14 +195,16 @@ def _check_rows(
     )
     faults.once((row.cluster for row in clusters), field="clusters")
     faults.once((row.unit for row in members), field="members")
-    named = [("clusters", n, row.cluster) for n, row in enumerate(clusters)]
-    named += [("members", n, row.cluster) for n, row in enumerate(members) if row.cluster]
-    for rows, n, cluster in named:
+    references = [("clusters", index, row.cluster) for index, row in enumerate(clusters)]
+    references += [
+        ("members", index, row.cluster) for index, row in enumerate(members) if row.cluster
+    ]
+    for rows, index, cluster in references:
         says = f"ngày {first} Hội đồng không có cụm, khối {cluster}"
-        faults.check(cluster in coming.clusters, says, path=(rows, n, "cluster"))
-    for n, member in enumerate(members):
+        faults.check(cluster in coming.clusters, says, path=(rows, index, "cluster"))
+    for index, member in enumerate(members):
         says = f"ngày {first} không có đơn vị {member.unit}, hoặc đơn vị thuộc Hội đồng khác"
-        faults.check(member.unit in coming.members, says, path=("members", n, "unit"))
+        faults.check(member.unit in coming.members, says, path=("members", index, "unit"))
 
 
 def _open(desk: Desk, this: Season, coming: ComingSeason) -> None:
@@ -242,19 +248,19 @@ class _Opening:
     def carry(self, row: NextCluster, path: _Path, from_day: date | None) -> None:
         """Give a cluster its name, its leaders and its criteria."""
         cluster, first = row.cluster, self.coming.starts_on
-        known = self.coming.clusters[cluster]
-        if row.name and row.name != known.state.names.on(first) and self._has_document():
+        proposal = self.coming.clusters[cluster]
+        if row.name and row.name != proposal.state.names.on(first) and self._has_document():
             with self._part(cluster, (*path, "name"), self._founder(cluster)) as part:
                 rename(part, cluster, name=row.name, from_day=first, document=self.document)
         if cluster not in self.members.values():
             self._note(cluster, "năm sau không có đơn vị nào, nên không ghi gì thêm")
             return
-        led = self.desk.ledger.regulations.by_id(self.coming.regulation).scoring.review
+        has_leaders = self.desk.ledger.regulations.by_id(self.coming.regulation).scoring.review
         leaders: Mapping[Leads, str | None] = {"HEAD": row.head, "DEPUTY": row.deputy}
         for role, unit in leaders.items():
-            if led and unit:
+            if has_leaders and unit:
                 self._assign(cluster, unit, role, (*path, role.lower()), from_day)
-        if led and not row.head:
+        if has_leaders and not row.head:
             self._note(cluster, f"chưa có cụm, khối trưởng, nên {_LATER}")
         elif not row.criteria_of:
             self._note(cluster, "chưa có bộ tiêu chí của năm sau")
@@ -265,16 +271,16 @@ class _Opening:
         self, cluster: str, unit: str, role: Leads, path: _Path, from_day: date | None
     ) -> None:
         """Assign a leader; from the season's first day if the term cannot begin before it."""
-        coming, known = self.coming, self.coming.clusters[cluster]
+        coming, proposal = self.coming, self.coming.clusters[cluster]
         says = f"năm sau đơn vị {unit} không phải là thành viên của {cluster}"
         if not self.desk.faults.check(self.members.get(unit) == cluster, says, path=path):
             return
-        if known.state.holder(role, coming.starts_on, coming.code) == unit:
+        if proposal.state.holder(role, coming.starts_on, coming.code) == unit:
             return
-        if role in known.staying and known.leaders[role] == unit:
+        if role in proposal.staying and proposal.leaders[role] == unit:
             self._note(cluster, f"chưa giới thiệu {VIET_LEADS[role]} năm sau; {unit} làm tiếp")
         day = from_day or min(self.desk.mandate.on, coming.starts_on)
-        if day < coming.starts_on and not _can_begin(known.state, unit, role, day):
+        if day < coming.starts_on and not _can_begin(proposal.state, unit, role, day):
             day = coming.starts_on
             self._note(cluster, f"{unit} chỉ nhận việc được từ ngày {viet_day(day)}")
         with self._part(cluster, path) as part:
@@ -286,22 +292,22 @@ class _Opening:
     def _copy(self, cluster: str, source: str, path: _Path) -> None:
         """Carry this season's tables over, each for the units that stay."""
         below = self.desk.states_below(CriteriaSet, CriteriaSet.stream_prefix(self.season, source))
-        sets = [one for one in below if one.latest]
+        sets = [old_set for old_set in below if old_set.latest]
         if not self.desk.faults.check(sets, f"năm nay {source} không có bộ tiêu chí", path=path):
             return
         rules = self.desk.ledger.regulations.by_id(self.coming.regulation)
-        left = [unit for unit, of in self.members.items() if of == cluster]
+        left = [unit for unit, next_cluster in self.members.items() if next_cluster == cluster]
         members = frozenset(left)
-        for one in sets:
-            table = one.sets[one.latest]
+        for old_set in sets:
+            table = old_set.sets[old_set.latest]
             units = tuple(unit for unit in table.units if unit in members)
             if table.units and not units:
                 continue
-            inside, group = table.bonus_inside, one.code(3)
-            n, changed = self.changed.pop((cluster, group), (0, None))
-            rows, at = table.criteria, path
-            if changed and changed.criteria != rows:
-                rows, at = changed.criteria, ("tables", n)
+            inside, group = table.bonus_inside, old_set.code(3)
+            index, new_table = self.changed.pop((cluster, group), (0, None))
+            rows, error_path = table.criteria, path
+            if new_table and new_table.criteria != rows:
+                rows, error_path = new_table.criteria, ("tables", index)
                 inside = inside if rules.is_shipped else rules.scale.bonus_inside
             elif wrong := problems(rows, bonus_inside=inside, regulation=rules):
                 self._note(cluster, f"theo quy định năm sau, {wrong[0]}, nên {_LATER}")
@@ -309,22 +315,22 @@ class _Opening:
             draft = CriteriaDraft(
                 criteria=rows, units=units, bonus_inside=inside, not_applicable=table.not_applicable
             )
-            with self._part(cluster, at) as part:
-                where = self.coming.code, cluster, group
-                self.notices += carry_over(part, where, one, draft).notices
+            with self._part(cluster, error_path) as part:
+                target = self.coming.code, cluster, group
+                self.notices += carry_over(part, target, old_set, draft).notices
             left = [unit for unit in left if units and unit not in units]
-            if any(version == table.version for version, _ in one.spared):
+            if any(version == table.version for version, _ in old_set.spared):
                 self._note(cluster, "các trường hợp «không áp dụng» của năm nay không chuyển sang")
         if left:
-            who = ", ".join(left) if len(left) < len(members) else "các đơn vị"
-            self._note(cluster, f"{who} chưa có bộ tiêu chí của năm sau")
+            unit_names = ", ".join(left) if len(left) < len(members) else "các đơn vị"
+            self._note(cluster, f"{unit_names} chưa có bộ tiêu chí của năm sau")
 
     @contextmanager
     def _part(self, cluster: str, path: _Path, on_behalf_of: str | None = None) -> Iterator[Desk]:
         """Return the context of a part that is about a cluster in the next season."""
         with self.whole.part(*path) as part:
-            named = {"season": self.coming.code, "cluster": cluster}
-            scope = resolve(part.ledger, named, self.coming.starts_on)
+            codes = {"season": self.coming.code, "cluster": cluster}
+            scope = resolve(part.ledger, codes, self.coming.starts_on)
             yield replace(
                 part, scope=scope, mandate=replace(part.mandate, on_behalf_of=on_behalf_of)
             )
@@ -349,7 +355,7 @@ _LATER = "chưa chép bộ tiêu chí; bảng của năm nay sẽ được đi�
 
 
 def _can_begin(cluster: Cluster, unit: str, role: Leads, day: date) -> bool:
-    """Tell whether a unit is a member on a day, and no term that names no season is in the way."""
+    """Return whether a unit is a member on `day`, and no term without a season blocks it."""
     return unit in cluster.roster(day) and not any(
         term.what.season is None
         and term.overlaps(day, None)

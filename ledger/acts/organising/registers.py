@@ -295,7 +295,7 @@ def register_unit(
     """Register a unit under a new code; a notice says if it may be a duplicate."""
     receipt = desk.on(Unit, code).decide(
         new(
-            lambda u: u.register(
+            lambda unit: unit.register(
                 name, kind=kind, from_day=from_day, organisation=organisation, document=document
             )
         ),
@@ -431,12 +431,12 @@ def cover_unit(
     """Record a coverage; `assumed` names the fields that nobody stated."""
     registered_units(desk, [unit], "unit")
     stream = ORGANISATION_STREAM.format(organisation=organisation)
-    known = desk.ledger.states(PartyOrganisation)
-    organisations = [other for code, other in known.items() if code != organisation]
-    elsewhere = covered_elsewhere(known, organisation, unit, from_day, to_day)
+    states = desk.ledger.states(PartyOrganisation)
+    organisations = [other for code, other in states.items() if code != organisation]
+    elsewhere = covered_elsewhere(states, organisation, unit, from_day, to_day)
 
-    def decision(o: PartyOrganisation) -> UnitCovered:
-        return o.cover(
+    def decision(state: PartyOrganisation) -> UnitCovered:
+        return state.cover(
             unit,
             from_day=from_day,
             to_day=to_day,
@@ -450,16 +450,22 @@ def cover_unit(
         PartyOrganisation,
         stream,
         decision,
-        relies_on={o.stream: o.version for o in organisations},
+        relies_on={other.stream: other.version for other in organisations},
     )
 
 
 def covered_elsewhere(
-    known: Mapping[str, PartyOrganisation], but: str, unit: str, first: date, last: date | None
+    organisations: Mapping[str, PartyOrganisation],
+    excluded_code: str,
+    unit: str,
+    first: date,
+    last: date | None,
 ) -> str | None:
     """Return another organisation that covers a unit on one of some days."""
-    covering = (code for code, one in known.items() if one.coverages.clash(unit, first, last))
-    return next((code for code in covering if code != but), None)
+    covering = (
+        code for code, state in organisations.items() if state.coverages.clash(unit, first, last)
+    )
+    return next((code for code in covering if code != excluded_code), None)
 
 
 @act(

@@ -77,28 +77,28 @@ def issue(
     stand in for those of the file, and it replaces only what was taken over before.
     """
     _check_takeover(desk, text, digest, taken_from, own_names)
-    checked = check(text)
-    wrong = [f"dòng {f.line}: {f.says}" if f.line else f.says for f in checked.faults]
+    report = check(text)
+    wrong = [f"dòng {f.line}: {f.says}" if f.line else f.says for f in report.faults]
     for says in wrong:
         desk.faults.add(Refused(says, field="text"))
-    if (rules := checked.rules) is None:
+    if (rules := report.rules) is None:
         raise Refused(wrong[0], field="text")
     if document is None and rules.paper and rules.paper.unwritten:
         document = NO_PAPER
-    issued = {state.code(1): state for state in desk.ledger.regulations.issued()}
+    regulations = {state.code(1): state for state in desk.ledger.regulations.issued()}
     notices = [*newer_law(rules)]
     if taken_from and rules.replaces and rules.replaces not in SHIPPED:
-        rules = rules.model_copy(update={"replaces": _in_place_of(rules, issued)})
+        rules = rules.model_copy(update={"replaces": _in_place_of(rules, regulations)})
         if not rules.replaces and desk.ledger.regulations.taken_over():
             notices.append("Sổ không có bản mà quy định này sửa, nên nó không thay thế bản nào.")
-    replaced = issued.get(rules.replaces or "")
-    council = council or _served(desk) or (replaced.council if replaced else None)
+    predecessor = regulations.get(rules.replaces or "")
+    council = council or _authors_council(desk) or (predecessor.council if predecessor else None)
     if rules.replaces and rules.replaces not in SHIPPED:
-        _can_replace(desk, rules, council, issued)
+        _check_replaceable(desk, rules, council, regulations)
     if taken_from and own_names is None:
         own_names = proposed_names(desk.ledger, rules, council)
     receipt = desk.on(IssuedRegulation, rules.id).decide(
-        lambda s: s.issue(
+        lambda state: state.issue(
             rules,
             text,
             council=council,
@@ -106,7 +106,7 @@ def issue(
             taken_from=taken_from,
             own_names=own_names,
         ),
-        relies_on={replaced.stream: replaced.version} if replaced else None,
+        relies_on={predecessor.stream: predecessor.version} if predecessor else None,
     )
     return receipt._replace(notices=(*receipt.notices, *notices))
 
@@ -137,44 +137,51 @@ def other_digest(file: bytes, digest: str) -> str | None:
     )
 
 
-def _in_place_of(rules: Regulation, issued: dict[str, IssuedRegulation]) -> str | None:
+def _in_place_of(rules: Regulation, regulations: dict[str, IssuedRegulation]) -> str | None:
     """Return what another office's correction replaces here.
 
     That is the version which it names, if that was taken over, or the latest one made from it.
     """
-    facts = {code: state.issued for code, state in issued.items() if state.issued}
+    facts = {code: state.issued for code, state in regulations.items() if state.issued}
     latest = rules.replaces
     if latest not in facts or not facts[latest].taken_from:
         return None
-    for code, one in facts.items():
-        if one.replaces == latest and code != rules.id:
+    for code, event in facts.items():
+        if event.replaces == latest and code != rules.id:
             latest = code
     return latest
 
 
-def _served(desk: Desk) -> str | None:
+def _authors_council(desk: Desk) -> str | None:
     """Return the council whose standing body issues; add an error if it serves several."""
-    by = desk.mandate.by
-    if by.role is not REGISTRY.role:
+    author = desk.mandate.by
+    if author.role is not REGISTRY.role:
         return None
     councils = desk.states_below(Council, Council.stream_prefix())
-    served = [c.code(1) for c in councils if c.standing_body(desk.mandate.on) == by.body]
-    says = f"phải nêu Hội đồng dùng quy định này: {', '.join(served)}"
-    desk.faults.check(len(served) <= 1, says, field="council")
-    return next(iter(served), None)
+    served_councils = [
+        council.code(1)
+        for council in councils
+        if council.standing_body(desk.mandate.on) == author.body
+    ]
+    says = f"phải nêu Hội đồng dùng quy định này: {', '.join(served_councils)}"
+    desk.faults.check(len(served_councils) <= 1, says, field="council")
+    return next(iter(served_councils), None)
 
 
-def _can_replace(
-    desk: Desk, rules: Regulation, council: str | None, issued: dict[str, IssuedRegulation]
+def _check_replaceable(
+    desk: Desk, rules: Regulation, council: str | None, regulations: dict[str, IssuedRegulation]
 ) -> None:
     """Add an error unless what a regulation replaces is the council's, and not yet replaced."""
-    own = [code for code, state in issued.items() if state.council in {None, council}]
+    replaceable_codes = [
+        code for code, state in regulations.items() if state.council in {None, council}
+    ]
     desk.faults.check(
-        rules.replaces in own,
-        f"không có quy định «{rules.replaces}» để thay thế; hiện có: {', '.join([*SHIPPED, *own])}",
+        rules.replaces in replaceable_codes,
+        f"không có quy định «{rules.replaces}» để thay thế; "
+        f"hiện có: {', '.join([*SHIPPED, *replaceable_codes])}",
         field="text",
     )
-    for code, state in issued.items():
+    for code, state in regulations.items():
         replaces = state.issued and state.issued.replaces
         desk.faults.check(
             code == rules.id or (replaces, state.council) != (rules.replaces, council),

@@ -109,13 +109,13 @@ def reorganise_units(
     """
     paper = _paper(desk, document, MEMBERS)
     starts = {n.code: _beginning_unit(n, to_day + ONE_DAY, paper) for n in new}
-    _sides(desk, transfers, [n.code for n in new], continuing, MEMBERS)
-    known = [c for c in _named(transfers) if c not in starts]
-    registered_units(desk, known, "transfers", _places(transfers, known))
+    _check_sides(desk, transfers, [n.code for n in new], continuing, MEMBERS)
+    existing_codes = [c for c in _transfer_codes(transfers) if c not in starts]
+    registered_units(desk, existing_codes, "transfers", _first_indexes(transfers, existing_codes))
     desk.faults.refuse()
-    for code in known:
-        concerned = resolve(desk.ledger, {"unit": code}, desk.mandate.on)
-        require(desk.ledger, UNITS, MEMBERS, (CITY, REGISTRY), *desk.in_office, concerned)
+    for code in existing_codes:
+        scope = resolve(desk.ledger, {"unit": code}, desk.mandate.on)
+        require(desk.ledger, UNITS, MEMBERS, (CITY, REGISTRY), *desk.in_office, scope)
     acts, relies_on = _acts(desk, Unit, "unit", transfers, to_day, starts, continuing, paper)
     leaving = [code for code in given_by(transfers) if end_memberships and code not in continuing]
     receipt = record_with_departures(desk, acts, leaving, to_day, paper, relies_on)
@@ -143,9 +143,11 @@ def reorganise_bodies(
     """Let other bodies succeed these after a last day; roles are ended by separate acts."""
     paper = _paper(desk, document, None)
     starts = {n.code: _beginning_body(n, to_day + ONE_DAY, paper) for n in new}
-    _sides(desk, transfers, [n.code for n in new], continuing, None)
-    known = [c for c in _named(transfers) if c not in starts]
-    registered(desk, known, "transfers", "body", places=_places(transfers, known))
+    _check_sides(desk, transfers, [n.code for n in new], continuing, None)
+    existing_codes = [c for c in _transfer_codes(transfers) if c not in starts]
+    registered(
+        desk, existing_codes, "transfers", "body", places=_first_indexes(transfers, existing_codes)
+    )
     registered(desk, [None if n.under in starts else n.under for n in new], "new", "body")
     acts, relies_on = _acts(desk, Body, "body", transfers, to_day, starts, continuing, paper)
     return desk.record(acts, relies_on=relies_on)
@@ -160,7 +162,7 @@ def _beginning_unit(
 def _beginning_body(
     new: NewBody, first: date, paper: DocumentRef
 ) -> Callable[[Body], BodyRegistered]:
-    return lambda b: b.register(
+    return lambda body: body.register(
         new.name, kind=new.kind, from_day=first, under=new.under, document=paper
     )
 
@@ -174,50 +176,50 @@ def _paper(desk: Desk, document: DocumentRef | None, under: str | None) -> Docum
     )
 
 
-def _named(transfers: Sequence[Transfer]) -> tuple[str, ...]:
+def _transfer_codes(transfers: Sequence[Transfer]) -> tuple[str, ...]:
     """Return every code that the transfers name, predecessors first, each once."""
     return tuple(dict.fromkeys([*given_by(transfers), *taken_by(transfers)]))
 
 
-def _places(transfers: Sequence[Transfer], codes: Sequence[str]) -> list[int]:
+def _first_indexes(transfers: Sequence[Transfer], codes: Sequence[str]) -> list[int]:
     """Return for each code the first of the transfers that names it."""
-    named = [(t.predecessor, t.successor) for t in transfers]
-    return [next(n for n, sides in enumerate(named) if code in sides) for code in codes]
+    pairs = [(t.predecessor, t.successor) for t in transfers]
+    return [next(n for n, sides in enumerate(pairs) if code in sides) for code in codes]
 
 
-def _sides(
+def _check_sides(
     desk: Desk,
     transfers: Sequence[Transfer],
     new: Sequence[str],
     continuing: Sequence[str],
-    under: str | None,
+    clause: str | None,
 ) -> None:
     """Refuse contradictions about which organisations are new, end, or continue."""
     old = given_by(transfers)
     heirs = taken_by(transfers)
     faults = desk.faults
     faults.once(new, field="new")
-    for n, code in enumerate(new):
+    for index, code in enumerate(new):
         faults.check(
             code in heirs and code not in old,
             f"{code} được ghi là lập mới thì phải là bên kế thừa của một dòng chuyển và không là "
             "bên chuyển",
-            under=under,
-            path=("new", n),
+            under=clause,
+            path=("new", index),
         )
-    for n, code in enumerate(continuing):
+    for index, code in enumerate(continuing):
         faults.check(
             code in old,
             f"{code} được ghi là còn hoạt động nhưng không chuyển phần nào",
-            under=under,
-            path=("continuing", n),
+            under=clause,
+            path=("continuing", index),
         )
     for code in old:
         faults.check(
             code not in heirs or code in continuing,
             f"{code} kết thúc hoạt động thì không kế thừa bên khác được; nếu còn hoạt động thì "
             "phải ghi như vậy",
-            under=under,
+            under=clause,
             field="continuing",
         )
 
@@ -233,11 +235,11 @@ def _acts[S: Unit | Body](
     paper: DocumentRef,
 ) -> tuple[list[Act[S]], dict[str, int]]:
     """Return the act on each stream concerned, predecessors first, and the versions relied on."""
-    given = given_by(transfers)
+    given_shares = given_by(transfers)
     taken_over = taken_by(transfers)
     relies_on: dict[str, int] = {}
-    for n, code in enumerate(starts):
-        with desk.faults.at("new", n):
+    for index, code in enumerate(starts):
+        with desk.faults.at("new", index):
             relies_on.update(unused(desk, noun, code))
     desk.faults.refuse()
 
@@ -245,25 +247,29 @@ def _acts[S: Unit | Body](
         def decide(state: S) -> list[Event]:
             if code not in starts:
                 return [
-                    *_giving(state, given.get(code), to_day, paper, goes_on=code in continuing),
+                    *_giving(
+                        state, given_shares.get(code), to_day, paper, goes_on=code in continuing
+                    ),
                     *_taking(state, taken_over.get(code), to_day, paper),
                 ]
-            registered = new(starts[code])(state)
+            registration = new(starts[code])(state)
             first = to_day + ONE_DAY
-            begun = replace(state, from_day=first, names=Names().borne(registered.name, first))
-            return [registered, *_taking(begun, taken_over[code], to_day, paper)]
+            new_state = replace(
+                state, from_day=first, names=Names().borne(registration.name, first)
+            )
+            return [registration, *_taking(new_state, taken_over[code], to_day, paper)]
 
         return decide
 
-    own = ("successors", "code")  # the decision's names for the other side and for itself
+    inner_fields = ("successors", "code")  # the decision's names for the other side and for itself
     acts = [
         Act(
             kind,
             f"{noun}/{code}",
-            named_by("transfers", own, decision(code)),
-            caused_by=0 if n else None,
+            named_by("transfers", inner_fields, decision(code)),
+            caused_by=0 if index else None,
         )
-        for n, code in enumerate(_named(transfers))
+        for index, code in enumerate(_transfer_codes(transfers))
     ]
     return acts, relies_on
 

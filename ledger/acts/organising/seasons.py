@@ -64,11 +64,11 @@ def open_season(
     )
     if regulation is None:
         return desk.decide(Season, stream, opening)
-    chosen = _to_adopt(desk, regulation, council)
+    adoptable = _to_adopt(desk, regulation, council)
 
     def open_and_adopt(season: Season) -> list[SeasonOpened | RegulationAdopted]:
-        opened = opening(season)
-        first = max(starts_on, chosen.rules.valid_from)
+        opening_event = opening(season)
+        first = max(starts_on, adoptable.rules.valid_from)
         if first > ends_on:
             says = both(
                 f"quy định {regulation} chỉ dùng từ ngày {viet_day(first)}, sau năm thi đua này",
@@ -76,10 +76,12 @@ def open_season(
             )
             raise Refused(says, field="regulation")
         season = replace(season, name=name, starts_on=starts_on, ends_on=ends_on)
-        return [opened, chosen.adopted_by(season, first)]
+        return [opening_event, adoptable.adopted_by(season, first)]
 
-    desk = replace(desk, mandate=replace(desk.mandate, regulation=regulation, rules=chosen.rules))
-    return desk.decide(Season, stream, open_and_adopt, relies_on=chosen.relies_on)
+    desk = replace(
+        desk, mandate=replace(desk.mandate, regulation=regulation, rules=adoptable.rules)
+    )
+    return desk.decide(Season, stream, open_and_adopt, relies_on=adoptable.relies_on)
 
 
 def _to_adopt(desk: Desk, regulation: str, council: str | None) -> Adoptable:
@@ -110,9 +112,9 @@ def adopt(
     document: Document | None = None,
 ) -> Receipt:
     """Adopt the regulation that applies to the season from a date on."""
-    chosen = _to_adopt(desk, regulation, desk.scope.council)
+    adoptable = _to_adopt(desk, regulation, desk.scope.council)
     return desk.on(Season, season).decide(
-        lambda s: chosen.adopted_by(s, from_day, document), relies_on=chosen.relies_on
+        lambda s: adoptable.adopted_by(s, from_day, document), relies_on=adoptable.relies_on
     )
 
 
