@@ -52,9 +52,9 @@ def topic_name(code: str) -> str | None:
 
 def first_to_see(findings: Iterable[DutyFinding]) -> dict[str, list[DutyFinding]]:
     """Return by topic what is serious; failing that what is not mended; failing that the rest."""
-    known = list(findings)
-    still = [f for f in known if f.cured_on is None] or known
+    all_findings = list(findings)
+    candidates = [f for f in all_findings if f.cured_on is None] or all_findings
     topics: dict[str, list[DutyFinding]] = {}
-    for finding in serious(still) or by_harm(still):
+    for finding in serious(candidates) or by_harm(candidates):
         topics.setdefault(topic_of(finding), []).append(finding)
     return topics

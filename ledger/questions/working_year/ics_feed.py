@@ -50,28 +50,29 @@ def ics(answer: Calendar, ledger: str = "", rules: Regulation | None = None) -> 
     feed.add("version", "2.0")
     feed.add("method", METHOD)
     title = _line(f"Thi đua {answer.season}: {answer.name or answer.cluster}")
-    which = answer.regulation if answer.regulation in SHIPPED else "của năm thi đua"
-    under = _line(f"Theo quy định {which} ({answer.regulation_status}).")
+    regulation_name = answer.regulation if answer.regulation in SHIPPED else "của năm thi đua"
+    description = _line(f"Theo quy định {regulation_name} ({answer.regulation_status}).")
     for name, text in (
-        ("name", title), ("x-wr-calname", title), ("description", under), ("x-wr-caldesc", under),
+        ("name", title), ("x-wr-calname", title),
+        ("description", description), ("x-wr-caldesc", description),
     ):  # fmt: skip
         feed.add(name, icalendar.vText(text))
     feed.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})
     feed.add("x-published-ttl", icalendar.vDuration(REFRESH))  # bare, it would be "6:00:00"
-    for due, duties in _grouped(answer.duties):
+    for due, duties in _group_by_due_date(answer.duties):
         if rules and not rules.is_shipped:
             duties[0] = replace(duties[0], clause=rules.cited(duties[0].clause))
         feed.add_component(_event(answer, due, duties, f"{ledger}.thidua".lstrip(".")))
     return bytes(feed.to_ical())
 
 
-def _grouped(duties: Sequence[DutyTold]) -> Iterator[tuple[date, list[DutyTold]]]:
+def _group_by_due_date(duties: Sequence[DutyTold]) -> Iterator[tuple[date, list[DutyTold]]]:
     def key(duty: DutyTold) -> tuple[date, str]:
         return duty.due or date.max, _kind(duty)
 
-    dated = sorted((d for d in duties if d.due), key=key)
-    for (due, _), same in groupby(dated, key=key):
-        yield due, list(same)
+    dated_duties = sorted((d for d in duties if d.due), key=key)
+    for (due, _), group in groupby(dated_duties, key=key):
+        yield due, list(group)
 
 
 def _kind(duty: DutyTold) -> str:
@@ -106,17 +107,19 @@ def _mark(duties: list[DutyTold]) -> str:
 
 def _says(answer: Calendar, duties: list[DutyTold]) -> Iterator[str]:
     first = duties[0]
-    owed = dict.fromkeys(
-        f"{d.owed_by.role_name} {d.owed_by.code or ''}".strip() for d in duties
+    debtors = dict.fromkeys(
+        f"{duty.owed_by.role_name} {duty.owed_by.code or ''}".strip() for duty in duties
     )  # fmt: skip
     label = "Điều khoản" if answer.regulation in SHIPPED else "Căn cứ:"
-    yield f"{label} {first.clause}. Trách nhiệm: {', '.join(owed)}."
+    yield f"{label} {first.clause}. Trách nhiệm: {', '.join(debtors)}."
     if first.note:
         yield f"Lưu ý: {first.note}."
     for duty in duties:
-        whose = f"{duty.unit}: " if duty.unit else ""
-        done = f", ngày {viet_day(duty.done_on)}" if duty.done_on and not duty.day_assumed else ""
-        yield f"{whose}{duty.state_name}{done}"
+        unit_prefix = f"{duty.unit}: " if duty.unit else ""
+        day_suffix = (
+            f", ngày {viet_day(duty.done_on)}" if duty.done_on and not duty.day_assumed else ""
+        )
+        yield f"{unit_prefix}{duty.state_name}{day_suffix}"
     yield f"Theo sổ cái đến sự kiện số {answer.as_of.position}, xét ngày {viet_day(answer.on)}."
 
 
@@ -130,8 +133,8 @@ def changed(answer: Calendar) -> datetime:
 
     A duty becomes overdue with the day, without an event.
     """
-    begun = datetime.combine(answer.on, time(), VIETNAM)
-    return max(answer.as_of.recorded_at, begun).astimezone(UTC).replace(microsecond=0)
+    day_start = datetime.combine(answer.on, time(), VIETNAM)
+    return max(answer.as_of.recorded_at, day_start).astimezone(UTC).replace(microsecond=0)
 
 
 def subscriber(ledger: Ledger, season: str, cluster: str, secret: str) -> str | None:

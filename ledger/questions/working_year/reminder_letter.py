@@ -43,11 +43,11 @@ class ReminderLetter:
 
         Without units, the whole cluster is reminded through its head.
         """
-        found: dict[str, tuple[str, ...]] = {one.code: () for one in self.by_head}
-        for unit, owed in self.by_unit:
-            for one in owed:
-                found[one.code] = (*found.get(one.code, ()), unit)
-        return found
+        units_by_duty: dict[str, tuple[str, ...]] = {duty.code: () for duty in self.by_head}
+        for unit, unit_duties in self.by_unit:
+            for duty in unit_duties:
+                units_by_duty[duty.code] = (*units_by_duty.get(duty.code, ()), unit)
+        return units_by_duty
 
 
 def reminder_letter(ledger: Ledger, season: str, cluster: str) -> ReminderLetter:
@@ -62,23 +62,27 @@ def reminder_letter(ledger: Ledger, season: str, cluster: str) -> ReminderLetter
         elif duty.owed_by.role == Role.HEAD:
             of_head[_code(duty)].append(duty)
     heads = (duty.owed_by.code for duties in of_head.values() for duty in duties)
-    named = [duty for duty in late if duty.owed_by.role in {Role.MEMBER, Role.HEAD}]
-    sent = days_of_reminders(ledger, (at for duty in named for at in duty.reminded_by))
+    listed_duties = [duty for duty in late if duty.owed_by.role in {Role.MEMBER, Role.HEAD}]
+    reminder_days = days_of_reminders(
+        ledger, (position for duty in listed_duties for position in duty.reminded_by)
+    )
     return ReminderLetter(
         on=answer.on,
         name=answer.name,
         head=next(heads, None),
-        by_unit=tuple((unit, tuple(owed)) for unit, owed in of_units.items()),
+        by_unit=tuple((unit, tuple(duties)) for unit, duties in of_units.items()),
         by_head=tuple(map(_overdue, of_head.values())),
-        reminded_on=max(sent.values(), default=None),
+        reminded_on=max(reminder_days.values(), default=None),
     )
 
 
 def days_of_reminders(ledger: Ledger, positions: Iterable[int]) -> Mapping[int, date]:
     """Return the day on which each of these reminders was sent, by position."""
-    wanted = sorted({*positions})
-    found = ledger.journal.chosen(wanted) if wanted else ()
-    return {one.position: one.facts.sent_on for one in found if isinstance(one.facts, Reminded)}
+    unique_positions = sorted({*positions})
+    events = ledger.journal.chosen(unique_positions) if unique_positions else ()
+    return {
+        event.position: event.facts.sent_on for event in events if isinstance(event.facts, Reminded)
+    }
 
 
 def _overdue(duties: list[DutyTold]) -> Overdue:

@@ -90,16 +90,18 @@ def season_duties(
     """
     today = ledger.day_asked(as_of, None)
     on = valid_on or min(before or today, today)
-    cut, at = ledger.cut(as_of, on if on < today or valid_on else None)
+    cut, moment = ledger.cut(as_of, on if on < today or valid_on else None)
     season_at(ledger, season, Cut(cut.position))
     years = list(duties_by_cluster(ledger, season, cut, on))
-    owed = {cluster: duties for cluster, _, duties in years}
-    rows = not_in_time(owed, on, before)
-    still = disputes(ledger, season, state="OPEN", as_of=at.position, valid_on=cut.valid_on)
+    by_cluster = {cluster: duties for cluster, _, duties in years}
+    rows = not_in_time(by_cluster, on, before)
+    open_disputes = disputes(
+        ledger, season, state="OPEN", as_of=moment.position, valid_on=cut.valid_on
+    )
     return SeasonDuties(
-        as_of=cut_view(at), valid_on=valid_on, season=season, on=on, before=before or on,
-        regulation=years[-1][1] if years else "", duties=rows, disputes=still.disputes,
-        unrecorded_duties=unrecorded_duties(owed),
+        as_of=cut_view(moment), valid_on=valid_on, season=season, on=on, before=before or on,
+        regulation=years[-1][1] if years else "", duties=rows, disputes=open_disputes.disputes,
+        unrecorded_duties=unrecorded_duties(by_cluster),
     )  # fmt: skip
 
 
@@ -108,15 +110,15 @@ def not_in_time(
 ) -> tuple[DutyOfMany, ...]:
     """Return the rows of `season_duties`, given each cluster's duties on a day."""
     until = before or on
-    found: dict[tuple[date, object], list[tuple[str, DutyTold]]] = defaultdict(list)
+    groups: dict[tuple[date, object], list[tuple[str, DutyTold]]] = defaultdict(list)
     for cluster, duties in by_cluster.items():
         for duty in duties:
             lateness = lateness_of(duty)
             if lateness and duty.due and duty.due <= until and not (before and lateness == "LATE"):
-                own = None if duty.unit is None and duty.owed_by.code is None else cluster
-                key = (duty.due, (duty.name, duty.state_said, duty.owed_by.role, own))
-                found[key].append((cluster, duty))
-    rows = [_together(same, due) for (due, _), same in found.items()]
+                own_cluster = None if duty.unit is None and duty.owed_by.code is None else cluster
+                key = (duty.due, (duty.name, duty.state_said, duty.owed_by.role, own_cluster))
+                groups[key].append((cluster, duty))
+    rows = [_merge_equal_duties(group, due) for (due, _), group in groups.items()]
     rows.sort(key=lambda r: (r.name, r.cluster or ""))
     rows.sort(key=lambda r: r.due if before else -r.days, reverse=bool(before))
     return tuple(rows)
@@ -127,18 +129,18 @@ def lateness_of(duty: DutyTold) -> Lateness | None:
     return _OF_STATE.get(duty.state)
 
 
-def _together(same: list[tuple[str, DutyTold]], due: date) -> DutyOfMany:
+def _merge_equal_duties(group: list[tuple[str, DutyTold]], due: date) -> DutyOfMany:
     """Return equal duties as one."""
-    cluster, first = same[0]
-    owed = {duty.owed_by for _, duty in same}
+    cluster, first = group[0]
+    debtors = {duty.owed_by for _, duty in group}
     return DutyOfMany(
         lateness=_OF_STATE[first.state], name=first.name, clause=first.clause,
-        cluster=cluster if len({c for c, _ in same}) == 1 else None,
-        units=tuple(dict.fromkeys(d.unit for _, d in same if d.unit)),
-        owed_by=first.owed_by if len(owed) == 1 else
+        cluster=cluster if len({c for c, _ in group}) == 1 else None,
+        units=tuple(dict.fromkeys(d.unit for _, d in group if d.unit)),
+        owed_by=first.owed_by if len(debtors) == 1 else
         OwedTold(role=first.owed_by.role, role_name=first.owed_by.role_name),
         due=due, days=first.days, state_name=first.state_name, before_ledger=first.before_ledger,
-        done_by=tuple(sorted({position for _, d in same for position in d.done_by})),
+        done_by=tuple(sorted({position for _, d in group for position in d.done_by})),
     )  # fmt: skip
 
 
@@ -147,5 +149,5 @@ def duties_to_watch(
     reckoning: Reckoning, season: str, clusters: tuple[str, ...], day: date, ends_on: date
 ) -> tuple[Sequence[DutyOfMany], int]:
     """Return what is late or still due by a season's end, and how many duties are unrecorded."""
-    owed = {cluster: duty_views(reckoning, season, cluster, day) for cluster in clusters}
-    return not_in_time(owed, day, max(ends_on, day)), unrecorded_duties(owed)
+    by_cluster = {cluster: duty_views(reckoning, season, cluster, day) for cluster in clusters}
+    return not_in_time(by_cluster, day, max(ends_on, day)), unrecorded_duties(by_cluster)

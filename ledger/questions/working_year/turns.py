@@ -120,7 +120,7 @@ def _criteria(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -
     """Yield a head's clusters without criteria."""
     if actor.role is not Role.HEAD or _has_day(ledger, season, "CRITERIA"):
         return
-    for cluster in _of_role(ledger, reckoning, season, actor):
+    for cluster in _clusters_of_role(ledger, reckoning, season, actor):
         if not _has_criteria(ledger, season, cluster):
             says = "Đưa bộ tiêu chí vào sổ, để các đơn vị chấm điểm"
             yield Turn(says=says, cluster=cluster, act="criteria.issue")
@@ -135,8 +135,8 @@ def _has_criteria(ledger: Ledger, season: str, cluster: str) -> bool:
 def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
     """Return whether the calendar shows a duty; an office's ledger may have begun after its day."""
     rules = rules_at_hand(ledger, season)
-    dated = {*(day.code for day in rules.deadlines), *(lead.code for lead in rules.leads)}
-    return (rules.is_shipped or duty in dated) and not started_by_page(ledger)
+    dated_duties = {*(day.code for day in rules.deadlines), *(lead.code for lead in rules.leads)}
+    return (rules.is_shipped or duty in dated_duties) and not started_by_page(ledger)
 
 
 def _self_score(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
@@ -145,7 +145,7 @@ def _self_score(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor)
         return
     stage = ledger.state(Scorecard, season, actor.body).stage
     if rules_at_hand(ledger, season).scoring.self and stage in _UNSENT:
-        for cluster in _of_role(ledger, reckoning, season, actor):
+        for cluster in _clusters_of_role(ledger, reckoning, season, actor):
             if _has_criteria(ledger, season, cluster):
                 yield Turn(
                     says="Gửi điểm tự chấm", cluster=cluster, units=(actor.body,),
@@ -168,16 +168,20 @@ def _closing(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) ->
     if all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
         return
     ready, meetings = before_agreement(rules), [*reckoning.states(Meeting, season).values()]
-    for cluster in _of_role(ledger, reckoning, season, actor):
+    for cluster in _clusters_of_role(ledger, reckoning, season, actor):
         stages = {*stages_in(reckoning, season, cluster).values()}
         if stages & (TAKES - ready) or stages <= _UNSENT:
             continue
-        held = {m.kind.value for m in meetings if m.cluster == cluster and m.held_on and m.kind}
-        has_met = agreeing_meeting(rules) in {None, *held} or "YEAREND" in held
+        held_kinds = {
+            meeting.kind.value
+            for meeting in meetings
+            if meeting.cluster == cluster and meeting.held_on and meeting.kind
+        }
+        has_met = agreeing_meeting(rules) in {None, *held_kinds} or "YEAREND" in held_kinds
         if rules.scoring.agreed and has_met and stages & ready:
             yield Turn(says="Thống nhất điểm", cluster=cluster, act="cluster.agree-scores")
-        ahead = [one for one in _CLOSING if has_meeting(rules, one[0]) and one[0] not in held]
-        for kind, says, act in ahead[:1] if "YEAREND" not in held else ():
+        ahead = [row for row in _CLOSING if has_meeting(rules, row[0]) and row[0] not in held_kinds]
+        for kind, says, act in ahead[:1] if "YEAREND" not in held_kinds else ():
             if not _has_day(ledger, season, kind):
                 yield Turn(says=says, cluster=cluster, act=act)
 
@@ -198,13 +202,15 @@ def _changed_points(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]
     """Yield the unit's points that others changed, as long as it can answer before the meeting."""
     card = _card_in_review(ledger, season, actor)
     now = {code: card.figure(code, Layer.COUNCIL) for code in card.leaves} if card else {}
-    changed = [c for c, points in now.items() if card and points not in {None, card.own.get(c)}]
+    changes = [
+        code for code, points in now.items() if card and points not in {None, card.own.get(code)}
+    ]
     if card and card.groups:
-        changed += (g for g in card.groups if card.figures(Layer.COUNCIL).get(rest_of(g)))
+        changes += (g for g in card.groups if card.figures(Layer.COUNCIL).get(rest_of(g)))
     is_unsent = card and not card.own
-    if changed:
+    if changes:
         first = first_points(rules_at_hand(ledger, season).scoring)
-        says = f"Xem điểm khác điểm {first} ({len(changed)} tiêu chí), giải trình hoặc nêu ý kiến"
+        says = f"Xem điểm khác điểm {first} ({len(changes)} tiêu chí), giải trình hoặc nêu ý kiến"
         says = "Xem điểm cụm, khối đã chấm, giải trình hoặc nêu ý kiến" if is_unsent else says
         yield Turn(says=says, units=(actor.body,), own_card=True)
 
@@ -219,14 +225,14 @@ def _card_in_review(ledger: Ledger, season: str, actor: Actor) -> Scorecard | No
 
 def _meetings(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the meetings that wait for the council's word, or that their head must report again."""
-    asked = rules_at_hand(ledger, season).asks_for("meeting.concurrence")
-    if actor.role not in {Role.STANDING_BODY, Role.HEAD} or not asked:
+    is_required = rules_at_hand(ledger, season).asks_for("meeting.concurrence")
+    if actor.role not in {Role.STANDING_BODY, Role.HEAD} or not is_required:
         return
-    clusters = _of_role(ledger, reckoning, season, actor)
-    wanted, says, act = _WORDS_ON_MEETINGS[actor.role]
+    clusters = _clusters_of_role(ledger, reckoning, season, actor)
+    event_type, says, act = _WORDS_ON_MEETINGS[actor.role]
     for meeting in _not_held(reckoning, season):
         if (
-            isinstance(meeting.past[-1].facts, wanted)
+            isinstance(meeting.past[-1].facts, event_type)
             and meeting.kind
             and meeting.cluster in clusters
         ):
@@ -257,13 +263,13 @@ def _reviews(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) ->
     scoring = rules_at_hand(ledger, season).scoring
     if actor.role not in ({Role.HEAD, Role.DEPUTY} if scoring.review else {Role.STANDING_BODY}):
         return
-    begun = _TO_REVIEW if scoring.self else {CardStage.EMPTY, *_TO_REVIEW}
+    active_stages = _TO_REVIEW if scoring.self else {CardStage.EMPTY, *_TO_REVIEW}
     needless = () if scoring.review else ("cluster.open-reviews", "cluster.complete-reviews")
-    for cluster in _of_role(ledger, reckoning, season, actor):
-        if begun.isdisjoint(stages_in(reckoning, season, cluster).values()):
+    for cluster in _clusters_of_role(ledger, reckoning, season, actor):
+        if active_stages.isdisjoint(stages_in(reckoning, season, cluster).values()):
             continue
-        awaited = cluster_review(ledger, season, cluster).awaited
-        waiting = [one for one in awaited if one.act not in {None, *_SHOWN_ELSEWHERE, *needless}]
+        tasks = cluster_review(ledger, season, cluster).awaited
+        waiting = [task for task in tasks if task.act not in {None, *_SHOWN_ELSEWHERE, *needless}]
         if waiting:
             says = f"Rà soát điểm ({len(waiting)} việc cần xem)"
             yield Turn(says=says, cluster=cluster, act="cluster.adjust")
@@ -280,14 +286,16 @@ _SHOWN_ELSEWHERE = frozenset(
 
 def _changes(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the clusters in which the head changed points that the deputy has not confirmed."""
-    asked = actor.role is Role.DEPUTY and rules_at_hand(ledger, season).asks_for("score.review")
-    for cluster in _of_role(ledger, reckoning, season, actor) if asked else ():
+    must_confirm = actor.role is Role.DEPUTY and rules_at_hand(ledger, season).asks_for(
+        "score.review"
+    )
+    for cluster in _clusters_of_role(ledger, reckoning, season, actor) if must_confirm else ():
         members = cluster_result(reckoning, season, cluster).units.values()
-        waiting = {one.unit: head_alone(one.card.past).waiting for one in members}
-        if changes := [_moved(r.facts) for found in waiting.values() for r in found]:
-            units = tuple(unit for unit, found in waiting.items() if found)
-            named = f": {'; '.join(changes)}" if len(changes) <= _NAMED else ""
-            says = f"Xác nhận {len(changes)} thay đổi điểm của cụm, khối trưởng{named}"
+        waiting = {member.unit: head_alone(member.card.past).waiting for member in members}
+        if changes := [_describe_change(r.facts) for events in waiting.values() for r in events]:
+            units = tuple(unit for unit, events in waiting.items() if events)
+            details = f": {'; '.join(changes)}" if len(changes) <= _NAMED else ""
+            says = f"Xác nhận {len(changes)} thay đổi điểm của cụm, khối trưởng{details}"
             yield Turn(says=says, cluster=cluster, units=units, act="cluster.confirm-changes")
 
 
@@ -295,12 +303,12 @@ _NAMED = 3
 """Up to so many changes are told one by one."""
 
 
-def _moved(change: Event) -> str:
+def _describe_change(change: Event) -> str:
     """Return a change of the head in a few words."""
     if not isinstance(change, CriterionAdjusted | ReprimandApplied):
         return change.words()
-    what = "tổng điểm" if change.criterion == TOTAL_LINE else change.criterion
-    return f"{what} từ {viet(change.before)} thành {viet(change.after)}"
+    subject = "tổng điểm" if change.criterion == TOTAL_LINE else change.criterion
+    return f"{subject} từ {viet(change.before)} thành {viet(change.after)}"
 
 
 def _guidance(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
@@ -308,17 +316,21 @@ def _guidance(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
     if actor.role is not Role.DISTRICT:
         return
     rules = rules_at_hand(ledger, season)
-    asked = rules.asks_for("award.quota") and not any(award.is_limited for award in rules.awards)
-    if asked and not standing(ledger.journal.history(Guidance.stream_id(season))):
+    is_required = rules.asks_for("award.quota") and not any(
+        award.is_limited for award in rules.awards
+    )
+    if is_required and not standing(ledger.journal.history(Guidance.stream_id(season))):
         yield Turn(says="Ban hành hướng dẫn khen thưởng hằng năm", act="guidance.issue")
 
 
-def _of_role(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Sequence[str]:
+def _clusters_of_role(
+    ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor
+) -> Sequence[str]:
     """Return the clusters in which a role works: a unit's own, or all of the season."""
     if actor.role not in _OF_UNITS:
         return [*rosters(reckoning, season, None)]
-    held = roles_of_unit(ledger, actor.body, ledger.today(), season)
-    return [r.cluster for r in held if r.role is actor.role and r.cluster]
+    roles = roles_of_unit(ledger, actor.body, ledger.today(), season)
+    return [r.cluster for r in roles if r.role is actor.role and r.cluster]
 
 
 def _disputes(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
@@ -344,7 +356,7 @@ def _unowed_notice(ledger: Ledger, season: str, row: DisputeRow, actor: Actor) -
         return None
     if ledger.state(Season, season).closed or season in bygone_seasons(ledger, ledger.today()):
         return None
-    is_own = row.cluster in _of_role(ledger, ledger.reckoning(), season, actor)
+    is_own = row.cluster in _clusters_of_role(ledger, ledger.reckoning(), season, actor)
     return "thông báo quyết định cho các thành viên" if is_own else None
 
 
@@ -372,22 +384,28 @@ def _step_of(row: DisputeRow, actor: Actor) -> str | None:
 
 def _debts(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield what a role owes; those above also see what nobody can do, or what they prepare."""
-    clusters = _of_role(ledger, reckoning, season, actor) if actor.role in _OF_UNITS else None
+    clusters = (
+        _clusters_of_role(ledger, reckoning, season, actor) if actor.role in _OF_UNITS else None
+    )
     for debt in debts(reckoning, season, ledger.today(), clusters):
         is_on_place = debt.code in {"PLACE_LOST", "TIE_UNORDERED"}
-        named = names_now(ledger).within if is_on_place else str  # it names rivals
+        with_names = names_now(ledger).within if is_on_place else str  # it names rivals
         is_prepared = (debt.dispute or is_on_place) and debt.debtor.role == Role.COUNCIL
-        says, way = named(debt.says[0].upper() + debt.says[1:]), debt.ways[0]
+        says, way = with_names(debt.says[0].upper() + debt.says[1:]), debt.ways[0]
         turn = partial(
             Turn, cluster=debt.cluster, units=(debt.unit,), dispute=debt.dispute, debt=debt,
             reviews=debt.code == "MOVED_AFTER_AWARD",
         )  # fmt: skip
         if debt.debtor.is_owed_by(actor):
             yield turn(says=f"{says}: {debt.step}", act=way.act, asked=way.asked)
-        elif own := next(
+        elif own_way := next(
             (w for w in debt.ways if w.step and w.by and w.by.is_owed_by(actor)), None
         ):
-            yield turn(says=f"{says}: {named(own.step or '')}", act=own.act, asked=own.asked)
+            yield turn(
+                says=f"{says}: {with_names(own_way.step or '')}",
+                act=own_way.act,
+                asked=own_way.asked,
+            )
         elif not debt.debtor.code and actor.role in {Role.COUNCIL, Role.STANDING_BODY}:
             yield turn(says=f"{says}: cần phân công {debt.debtor.role_name}")
         elif actor.role is Role.STANDING_BODY and is_prepared:
@@ -410,7 +428,11 @@ def _complaints(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor)
         if actor.role is Role.STANDING_BODY or (is_theirs if is_first else actor.role is Role.CITY):
             known_on = state.known_on  # none if its receipt was declared an error
             running = clocks(known_on, state.courses, on=ledger.today()) if known_on else ()
-            due = (one.due for one in running if (one.kind, one.instance) == (kind, state.instance))
+            due = (
+                clock.due
+                for clock in running
+                if (clock.kind, clock.instance) == (kind, state.instance)
+            )
             yield Turn(
                 says=f"Khiếu nại {INSTANCES[state.instance]} về khen thưởng: {step}", act=act,
                 units=(state.matter.unit,), asked={"complaint": code}, due=next(due, None),
@@ -434,15 +456,17 @@ def _cards(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> I
     for cluster in (
         [*rosters(reckoning, season, None)]
         if anywhere
-        else _of_role(ledger, reckoning, season, actor)
+        else _clusters_of_role(ledger, reckoning, season, actor)
     ):
-        agreed, cards, scorers = _open_cards(reckoning, season, cluster, rules.id)
-        if agreed and actor.role is Role.STANDING_BODY:
+        to_verify, cards, scorers = _open_cards(reckoning, season, cluster, rules.id)
+        if to_verify and actor.role is Role.STANDING_BODY:
             says = "Thẩm định điểm đã thống nhất" if rules.scoring.agreed else "Thẩm định điểm"
-            yield Turn(says=says, cluster=cluster, units=agreed, act="cluster.verify-scores")
-        if scorers & scores_as(actor, rules) and (awaited := awaited_scores(cards, actor, rules)):
-            units = tuple(dict.fromkeys(one.unit for one in awaited))
-            says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
+            yield Turn(says=says, cluster=cluster, units=to_verify, act="cluster.verify-scores")
+        if scorers & scores_as(actor, rules) and (
+            open_scores := awaited_scores(cards, actor, rules)
+        ):
+            units = tuple(dict.fromkeys(score.unit for score in open_scores))
+            says = f"Chấm tiêu chí được giao ({len(open_scores)} mục)"
             yield Turn(says=says, cluster=cluster, units=units, act="cluster.score")
 
 
@@ -457,9 +481,9 @@ def _open_cards(
     members = result.units
     cards = {unit: members[unit].card for unit in stages if stages[unit] in TAKES}
     ahead = (unit for unit in stages if unit in cards or stages[unit] is CardStage.AGREED)
-    agreed = tuple(unit for unit in ahead if members[unit].card.waits_for_council(rules))
+    to_verify = tuple(unit for unit in ahead if members[unit].card.waits_for_council(rules))
     scorers = {leaf.scored_by for card in cards.values() for leaf in card.leaves.values()}
-    return () if result.went_unverified else agreed, [*cards.values()], scorers
+    return () if result.went_unverified else to_verify, [*cards.values()], scorers
 
 
 def _conditions(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
@@ -467,10 +491,10 @@ def _conditions(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor)
 
     Until a cluster's first decision that is each unit with final points, as any may move up.
     """
-    asked = {condition.code for condition in to_confirm(rules_at_hand(ledger, season))}
-    if actor.role not in {Role.COUNCIL, Role.STANDING_BODY} or not asked:
+    conditions = {condition.code for condition in to_confirm(rules_at_hand(ledger, season))}
+    if actor.role not in {Role.COUNCIL, Role.STANDING_BODY} or not conditions:
         return
-    for cluster in _of_role(ledger, reckoning, season, actor):
+    for cluster in _clusters_of_role(ledger, reckoning, season, actor):
         members = cluster_result(reckoning, season, cluster).units
         is_open = not any(member.award.decisions for member in members.values())
         units = []
@@ -479,7 +503,9 @@ def _conditions(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor)
             is_candidate = not award.decisions and (
                 award.proposals or (is_open and (award.nominated or stage is CardStage.VERIFIED))
             )
-            if is_candidate and asked - {answer.code for answer in members[unit].facts.confirmed}:
+            if is_candidate and conditions - {
+                answer.code for answer in members[unit].facts.confirmed
+            }:
                 units.append(unit)
         if units:
             yield Turn(
@@ -495,12 +521,14 @@ def _grades(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> 
         or not rules_at_hand(ledger, season).grades
     ):
         return
-    for cluster in _of_role(ledger, reckoning, season, actor):
-        done = [
-            u for u, stage in stages_in(reckoning, season, cluster).items() if stage in _TO_GRADE
+    for cluster in _clusters_of_role(ledger, reckoning, season, actor):
+        gradable = [
+            unit
+            for unit, stage in stages_in(reckoning, season, cluster).items()
+            if stage in _TO_GRADE
         ]
         members = cluster_result(reckoning, season, cluster).units
-        if units := tuple(unit for unit in done if not members[unit].facts.grade):
+        if units := tuple(unit for unit in gradable if not members[unit].facts.grade):
             says = "Quyết định xếp loại"
             yield Turn(says=says, cluster=cluster, units=units, act="grade.decide-all")
 
@@ -513,18 +541,19 @@ def _nominations(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor
     rules = rules_at_hand(ledger, season)
     if actor.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
         return
-    for cluster in _of_role(ledger, reckoning, season, actor):
+    for cluster in _clusters_of_role(ledger, reckoning, season, actor):
         due = {
-            (unit, level): why for unit, level, why in unclaimed_places(reckoning, season, cluster)
+            (unit, level): reason
+            for unit, level, reason in unclaimed_places(reckoning, season, cluster)
         }
         due |= dict.fromkeys(
             vacated_places(reckoning, season, cluster), "thay cho quyết định tặng đã hủy"
         )
-        for (unit, level), why in due.items():
+        for (unit, level), reason in due.items():
             if (rule := rules.award(level)) and "NOMINATED" in rule.before:
                 way = nominating(reckoning, season, cluster, unit, level)
                 yield Turn(
-                    says=f"Suy tôn {rules.award_name(level)} {why}",
+                    says=f"Suy tôn {rules.award_name(level)} {reason}",
                     cluster=cluster, units=(unit,), act=way.act, asked=way.asked,
                 )  # fmt: skip
 
@@ -533,34 +562,34 @@ def _awards(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the proposed awards that the role decides, or the steps that it takes towards them."""
     rules = rules_at_hand(ledger, season)
     if authority := _AUTHORITIES.get(actor.role):
-        proposed = [a for a in award_register(ledger, season).awards if a.status == "PROPOSED"]
+        proposals = [a for a in award_register(ledger, season).awards if a.status == "PROPOSED"]
         for level in rules.rank:
-            units = tuple(award.unit for award in proposed if award.level == level)
+            units = tuple(award.unit for award in proposals if award.level == level)
             if units and rules.grantor(level) == authority:
                 says = f"Quyết định {rules.award_name(level)}"
                 yield Turn(says=says, units=units, act="award.decide-all")
-        upward = (a for a in proposed if a.goes_upward and actor.role is Role.DISTRICT)
+        upward = (a for a in proposals if a.goes_upward and actor.role is Role.DISTRICT)
         if units := tuple(dict.fromkeys(a.unit for a in upward if not _is_lost(ledger, season, a))):
             says = "Trình cấp trên khen thưởng"
             yield Turn(says=says, units=units, act="award.propose-all", asked={UPWARD: 1})
     elif actor.role in {Role.STANDING_BODY, Role.COUNCIL}:
         register = award_register(ledger, season)
-        nominated = before_council(ledger, season, register)
+        nominations = before_council(ledger, season, register)
         if actor.role is Role.STANDING_BODY:
-            yield from _on_the_way(nominated, rules, files=asks_for_files(register, rules))
-        if units := tuple(dict.fromkeys(a.unit for a in nominated if a.ballot_met is not False)):
+            yield from _on_the_way(nominations, rules, files=asks_for_files(register, rules))
+        if units := tuple(dict.fromkeys(a.unit for a in nominations if a.ballot_met is not False)):
             council = ledger.state(Season, season).council
             may_be_own = actor.role is Role.COUNCIL or not rules.is_shipped
-            asked = {} if may_be_own else {"on_behalf_of": council}
+            form_values = {} if may_be_own else {"on_behalf_of": council}
             yield Turn(
-                says="Đề nghị khen thưởng", units=units, act="award.propose-all", asked=asked
+                says="Đề nghị khen thưởng", units=units, act="award.propose-all", asked=form_values
             )
 
 
 def _is_lost(ledger: Ledger, season: str, award: AwardTold) -> bool:
     """Return whether an award lost its place, so that the council's review comes first."""
-    lost = lost_places(ledger.reckoning(), season, award.cluster or "")
-    return any((one.unit, one.level) == (award.unit, award.level) for one in lost)
+    lost_slots = lost_places(ledger.reckoning(), season, award.cluster or "")
+    return any((slot.unit, slot.level) == (award.unit, award.level) for slot in lost_slots)
 
 
 def council_ballots(ledger: Ledger, season: str) -> tuple[Turn, ...]:
@@ -580,29 +609,38 @@ def before_council(
     rules = rules_at_hand(ledger, season)
     reckoning = ledger.reckoning()
     awards = (register or award_register(ledger, season)).awards
-    nominated = _undecided(awards, rules)
-    awaited = awaited_awards(ledger, season) if nominated else {}
+    nominations = _undecided_nominations(awards, rules)
+    awaited_units = awaited_awards(ledger, season) if nominations else {}
     waiting = [
         award
-        for award in nominated
-        if (not _is_lost(ledger, season, award) if award.beside else award.unit in awaited)
+        for award in nominations
+        if (not _is_lost(ledger, season, award) if award.beside else award.unit in awaited_units)
     ]
-    settled = {award.unit for award in awards if not award.beside and _has_step(award)}
+    settled_units = {award.unit for award in awards if not award.beside and _has_step(award)}
     # A unit whose nomination has ended may still wait for the lower award that it is allowed.
     waiting = [
-        a for a in waiting if not a.passed_over and not (a.dropped and a.allowed_now == a.level)
+        award
+        for award in waiting
+        if not award.passed_over and not (award.dropped and award.allowed_now == award.level)
     ]
-    waiting += (a for a in awards if _passed_ballot_only(a) and a.unit not in settled)
+    waiting += (
+        award for award in awards if _passed_ballot_only(award) and award.unit not in settled_units
+    )
     for cluster in () if rules.is_shipped else rosters(reckoning, season, None):
         if {*stages_in(reckoning, season, cluster).values()} <= _TO_GRADE | _UNSENT:
             for award in placed_awards(ledger, season, cluster, awards):
                 is_new = not (award.authority or award in waiting)
-                if is_new and (award.level in rules.titles or award.unit not in settled):
+                if is_new and (award.level in rules.titles or award.unit not in settled_units):
                     waiting.append(award)
-    known = {(award.unit, award.level): award for award in awards}
-    for cluster in sorted({a.cluster for a in awards if a.cluster and a.status == "CANCELLED"}):
-        vacated = (known.get((a.unit, a.level), a) for a in vacated_awards(ledger, season, cluster))
-        waiting += [award for award in vacated if award not in waiting]
+    by_key = {(award.unit, award.level): award for award in awards}
+    for cluster in sorted(
+        {award.cluster for award in awards if award.cluster and award.status == "CANCELLED"}
+    ):
+        successors = (
+            by_key.get((award.unit, award.level), award)
+            for award in vacated_awards(ledger, season, cluster)
+        )
+        waiting += [award for award in successors if award not in waiting]
     return waiting
 
 
@@ -616,48 +654,52 @@ def _passed_ballot_only(award: AwardTold) -> bool:
     return bool(award.status == "PREPARED" and award.ballot_met and not award.ended)
 
 
-def _undecided(awards: Sequence[AwardTold], rules: Regulation) -> list[AwardTold]:
+def _undecided_nominations(awards: Sequence[AwardTold], rules: Regulation) -> list[AwardTold]:
     """Return the nominations on which the council has taken no decision.
 
     A unit that is proposed for a lower award, or has been granted one, no longer waits for more,
     unless it was nominated on a later day.
     """
-    rung, waiting = rules.rank, [one for one in awards if one.level in rules.rank]
+    rung, waiting = rules.rank, [award for award in awards if award.level in rules.rank]
     lowest = {
-        one.unit: one for one in waiting if one.status in {"PROPOSED", "GRANTED"} and not one.beside
+        award.unit: award
+        for award in waiting
+        if award.status in {"PROPOSED", "GRANTED"} and not award.beside
     }
 
-    def is_settled(nominated: AwardTold) -> bool:
-        other = lowest.get(nominated.unit)
-        if nominated.beside or not other or rung[other.level] <= rung[nominated.level]:
+    def is_settled(nomination: AwardTold) -> bool:
+        other = lowest.get(nomination.unit)
+        if nomination.beside or not other or rung[other.level] <= rung[nomination.level]:
             return False
-        return (nominated.points_then_on or date.min) <= (other.points_then_on or date.max)
+        return (nomination.points_then_on or date.min) <= (other.points_then_on or date.max)
 
-    return [one for one in waiting if one.status == "NOMINATED" and not is_settled(one)]
+    return [award for award in waiting if award.status == "NOMINATED" and not is_settled(award)]
 
 
 def _on_the_way(
-    nominated: Sequence[AwardTold], rules: Regulation, *, files: bool
+    nominations: Sequence[AwardTold], rules: Regulation, *, files: bool
 ) -> Iterator[Turn]:
     """Yield what the standing body still records of nominated units, and the council's ballots."""
-    for cluster in sorted({award.cluster for award in nominated if award.cluster}):
-        here = [award for award in nominated if award.cluster == cluster]
+    for cluster in sorted({award.cluster for award in nominations if award.cluster}):
+        cluster_awards = [award for award in nominations if award.cluster == cluster]
         for act, says, step, is_done in _STEPS:
-            asked_of = (award for award in here if (step in award.steps if step else files))
+            asked_of = (
+                award for award in cluster_awards if (step in award.steps if step else files)
+            )
             units = tuple(dict.fromkeys(award.unit for award in asked_of if not is_done(award)))
             if units:
                 yield Turn(says=says, cluster=cluster, units=units, act=act)
-    yield from _ballots(nominated, rules)
+    yield from _ballots(nominations, rules)
 
 
-def _ballots(nominated: Sequence[AwardTold], rules: Regulation) -> Iterator[Turn]:
+def _ballots(nominations: Sequence[AwardTold], rules: Regulation) -> Iterator[Turn]:
     for level in rules.rank:
-        voted_on = (a for a in nominated if a.level == level and "BALLOT" in a.steps)
+        voted_on = (a for a in nominations if a.level == level and "BALLOT" in a.steps)
         units = tuple(award.unit for award in voted_on if award.ballot_met is None)
         if units:
             says = f"Ghi kết quả bỏ phiếu của Hội đồng: {rules.award_name(level)}"
-            asked = {"level": level}
-            yield Turn(says=says, units=units, act="award.record-ballot", asked=asked)
+            form_values = {"level": level}
+            yield Turn(says=says, units=units, act="award.record-ballot", asked=form_values)
 
 
 _STEPS: tuple[tuple[str, str, str | None, Callable[[AwardTold], object]], ...] = (

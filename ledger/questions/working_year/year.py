@@ -137,39 +137,39 @@ def year(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> YearTold:
     """Return a cluster's year. Unknown: there was no such season or cluster by then."""
-    known, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     streams = [
         Season.stream_id(season),
         Cluster.stream_id(cluster),
         ClusterYear.stream_id(season, cluster),
     ]
-    of_season, of_cluster, of_year = _histories(ledger, streams, known).values()
+    of_season, of_cluster, of_year = _histories(ledger, streams, cut).values()
     if not of_season:
         raise unknown_season(ledger, season)
     if not of_cluster:
         raise no_cluster(cluster)
     state = Cluster.folded(streams[1], of_cluster)
-    worked = ClusterYear.folded(streams[2], of_year)
-    reported = [
-        r
-        for r in of_season
-        if isinstance(r.facts, ResultsAggregated) and cluster in r.facts.clusters
+    cluster_year = ClusterYear.folded(streams[2], of_year)
+    reports = [
+        event
+        for event in of_season
+        if isinstance(event.facts, ResultsAggregated) and cluster in event.facts.clusters
     ]
-    due = worked.self_score_due
-    of = Season.folded(streams[0], of_season)
-    rules = ledger.regulations.of(of, valid_on or ledger.today())
-    members = [p.unit for p in places(state, of, valid_on)]
-    outcomes = _outcomes(ledger, season, cluster, members, known)
-    lists = _lists(worked, (*of_year, *reported), {**voiders(of_year), **voiders(of_season)})
+    due = cluster_year.self_score_due
+    season_state = Season.folded(streams[0], of_season)
+    rules = ledger.regulations.of(season_state, valid_on or ledger.today())
+    members = [p.unit for p in places(state, season_state, valid_on)]
+    outcomes = _outcomes(ledger, season, cluster, members, cut)
+    lists = _lists(cluster_year, (*of_year, *reports), {**voiders(of_year), **voiders(of_season)})
     return YearTold(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         cluster=cluster,
         name=state.names.last,
-        self_score_due=_in_season(due[0], of) if due else None,
+        self_score_due=_in_season(due[0], season_state) if due else None,
         self_score_due_by=due[1] if due else None,
-        meetings=meetings_in(ledger.reckoning(known), season, cluster, outcomes, rules),
+        meetings=meetings_in(ledger.reckoning(cut), season, cluster, outcomes, rules),
         contested=(),
         **lists,
     )
@@ -190,17 +190,17 @@ def _histories(
 
 
 def _lists(
-    worked: ClusterYear, history: Iterable[AnyRecorded], by: Mapping[int, int]
+    cluster_year: ClusterYear, history: Iterable[AnyRecorded], voided_by: Mapping[int, int]
 ) -> dict[str, tuple[YearEntry, ...]]:
-    found: dict[str, list[YearEntry]] = {}
+    lists: dict[str, list[YearEntry]] = {}
     for recorded in sorted(history, key=lambda r: r.order):
         if (name := LISTS.get(recorded.topic)) is None:
             continue
-        paper = worked.papers.get(recorded.position)
-        shown = view_fields(recorded, by.get(recorded.position))
-        entry = YearEntry(**shown, replaced_by=paper.replaced_by if paper else None)
-        found.setdefault(name, []).append(entry)
-    return {name: tuple(entries) for name, entries in found.items()}
+        paper = cluster_year.papers.get(recorded.position)
+        fields = view_fields(recorded, voided_by.get(recorded.position))
+        entry = YearEntry(**fields, replaced_by=paper.replaced_by if paper else None)
+        lists.setdefault(name, []).append(entry)
+    return {name: tuple(entries) for name, entries in lists.items()}
 
 
 def _outcomes(
@@ -213,14 +213,14 @@ def _outcomes(
         *(f"{kind}/{season}/{unit}" for unit in members for kind in ("scorecard", "award")),
         *ledger.journal.streams(Dispute.stream_prefix(season), cut),
     ]
-    found: dict[str, list[EventTold]] = {}
+    by_meeting: dict[str, list[EventTold]] = {}
     for history in ledger.journal.histories(streams, cut, whole=True).values():
         versions = FactVersions(history, ledger.journal)
         for recorded in versions.listed():
             facts = recorded.facts.__dict__
-            if (at := facts.get("meeting")) and not facts.get("after_meeting"):
-                found.setdefault(at, []).append(version_view(recorded, versions))
-    return found
+            if (meeting := facts.get("meeting")) and not facts.get("after_meeting"):
+                by_meeting.setdefault(meeting, []).append(version_view(recorded, versions))
+    return by_meeting
 
 
 def meetings_in(
@@ -232,15 +232,15 @@ def meetings_in(
 ) -> tuple[MeetingTold, ...]:
     """Return the cluster's meetings, in the order in which they were first mentioned."""
     streams = reckoning.streams(Meeting.stream_prefix(season))
-    found = []
+    views = []
     for stream, recorded in reckoning.histories(streams, whole=True).items():
         history = as_corrected(recorded)
         kind = _kind(history, cluster)
         if kind is not None:
             meeting = Meeting.folded(stream, history)
-            shown = _meeting(meeting, kind, history, outcomes.get(stream, ()), rules)
-            found.append((history[0].stands_at, shown))
-    return tuple(shown for _, shown in sorted(found, key=lambda pair: pair[0]))
+            view = _meeting(meeting, kind, history, outcomes.get(stream, ()), rules)
+            views.append((history[0].stands_at, view))
+    return tuple(view for _, view in sorted(views, key=lambda pair: pair[0]))
 
 
 def _kind(history: Iterable[AnyRecorded], cluster: str) -> MeetingKind | None:
@@ -256,15 +256,15 @@ def _meeting(
     meeting: Meeting,
     kind: MeetingKind,
     history: Sequence[AnyRecorded],
-    came_of: Iterable[EventTold],
+    outcomes: Iterable[EventTold],
     rules: Regulation,
 ) -> MeetingTold:
-    by = voiders(history)
-    held = meeting.held_on is not None
-    counted = standing(history)
-    detailed = [r for r in counted if isinstance(r.facts, AttendanceDetailed)]
-    delegates = {d.unit: d for r in detailed for d in _delegates(r)}
-    sat = next((r.facts for r in counted if isinstance(r.facts, MeetingHeld)), None)
+    voided_by = voiders(history)
+    is_held = meeting.held_on is not None
+    valid_events = standing(history)
+    attendances = [r for r in valid_events if isinstance(r.facts, AttendanceDetailed)]
+    delegates = {d.unit: d for r in attendances for d in _delegates(r)}
+    held_facts = next((r.facts for r in valid_events if isinstance(r.facts, MeetingHeld)), None)
     present = () if meeting.attendance_assumed else meeting.present
     return MeetingTold(
         meeting=meeting.code(2),
@@ -274,31 +274,31 @@ def _meeting(
         agreed_for=meeting.agreed_for,
         held_on=meeting.held_on,
         ended_on=meeting.ended_on,
-        quorate=meeting.quorate if held and not meeting.attendance_assumed else None,
+        quorate=meeting.quorate if is_held and not meeting.attendance_assumed else None,
         members=meeting.members,
         present=present,
         attendance_assumed=meeting.attendance_assumed,
         host=meeting.host,
         invited=meeting.invited,
-        guests=sat.guests if sat else (),
-        standing_body_present=sat.standing_body_present if sat else None,
-        observer=any(r.facts.council_observer for r in detailed) if detailed else None,
+        guests=held_facts.guests if held_facts else (),
+        standing_body_present=held_facts.standing_body_present if held_facts else None,
+        observer=any(r.facts.council_observer for r in attendances) if attendances else None,
         observer_clause=observer_clause(kind.value, rules),
         delegates=tuple(delegates.values()),
         untold=tuple(unit for unit in present if unit not in delegates),
         treated=meeting.treated,
-        untreated=untreated(kind.value, meeting.treated, rules) if held else (),
-        events=tuple(event_view(r, by.get(r.position)) for r in history),
-        outcomes=tuple(sorted(came_of, key=lambda one: one.order)),
+        untreated=untreated(kind.value, meeting.treated, rules) if is_held else (),
+        events=tuple(event_view(r, voided_by.get(r.position)) for r in history),
+        outcomes=tuple(sorted(outcomes, key=lambda event: event.order)),
     )
 
 
 def _delegates(recorded: AnyRecorded) -> Iterable[UnitCameTold]:
-    for d in recorded.facts.delegates:
+    for delegation in recorded.facts.delegates:
         yield UnitCameTold(
-            unit=d.unit,
-            came=d.came,
-            right=d.right,
-            lacking=d.lacking,
+            unit=delegation.unit,
+            came=delegation.came,
+            right=delegation.right,
+            lacking=delegation.lacking,
             position=recorded.position,
         )

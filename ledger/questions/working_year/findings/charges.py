@@ -113,7 +113,9 @@ def off_tariff(dossier: Dossier) -> Iterator[Finding]:
                 says=phrase(
                     "Điểm trừ của {unit} khác mức quy định: {how}", unit=card.unit, how=card.differs
                 ),
-                positions=tuple(sorted({at for one in card.charges for at in one.positions})),
+                positions=tuple(
+                    sorted({position for charge in card.charges for position in charge.positions})
+                ),
                 arose_on=card.since,
             )  # fmt: skip
 
@@ -126,18 +128,18 @@ def charged_cards(dossier: Dossier) -> Iterator[ChargedCard]:
         place.unit: Scorecard.stream_id(dossier.code, place.unit) for place in dossier.members
     }
     cards = {unit: Scorecard.folded(s, dossier.streams.get(s, ())) for unit, s in streams.items()}
-    found = [*_reprimands(dossier), *_disciplines(dossier, cards), *_late_reports(dossier)]
-    known = {(one.positions, one.points) for _, one in found}
+    charges = [*_reprimands(dossier), *_disciplines(dossier, cards), *_late_reports(dossier)]
+    certain_keys = {(charge.positions, charge.points) for _, charge in charges}
     if_chiefs = [
-        (unit, one)
-        for unit, one in _disciplines(dossier, cards, if_chief=True)
-        if (one.positions, one.points) not in known
+        (unit, charge)
+        for unit, charge in _disciplines(dossier, cards, if_chief=True)
+        if (charge.positions, charge.points) not in certain_keys
     ]
     for unit, card in cards.items():
-        own = [charge for whose, charge in found if whose == unit]
-        undecided = tuple(charge for whose, charge in if_chiefs if whose == unit)
-        if own or undecided:
-            yield replace(_against(dossier, unit, card, own), undecided=undecided)
+        unit_charges = [charge for code, charge in charges if code == unit]
+        doubtful = tuple(charge for code, charge in if_chiefs if code == unit)
+        if unit_charges or doubtful:
+            yield replace(_compare_with_card(dossier, unit, card, unit_charges), undecided=doubtful)
 
 
 def _reprimands(dossier: Dossier) -> Iterator[tuple[str, Charge]]:
@@ -145,10 +147,10 @@ def _reprimands(dossier: Dossier) -> Iterator[tuple[str, Charge]]:
         for paper in papers_of(dossier):
             tariff = for_reprimand(dossier.rules, paper.kind)
             if tariff and paper.state in {"UNAPPLIED", "APPLIED"}:
-                known = paper.document.date if paper.day_assumed else paper.sent_on
+                known_on = paper.document.date if paper.day_assumed else paper.sent_on
                 yield paper.unit, Charge(
                     says=paper.document.printed, points=abs(tariff.points), clause=tariff.clause,
-                    on=known or dossier.starts_on, positions=(paper.forwarded,), paper=paper,
+                    on=known_on or dossier.starts_on, positions=(paper.forwarded,), paper=paper,
                     application=paper.application, lines=paper.lines, relieved=paper.relieved,
                 )  # fmt: skip
 
@@ -157,32 +159,38 @@ def _disciplines(
     dossier: Dossier, cards: dict[str, Scorecard], *, if_chief: bool = False
 ) -> Iterator[tuple[str, Charge]]:
     """Yield the charges for disciplines; `if_chief` takes a leader of unknown post for a chief."""
-    found: dict[str, list[tuple[ScoreGround, Charge]]] = defaultdict(list)
+    by_unit: dict[str, list[tuple[ScoreGround, Charge]]] = defaultdict(list)
     for stream, history in dossier.streams.items():
         if not Conduct.owns(stream):
             continue
         conduct, events = Conduct.folded(stream, history), {r.position: r for r in history}
-        for one in conduct.disciplines.values():
-            unit = one.counts_for or conduct.unit
-            chief = one.post == "CHIEF" or (if_chief and one.leader and one.post is None)
-            tariff = for_discipline(dossier.rules, one.form, leader=one.leader, chief=chief)
-            if tariff is None or one.withdrawn or unit not in cards:
+        for discipline in conduct.disciplines.values():
+            unit = discipline.counts_for or conduct.unit
+            chief = discipline.post == "CHIEF" or (
+                if_chief and discipline.leader and discipline.post is None
+            )
+            tariff = for_discipline(
+                dossier.rules, discipline.form, leader=discipline.leader, chief=chief
+            )
+            if tariff is None or discipline.withdrawn or unit not in cards:
                 continue
-            recorded = events[one.positions[0]]
+            recorded = events[discipline.positions[0]]
             document = recorded.facts.document
             charge = Charge(
                 says=phrase(
                     "Kỷ luật {form}, theo {document}",
-                    form=phrase(DISCIPLINES[one.form]), document=document.printed,
+                    form=phrase(DISCIPLINES[discipline.form]), document=document.printed,
                 ),
                 points=abs(tariff.points), clause=tariff.clause, on=recorded.on,
                 positions=(recorded.position,),
             )  # fmt: skip
             # One decision may discipline several people, so the place tells them apart.
-            found[unit].append((ScoreGround(document, ((stream, str(recorded.position)),)), charge))
-    for unit, own in found.items():
-        books = accounts(cards[unit], (ground for ground, _ in own))
-        for ground, charge in own:
+            by_unit[unit].append(
+                (ScoreGround(document, ((stream, str(recorded.position)),)), charge)
+            )
+    for unit, unit_charges in by_unit.items():
+        books = accounts(cards[unit], (ground for ground, _ in unit_charges))
+        for ground, charge in unit_charges:
             account = books[ground]
             application = None if account.is_wiped else application_of(account.application)
             yield unit, replace(
@@ -209,58 +217,70 @@ def _late_reports(dossier: Dossier) -> Iterator[tuple[str, Charge]]:
             )  # fmt: skip
 
 
-def _against(
+def _compare_with_card(
     dossier: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge]
 ) -> ChargedCard:
     """Return charges against a card. Too little is a difference only once its review is over."""
     # A reprimand's account knows no discipline, so one cut for both is whole in each of the two.
-    made = [(one.application.position, bool(one.paper), one) for one in charges if one.application]
-    kinds = {(position, is_paper) for position, is_paper, _ in made}
-    mixed = [one for position, is_paper, one in made if (position, not is_paper) in kinds]
-    counted_once = [one for one in charges if one.paper or one not in mixed]
+    deductions = [
+        (charge.application.position, bool(charge.paper), charge)
+        for charge in charges
+        if charge.application
+    ]
+    kinds = {(position, is_paper) for position, is_paper, _ in deductions}
+    shared_cuts = [
+        charge for position, is_paper, charge in deductions if (position, not is_paper) in kinds
+    ]
+    counted_once = [charge for charge in charges if charge.paper or charge not in shared_cuts]
     limit = dossier.rules.scale.penalty_highest
-    deducted = _deducted(card, counted_once)
+    points_lost = _points_lost(card, counted_once)
 
-    def in_all(some: Sequence[Charge]) -> Decimal:
-        points = sum((one.due for one in some), _NOTHING)
+    def in_all(counted_charges: Sequence[Charge]) -> Decimal:
+        points = sum((charge.due for charge in counted_charges), _NOTHING)
         return points if limit is None else min(points, limit)
 
-    due = [one for one in charges if one.application or not one.paper]
-    to_apply = max(in_all(due) - deducted, _NOTHING)
-    room = None if limit is None else max(limit - deducted, _NOTHING)
+    due = [charge for charge in charges if charge.application or not charge.paper]
+    to_apply = max(in_all(due) - points_lost, _NOTHING)
+    room = None if limit is None else max(limit - points_lost, _NOTHING)
     days = {r.position: r.on for r in card.past}
     differences = []
     # Deductions that name no paper may make up for a charge that is short.
-    spare = max(deducted - sum(line.least for one in counted_once for line in one.lines), _NOTHING)
-    for one in (one for one in charges if one not in mixed):
-        least = sum((line.least for line in one.lines), _NOTHING)
-        is_short = least + spare < one.due and room != _NOTHING
-        if one.application and (least > one.points or is_short):
-            most = sum((line.most for line in one.lines), _NOTHING)
+    spare = max(
+        points_lost - sum(line.least for charge in counted_once for line in charge.lines), _NOTHING
+    )
+    for charge in (charge for charge in charges if charge not in shared_cuts):
+        least = sum((line.least for line in charge.lines), _NOTHING)
+        is_short = least + spare < charge.due and room != _NOTHING
+        if charge.application and (least > charge.points or is_short):
+            most = sum((line.most for line in charge.lines), _NOTHING)
             says = phrase(
                 "{charge} đã trừ {least} điểm, mức là {tariff} điểm" if least == most
                 else "{charge} đã trừ từ {least} đến {most} điểm, mức là {tariff} điểm",
-                charge=one.says, least=least, most=most, tariff=one.points,
+                charge=charge.says, least=least, most=most, tariff=charge.points,
             )  # fmt: skip
-            differences.append((days.get(one.application.position, dossier.on), says))
+            differences.append((days.get(charge.application.position, dossier.on), says))
     if to_apply and not differences and card.stage in _PAST_REVIEW:
         ends = (r for r in card.past if isinstance(r.facts, _ENDS_REVIEW))
-        ended = min(r.on for r in ends if not is_early(r.facts))
-        owed = [phrase("{what}: {points}", what=one.says, points=one.due) for one in due if one.due]
+        review_end = min(r.on for r in ends if not is_early(r.facts))
+        due_texts = [
+            phrase("{what}: {points}", what=charge.says, points=charge.due)
+            for charge in due
+            if charge.due
+        ]
         says = phrase(
             "đã trừ {deducted} điểm, mức là {tariff} điểm ({charges})",
-            deducted=deducted, tariff=in_all(due), charges=joined("; ", owed),
+            deducted=points_lost, tariff=in_all(due), charges=joined("; ", due_texts),
         )  # fmt: skip
-        differences.append((max(ended, *(one.on for one in due)), says))
+        differences.append((max(review_end, *(charge.on for charge in due)), says))
     return ChargedCard(
         unit=unit, regulation=dossier.rules.id, charges=tuple(charges), proposed=in_all(charges),
-        deducted=deducted, to_apply=to_apply, limit=limit, room=room,
+        deducted=points_lost, to_apply=to_apply, limit=limit, room=room,
         differs=joined("; ", (says for _, says in differences)) or None,
         since=min((day for day, _ in differences), default=None),
     )  # fmt: skip
 
 
-def _deducted(card: Scorecard, charges: Sequence[Charge]) -> Decimal:
+def _points_lost(card: Scorecard, charges: Sequence[Charge]) -> Decimal:
     """Return what a card has lost: its deductions, and what charges took from other lines.
 
     On a card without lines for deductions, all that was taken off the self-score counts.
@@ -268,15 +288,20 @@ def _deducted(card: Scorecard, charges: Sequence[Charge]) -> Decimal:
     penalties = {code: _NOTHING for code, leaf in card.leaves.items() if leaf.type == "penalty"}
     start = penalties or card.own or card.counting
     now = {**card.own, **card.figures(Layer.COUNCIL)}
-    lost = {code: max(was - now.get(code, was), _NOTHING) for code, was in start.items()}
-    held: dict[str, Decimal] = defaultdict(Decimal)
-    for line in (line for one in charges for line in one.lines if line.criterion not in penalties):
-        held[line_of(card, line.criterion)] += line.lost
-    returned = _NOTHING
+    losses = {code: max(before - now.get(code, before), _NOTHING) for code, before in start.items()}
+    charge_losses: dict[str, Decimal] = defaultdict(Decimal)
+    for line in (
+        line for charge in charges for line in charge.lines if line.criterion not in penalties
+    ):
+        charge_losses[line_of(card, line.criterion)] += line.lost
+    refunds = _NOTHING
     for group, covers in card.groups.items():
         difference, of_penalties = now.get(rest_of(group), _NOTHING), penalties.keys() >= {*covers}
         if of_penalties or not penalties:
-            lost[rest_of(group)] = max(-difference, _NOTHING)
-        returned += max(difference, _NOTHING) if of_penalties else _NOTHING
-    deducted = sum((max(lost.get(c, _NOTHING), held[c]) for c in {*lost, *held}), _NOTHING)
-    return max(deducted - returned, _NOTHING)
+            losses[rest_of(group)] = max(-difference, _NOTHING)
+        refunds += max(difference, _NOTHING) if of_penalties else _NOTHING
+    total_loss = sum(
+        (max(losses.get(c, _NOTHING), charge_losses[c]) for c in {*losses, *charge_losses}),
+        _NOTHING,
+    )
+    return max(total_loss - refunds, _NOTHING)

@@ -21,9 +21,9 @@ _ABOVE = {"DISTRICT": ("CITY", "PRIME_MINISTER"), "CITY": ("PRIME_MINISTER",)}
 _ABOVE["COMMUNE"] = _ABOVE["DISTRICT"]  # a commune grants its own awards in that role
 
 
-def beyond_authority(read: Reckoning | Ledger, by: str, award: AnyRecorded) -> str | None:
-    """Return the sentence that the award is a higher body's than the decider; None if not."""
-    level = read.state(Body, by).kind or read.state(Council, by).level
+def beyond_authority(source: Reckoning | Ledger, decider: str, award: AnyRecorded) -> str | None:
+    """Return a sentence if a body above `decider` decided the award; else None."""
+    level = source.state(Body, decider).kind or source.state(Council, decider).level
     if award.facts.authority not in _ABOVE.get(level or "", ()):
         return None
     body = award.facts.said.body(award.facts.authority)
@@ -42,19 +42,21 @@ def decided_below(reckoning: Reckoning, dossier: Dossier) -> Iterator[Finding]:
     ]
     members = {member.unit for member in dossier.members}
 
-    def fault(decided: ComplaintDecided) -> str | None:
+    def fault(decision: ComplaintDecided) -> str | None:
         return beyond_authority(
-            reckoning, decided.settled_by, *reckoning.chosen([decided.matter.against])
+            reckoning, decision.settled_by, *reckoning.chosen([decision.matter.against])
         )
 
     for history in reckoning.histories(streams).values() if streams else ():
-        made = [
-            r for r in standing(history) if type(r.facts) is ComplaintDecided and r.on <= dossier.on
+        decisions = [
+            event
+            for event in standing(history)
+            if type(event.facts) is ComplaintDecided and event.on <= dossier.on
         ]
-        for n, r in enumerate(made):
-            if r.facts.matter.unit in members and (says := fault(r.facts)):
+        for index, event in enumerate(decisions):
+            if event.facts.matter.unit in members and (says := fault(event.facts)):
                 yield Finding(
                     code="COMPLAINT_DECIDED_BELOW", clause=None, rule="", says=says,
-                    unit=r.facts.matter.unit, positions=(r.position,), arose_on=r.on,
-                    **cured(one for one in made[n:] if not fault(one.facts)),
+                    unit=event.facts.matter.unit, positions=(event.position,), arose_on=event.on,
+                    **cured(later for later in decisions[index:] if not fault(later.facts)),
                 )  # fmt: skip

@@ -1,4 +1,7 @@
-"""Findings on grounds that conflict (ADR 66). No hearing file freezes them."""
+"""Findings on conflicting grounds for an award (ADR 66). No hearing file freezes them.
+
+An inversion is one such conflict: an older fact has overwritten a newer one.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -28,28 +31,30 @@ def conflicting_grounds(reckoning: Reckoning, dossier: Dossier) -> Iterator[Find
     """Yield the members' open conflicts, and all inversions of the year, also the ended ones."""
     members = [member.unit for member in dossier.members]
 
-    def finding(one: GroundConflict, unit: str | None, cure: Cure) -> Finding:
+    def finding(conflict: GroundConflict, unit: str | None, cure: Cure) -> Finding:
         return Finding(
-            code=one.code, clause=None, rule="", says=one.says, unit=unit, positions=one.positions,
-            arose_on=min(one.arose_on, dossier.on), **cure,
+            code=conflict.code, clause=None, rule="", says=conflict.says, unit=unit,
+            positions=conflict.positions, arose_on=min(conflict.arose_on, dossier.on), **cure,
         )  # fmt: skip
 
     for unit, conflicts in conflicts_in(reckoning, dossier.code, members).items():
-        yield from (finding(one, unit, {}) for one in conflicts if one.code != "OUT_OF_ORDER")
+        yield from (
+            finding(conflict, unit, {}) for conflict in conflicts if conflict.code != "OUT_OF_ORDER"
+        )
         card = dossier.streams.get(Scorecard.stream_id(dossier.code, unit), ())
-        yield from (finding(one, unit, {}) for one in on_other_criteria(reckoning, card))
-    for unit, one in _outside_clusters(reckoning, dossier.code, dossier.on):
-        conflict = out_of_order(one)
+        yield from (finding(conflict, unit, {}) for conflict in on_other_criteria(reckoning, card))
+    for unit, inversion in _outside_clusters(reckoning, dossier.code, dossier.on):
+        conflict = out_of_order(inversion)
         conflict = replace(conflict, says=phrase("{unit}: {says}", unit=unit, says=conflict.says))
-        yield finding(conflict, None, cured(filter(None, [one.ended_by])))
+        yield finding(conflict, None, cured(filter(None, [inversion.ended_by])))
     for valid in dossier.streams.values():
         # Of two events that share several lines, one that is still open is told.
-        for one in sorted(inversions(valid), key=lambda one: bool(one.ended_by)):
-            named = {unit for r in (one.older, *one.later) for unit in units_of(r)}
-            conflict = out_of_order(one)
-            cure = cured(filter(None, [one.ended_by]))
-            yield from (finding(conflict, unit, cure) for unit in members if unit in named)
-            if not named and cluster_of(valid[0]) in {None, dossier.cluster.code(1)}:
+        for inversion in sorted(inversions(valid), key=lambda inversion: bool(inversion.ended_by)):
+            units = {unit for r in (inversion.older, *inversion.later) for unit in units_of(r)}
+            conflict = out_of_order(inversion)
+            cure = cured(filter(None, [inversion.ended_by]))
+            yield from (finding(conflict, unit, cure) for unit in members if unit in units)
+            if not units and cluster_of(valid[0]) in {None, dossier.cluster.code(1)}:
                 yield finding(conflict, None, cure)
 
 
@@ -69,5 +74,7 @@ def _outside_clusters(
     }
     histories = reckoning.histories([*units]).items()
     return tuple(
-        (units[s], one) for s, history in histories for one in inversions(standing(history))
+        (units[stream], inversion)
+        for stream, history in histories
+        for inversion in inversions(standing(history))
     )

@@ -17,16 +17,16 @@ from ledger.questions.working_year.duties.duty import NOT_KNOWN
 from ledger.questions.working_year.findings.finding import Finding
 
 
-def missed(known: Iterable[Duty]) -> Iterator[Finding]:
+def missed(all_duties: Iterable[Duty]) -> Iterator[Finding]:
     """Return what was done late, too early, on the boundary day, or not at all (R-06, R-28)."""
-    for duty in known:
+    for duty in all_duties:
         if duty.due is None or duty.state not in _MISSED:
             continue
-        mended = duty.state != "MISSING"
-        early = duty.state == "TOO_EARLY"
-        arose = duty.done_on if early and duty.done_on else duty.due.boundary + ONE_DAY
+        is_done = duty.state != "MISSING"
+        is_early = duty.state == "TOO_EARLY"
+        arose_on = duty.done_on if is_early and duty.done_on else duty.due.boundary + ONE_DAY
         if duty.done_on == duty.due.boundary:
-            arose = duty.due.boundary
+            arose_on = duty.due.boundary
         facts = {"about": _about(duty), "last": duty.due.last}
         says = phrase(
             _MISSED[duty.state],
@@ -43,35 +43,37 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
             code=f"{duty.state}_{duty.code}", clause=duty.clause,
             rule=_RULES.get(duty.code, "R-06"), says=says,
             unit=duty.unit, positions=(*(p for p in (duty.rests_on,) if p), *duty.done_by),
-            arose_on=arose, cured_on=duty.done_on if mended else None,
-            cured_by=duty.done_by if mended else (), before_ledger=duty.before_ledger,
+            arose_on=arose_on, cured_on=duty.done_on if is_done else None,
+            cured_by=duty.done_by if is_done else (), before_ledger=duty.before_ledger,
             as_unknown=unknown,
         )  # fmt: skip
 
 
-def voided_before_ledger(dossier: Dossier, known: Iterable[Duty]) -> Iterator[Finding]:
+def voided_before_ledger(dossier: Dossier, all_duties: Iterable[Duty]) -> Iterator[Finding]:
     """Yield the duties from before the ledger that only void entries meet. Never sealed.
 
     Without this, declaring a late entry an error would leave no finding at all.
     """
-    excused = {duty.key: duty for duty in known if duty.state == "BEFORE_LEDGER"}
-    if not (excused and dossier.void):
+    excused_duties = {duty.key: duty for duty in all_duties if duty.state == "BEFORE_LEDGER"}
+    if not (excused_duties and dossier.void):
         return
-    entered = {
+    with_void_events = {
         stream: [r for r in history if not isinstance(r.facts, EnteredInError)]
         for stream, history in dossier.with_errors.items()
         if stream in dossier.streams
     }
-    for met in duties(replace(dossier, streams={**dossier.streams, **entered}, by_class={})):
-        duty = excused.get(met.key)
-        void = dossier.void.intersection(met.done_by)
-        if duty and duty.due and met.done_on and void:
+    for variant in duties(
+        replace(dossier, streams={**dossier.streams, **with_void_events}, by_class={})
+    ):
+        duty = excused_duties.get(variant.key)
+        void = dossier.void.intersection(variant.done_by)
+        if duty and duty.due and variant.done_on and void:
             yield Finding(
                 code=f"VOIDED_{duty.code}", clause=duty.clause, rule=_RULES.get(duty.code, "R-06"),
                 says=phrase(
                     "Đã bỏ vì ghi nhầm, chưa ghi lại: {about}, từng ghi là làm ngày {day}, "
                     "hạn đến hết ngày {last}",
-                    about=_about(duty), day=met.done_on, last=duty.last,
+                    about=_about(duty), day=variant.done_on, last=duty.last,
                 ),
                 unit=duty.unit, positions=tuple(sorted(void)),
                 arose_on=duty.due.boundary + ONE_DAY,

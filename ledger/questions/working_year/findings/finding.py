@@ -49,9 +49,11 @@ class Cure(TypedDict, total=False):
     cured_by: tuple[int, ...]
 
 
-def cured(by: Iterable[AnyRecorded], day: Callable[[AnyRecorded], date] = lambda r: r.on) -> Cure:
+def cured(
+    cures: Iterable[AnyRecorded], day: Callable[[AnyRecorded], date] = lambda r: r.on
+) -> Cure:
     """Return when and by which event a finding was cured: the first of these, if any."""
-    first = min(by, key=lambda r: r.order, default=None)
+    first = min(cures, key=lambda r: r.order, default=None)
     return {"cured_on": day(first), "cured_by": (first.position,)} if first else {}
 
 

@@ -15,14 +15,14 @@ def grades(dossier: Dossier) -> Iterator[Finding]:
 
     Where only too many tied units got a grade, the decision that ends the excess cures it for all.
     """
-    decided = [*dossier.of(GradeDecided, "grade")]
-    for recorded in (r for r in decided if r.facts.contradicts):
-        later = [r for r in decided if r.order > recorded.order]
+    decisions = [*dossier.of(GradeDecided, "grade")]
+    for recorded in (r for r in decisions if r.facts.contradicts):
+        later = [r for r in decisions if r.order > recorded.order]
         cures = [r for r in later if r.stream == recorded.stream]
         if recorded.facts.grade == recorded.facts.by_rules.grade:
-            if not _are_too_many(dossier, recorded, decided, recorded):
+            if not _are_too_many(dossier, recorded, decisions, recorded):
                 continue  # the others' grades were declared errors
-            cures += [r for r in later if not _are_too_many(dossier, recorded, decided, r)]
+            cures += [r for r in later if not _are_too_many(dossier, recorded, decisions, r)]
         yield Finding(
             code="GRADE_AGAINST_RULES", clause=clause_of(recorded, dossier.rules), rule="",
             says=_against_rules(recorded.facts), unit=recorded.stream.split("/")[2],
@@ -44,14 +44,14 @@ def _against_rules(decision: GradeDecided) -> str:
 
 
 def _are_too_many(
-    dossier: Dossier, tied: AnyRecorded, decided: Sequence[AnyRecorded], upto: AnyRecorded
+    dossier: Dossier, tie: AnyRecorded, decisions: Sequence[AnyRecorded], upto: AnyRecorded
 ) -> bool:
     """Return whether more units had a tied unit's grade than may, once an act was recorded."""
-    grade, units = tied.facts.grade, dossier.result.placing.grounds.values()
-    known = sorted(
-        (r for r in decided if r.first_recorded_at <= upto.first_recorded_at),
+    grade, units = tie.facts.grade, dossier.result.placing.grounds.values()
+    earlier = sorted(
+        (r for r in decisions if r.first_recorded_at <= upto.first_recorded_at),
         key=attrgetter("order"),
     )
-    holders = [*{r.stream: r.facts.grade for r in known}.values()].count(grade)
+    holders = [*{r.stream: r.facts.grade for r in earlier}.values()].count(grade)
     limits = [b.number for unit in units for b in unit.facts.beyond if b.grade == grade]
     return holders > min(limits, default=0)

@@ -1,4 +1,4 @@
-"""Findings on streams that no decisions could have made, which declarations of error left behind.
+"""Findings on streams that error declarations left in a state no commands could produce.
 
 An event whose past has changed is put to its aggregate's decision again: in the state that it was
 recorded in, and in the one that it follows now. No hearing file freezes these findings.
@@ -30,12 +30,18 @@ def impossible_streams(dossier: Dossier) -> Iterator[Finding]:
     members = {member.unit for member in dossier.members}
     for stream, history in dossier.with_errors.items():
         valid = standing(history)
-        for n, step in enumerate(valid):
-            then = standing([r for r in history if r.position < step.position])
-            if step.facts.nature == "DERIVED" or then == valid[:n] or step.on > dossier.on:
+        for index, step in enumerate(valid):
+            former_past = standing([r for r in history if r.position < step.position])
+            if (
+                step.facts.nature == "DERIVED"
+                or former_past == valid[:index]
+                or step.on > dossier.on
+            ):
                 continue
             rules = dossier.by_id(step.regulation) if step.regulation else dossier.rules
-            if why := _refusal(step, then, valid[:n], rules) or _groundless(step, then, valid):
+            if reason := _refusal(step, former_past, valid[:index], rules) or _void_prerequisite(
+                step, former_past, valid
+            ):
                 units = units_of(step)
                 unit = next((unit for unit in units if unit in members), None)
                 if unit or (not units and cluster_of(step) in {None, dossier.cluster.code(1)}):
@@ -45,47 +51,63 @@ def impossible_streams(dossier: Dossier) -> Iterator[Finding]:
                             "Sau khi bỏ hoặc khôi phục việc khác trong {stream}, «{event}» "
                             "không còn đúng: {why}",
                             stream=both(viet_stream(stream), stream),
-                            event=event_quoted(step.facts), why=why,
+                            event=event_quoted(step.facts), why=reason,
                         ),
                         positions=(step.position,), arose_on=step.on,
                     )  # fmt: skip
                 break
 
 
-def _refusal(step: AnyRecorded, then: History, now: History, rules: Regulation) -> str:
+def _refusal(
+    step: AnyRecorded, former_past: History, current_past: History, rules: Regulation
+) -> str:
     """Return why an aggregate would refuse a step only now, or lock a card at another total."""
-    if step.corrects and any(r.position in step.corrects.replaced for r in now):
+    if step.corrects and any(r.position in step.corrects.replaced for r in current_past):
         return phrase("lần ghi nhầm mà việc này thay thế đã có hiệu lực trở lại")
     kind = STREAMS[kind_of(step.stream)]
-    was, decided = (_decided(kind.folded(step.stream, past), step, rules) for past in (then, now))
-    if isinstance(decided, LedgerError) and isinstance(was, Event):
-        return both(decided.says, english_of(decided.says) or "the ledger would now refuse it")
-    if isinstance(decided, ScoresAgreed | ScoreVerified) and decided.total != step.facts.total:
-        return phrase("cộng lại được {total} điểm", total=decided.total)
+    old_outcome, outcome = (
+        _decide_again(kind.folded(step.stream, past), step, rules)
+        for past in (former_past, current_past)
+    )
+    if isinstance(outcome, LedgerError) and isinstance(old_outcome, Event):
+        return both(outcome.says, english_of(outcome.says) or "the ledger would now refuse it")
+    if isinstance(outcome, ScoresAgreed | ScoreVerified) and outcome.total != step.facts.total:
+        return phrase("cộng lại được {total} điểm", total=outcome.total)
     return ""
 
 
-def _decided(state: State, step: AnyRecorded, rules: Regulation) -> Event | LedgerError | None:
+def _decide_again(state: State, step: AnyRecorded, rules: Regulation) -> Event | LedgerError | None:
     """Return what a state decides on a step's facts; None if the decision needs more than those."""
-    e = step.facts
+    facts = step.facts
     if (decision := _decision(state.stream_kind, step.topic)) is None:
         return None
-    own = vars(e)
-    given = e.asked() | own | dict.fromkeys(e.erasable, "x") | {"rules": rules, "quorate": True}
-    given |= {"on": step.on, "seen": own.get("before")}
-    given["role"] = own.get("escalated_by_role", given.get("role"))  # not the matter's role
+    fields = vars(facts)
+    arguments = (
+        facts.asked()
+        | fields
+        | dict.fromkeys(facts.erasable, "x")
+        | {"rules": rules, "quorate": True}
+    )
+    arguments |= {"on": step.on, "seen": fields.get("before")}
+    arguments["role"] = fields.get(
+        "escalated_by_role", arguments.get("role")
+    )  # not the matter's role
     if isinstance(state, Scorecard):
-        state = state.knowing(own.get("criterion", ""), own.get("covers"))
-        seen = state.figure(own.get("criterion", ""), Layer.AGREED)
-        given |= {"seen": seen, "code": own.get("reprimand_code"), "measured": None}
-        given["itemises"] = False  # a restatement of the group is an event of its own
-        given.pop("withdrawal", None)  # the decision takes more than its position
+        state = state.knowing(fields.get("criterion", ""), fields.get("covers"))
+        points = state.figure(fields.get("criterion", ""), Layer.AGREED)
+        arguments |= {"seen": points, "code": fields.get("reprimand_code"), "measured": None}
+        arguments["itemises"] = False  # a restatement of the group is an event of its own
+        arguments.pop("withdrawal", None)  # the decision takes more than its position
     _, *parameters = inspect.signature(decision).parameters.values()
-    if any(p.name not in given and p.default is p.empty for p in parameters):
+    if any(param.name not in arguments and param.default is param.empty for param in parameters):
         return None
-    names = (p.name for p in parameters if p.default is p.empty or given.get(p.name) is not None)
+    names = (
+        param.name
+        for param in parameters
+        if param.default is param.empty or arguments.get(param.name) is not None
+    )
     try:
-        return decision(state, **{name: given[name] for name in names})
+        return decision(state, **{name: arguments[name] for name in names})
     except LedgerError as refusal:
         return refusal
 
@@ -98,15 +120,18 @@ def _decision(kind: str, topic: str) -> Callable[..., Event] | None:
     return next((m for m in methods if m.__annotations__.get("return") is event), None)
 
 
-def _groundless(step: AnyRecorded, then: History, valid: History) -> str:
+def _void_prerequisite(step: AnyRecorded, former_past: History, valid: History) -> str:
     """Return which void event of its stream a step needs, unless another has taken its place."""
-    given = {key: r.position for r in then for key in gives(r)}
-    lost = given.keys() - {key for r in valid for key in gives(r)}
+    providers = {key: r.position for r in former_past for key in gives(r)}
+    lost_keys = providers.keys() - {key for r in valid for key in gives(r)}
     loose = [("event", getattr(step.facts, name)) for name in step.facts.as_known]
-    for key, why in (*needs(step, given), *rested_on(step, is_needed=True, in_scenarios=False)):
-        if key in lost and key not in loose:
+    for key, reason in (
+        *needs(step, providers),
+        *rested_on(step, is_needed=True, in_scenarios=False),
+    ):
+        if key in lost_keys and key not in loose:
             return both(
-                f"{why.format(given[key])}, mà sự kiện đó là ghi nhầm",
-                f"it depends on event {given[key]}, which was entered in error",
+                f"{reason.format(providers[key])}, mà sự kiện đó là ghi nhầm",
+                f"it depends on event {providers[key]}, which was entered in error",
             )
     return ""

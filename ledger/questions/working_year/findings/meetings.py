@@ -31,49 +31,51 @@ from ledger.rulebook.sessions import (
 
 def quorum(of: Dossier) -> Iterator[Finding]:
     """Meetings held without enough of the members of that day (A.I.3, R-05)."""
-    for sitting, held in _held(of):
-        if held.facts.quorate:
+    for sitting, session in _held_sittings(of):
+        if session.facts.quorate:
             continue
         of_kind = (other.valid for other in of.sittings if other.kind is sitting.kind)
         later = [
             event
             for event in of_kind
-            if event and event.order > held.order and not event.facts.is_attendance_assumed
+            if event and event.order > session.order and not event.facts.is_attendance_assumed
         ]
-        part, whole = held.facts.quorum_of
+        numerator, denominator = session.facts.quorum_of
         yield Finding(
             code="NO_QUORUM", clause=of.rules.quorum.clause if of.rules.quorum else None,
             rule="R-05",
             says=phrase(
                 "{meeting} có {present} trên {members} thành viên, không đủ {part}/{whole}",
-                meeting=_name(sitting, held), present=held.facts.present_count,
-                members=held.facts.members_count, part=part, whole=whole,
+                meeting=_name(sitting, session), present=session.facts.present_count,
+                members=session.facts.members_count, part=numerator, whole=denominator,
             ),
-            positions=(held.position,), arose_on=held.facts.held_on,
+            positions=(session.position,), arose_on=session.facts.held_on,
             **cured(later, lambda r: r.facts.held_on),
         )  # fmt: skip
 
 
 def against_concurrence(dossier: Dossier) -> Iterator[Finding]:
     """Meetings held though the council had not agreed to content or day (A.II.3.N-3, R-07)."""
-    for sitting, held in _held(dossier) if dossier.asked("meeting.concurrence") else ():
+    for sitting, session in _held_sittings(dossier) if dossier.asked("meeting.concurrence") else ():
         withheld = [
-            r for r in dossier.of(ConcurrenceWithheld, sitting.stream) if r.on <= held.facts.held_on
+            event
+            for event in dossier.of(ConcurrenceWithheld, sitting.stream)
+            if event.on <= session.facts.held_on
         ]
         if not withheld:
             continue
         last = withheld[-1]
-        agreed = [r for r in sitting.agreed if r.position > last.position]
-        if any(r.on <= held.facts.held_on for r in agreed):
+        consents = [event for event in sitting.agreed if event.position > last.position]
+        if any(event.on <= session.facts.held_on for event in consents):
             continue
         yield Finding(
             code="AGAINST_CONCURRENCE", clause=clause_about("meeting.concurrence"), rule="R-07",
             says=phrase(
                 "{meeting} họp khi Hội đồng chưa thống nhất nội dung, thời gian",
-                meeting=_name(sitting, held),
+                meeting=_name(sitting, session),
             ),
-            positions=(last.position, held.position), arose_on=held.facts.held_on,
-            **cured(agreed),
+            positions=(last.position, session.position), arose_on=session.facts.held_on,
+            **cured(consents),
         )  # fmt: skip
 
 
@@ -84,18 +86,18 @@ def absences(dossier: Dossier) -> Iterator[Finding]:
 
 
 def stayed_away(dossier: Dossier) -> Iterator[Finding]:
-    """The same, whether or not the regulation asks members to attend."""
-    for sitting, held in _held(dossier):
-        why = list(dossier.of(AbsenceExplained, sitting.stream))
-        for unit in held.facts.members:
-            if unit in {*held.facts.present, *held.facts.absent_in_writing}:
+    """Yield the members' absences, whether or not the regulation asks them to attend."""
+    for sitting, session in _held_sittings(dossier):
+        excuses = list(dossier.of(AbsenceExplained, sitting.stream))
+        for unit in session.facts.members:
+            if unit in {*session.facts.present, *session.facts.absent_in_writing}:
                 continue
-            meeting = _name(sitting, held, low=True)
+            meeting = _name(sitting, session, low=True)
             yield Finding(
                 code="ABSENT", clause=PARTICIPATION, rule="R-05", unit=unit,
                 says=phrase("{unit} vắng {meeting}", unit=unit, meeting=meeting),
-                positions=(held.position,), arose_on=held.facts.held_on,
-                **cured(r for r in why if r.facts.unit == unit),
+                positions=(session.position,), arose_on=session.facts.held_on,
+                **cured(r for r in excuses if r.facts.unit == unit),
             )  # fmt: skip
 
 
@@ -104,36 +106,36 @@ def composition(dossier: Dossier) -> Iterator[Finding]:
 
     See A.II.3.1.c, A.II.3.2.c, A.II.3.3.c, B.II.4. The latest record of who came counts.
     """
-    for sitting, held in _held(dossier):
-        detailed = list(dossier.of(AttendanceDetailed, sitting.stream))
-        last = {d.unit: (d, r) for r in detailed for d in r.facts.delegates}
-        asked = names_delegates(sitting.kind.value, dossier.rules) or dossier.asked(
+    for sitting, session in _held_sittings(dossier):
+        records = list(dossier.of(AttendanceDetailed, sitting.stream))
+        last = {d.unit: (d, r) for r in records for d in r.facts.delegates}
+        is_required = names_delegates(sitting.kind.value, dossier.rules) or dossier.asked(
             "meeting.attendance"
         )
-        for unit, (delegates, recorded) in last.items() if asked else ():
+        for unit, (delegates, recorded) in last.items() if is_required else ():
             if delegates.came and (delegates.lacking or delegates.right is False):
                 lacking = ", ".join(english(VIET_PART[part]) for part in delegates.lacking)
                 wrong = f"{unit} sent the wrong delegates{lacking and f' (missing: {lacking})'}"
                 yield Finding(
                     code="WRONG_COMPOSITION", clause=recorded.facts.happens_under(), rule="R-05",
-                    says=joined(": ", [_name(sitting, held), both(delegates.words(), wrong)]),
-                    unit=unit, positions=(recorded.position,), arose_on=held.facts.held_on,
+                    says=joined(": ", [_name(sitting, session), both(delegates.words(), wrong)]),
+                    unit=unit, positions=(recorded.position,), arose_on=session.facts.held_on,
                 )  # fmt: skip
         clause = observer_clause(sitting.kind.value, dossier.rules)
-        if detailed and clause and not any(r.facts.council_observer for r in detailed):
+        if records and clause and not any(r.facts.council_observer for r in records):
             yield Finding(
                 code="NO_OBSERVER", clause=clause, rule="R-06",
                 says=phrase(
                     "{meeting} không ghi thành viên Hội đồng theo dõi cụm, khối dự",
-                    meeting=_name(sitting, held),
+                    meeting=_name(sitting, session),
                 ),
-                positions=tuple(r.position for r in detailed), arose_on=held.facts.held_on,
+                positions=tuple(r.position for r in records), arose_on=session.facts.held_on,
             )  # fmt: skip
 
 
 def contents(dossier: Dossier) -> Iterator[Finding]:
     """What a conference was to treat and was not recorded to have (A.II.3.1.b, .2.b, .3.b)."""
-    for sitting, held in _held(dossier):
+    for sitting, session in _held_sittings(dossier):
         kind = sitting.kind.value
         if kind not in CONTENTS:
             continue
@@ -144,21 +146,22 @@ def contents(dossier: Dossier) -> Iterator[Finding]:
         yield Finding(
             code="NOT_TREATED", clause=CONTENTS[kind], rule="R-06",
             says=phrase(
-                "{meeting} chưa ghi nhận nội dung: {items}", meeting=_name(sitting, held),
+                "{meeting} chưa ghi nhận nội dung: {items}", meeting=_name(sitting, session),
                 items=joined("; ", (phrase(VIET_ITEM[item]) for item in left)),
             ),
-            positions=(held.position, *(r.position for r in records)), arose_on=held.facts.held_on,
+            positions=(session.position, *(r.position for r in records)),
+            arose_on=session.facts.held_on,
         )  # fmt: skip
 
 
 def without_session(dossier: Dossier) -> Iterator[Finding]:
     """What came out of a meeting that, by what was declared since, was never held (A.I.3)."""
-    held = {r.stream for r in dossier.of(MeetingHeld, "meeting")}
-    own = Meeting.stream_prefix(dossier.code)
+    held_streams = {r.stream for r in dossier.of(MeetingHeld, "meeting")}
+    prefix = Meeting.stream_prefix(dossier.code)
     for recorded in (r for s in _OUTCOMES for r in dossier.of(Event, s)):
         kind, *codes = recorded.stream.split("/")
         meeting = recorded.facts.__dict__.get("meeting")
-        if not meeting or not meeting.startswith(own) or meeting in held:
+        if not meeting or not meeting.startswith(prefix) or meeting in held_streams:
             continue
         yield Finding(
             code="NO_SESSION", clause=clause_about("cluster.quorum"), rule="R-05",
@@ -176,10 +179,12 @@ _OUTCOMES = ("cluster", "year", "scorecard", "award")
 """The streams of the cluster and its members in which events name the meeting they came out of."""
 
 
-def _held(dossier: Dossier) -> Iterator[tuple[Sitting, AnyRecorded]]:
+def _held_sittings(dossier: Dossier) -> Iterator[tuple[Sitting, AnyRecorded]]:
     return ((s, s.held) for s in dossier.sittings if s.held)
 
 
-def _name(sitting: Sitting, held: AnyRecorded, *, low: bool = False) -> str:
-    name = phrase("{meeting} ngày {day}", meeting=phrase(sitting.kind.viet), day=held.facts.held_on)
+def _name(sitting: Sitting, session: AnyRecorded, *, low: bool = False) -> str:
+    name = phrase(
+        "{meeting} ngày {day}", meeting=phrase(sitting.kind.viet), day=session.facts.held_on
+    )
     return name if low else sentence_cased(name)

@@ -31,11 +31,13 @@ def papers_of(dossier: Dossier) -> Iterator[ReprimandTold]:
     members = {m.unit for m in dossier.members}
     # Points may rest on a document whose first batch is void.
     batches = {
-        s: h
-        for s, h in {**dossier.streams, **dossier.with_errors}.items()
-        if ReprimandBatch.owns(s)
+        stream: history
+        for stream, history in {**dossier.streams, **dossier.with_errors}.items()
+        if ReprimandBatch.owns(stream)
     }
-    cards = {s: h for s, h in dossier.streams.items() if Scorecard.owns(s)}
+    cards = {
+        stream: history for stream, history in dossier.streams.items() if Scorecard.owns(stream)
+    }
     for paper in reprimand_states(batches, cards, dossier.seasons, members):
         if (paper.belongs_to or paper.season) == dossier.code:
             yield paper
@@ -44,19 +46,19 @@ def papers_of(dossier: Dossier) -> Iterator[ReprimandTold]:
 def reprimands(dossier: Dossier) -> Iterator[Finding]:
     """Documents of the season on the cluster's units that are not dealt with, or were too late."""
     histories = (
-        h
-        for s, h in dossier.streams.items()
-        if s.startswith((ReprimandBatch.stream_prefix(), Scorecard.stream_prefix()))
+        history
+        for stream, history in dossier.streams.items()
+        if stream.startswith((ReprimandBatch.stream_prefix(), Scorecard.stream_prefix()))
     )
-    known = {r.position: r for history in histories for r in history}
+    events = {r.position: r for history in histories for r in history}
     twice: dict[tuple[int, ...], Finding] = {}  # two batches may have brought the document
     costs = dossier.rules.windows or dossier.asked("reprimand.batch")
     for paper in papers_of(dossier):
         if paper.state in _UNAPPLIED and (costs or for_reprimand(dossier.rules, paper.kind)):
-            yield from _unapplied(paper, known)
+            yield from _unapplied_findings(paper, events)
         elif paper.state in _WITHDRAWN and paper.withdrawal is not None:
-            yield from _unanswered(paper, known)
-        for finding in _twice(paper, known):
+            yield from _withdrawal_findings(paper, events)
+        for finding in _twice(paper, events):
             twice.setdefault(finding.positions, finding)
     yield from twice.values()
 
@@ -69,20 +71,27 @@ def resized(dossier: Dossier) -> Iterator[Finding]:
     """
     for unit in (member.unit for member in dossier.members):
         stream = Scorecard.stream_id(dossier.code, unit)
-        for r in dossier.of(ReprimandApplied, stream) if stream in dossier.with_errors else ():
-            e, versions = r.facts, FactVersions(dossier.with_errors[stream]).of(r)
-            typed = next((one for one in reversed(versions) if not carried_from(one)), r).facts
-            if e.keeps_figure or typed.size in {None, e.size}:
+        for event in dossier.of(ReprimandApplied, stream) if stream in dossier.with_errors else ():
+            facts, versions = event.facts, FactVersions(dossier.with_errors[stream]).of(event)
+            typed_facts = next(
+                (version for version in reversed(versions) if not carried_from(version)), event
+            ).facts
+            if facts.keeps_figure or typed_facts.size in {None, facts.size}:
                 continue
-            *_, copy = (new for old, new in pairwise(versions) if old.facts.size != e.size)
-            ended = {
-                p.ended for p in papers_of(dossier) if (p.unit, p.document) == (unit, e.document)
+            *_, copy = (new for old, new in pairwise(versions) if old.facts.size != facts.size)
+            end_positions = {
+                paper.ended
+                for paper in papers_of(dossier)
+                if (paper.unit, paper.document) == (unit, facts.document)
             }
-            mending = (
+            cures = (
                 later
                 for later in dossier.streams[stream]
-                if later.order > r.order
-                and (later.position in ended or _council_decides(later, e.criterion, after=copy))
+                if later.order > event.order
+                and (
+                    later.position in end_positions
+                    or _council_decides(later, facts.criterion, after=copy)
+                )
             )
             yield Finding(
                 code="REPRIMAND_RESIZED", clause=clause_about("reprimand.batch"), rule="R-28",
@@ -90,12 +99,12 @@ def resized(dossier: Dossier) -> Iterator[Finding]:
                     "{document} được ghi là trừ {typed} điểm của {unit}, nhưng sau khi sửa một "
                     "việc trước đó thì trừ {size} điểm. Hãy «Sửa sai» lần áp dụng này (sự kiện số "
                     "{event}) và ghi số điểm trừ đúng",
-                    document=e.document.printed, typed=typed.size, unit=unit, size=e.size,
-                    event=r.position,
+                    document=facts.document.printed, typed=typed_facts.size, unit=unit,
+                    size=facts.size, event=event.position,
                 ),
-                unit=unit, positions=(r.position,),
+                unit=unit, positions=(event.position,),
                 arose_on=min(copy.recorded_at.astimezone(VIETNAM).date(), dossier.on),
-                **cured(mending),
+                **cured(cures),
             )  # fmt: skip
 
 
@@ -108,42 +117,42 @@ def _council_decides(event: AnyRecorded, criterion: str, *, after: AnyRecorded) 
     )
 
 
-def _twice(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
-    for again in paper.repeated:
+def _twice(paper: ReprimandTold, events: dict[int, AnyRecorded]) -> Iterator[Finding]:
+    for repeat in paper.repeated:
         yield Finding(
             code="REPRIMAND_TWICE", clause=clause_about("reprimand.batch"), rule="R-28",
             says=phrase(
                 "{unit} bị trừ điểm thêm lần nữa theo {document}; văn bản này đã trừ điểm ngày "
                 "{day}",
-                unit=paper.unit, document=paper.document.printed, day=_day(known, again.earlier),
+                unit=paper.unit, document=paper.document.printed, day=_day(events, repeat.earlier),
             ),
-            unit=paper.unit, positions=(again.earlier, again.position),
-            arose_on=_day(known, again.position),
-            **cured([known[again.given_back]] if again.given_back else []),
+            unit=paper.unit, positions=(repeat.earlier, repeat.position),
+            arose_on=_day(events, repeat.position),
+            **cured([events[repeat.given_back]] if repeat.given_back else []),
         )  # fmt: skip
 
 
-def _unapplied(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
-    applied = known.get(paper.application.position) if paper.application else None
-    if applied is not None and not (paper.notified or paper.idle or paper.unpaid):
+def _unapplied_findings(paper: ReprimandTold, events: dict[int, AnyRecorded]) -> Iterator[Finding]:
+    application = events.get(paper.application.position) if paper.application else None
+    if application is not None and not (paper.notified or paper.idle or paper.unpaid):
         return
     says, since = phrase("chưa được áp dụng vào điểm{turn}", turn=_turn(paper)), None
-    if paper.idle and applied:
-        since = known.get(paper.ended or 0, applied)
+    if paper.idle and application:
+        since = events.get(paper.ended or 0, application)
         says = phrase("đã áp dụng mà không trừ điểm nào, không nêu lý do; hãy sửa lần áp dụng đó")
         if paper.ended:
             says = phrase(
                 "hết bị trừ điểm sau khi một việc bị bỏ; hãy xem lại sự kiện số {event}",
                 event=paper.ended,
             )
-    elif paper.unpaid and applied:
-        since = applied
+    elif paper.unpaid and application:
+        since = application
         says = phrase(
             "còn {points} điểm chưa trừ vì khi đó tiêu chí hết mức; hãy áp dụng tiếp",
             points=paper.unpaid,
         )
-    elif paper.ended and not applied:
-        since = known.get(paper.ended)
+    elif paper.ended and not application:
+        since = events.get(paper.ended)
         says = phrase(
             "hết bị trừ điểm do một lần nâng điểm không dẫn văn bản này{turn}", turn=_turn(paper)
         )
@@ -158,15 +167,15 @@ def _unapplied(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[
         code="UNAPPLIED_REPRIMAND", clause=clause_about("reprimand.batch"), rule="R-28",
         says=says, detail=doubt,
         unit=paper.unit, positions=(paper.forwarded, *([since.position] if since else ())),
-        arose_on=since.on if since else paper.sent_on or _day(known, paper.forwarded),
-        **cured([applied] if applied and not since else []),
+        arose_on=since.on if since else paper.sent_on or _day(events, paper.forwarded),
+        **cured([application] if application and not since else []),
     )  # fmt: skip
 
 
-def _unanswered(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
+def _withdrawal_findings(paper: ReprimandTold, events: dict[int, AnyRecorded]) -> Iterator[Finding]:
     withdrawal = paper.withdrawal or 0
-    answer = known.get(paper.answer) if paper.answer else None
-    arose = _day(known, withdrawal)
+    answer = events.get(paper.answer) if paper.answer else None
+    arose = _day(events, withdrawal)
     if answer is not None and answer.on <= arose:
         return
     yield Finding(
@@ -183,9 +192,9 @@ def _unanswered(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator
 def _turn(paper: ReprimandTold) -> str:
     if not paper.turn:
         return ""
-    whose = "council" if paper.turn == "COUNCIL" else "head unit"
-    return both(f"; đến lượt {TURNS[paper.turn]}", f"; it is the {whose}'s turn")
+    party = "council" if paper.turn == "COUNCIL" else "head unit"
+    return both(f"; đến lượt {TURNS[paper.turn]}", f"; it is the {party}'s turn")
 
 
-def _day(known: dict[int, AnyRecorded], position: int) -> date:
-    return known[position].on if position in known else date.min
+def _day(events: dict[int, AnyRecorded], position: int) -> date:
+    return events[position].on if position in events else date.min

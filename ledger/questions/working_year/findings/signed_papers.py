@@ -28,27 +28,27 @@ def of_signed_papers(
     if not dossiers:
         return
     streams = streams_outside_seasons(
-        {of.rules.id for of in dossiers},
-        (of.cluster.code(1) for of in dossiers),
-        {member.unit for of in dossiers for member in of.members},
+        {dossier.rules.id for dossier in dossiers},
+        (dossier.cluster.code(1) for dossier in dossiers),
+        {member.unit for dossier in dossiers for member in dossier.members},
     )
-    cited = cited_pdfs(ledger, dossiers[0].code, cut, streams)
+    pdfs = cited_pdfs(ledger, dossiers[0].code, cut, streams)
     key = of_signed_papers, dossiers[0].code
     faulty = ledger.kept.cached(
-        key, lambda: [(c, *f) for c in cited for f in _faults(c)], source=cited
+        key, lambda: [(c, *f) for c in pdfs for f in _faults(c)], source=pdfs
     )
-    for of in dossiers if faulty else ():
-        members, citing = {member.unit for member in of.members}, defaultdict(list)
-        for one, code, says in faulty:
-            units = units_of(one.event)
-            own: list[str | None] = [unit for unit in units if unit in members]
-            if not units and one.cluster in {None, of.cluster.code(1)}:
-                own = [None]
-            for unit in own if one.event.on <= of.on else ():
-                citing[code, says, unit].append(one.event)
+    for dossier in dossiers if faulty else ():
+        members, citing = {member.unit for member in dossier.members}, defaultdict(list)
+        for pdf, code, says in faulty:
+            units = units_of(pdf.event)
+            own_units: list[str | None] = [unit for unit in units if unit in members]
+            if not units and pdf.cluster in {None, dossier.cluster.code(1)}:
+                own_units = [None]
+            for unit in own_units if pdf.event.on <= dossier.on else ():
+                citing[code, says, unit].append(pdf.event)
         for (code, says, unit), events in citing.items():
             cites = phrase("Việc của {unit} dẫn {document}", unit=unit, document=says)
-            yield of, Finding(
+            yield dossier, Finding(
                 code=code, clause=None, rule="", unit=unit, says=cites if unit else says,
                 positions=tuple(sorted({event.position for event in events})),
                 arose_on=min(event.on for event in events),
@@ -66,13 +66,13 @@ def streams_outside_seasons(
     ]
 
 
-def _faults(cited: CitedPdf) -> Iterator[tuple[str, str]]:
-    verdict, head, named = cited.report.verdict, cited.report.head, f"«{cited.document.printed}»"
+def _faults(pdf: CitedPdf) -> Iterator[tuple[str, str]]:
+    verdict, head, title = pdf.report.verdict, pdf.report.head, f"«{pdf.document.printed}»"
     if verdict in FAULTY:
         fault = both(PAPER_VERDICTS[verdict].lower(), english(PAPER_VERDICTS[verdict]).lower())
         says = phrase(
-            "{document}: {fault} (xét theo chứng thư sổ có hôm nay)", document=named, fault=fault
+            "{document}: {fault} (xét theo chứng thư sổ có hôm nay)", document=title, fault=fault
         )
         yield f"PAPER_{verdict}", says
-    if differences := mistyped(cited.document, head.number, head.day):
-        yield "PAPER_MISTYPED", joined(": ", [named, differences])
+    if differences := mistyped(pdf.document, head.number, head.day):
+        yield "PAPER_MISTYPED", joined(": ", [title, differences])

@@ -93,71 +93,85 @@ or other texts. Findings that a hearing file froze under an earlier version are 
 """
 
 
-def findings(dossier: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
+def findings(dossier: Dossier, known_duties: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return the findings, without the flags that bring a verdict back or have no decision."""
-    decided = {(r.stream, r.facts.level) for r in dossier.of(AwardDecided, "award")}
+    decided_levels = {(r.stream, r.facts.level) for r in dossier.of(AwardDecided, "award")}
     flags = dossier.of(AwardReviewFlagged, "award")
-    idle = {r.position for r in flags if (r.stream, r.facts.level) not in decided}
-    never_sealed = (f for f in miscounted(dossier) if f.arose_on <= dossier.on)
-    found = (
-        *shared_marked(dossier, by_their_days(dossier, findings_to_seal(dossier, known))),
+    idle = {r.position for r in flags if (r.stream, r.facts.level) not in decided_levels}
+    never_sealed = (f for f in miscounts(dossier) if f.arose_on <= dossier.on)
+    all_findings = (
+        *shared_marked(dossier, by_their_days(dossier, findings_to_seal(dossier, known_duties))),
         *never_sealed,
         *as_of_its_day(
             dossier, [*unflagged(dossier), *corrected_notices(dossier), *resized(dossier)]
         ),
     )
     return tuple(
-        one
-        for one in sorted(found, key=_order)
-        if one.code != "MOVED_AFTER_AWARD" or {*one.cured_by, *idle}.isdisjoint(one.positions)
+        finding
+        for finding in sorted(all_findings, key=_order)
+        if finding.code != "MOVED_AFTER_AWARD"
+        or {*finding.cured_by, *idle}.isdisjoint(finding.positions)
     )
 
 
-def findings_to_seal(dossier: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
+def findings_to_seal(
+    dossier: Dossier, known_duties: Sequence[Duty] | None = None
+) -> tuple[Finding, ...]:
     """Return the findings of a cluster's year on the dossier's day, by the day they arose."""
-    owed = duties(dossier) if known is None else known
+    all_duties = duties(dossier) if known_duties is None else known_duties
     return as_of_its_day(
-        dossier, [*missed(owed), *(finding for part in PARTS for finding in part(dossier))]
+        dossier, [*missed(all_duties), *(finding for part in PARTS for finding in part(dossier))]
     )
 
 
-def as_of_its_day(dossier: Dossier, found: Iterable[Finding]) -> tuple[Finding, ...]:
-    """Return in order those that had arisen by a dossier's day, with its regulation's clauses."""
-    seen = [f for f in found if f.arose_on <= dossier.on]
+def as_of_its_day(dossier: Dossier, candidates: Iterable[Finding]) -> tuple[Finding, ...]:
+    """Return in order the findings that arose by the dossier's day, citing its regulation."""
+    current = [finding for finding in candidates if finding.arose_on <= dossier.on]
     if not dossier.rules.is_shipped:
-        seen = [replace(f, clause=dossier.rules.cite(f.clause), rule="") for f in seen]
-    return tuple(sorted(seen, key=_order))
+        current = [
+            replace(finding, clause=dossier.rules.cite(finding.clause), rule="")
+            for finding in current
+        ]
+    return tuple(sorted(current, key=_order))
 
 
-def _order(f: Finding) -> tuple[date, str, str, tuple[int, ...]]:
-    return f.arose_on, f.code, f.unit or "", f.positions
+def _order(finding: Finding) -> tuple[date, str, str, tuple[int, ...]]:
+    return finding.arose_on, finding.code, finding.unit or "", finding.positions
 
 
-def miscounted(dossier: Dossier) -> Iterator[Finding]:
+def miscounts(dossier: Dossier) -> Iterator[Finding]:
     """Sessions and ballots of the council with another size than its own, or without a quorum.
 
     A later ballot without a fault cures an earlier one. Hearing files do not seal these findings,
     which depend on other clusters and seasons.
     """
     events = dossier.of(Event, "meeting", "award", "dispute") if dossier.count_faults else ()
-    counts = {r.position: count for r in events if (count := head_count(r)) and dossier.is_ours(r)}
+    counts = {
+        event.position: count
+        for event in events
+        if (count := head_count(event)) and dossier.is_ours(event)
+    }
     faulty = {fault.positions[0] for fault in dossier.count_faults}
     for fault in (fault for fault in dossier.count_faults if fault.positions[0] in counts):
-        r, on, *_ = counts[fault.positions[0]]
-        unit, what = None, phrase("Phiên họp ngày {day}", day=on)
-        if Award.owns(r.stream):
-            unit = Award.part(r.stream, "unit")
-            what = joined(", ", [unit, award_named(r.facts.said.award(r.facts.level))])
-        elif Dispute.owns(r.stream):
-            unit, code = r.facts.matter.raised_by, r.stream.split("/")[2]
-            what = both(f"Biểu quyết về {r.facts.matter.words()}", f"Vote on disagreement {code}")
+        event, on, *_ = counts[fault.positions[0]]
+        unit, subject = None, phrase("Phiên họp ngày {day}", day=on)
+        if Award.owns(event.stream):
+            unit = Award.part(event.stream, "unit")
+            subject = joined(", ", [unit, award_named(event.facts.said.award(event.facts.level))])
+        elif Dispute.owns(event.stream):
+            unit, code = event.facts.matter.raised_by, event.stream.split("/")[2]
+            subject = both(
+                f"Biểu quyết về {event.facts.matter.words()}", f"Vote on disagreement {code}"
+            )
         later = (
-            n for n in dossier.streams[r.stream] if n.subject == r.subject and n.order > r.order
+            other
+            for other in dossier.streams[event.stream]
+            if other.subject == event.subject and other.order > event.order
         )
         yield Finding(
-            **fault._replace(says=joined(": ", [what, fault.says]))._asdict(), unit=unit,
+            **fault._replace(says=joined(": ", [subject, fault.says]))._asdict(), unit=unit,
             arose_on=on, rule="R-05" if dossier.rules.is_shipped else "",
-            **cured(n for n in later if n.position in counts.keys() - faulty),
+            **cured(other for other in later if other.position in counts.keys() - faulty),
         )  # fmt: skip
 
 
@@ -173,14 +187,15 @@ def own_unit(dossier: Dossier) -> Iterator[Finding]:
                 continue
             if isinstance(recorded.facts, DisagreementEscalated):  # it asks others to decide
                 continue
-            by = recorded.author
+            author = recorded.author
             yield Finding(
                 code="OWN_UNIT", clause=clause_of(recorded, dossier.rules) or clause, rule="R-12",
                 says=phrase(
                     "{unit} ({role}) quyết định việc của chính mình: {event}",
-                    unit=by.body, role=phrase(by.role.viet), event=event_quoted(recorded.facts),
+                    unit=author.body, role=phrase(author.role.viet),
+                    event=event_quoted(recorded.facts),
                 ),
-                unit=by.body, positions=(recorded.position,), arose_on=recorded.on,
+                unit=author.body, positions=(recorded.position,), arose_on=recorded.on,
             )  # fmt: skip
 
 
@@ -229,17 +244,25 @@ def moved_after_notice(dossier: Dossier) -> Iterator[Finding]:
             *dossier.of(CriterionAdjusted, stream),
             *dossier.of(ReprimandApplied, stream),
         ]
-        moves = [r for r in moves if not (is_forestalled(r) or keeps_stated(r.facts))]
-        after = sorted((r for r in moves if r.position > first), key=lambda r: r.position)
+        moves = [
+            event for event in moves if not (is_forestalled(event) or keeps_stated(event.facts))
+        ]
+        after = sorted(
+            (event for event in moves if event.position > first), key=lambda event: event.position
+        )
         if not after:
             continue
-        anew = [r for r in notices if r.facts.told >= after[-1].position]
-        agreed = [r for r in dossier.of(ScoresAgreed, stream) if r.position > after[-1].position]
+        anew = [event for event in notices if event.facts.told >= after[-1].position]
+        agreements = [
+            event
+            for event in dossier.of(ScoresAgreed, stream)
+            if event.position > after[-1].position
+        ]
         yield Finding(
             code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13",
             says=phrase("Điểm của {unit} thay đổi sau khi đã thông báo kết quả", unit=unit.unit),
-            unit=unit.unit, positions=tuple(r.position for r in after), arose_on=after[0].on,
-            **cured([*anew, *agreed]),
+            unit=unit.unit, positions=tuple(event.position for event in after), arose_on=after[0].on,
+            **cured([*anew, *agreements]),
         )  # fmt: skip
 
 
@@ -251,7 +274,7 @@ def corrected_notices(dossier: Dossier) -> Iterator[Finding]:
         for notice in reversed(notices) if card else ():
             if not (changes := corrected_after(notice, card)):
                 continue
-            told = (FactVersions(card).first_told(notice) or notice).facts.total
+            old_total = (FactVersions(card).first_told(notice) or notice).facts.total
             anew: list[AnyRecorded] = [*notices, *dossier.of(ScoresAgreed, stream)]
             yield Finding(
                 code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13",
@@ -259,7 +282,7 @@ def corrected_notices(dossier: Dossier) -> Iterator[Finding]:
                 says=phrase(
                     "Điểm của {unit} được sửa sau khi đã thông báo kết quả: đã thông báo {told}, "
                     "sửa thành {total} điểm",
-                    unit=unit.unit, told=told, total=notice.facts.total,
+                    unit=unit.unit, told=old_total, total=notice.facts.total,
                 ),
                 positions=(*(r.position for r in changes), notice.position),
                 arose_on=min(changes[0].recorded_at.astimezone(VIETNAM).date(), dossier.on),
@@ -272,27 +295,27 @@ def missing_cards(dossier: Dossier) -> Iterator[Finding]:
     """Units that sent no self-score, as the cluster recorded it (B.II.1, R-11)."""
     for recorded in dossier.of(SelfScoreMissing, "scorecard") if dossier.self_score_clause else ():
         unit = recorded.stream.split("/")[2]
-        sent = [r for r in dossier.of(SelfScoreSubmitted, recorded.stream) if not r.facts.unsent]
+        scores = [r for r in dossier.of(SelfScoreSubmitted, recorded.stream) if not r.facts.unsent]
         yield Finding(
             code="NO_SELF_SCORE", clause=dossier.self_score_clause, rule="R-11",
             says=phrase("{unit} không gửi điểm tự chấm", unit=unit),
             unit=unit, positions=(recorded.position,), arose_on=recorded.on,
-            **cured(r for r in sent if r.order > recorded.order),
+            **cured(r for r in scores if r.order > recorded.order),
         )  # fmt: skip
 
 
 def not_agreed(dossier: Dossier) -> Iterator[Finding]:
     """Cards that the conference was held on without their scores being agreed (B.II.4, R-14)."""
     conference = dossier.conference
-    held = conference.held if conference else None
-    if held is None or not dossier.agreement_clause:
+    session = conference.held if conference else None
+    if session is None or not dossier.agreement_clause:
         return
-    day = held.facts.held_on
+    day = session.facts.held_on
     for unit in dossier.members_on(day):
         if unit in dossier.without_card:
             continue
-        agreed = list(dossier.of(ScoresAgreed, Scorecard.stream_id(dossier.code, unit)))
-        if any(r.on <= day for r in agreed):
+        agreements = list(dossier.of(ScoresAgreed, Scorecard.stream_id(dossier.code, unit)))
+        if any(r.on <= day for r in agreements):
             continue
         yield Finding(
             code="NOT_AGREED", clause=dossier.agreement_clause, rule="R-14",
@@ -300,7 +323,7 @@ def not_agreed(dossier: Dossier) -> Iterator[Finding]:
                 "Hội nghị tổng kết họp ngày {day} khi điểm của {unit} chưa được thống nhất",
                 day=day, unit=unit,
             ),
-            unit=unit, positions=(held.position,), arose_on=day, **cured(agreed),
+            unit=unit, positions=(session.position,), arose_on=day, **cured(agreements),
         )  # fmt: skip
 
 
@@ -321,36 +344,38 @@ def no_preparatory(dossier: Dossier) -> Iterator[Finding]:
 def disagreements(dossier: Dossier) -> Iterator[Finding]:
     """Disagreements not reported to the council in time, or decided without notice (A.I.3)."""
     conference = dossier.conference
-    held = conference.held if conference else None
+    session = conference.held if conference else None
     for stream, history in dossier.streams.items():
         if not Dispute.owns(stream):
             continue
-        raised = next((r for r in history if isinstance(r.facts, DisagreementRaised)), None)
-        if raised is None or not dossier.is_ours(raised):
+        opening = next((r for r in history if isinstance(r.facts, DisagreementRaised)), None)
+        if opening is None or not dossier.is_ours(opening):
             continue
         code = stream.split("/")[2]
-        if held is not None and dossier.asked("dispute.council"):
-            yield from _not_escalated(code, raised, history, held)
+        if session is not None and dossier.asked("dispute.council"):
+            yield from _not_escalated(code, opening, history, session)
         if dossier.asked("dispute.notice"):
             yield from _not_notified(code, history)
-        yield from _flawed(dossier, code, history)
+        yield from _flawed_decisions(dossier, code, history)
 
 
 def _not_escalated(
-    code: str, raised: AnyRecorded, history: Sequence[AnyRecorded], held: AnyRecorded
+    code: str, opening: AnyRecorded, history: Sequence[AnyRecorded], session: AnyRecorded
 ) -> Iterator[Finding]:
-    day = held.facts.held_on
+    day = session.facts.held_on
     starts: list[AnyRecorded] = [
-        raised,
-        *(r for r in history if isinstance(r.facts, DisagreementReopened)),
+        opening,
+        *(event for event in history if isinstance(event.facts, DisagreementReopened)),
     ]
     for start in starts:
         if start.on > day:
             continue
         ends = [
-            r for r in history if isinstance(r.facts, DISPUTE_ENDS) and r.position > start.position
+            event
+            for event in history
+            if isinstance(event.facts, DISPUTE_ENDS) and event.position > start.position
         ]
-        if any(r.on <= day for r in ends):
+        if any(event.on <= day for event in ends):
             continue
         yield Finding(
             code="NOT_ESCALATED", clause=clause_about("dispute.council"), rule="R-04",
@@ -359,20 +384,21 @@ def _not_escalated(
                 "báo cáo Hội đồng quyết định",
                 code=code, day=day,
             ),
-            unit=start.facts.matter.raised_by, positions=(start.position, held.position),
+            unit=start.facts.matter.raised_by, positions=(start.position, session.position),
             arose_on=day, **cured(ends),
         )  # fmt: skip
 
 
 def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
-    for decided in history:
-        if not isinstance(decided.facts, CouncilDecisionIssued):
+    for decision in history:
+        if not isinstance(decision.facts, CouncilDecisionIssued):
             continue
         notices = [
-            r for r in history
-            if isinstance(r.facts, CouncilDecisionNotified) and r.facts.told == decided.position
+            event for event in history
+            if isinstance(event.facts, CouncilDecisionNotified)
+            and event.facts.told == decision.position
         ]  # fmt: skip
-        if notices and notices[0].on <= decided.on:
+        if notices and notices[0].on <= decision.on:
             continue
         yield Finding(
             code="DECISION_NOT_TOLD", clause=clause_about("dispute.notice"), rule="R-04",
@@ -381,48 +407,54 @@ def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding
                 "đơn vị",
                 code=code,
             ),
-            unit=decided.facts.matter.raised_by, positions=(decided.position,),
-            arose_on=decided.on, **cured(notices),
+            unit=decision.facts.matter.raised_by, positions=(decision.position,),
+            arose_on=decision.on, **cured(notices),
         )  # fmt: skip
 
 
-def _flawed(dossier: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
+def _flawed_decisions(
+    dossier: Dossier, code: str, history: Sequence[AnyRecorded]
+) -> Iterator[Finding]:
     """Find decisions of the council with something against how they were made (A.I.3, R-04).
 
     One that departs from the vote is found under every regulation, whichever was recorded first.
     """
-    asked = dossier.asked("dispute.council")
+    council_clause = dossier.asked("dispute.council")
     quorum_clause = dossier.rules.council.clause if dossier.rules.council else None
     ballot: CouncilBallotRecorded | None = None
-    decided: CouncilDecisionIssued | None = None
+    decision: CouncilDecisionIssued | None = None
     for recorded in history:
         flaws: list[Flaw] = []
         match recorded.facts:
-            case CouncilBallotRecorded() as voted:
-                ballot = voted
-                if decided and voted.is_contradicted_by(decided):
+            case CouncilBallotRecorded() as new_ballot:
+                ballot = new_ballot
+                if decision and new_ballot.is_contradicted_by(decision):
                     flaws = ["NOT_AS_VOTED"]
             case DisagreementReopened() | DisagreementSentBack():
-                ballot = decided = None
-            case CouncilDecisionIssued() as issued:
-                decided = issued
-                flaws = [*(ballot.flaws if ballot else ()), *decision_flaws(issued, ballot, ())]
+                ballot = decision = None
+            case CouncilDecisionIssued() as new_decision:
+                decision = new_decision
+                flaws = [
+                    *(ballot.flaws if ballot else ()),
+                    *decision_flaws(new_decision, ballot, ()),
+                ]
             case _:
                 pass
-        found = [
+        defects = [
             flaw for flaw in dict.fromkeys(flaws)
-            if flaw != "PARTY_NOT_TOLD" and (asked or flaw in {"NO_QUORUM", "NOT_AS_VOTED"})
+            if flaw != "PARTY_NOT_TOLD"
+            and (council_clause or flaw in {"NO_QUORUM", "NOT_AS_VOTED"})
         ]  # fmt: skip
-        if found:
+        if defects:
             yield Finding(
                 code="FLAWED_DECISION", rule="R-04",
-                clause=asked or (quorum_clause if "NO_QUORUM" in found else None),
+                clause=council_clause or (quorum_clause if "NO_QUORUM" in defects else None),
                 says=phrase(
                     "Quyết định của Hội đồng về ý kiến khác nhau {code}: {flaws}",
-                    code=code, flaws=joined("; ", (flaw_words(flaw, ballot) for flaw in found)),
+                    code=code, flaws=joined("; ", (flaw_words(flaw, ballot) for flaw in defects)),
                 ),
                 unit=recorded.facts.matter.raised_by, positions=(recorded.position,),
-                arose_on=recorded.on, is_absence={*found} <= {"NO_BALLOT", "NO_MEETING"},
+                arose_on=recorded.on, is_absence={*defects} <= {"NO_BALLOT", "NO_MEETING"},
             )  # fmt: skip
 
 
@@ -431,10 +463,12 @@ def ended_members(dossier: Dossier) -> Iterator[Finding]:
 
     Cured when the City lets them leave; from the first day on where that is their last day.
     """
-    for ended in dossier.of(UnitDissolved, "unit"):
-        unit, after = ended.stream.split("/")[1], ended.facts.to_day + ONE_DAY
+    for dissolution in dossier.of(UnitDissolved, "unit"):
+        unit, after = dissolution.stream.split("/")[1], dissolution.facts.to_day + ONE_DAY
         beyond = [
-            b for b in dossier.cluster.memberships if b.what == unit and b.overlaps(after, None)
+            membership
+            for membership in dossier.cluster.memberships
+            if membership.what == unit and membership.overlaps(after, None)
         ]
         if not beyond or not dossier.starts_on <= after <= dossier.ends_on:
             continue
@@ -443,12 +477,12 @@ def ended_members(dossier: Dossier) -> Iterator[Finding]:
             says=phrase(
                 "{unit} kết thúc hoạt động sau ngày {day} mà chưa có quyết định đưa ra khỏi cụm, "
                 "khối từ ngày đó; vẫn được tính là thành viên",
-                unit=unit, day=ended.facts.to_day,
+                unit=unit, day=dissolution.facts.to_day,
             ),
-            unit=unit, positions=(ended.position,), arose_on=after,
+            unit=unit, positions=(dissolution.position,), arose_on=after,
             **cured(
-                r for r in dossier.of(MemberLeft, "cluster")
-                if r.facts.unit == unit and r.facts.to_day >= after
+                event for event in dossier.of(MemberLeft, "cluster")
+                if event.facts.unit == unit and event.facts.to_day >= after
             ),
         )  # fmt: skip
 
@@ -459,18 +493,24 @@ def without_cluster(dossier: Dossier) -> Iterator[Finding]:
     if last is None or not dossier.asked("cluster.members"):
         return
     after = last + ONE_DAY
-    (ended,) = dossier.of(ClusterDissolved, "cluster")
-    gone = {r.stream.split("/")[1]: r.facts.to_day for r in dossier.of(UnitDissolved, "unit")}
-    all_admissions = [r for r in dossier.elsewhere if isinstance(r.facts, MemberAdmitted)]
+    (dissolution,) = dossier.of(ClusterDissolved, "cluster")
+    last_days = {
+        event.stream.split("/")[1]: event.facts.to_day
+        for event in dossier.of(UnitDissolved, "unit")
+    }
+    all_admissions = [
+        event for event in dossier.elsewhere if isinstance(event.facts, MemberAdmitted)
+    ]
     for unit in dossier.cluster.roster(last):
-        joined = [
-            r for r in all_admissions
-            if r.facts.unit == unit and (r.facts.to_day is None or r.facts.to_day >= after)
+        admissions = [
+            event for event in all_admissions
+            if event.facts.unit == unit
+            and (event.facts.to_day is None or event.facts.to_day >= after)
         ]  # fmt: skip
-        at_once = any(r.facts.from_day <= after for r in joined)
+        at_once = any(event.facts.from_day <= after for event in admissions)
         if (
             at_once
-            or gone.get(unit, after) < after
+            or last_days.get(unit, after) < after
             or not dossier.starts_on <= after <= dossier.ends_on
         ):
             continue
@@ -480,8 +520,8 @@ def without_cluster(dossier: Dossier) -> Iterator[Finding]:
                 "{unit} không thuộc cụm, khối nào từ ngày {day}, sau khi {cluster} giải thể",
                 unit=unit, day=after, cluster=dossier.cluster.names.last,
             ),
-            unit=unit, positions=(ended.position,), arose_on=after,
-            **cured(joined, lambda r: r.facts.from_day),
+            unit=unit, positions=(dissolution.position,), arose_on=after,
+            **cured(admissions, lambda event: event.facts.from_day),
         )  # fmt: skip
 
 
@@ -497,18 +537,18 @@ def long_terms(dossier: Dossier) -> Iterator[Finding]:
     years = dossier.rules.leadership.term_years
     conference = dossier.conference.day if dossier.conference else None
     closing = conference or dossier.ends_on.replace(day=1)
-    for assigned in dossier.of(LeadershipAssigned, "cluster"):
-        unit, role, term = assigned.facts.unit, assigned.facts.role, assigned.facts
+    for assignment in dossier.of(LeadershipAssigned, "cluster"):
+        unit, role, term = assignment.facts.unit, assignment.facts.role, assignment.facts
         if not dossier.starts_on <= term.from_day <= dossier.ends_on:
             continue
         begins = dossier.ends_on + ONE_DAY if term.from_day >= closing else term.from_day
         last = years_later(begins, years) - ONE_DAY
         if term.to_day <= last:
             continue
-        ended = [
-            r for r in dossier.of(LeadershipEnded, "cluster")
-            if (r.facts.unit, r.facts.role, r.facts.season) == (unit, role, term.season)
-            and r.order > assigned.order and term.from_day <= r.facts.to_day <= last
+        endings = [
+            event for event in dossier.of(LeadershipEnded, "cluster")
+            if (event.facts.unit, event.facts.role, event.facts.season) == (unit, role, term.season)
+            and event.order > assignment.order and term.from_day <= event.facts.to_day <= last
         ]  # fmt: skip
         yield Finding(
             code="LONG_TERM", clause=dossier.rules.leadership.clause, rule="R-02",
@@ -518,7 +558,7 @@ def long_terms(dossier: Dossier) -> Iterator[Finding]:
                 unit=unit, role=phrase(VIET_LEADS[role]), first=term.from_day, last=term.to_day,
                 years=both(f"{years:02d}", str(years)), limit=last,
             ),
-            unit=unit, positions=(assigned.position,), arose_on=assigned.on, **cured(ended),
+            unit=unit, positions=(assignment.position,), arose_on=assignment.on, **cured(endings),
         )  # fmt: skip
 
 
@@ -527,34 +567,34 @@ def regulation_out_of_date(dossier: Dossier) -> Iterator[Finding]:
 
     The finding ends when the season adopts another regulation from the first such day on.
     """
-    adopted = list(dossier.of(RegulationAdopted, "season"))
+    adoptions = list(dossier.of(RegulationAdopted, "season"))
     for stretch in out_of_date_in(dossier.season, dossier.by_id, dossier.successors):
-        by = [r for r in adopted if r.facts.from_day == stretch.adopted_from]
+        causes = [r for r in adoptions if r.facts.from_day == stretch.adopted_from]
         yield Finding(
             code="REGULATION_OUT_OF_DATE",
             clause=clause_about("council.standing-body"), rule="R-32",
             says=stretch.late.words(),
-            positions=tuple(r.position for r in by), arose_on=stretch.from_day,
+            positions=tuple(r.position for r in causes), arose_on=stretch.from_day,
         )  # fmt: skip
 
 
 def days_of_another_year(dossier: Dossier) -> Iterator[Finding]:
     """Rules of the cluster whose last day for self-scores is of another year (B.II.1, R-11)."""
-    adopted = [r for r in dossier.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
-    for n, recorded in enumerate(adopted, start=1):
+    adoptions = [r for r in dossier.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
+    for count, recorded in enumerate(adoptions, start=1):
         last_day = recorded.facts.self_score_due
         if last_day is None or dossier.starts_on <= last_day <= dossier.ends_on:
             continue
         day = yearly_day(last_day, dossier.starts_on, dossier.ends_on)
-        counted = phrase("tính là ngày {day}" if day else "lịch chưa có hạn này", day=day)
+        remark = phrase("tính là ngày {day}" if day else "lịch chưa có hạn này", day=day)
         yield Finding(
             code="DAY_OUTSIDE_SEASON", clause=clause_about("score.self"), rule="R-11",
             says=phrase(
                 "Quy chế ghi hạn gửi điểm tự chấm ngày {day}, ngoài năm thi đua từ ngày {first} "
                 "đến hết ngày {last}; {counted}",
-                day=last_day, first=dossier.starts_on, last=dossier.ends_on, counted=counted,
+                day=last_day, first=dossier.starts_on, last=dossier.ends_on, counted=remark,
             ),
-            positions=(recorded.position,), arose_on=recorded.on, **cured(adopted[n:]),
+            positions=(recorded.position,), arose_on=recorded.on, **cured(adoptions[count:]),
         )  # fmt: skip
 
 
@@ -567,8 +607,8 @@ def rotation(dossier: Dossier) -> Iterator[Finding]:
     for role, name in VIET_LEADS.items():
         of_role = [r for r in terms if r.facts.role == role]
         for before, after in pairwise(of_role):
-            same = before.facts.unit == after.facts.unit
-            if same and dossier.starts_on <= after.facts.from_day <= dossier.ends_on:
+            is_same_unit = before.facts.unit == after.facts.unit
+            if is_same_unit and dossier.starts_on <= after.facts.from_day <= dossier.ends_on:
                 yield Finding(
                     code="SAME_LEADER", clause=clause_about("cluster.rotation"), rule="R-02",
                     says=phrase(
@@ -602,20 +642,20 @@ def sessions(dossier: Dossier) -> Iterator[Finding]:
             for kind, when in due.items()
         )
 
-    asked = asked_from(dossier.kept_from or date.min)
-    held = [s for s in dossier.sittings if s.kind in CONFERENCES.values() and s.valid]
+    required_count = asked_from(dossier.kept_from or date.min)
+    conferences = [s for s in dossier.sittings if s.kind in CONFERENCES.values() and s.valid]
     thematic = [s for s in dossier.sittings if s.kind is MeetingKind.THEMATIC and s.valid]
     thematic = thematic[: max(rule.per_year - len(due), 0)]
-    count = len({s.kind for s in held}) + len(thematic)  # held again is not another one
+    count = len({s.kind for s in conferences}) + len(thematic)  # held again is not another one
     last = max([dossier.ends_on, *(when.special or when.boundary for when in due.values() if when)])
-    if dossier.on > last and count < asked:
+    if dossier.on > last and count < required_count:
         yield Finding(
             code="FEW_SESSIONS", clause=rule.clause, rule="R-06",
             says=phrase(
                 "Trong năm chỉ họp {count} trên {asked} hội nghị của cụm, khối",
-                count=count, asked=asked,
+                count=count, asked=required_count,
             ),
-            positions=tuple(s.held.position for s in (*held, *thematic) if s.held),
+            positions=tuple(s.held.position for s in (*conferences, *thematic) if s.held),
             arose_on=last + ONE_DAY, before_ledger=count >= asked_from(dossier.knows_from),
         )  # fmt: skip
 
