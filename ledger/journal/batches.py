@@ -262,17 +262,17 @@ class BatchRunner:
                 page = read_page(start, self.projection.topics, self._size)
             end = page.end
             if end.position > start.position:
-                decoded: Callable[..., Any] = application.mapper.to_domain_event
-                events = [decoded(notification) for notification in page.notifications]
+                decode: Callable[..., Any] = application.mapper.to_domain_event
+                events = [decode(notification) for notification in page.notifications]
                 batch = Batch(log, start.position, end.position, events)
                 end = self.projection.process_batch(cursor, batch) or end
                 view.track(cursor, log, end)
             return end.position, page.head
 
     def _clear(self, cursor: Cursor[DictRow]) -> bool:
-        if cleared := self.projection.clear(cursor, self.application.name):
+        if is_cleared := self.projection.clear(cursor, self.application.name):
             self.projection.view.forget(cursor, self.application.name)
-        return cleared
+        return is_cleared
 
     @contextmanager
     def _transaction(self) -> Iterator[Cursor[DictRow]]:

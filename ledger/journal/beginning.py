@@ -47,17 +47,17 @@ def begin_entries(
         cursor.execute(
             "select head, at, exists (select from ledger.entries) from ledger.advance(1)"
         )
-        ((head, at, begun),) = cursor.fetchall()
-        if begun or head == 1:
+        ((head, now, has_entries),) = cursor.fetchall()
+        if has_entries or head == 1:
             raise NothingOlder
         entries.begin(head)
         tree = Frontier()
-        for made in entries.older(_pages(connection, head)):
-            write_together(cursor, made.writes())
-            tree.append_many(b"".join(leaf for _, _, leaf in made.entries))
+        for batch in entries.older(_pages(connection, head)):
+            write_together(cursor, batch.writes())
+            tree.append_many(b"".join(leaf for _, _, leaf in batch.entries))
         key = entries.key
         older = Older(key.origin, key.vkey, tree.size, base64_of(tree.root()))
-        recorded, rows = sealing(older, head, at)
+        recorded, rows = sealing(older, head, now)
         entries.look(cursor, {stream: ()})
         last = entries.made(cursor, rows)
         insert(cursor, rows, command, PositionSpan(head, head), last.writes())

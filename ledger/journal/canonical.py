@@ -49,7 +49,7 @@ def read_canonical(data: bytes) -> dict[str, Any] | None:
 
 
 def all_canonical(texts: list[bytes]) -> bool:
-    """Say whether each text is canonical JSON without a float; its depth is not checked."""
+    """Return whether each text is canonical JSON without a float; its depth is not checked."""
     try:
         return [*map(_write, map(_read, texts))] == texts
     except ValueError, RecursionError:

@@ -128,7 +128,7 @@ class ClockWatch:
         self._has_read = False
 
     def follows(self, clocks: Clocks) -> bool:
-        """Tell, without the database, whether the clocks simply ran on since the last look."""
+        """Return whether the clocks ran on normally since the last check, without a query."""
         if clocks.is_behind or clocks.are_apart() or clocks.has_jumped(self._anchor):
             return False
         self._anchor, self._has_read = clocks.anchor, True
@@ -140,16 +140,19 @@ class ClockWatch:
         doubts = self._doubts(connection, clocks)
         clocks.refuse_behind()
         if clocks.are_apart() and clocks.are_apart(log_state(connection).apart):
-            ours, theirs = viet_moment(clocks.service), viet_moment(clocks.now)
-            doubts = [f"máy chạy dịch vụ chỉ {ours}, máy cơ sở dữ liệu chỉ {theirs}"]
+            service_time, database_time = viet_moment(clocks.service), viet_moment(clocks.now)
+            doubts = [f"máy chạy dịch vụ chỉ {service_time}, máy cơ sở dữ liệu chỉ {database_time}"]
         if doubts:
             raise ClockWrong(_STOPPED.format(doubts[0], _CONFIRM))
         self._anchor = clocks.anchor
 
     def _doubts(self, connection: Connection[Any], clocks: Clocks) -> list[str]:
         """Bring this machine's note up to date, and return the doubts of all."""
-        noted = {by: note for by, *note in connection.cursor(row_factory=tuple_row).execute(_NOTED)}
-        anchor, jumped, doubt = noted.pop(_BOOT, (None, None, None))
+        notes = {
+            machine: note
+            for machine, *note in connection.cursor(row_factory=tuple_row).execute(_NOTED)
+        }
+        anchor, jump_anchor, doubt = notes.pop(_BOOT, (None, None, None))
         is_first, self._has_read = not self._has_read, True
         if self._anchor is not None:  # a clock that was wrong from the start is no measure
             lag = clocks.anchor - self._anchor - (clocks.now - clocks.last).total_seconds()
@@ -157,7 +160,7 @@ class ClockWatch:
                 self._anchor = None
         if not doubt and (anchor is None or clocks.has_jumped(anchor)):
             anchor = self._anchor
-        is_new = not doubt or clocks.has_jumped(jumped)
+        is_new = not doubt or clocks.has_jumped(jump_anchor)
         if anchor is not None and clocks.has_jumped(anchor) and is_new:
             before = clocks.now - timedelta(seconds=clocks.anchor - anchor)
             doubt = f"đồng hồ đã nhảy từ {viet_moment(before)} sang {viet_moment(clocks.now)}"
@@ -165,7 +168,7 @@ class ClockWatch:
         elif doubt and not clocks.has_jumped(anchor):
             is_alone, doubt = connection.info.transaction_status == TransactionStatus.IDLE, None
             connection.execute(f"{_OVER} and {UNCONFIRMED}" if is_alone else _OVER, (_BOOT,))
-        return [says for says in (doubt, *(other for *_, other in noted.values())) if says]
+        return [says for says in (doubt, *(other for *_, other in notes.values())) if says]
 
 
 def note_witnesses(connection: Connection[Any], doubt: str | None) -> None:

@@ -51,9 +51,9 @@ class Made(NamedTuple):
     keys: list[tuple[str, bytes]]
 
     def writes(self) -> list[Write]:
-        """Return the statements that insert them."""
-        found = [inserted(_ENTRY, _ENTRIES, self.entries)] if self.entries else []
-        return [*found, (_KEYS, columns(self.keys))] if self.keys else found
+        """Return the statements that insert these entries and stream keys."""
+        statements = [inserted(_ENTRY, _ENTRIES, self.entries)] if self.entries else []
+        return [*statements, (_KEYS, columns(self.keys))] if self.keys else statements
 
 
 class SignedEntries:
@@ -91,32 +91,37 @@ class SignedEntries:
         if self.promises:
             self.promises.ready()
 
-    def promise(self, made: Made) -> None:
+    def promise(self, new_entries: Made) -> None:
         """Write promises for entries that are recorded."""
-        known = self._signer
-        if known and known.only and made.entries and made.entries[0][0] == known.only:
-            self._signer = known._replace(only=None)
+        current = self._signer
+        if (
+            current
+            and current.only
+            and new_entries.entries
+            and new_entries.entries[0][0] == current.only
+        ):
+            self._signer = current._replace(only=None)
         if self.promises:
-            self.promises.promise((position, leaf) for position, _, leaf in made.entries)
+            self.promises.promise((position, leaf) for position, _, leaf in new_entries.entries)
 
     @property
     def key(self) -> AppKey:
         """Return the key. Raises KeyUnusable, like the function that returns it."""
-        known = self._signer  # another thread may clear it meanwhile
-        return known.key if known else self._at_hand()[0]
+        current = self._signer  # another thread may clear it meanwhile
+        return current.key if current else self._local_keys()[0]
 
-    def _at_hand(self) -> list[AppKey]:
+    def _local_keys(self) -> list[AppKey]:
         """Return the configured key, then those in memory. KeyUnusable: there is none.
 
         A service whose key file was lost while it runs can still sign the event that announces a
         new key.
         """
-        held = [*self._held.values()]
+        in_memory = [*self._held.values()]
         try:
-            return [self._given(), *held]
+            return [self._given(), *in_memory]
         except KeyUnusable:
-            if held:
-                return held
+            if in_memory:
+                return in_memory
             raise
 
     def available_keys(self) -> list[AppKey]:
@@ -131,27 +136,27 @@ class SignedEntries:
         """
         if self.promises:
             self.promises.compare(connection)
-        if (known := self._signer) is None or again:
-            self._signer = known = self._found(connection)
-        return known.key
+        if (current := self._signer) is None or again:
+            self._signer = current = self._found(connection)
+        return current.key
 
     def hold(self, connection: Connection[Any]) -> AppKey:
         """Return the accepted key and keep it in memory, though nothing is recorded."""
         return self._found(connection).key
 
     def _found(self, connection: Connection[Any]) -> KnownSigner:
-        here, ring = self._at_hand(), self._keyring
+        local_keys, ring = self._local_keys(), self._keyring
         if ring:
-            here += [*ring.waiting(), *(ring.former() if self._former else ())]
-        kept = ring.published_apps() if ring else ()
+            local_keys += [*ring.waiting(), *(ring.former() if self._former else ())]
+        public_keys = ring.published_apps() if ring else ()
         try:
-            known = signer(connection, here, {key.key_id.hex() for key in kept})
+            current = signer(connection, local_keys, {key.key_id.hex() for key in public_keys})
         except KeyUnknown:
             if not self._recovers:
                 raise
-            return KnownSigner(here[0], version=_UNKNOWN)
-        self._held[known.key.k] = known.key
-        return known
+            return KnownSigner(local_keys[0], version=_UNKNOWN)
+        self._held[current.key.k] = current.key
+        return current
 
     def begin(self, position: int) -> None:
         """Use the key for the first entries of a ledger, while holding the append lock."""
@@ -159,13 +164,17 @@ class SignedEntries:
 
     def _expect_known(self, version: int, rows: Sequence[Stored]) -> AppKey:
         """Return the key, checked again under the lock. KeysMoved: read the journal again."""
-        known = self._signer
-        if known and known.version == _UNKNOWN and rows[0].topic == AppKeyRecovered.topic:
-            return known.key
-        if known is None or known.version != version or known.only not in {None, rows[0].position}:
+        current = self._signer
+        if current and current.version == _UNKNOWN and rows[0].topic == AppKeyRecovered.topic:
+            return current.key
+        if (
+            current is None
+            or current.version != version
+            or current.only not in {None, rows[0].position}
+        ):
             self._signer = None
             raise KeysMoved
-        return known.key
+        return current.key
 
     def look(self, cursor: Cursor[Row], before: Mapping[str, Sequence[AnyRecorded]]) -> None:
         """Read, right after taking the lock, the end of each stream's chain of entries.
@@ -188,8 +197,8 @@ class SignedEntries:
         """Check what `look` has read, before new entries link to it. Raises Damaged."""
         if cursor.pgresult is None:
             return
-        for stream, key, leaf, entry, begun, _ in cursor.fetchall():
-            if begun and (history := before[stream]):
+        for stream, key, leaf, entry, has_entries, _ in cursor.fetchall():
+            if has_entries and (history := before[stream]):
                 checked_reads.expect_link(cursor.connection, history[-1], entry, leaf, key)
             elif key and not cursor.connection.execute(_HAS_EVENTS, (stream,)).fetchone():
                 checked_reads.refuse_deleted(stream)  # only a stream that had events has a key
@@ -204,17 +213,17 @@ class SignedEntries:
             self.promises.expect_after(rows[0].position)
         links: dict[str, ChainEnd] = {}
         new: list[tuple[str, bytes]] = []
-        found = cursor.fetchall()
-        for stream, key, leaf, _, begun, _ in found:
-            if not begun and rows[0].position > 1:
+        chain_ends = cursor.fetchall()
+        for stream, key, leaf, _, has_entries, _ in chain_ends:
+            if not has_entries and rows[0].position > 1:
                 raise EntriesNotBegun
             if key is None:
                 new.append((stream, secrets.token_bytes(HASH_BYTES)))
             links[stream] = ChainEnd(new[-1][1] if key is None else bytes(key), leaf)
-        signs = self._expect_known(found[0][-1], rows)
-        written = {row.stream for row in rows}  # an act may have decided on no event
-        new_keys = [(stream, key) for stream, key in new if stream in written]
-        return Made(self.chained(links, rows, signs), new_keys)
+        app_key = self._expect_known(chain_ends[0][-1], rows)
+        written_streams = {row.stream for row in rows}  # an act may have decided on no event
+        new_keys = [(stream, key) for stream, key in new if stream in written_streams]
+        return Made(self.chained(links, rows, app_key), new_keys)
 
     def older(self, pages: Iterable[Sequence[Stored]]) -> Iterator[Made]:
         """Yield the entries of all events from the first on, in pages."""
@@ -226,13 +235,13 @@ class SignedEntries:
             yield Made(self.chained(links, rows), new)
 
     def chained(
-        self, links: dict[str, ChainEnd], rows: Iterable[Stored], signs: AppKey | None = None
+        self, links: dict[str, ChainEnd], rows: Iterable[Stored], app_key: AppKey | None = None
     ) -> list[tuple[int, bytes, bytes]]:
         """Return the entries of events as rows, in order; `links` is updated with each."""
         oids: dict[str, bytes] = {}
-        signs = signs or self.key
-        k, origin, sign = signs.k.encode(), signs.origin, signs.sign
-        made = []
+        app_key = app_key or self.key
+        signer_id, origin, sign = app_key.k.encode(), app_key.origin, app_key.sign
+        entries = []
         for row in rows:
             key, leaf = links[row.stream]
             if (leaf is None) != (row.version == 1):
@@ -241,13 +250,13 @@ class SignedEntries:
                 )
             if (oid := oids.get(row.stream)) is None:
                 oid = oids[row.stream] = oid_of(key, row.stream).hex().encode()
-            c = committed(row.salt, row.state)
-            unsigned = unsigned_entry(row.recorded_at, c, k, oid, row.version, leaf)
-            entry = with_signature(unsigned, sign(message_over(unsigned, origin)))
+            commitment = committed(row.salt, row.state)
+            body = unsigned_entry(row.recorded_at, commitment, signer_id, oid, row.version, leaf)
+            entry = with_signature(body, sign(message_over(body, origin)))
             leaf = leaf_hash(entry)
             links[row.stream] = ChainEnd(key, leaf)
-            made.append((row.position, entry, leaf))
-        return made
+            entries.append((row.position, entry, leaf))
+        return entries
 
 
 _UNKNOWN = -1

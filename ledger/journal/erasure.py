@@ -81,7 +81,7 @@ def reapply(owner: str, warn: Callable[[str], object] = lambda _: None) -> Erase
     """
     tables = ", ".join(REWRITTEN)
     with connect(owner) as connection:
-        again = erase_again(connection)
+        counts = erase_again(connection)
     with connect(owner, autocommit=True) as connection:
         if connection.info.server_version >= _CLEARS_SAMPLES:
             connection.execute(_SAMPLES, ([*REWRITTEN],))
@@ -94,7 +94,7 @@ def reapply(owner: str, warn: Callable[[str], object] = lambda _: None) -> Erase
         else:
             warn("tệp có thể còn phần đã xóa, vì một phiên khác đang giữ dữ liệu cũ; hãy chạy lại")
         connection.execute(f"vacuum full {tables}, pg_statistic")
-    return again
+    return counts
 
 
 def erase_again(connection: Connection[Any]) -> Erased:
@@ -104,13 +104,15 @@ def erase_again(connection: Connection[Any]) -> Erased:
     """
     ((has_names, has_orders, has_accounts),) = connection.execute(_HAS).fetchall()
     parts = names = 0
-    gone: list[IssuerAccount] = []
+    to_erase: list[IssuerAccount] = []
     if has_orders:
         ((parts,),) = connection.execute(_PARTS).fetchall()
     if has_names:
         names = connection.execute(_NAMES).rowcount
     if has_accounts:
-        unlinked = {mark for (mark,) in connection.execute(_UNLINKED)}
-        gone = [account for account in all_accounts(connection) if account.mark in unlinked]
-        connection.execute(*erased(gone))
-    return Erased(int(parts), names, len(gone))
+        unlinked_marks = {mark for (mark,) in connection.execute(_UNLINKED)}
+        to_erase = [
+            account for account in all_accounts(connection) if account.mark in unlinked_marks
+        ]
+        connection.execute(*erased(to_erase))
+    return Erased(int(parts), names, len(to_erase))

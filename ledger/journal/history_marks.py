@@ -23,10 +23,10 @@ class OfThisHistory[T]:
 
     def now(self) -> dict[str, T]:
         """Return the cache. Take it before reading, so that nothing older gets into a new one."""
-        kept, history = self._kept, self._history()
-        if kept[0] != history:
-            self._kept = kept = history, {}
-        return kept[1]
+        cache, history = self._kept, self._history()
+        if cache[0] != history:
+            self._kept = cache = history, {}
+        return cache[1]
 
 
 def mark_at(connection: Connection[Any], position: int) -> bytes | None:

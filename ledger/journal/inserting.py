@@ -1,4 +1,4 @@
-"""Insert one act: its events, their erasable parts, its command, and rows of other tables."""
+"""Insert one command's events, their erasable parts, its id, and rows of other tables."""
 
 from collections.abc import Sequence
 from typing import Any, NamedTuple
@@ -12,7 +12,7 @@ Row = tuple[Any, ...]
 
 
 class Command(NamedTuple):
-    """What identifies a repeated act: its author, its id, and the SHA-256 of its content."""
+    """A command's idempotency record: its author, its id, and the SHA-256 of its content."""
 
     person: str
     id: str
@@ -48,7 +48,7 @@ def insert(
     rows: Sequence[Stored],
     command: Command | None,
     span: PositionSpan,
-    more: Sequence[Write],
+    other_writes: Sequence[Write],
 ) -> None:
     """Write the events of an act, their erasable parts, its command, and rows of other tables."""
     writes = [inserted(_ONE, _MANY, [row[:8] for row in rows])]
@@ -56,5 +56,5 @@ def insert(
         writes.append(inserted(_ERASABLE_ONE, _ERASABLE_MANY, private))
     if command:
         writes.append((_COMMAND, (*command, *span)))
-    writes += more
+    writes += other_writes
     write_together(cursor, writes)

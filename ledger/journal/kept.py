@@ -117,16 +117,16 @@ class Kept:
         if since is not None and self._looked > since:
             self.go_on()
             return
-        looked, recorder = monotonic(), self._recorder
+        started_at, recorder = monotonic(), self._recorder
         # A repair changes results without an event, but always extends the integrity verdict file.
         if (length := recorder.checked.verdicts.read().length) != self._verdict_length:
             self._verdict_length = length
             recorder.history_changed()
         with recorder.reading(()) as connection:
-            history, seen = recorder.history(), self._cache
-            known, mark = seen.head
-            rows = connection.execute(_SINCE, (known,), prepare=True).fetchall()
-            if known > 0 and not rows:  # the head has gone back
+            history, old_cache = recorder.history(), self._cache
+            old_head, mark = old_cache.head
+            rows = connection.execute(_SINCE, (old_head,), prepare=True).fetchall()
+            if old_head > 0 and not rows:  # the head has gone back
                 rows = connection.execute(_SINCE, (0,), prepare=True).fetchall()
         upto, _, salt, _, deletion_mark = rows[0] if rows else (0, "", None, 0, None)
         if deletion_mark:
@@ -134,29 +134,31 @@ class Kept:
         if recorder.checked.verdicts.last.length != length:  # it has found a gap
             self.look()
             return
-        is_other = known > 0 and not (rows and rows[-1][2] == mark)  # or too far back to check
+        is_other = old_head > 0 and not (rows and rows[-1][2] == mark)  # or too far back to check
         changes = {
             position: changed_by(stream, is_first=version == 1)
             for position, stream, _, version, _ in reversed(rows)
-            if position > known > -1
+            if position > old_head > -1
         }
-        changed = set[str]().union(*changes.values())
+        changed_names = set[str]().union(*changes.values())
         with self._lock:
-            if is_other and seen.history == history == recorder.history():
+            if is_other and old_cache.history == history == recorder.history():
                 recorder.history_changed()
                 history += 1
             cache = self._cache
             if cache.history < history:
                 self._cache = _Cache(history, upto, (upto, salt))
             elif cache.history == history and upto > cache.head[0]:
-                far = upto - known > _FAR or seen.history != history
-                if far or len(cache.changed) > MOST or _ERASES in changed:
+                far = upto - old_head > _FAR or old_cache.history != history
+                if far or len(cache.changed) > MOST or _ERASES in changed_names:
                     self._cache = _Cache(history, upto, (upto, salt))
                 else:  # update the head last, because other threads read without the lock
-                    cache.changed |= dict.fromkeys(changed, upto)
-                    cache.memory.changes += [of for at, of in changes.items() if at > cache.head[0]]
+                    cache.changed |= dict.fromkeys(changed_names, upto)
+                    cache.memory.changes += [
+                        names for pos, names in changes.items() if pos > cache.head[0]
+                    ]
                     cache.head = upto, salt
-            self._looked = max(self._looked, looked)
+            self._looked = max(self._looked, started_at)
         self.go_on()
 
     def expect_complete(self, *, recount_for: object = None, mark: str | None = None) -> None:
@@ -214,19 +216,19 @@ class Kept:
         cache = self._cache
         if _LOOKED.get() is not self or cache.history != self._recorder.history():
             return ask()
-        now, known = cache.head[0], cache.answers.get(key)
+        now, entry = cache.head[0], cache.answers.get(key)
         if at is not None and not cache.begun <= at <= now:
             return ask()
         at = now if at is None else at
         if (
-            known
-            and (known.since == at or cache.last_change(known.reads) <= min(known.since, at))
-            and known.source == source
+            entry
+            and (entry.since == at or cache.last_change(entry.reads) <= min(entry.since, at))
+            and entry.source == source
         ):
-            value: T = known.value
-            note(known.reads)
-            if known.source is not source:  # identical objects compare faster than equal ones
-                cache.answers[key] = known._replace(source=source)
+            value: T = entry.value
+            note(entry.reads)
+            if entry.source is not source:  # identical objects compare faster than equal ones
+                cache.answers[key] = entry._replace(source=source)
             return value
         value, reads = traced(ask)
         note(reads)
@@ -242,11 +244,12 @@ class Kept:
         Warn and return None if a table has no known sources: the result could never be invalidated.
         """
         tables = {name for name in reads if "/" not in name and "." in name}
-        known = {**_TABLES, **self._recorder.read_models.sources} if tables else {}
-        if untraced := tables - known.keys():
+        sources = {**_TABLES, **self._recorder.read_models.sources} if tables else {}
+        if unknown_tables := tables - sources.keys():
             warn(
-                f"the answer {key!r} read {sorted(untraced)}, which no event changes", stacklevel=3
+                f"the answer {key!r} read {sorted(unknown_tables)}, which no event changes",
+                stacklevel=3,
             )
             return None
-        streams = (reads - tables).union(*map(known.__getitem__, tables))
+        streams = (reads - tables).union(*map(sources.__getitem__, tables))
         return (ANY,) if ANY in streams else streams

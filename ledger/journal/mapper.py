@@ -94,15 +94,15 @@ class Sealer:
         `first` is the position of the command's first event; 0 leaves it out of the envelope.
         """
         self.mandate, self._recorded_at = mandate, recorded_at
-        by = mandate.by
-        given = {n: value for n in _OPTIONAL if (value := getattr(mandate, n)) is not None}
+        actor = mandate.by
+        optional = {n: value for n in _OPTIONAL if (value := getattr(mandate, n)) is not None}
         if first:
-            given["act_from"] = first
+            optional["act_from"] = first
         self._fields: dict[str, Any]
-        self._fields = {**given, "by": by, "on": mandate.on, "recorded_at": recorded_at}
+        self._fields = {**optional, "by": actor, "on": mandate.on, "recorded_at": recorded_at}
         self._written = {
-            **given,
-            "by": {"body": by.body, "person": by.person, "role": by.role.value},
+            **optional,
+            "by": {"body": actor.body, "person": actor.person, "role": actor.role.value},
             "on": mandate.on.isoformat(),
             "recorded_at": instant(recorded_at),
         }
@@ -125,30 +125,30 @@ class Sealer:
         Erasable fields are serialised separately; the event's own bytes hold only their salted
         hash.
         """
-        envelope, dumped, topic, erasable, names_cause = _kind(type(event))
-        facts = dumped(event, mode="json", exclude_none=True)
+        envelope, dump, topic, erasable, names_cause = _kind(type(event))
+        facts = dump(event, mode="json", exclude_none=True)
         private = {name: value for name in erasable if (value := facts.pop(name, None))}
-        own: dict[str, Any]
-        own = {"position": position, "stream": stream, "topic": topic, "version": version}
+        fields: dict[str, Any]
+        fields = {"position": position, "stream": stream, "topic": topic, "version": version}
         if clause := self.mandate.clause_of(event):
-            own["clause"] = clause
+            fields["clause"] = clause
         salts = os.urandom(2 * _SALT)
         body = salt = None
         if private:
             body, salt = canonical_event(private), salts[_SALT:]
-            own["commitment"] = commitment(salt, body)
+            fields["commitment"] = commitment(salt, body)
         if names_cause and self.mandate.causation is None:
             cause = getattr(event, "because_of")  # noqa: B009 — not every event has it
             if cause is not None:
-                own["causation"] = cause
-        own["facts"] = facts
-        state = canonical_event(self._written | own)
-        stored = Stored(
+                fields["causation"] = cause
+        fields["facts"] = facts
+        state = canonical_event(self._written | fields)
+        row = Stored(
             stream, version, topic, state, position, self._recorded_at, self.mandate.on,
             salts[:_SALT], body, salt,
         )  # fmt: skip
-        own["facts"] = event
-        return envelope(**self._fields, **own), stored
+        fields["facts"] = event
+        return envelope(**self._fields, **fields), row
 
 
 _SALT = 32
@@ -185,8 +185,8 @@ class _Kind(NamedTuple):
 @cache
 def _kind(kind: type[Event]) -> _Kind:
     names_cause = "because_of" in kind.model_fields or hasattr(kind, "because_of")
-    dumped = kind.__pydantic_serializer__.to_python
-    return _Kind(_envelope(kind), dumped, kind.topic, kind.erasable, names_cause)
+    dump = kind.__pydantic_serializer__.to_python
+    return _Kind(_envelope(kind), dump, kind.topic, kind.erasable, names_cause)
 
 
 @cache

@@ -42,10 +42,12 @@ class Migration(NamedTuple):
 
 def shipped() -> list[Migration]:
     """Return the migrations in the package, in order, numbered 1, 2, 3, … without a gap."""
-    found = sorted(_files())
-    if [m.number for m in found] != list(range(1, len(found) + 1)):
-        raise RuntimeError(f"migrations are not numbered without a gap: {[m.name for m in found]}")
-    return found
+    migrations = sorted(_files())
+    if [m.number for m in migrations] != list(range(1, len(migrations) + 1)):
+        raise RuntimeError(
+            f"migrations are not numbered without a gap: {[m.name for m in migrations]}"
+        )
+    return migrations
 
 
 def _files() -> Iterator[Migration]:
@@ -55,7 +57,7 @@ def _files() -> Iterator[Migration]:
 
 
 def unfinished(connection: Connection[Any]) -> bool:
-    """Say whether the migrations run on a database differ from those in the package."""
+    """Return whether the migrations run on a database differ from those in the package."""
     if connection.execute("select where to_regclass('public.migrations') is null").rowcount:
         return True
     ran = connection.execute("select number, sha256 from public.migrations").fetchall()
@@ -89,16 +91,16 @@ def migrate(
             " applied_at timestamptz not null default clock_timestamp())"
         )
         rows = connection.execute("select number, name, sha256 from public.migrations order by 1")
-        known = {number: (name, digest) for number, name, digest in rows}
-        wanted = list(migrations) if migrations is not None else shipped()
-        if strange := [known[n][0] for n in known.keys() - {m.number for m in wanted}]:
+        history = {number: (name, digest) for number, name, digest in rows}
+        required_files = list(migrations) if migrations is not None else shipped()
+        if unknown := [history[n][0] for n in history.keys() - {m.number for m in required_files}]:
             raise EditedMigration(
-                f"cơ sở dữ liệu đã chạy {', '.join(strange)} mà chương trình này không có; "
+                f"cơ sở dữ liệu đã chạy {', '.join(unknown)} mà chương trình này không có; "
                 "hãy dùng phiên bản mới hơn"
             )
-        for migration in wanted:
-            if migration.number in known:
-                if known[migration.number][1] != migration.digest:
+        for migration in required_files:
+            if migration.number in history:
+                if history[migration.number][1] != migration.digest:
                     raise EditedMigration(
                         f"{migration.name} đã bị sửa sau khi chạy; hãy thêm tệp mới thay vì sửa"
                     )
@@ -112,5 +114,5 @@ def migrate(
             ran.append(migration.name)
         with connection.transaction():
             roles = {*serving(connection), *([] if role is None else [role])}
-            grant(connection, [m.text for m in wanted], sorted(roles))
+            grant(connection, [m.text for m in required_files], sorted(roles))
     return ran

@@ -75,7 +75,7 @@ def page_after(
     HistoryChanged: the bookmark is not of this journal's history. Damaged: one of the wanted
     events was changed, or any event of the page was deleted.
     """
-    stored = stored_topics(topics)
+    topic_filter = stored_topics(topics)
     with datastore.get_connection() as connection:  # one server, and so one history
         cursor = connection.cursor(row_factory=tuple_row, binary=True)
         ((head,),) = cursor.execute(_HEAD).fetchall()
@@ -92,16 +92,16 @@ def page_after(
             return NotificationPage([], start, head)
         upto = min(head, start.position + size)
         end = Bookmark(upto, mark_at(connection, upto))
-        rows = cursor.execute(_PAGE, (start.position, upto, stored)).fetchall()
+        rows = cursor.execute(_PAGE, (start.position, upto, topic_filter)).fetchall()
         events = checked_reads.events(connection, rows)
         if len(rows) < upto - start.position:
             checked_reads.expect_no_gaps(connection, start.position + 1, upto)
-    found = [
+    notifications = [
         Notification(event.stream, event.version, topic, state, event.position)
         for (topic, state, _, _), event in zip(rows, events, strict=True)
         if not topics or event.topic in topics  # an old event's topic is known once it is upcast
     ]
-    return NotificationPage(found, end, head)
+    return NotificationPage(notifications, end, head)
 
 
 def notifications_after(
@@ -113,12 +113,12 @@ def notifications_after(
     size: int,
 ) -> Iterator[Notification]:
     """Yield the events after one position and up to another that the journal has."""
-    at = Bookmark(after)
-    while at.position < stop:
-        found, at, _ = page_after(
-            datastore, checked_reads, at, topics, min(size, stop - at.position)
+    bookmark = Bookmark(after)
+    while bookmark.position < stop:
+        page, bookmark, _ = page_after(
+            datastore, checked_reads, bookmark, topics, min(size, stop - bookmark.position)
         )
-        yield from found
+        yield from page
 
 
 class JournalSubscription(Subscription[PostgresApplicationRecorder]):
@@ -159,10 +159,10 @@ class JournalSubscription(Subscription[PostgresApplicationRecorder]):
         """Read a page, and say whether the journal had further positions."""
         datastore, before = self._recorder.datastore, self._at.position
         try:
-            found, self._at, _ = page_after(datastore, self._checked, self._at, self._topics)
+            page, self._at, _ = page_after(datastore, self._checked, self._at, self._topics)
         except OperationalError, InterfaceError:
             if datastore.pool.closed:
                 raise
             return False
-        self._unread.extend(found)
+        self._unread.extend(page)
         return self._at.position > before

@@ -65,8 +65,8 @@ class Overlay(Journal):
 
     def head(self) -> tuple[int, datetime]:
         """Return the last position in use, even after `until`, so new events get unused ones."""
-        position, at = self._head or self.base.head()
-        return position + self._appended_count, at
+        position, recorded_at = self._head or self.base.head()
+        return position + self._appended_count, recorded_at
 
     def histories(
         self, streams: Sequence[str], until: Cut | None = None, *, whole: bool = False
@@ -82,13 +82,15 @@ class Overlay(Journal):
 
     def below(self, *prefixes: str, until: Cut | None = None) -> Histories:
         """Return the histories of the streams that have events and one of these prefixes."""
-        own = self._own_streams(prefixes)
+        own_streams = self._own_streams(prefixes)
         if not self._is_snapshot:
-            stored = self.base.below(*prefixes, until=self._cut(until))
-            histories = self._overlaid(stored | {s: () for s in own if s not in stored})
+            from_base = self.base.below(*prefixes, until=self._cut(until))
+            histories = self._overlaid(
+                from_base | {s: () for s in own_streams if s not in from_base}
+            )
         else:
             self._listed |= {p: self.base.streams(p) for p in prefixes if p not in self._listed}
-            streams = {*own}.union(*map(self._listed.__getitem__, prefixes))
+            streams = {*own_streams}.union(*map(self._listed.__getitem__, prefixes))
             histories = self.histories(sorted(streams), until)
         return {stream: history for stream, history in histories.items() if history}
 
@@ -96,8 +98,8 @@ class Overlay(Journal):
         """Return the ids of the streams that have events and begin with a prefix, in order."""
         if self._is_snapshot or self.rewritten:
             return tuple(sorted(self.below(prefix, until=until)))
-        stored = self.base.streams(prefix, self._cut(until))
-        return tuple(sorted({*stored, *self._own_streams((prefix,))}))
+        from_base = self.base.streams(prefix, self._cut(until))
+        return tuple(sorted({*from_base, *self._own_streams((prefix,))}))
 
     def each(self, streams: Sequence[str], until: Cut) -> Iterator[tuple[str, list[AnyRecorded]]]:
         """Yield the id and the events of each of these streams that has any."""
@@ -105,20 +107,20 @@ class Overlay(Journal):
 
     def later(self, streams: Sequence[str], after: int, until: Cut) -> list[AnyRecorded]:
         """Return the events of these streams after the position `after`."""
-        stored = self.base.later(streams, after, until)
-        return self._shown(stored, lambda e: e.stream in streams and e.position > after)
+        from_base = self.base.later(streams, after, until)
+        return self._shown(from_base, lambda e: e.stream in streams and e.position > after)
 
     def errors(self, streams: Sequence[str], until: Cut) -> list[AnyRecorded]:
         """Return the `EnteredInError` events of these streams."""
-        stored = self.base.errors(streams, until)
+        from_base = self.base.errors(streams, until)
         return self._shown(
-            stored, lambda e: e.stream in streams and type(e.facts) is EnteredInError
+            from_base, lambda e: e.stream in streams and type(e.facts) is EnteredInError
         )
 
     def since(self, position: int, *, limit: int = PAGE, whole: bool = True) -> list[AnyRecorded]:
         """Return the next events after a position, at most `limit`."""
-        stored = self.base.since(position, limit=LAST_POSITION, whole=whole)
-        return self._shown(stored, lambda event: event.position > position)[:limit]
+        from_base = self.base.since(position, limit=LAST_POSITION, whole=whole)
+        return self._shown(from_base, lambda event: event.position > position)[:limit]
 
     def matching(
         self,
@@ -136,23 +138,34 @@ class Overlay(Journal):
             is_within = span.first <= event.position <= span.last
             return is_within and has_topic and (is_named or not (streams or prefixes))
 
-        stored = self.base.matching(span, LAST_POSITION, streams, prefixes, topics)
-        return self._shown(stored, passes)[:limit]
+        from_base = self.base.matching(span, LAST_POSITION, streams, prefixes, topics)
+        return self._shown(from_base, passes)[:limit]
 
-    def recorded_after(self, at: datetime) -> list[AnyRecorded]:
-        """Return the events whose recording time is later than `at`."""
-        return self._shown(self.base.recorded_after(at), lambda event: event.recorded_at > at)
+    def recorded_after(self, instant: datetime) -> list[AnyRecorded]:
+        """Return the events whose recording time is later than `instant`."""
+        return self._shown(
+            self.base.recorded_after(instant), lambda event: event.recorded_at > instant
+        )
 
-    def position_at(self, at: datetime) -> int:
+    def position_at(self, instant: datetime) -> int:
         """Return the last position recorded at or before an instant."""
-        stored = min(self.base.position_at(at), (self._until or Cut(LAST_POSITION)).position)
-        appended = chain(*self.appended.values())
-        return max([stored, *(event.position for event in appended if event.recorded_at <= at)])
+        base_position = min(
+            self.base.position_at(instant), (self._until or Cut(LAST_POSITION)).position
+        )
+        new_events = chain(*self.appended.values())
+        return max(
+            [
+                base_position,
+                *(event.position for event in new_events if event.recorded_at <= instant),
+            ]
+        )
 
     def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
         """Return the events at these positions, leaving out positions that do not exist."""
-        wanted = {*positions}
-        return self._merged(self.base.chosen(positions), lambda event: event.position in wanted)
+        position_set = {*positions}
+        return self._merged(
+            self.base.chosen(positions), lambda event: event.position in position_set
+        )
 
     def at(self, position: int, field: str | None = None) -> AnyRecorded:
         """Return the event at a position. Raises Unknown if there is none."""
@@ -178,30 +191,38 @@ class Overlay(Journal):
         kinds = [self._appended_by_kind.get(prefix.partition("/")[0], ()) for prefix in prefixes]
         return sorted([s for s in {*self.rewritten}.union(*kinds) if s.startswith(prefixes)])
 
-    def _overlaid(self, stored: Histories) -> Histories:
+    def _overlaid(self, from_base: Histories) -> Histories:
         """Turn histories of `base` into those of the overlay."""
-        for stream, history in stored.items():
+        for stream, history in from_base.items():
             if stream in self.rewritten:
-                stored[stream] = self.rewritten[stream]
+                from_base[stream] = self.rewritten[stream]
             elif self._select:
-                stored[stream] = self._select(stream, history)
-            stored[stream] += self.appended.get(stream, ())
-        return stored
+                from_base[stream] = self._select(stream, history)
+            from_base[stream] += self.appended.get(stream, ())
+        return from_base
 
     def _merged(
-        self, stored: Iterable[AnyRecorded], wanted: Callable[[AnyRecorded], bool]
+        self, from_base: Iterable[AnyRecorded], is_wanted: Callable[[AnyRecorded], bool]
     ) -> list[AnyRecorded]:
-        """Return events of `base` and the `wanted` events of the overlay, ordered by position."""
-        own = filter(wanted, chain(*self.rewritten.values(), *self.appended.values()))
-        stored = filter(self._until.keeps, stored) if self._until else stored
-        return sorted({e.position: e for e in (*stored, *own)}.values(), key=attrgetter("position"))
+        """Merge events of `base` with the overlay's own that pass `is_wanted`, by position."""
+        own_events = filter(is_wanted, chain(*self.rewritten.values(), *self.appended.values()))
+        from_base = filter(self._until.keeps, from_base) if self._until else from_base
+        return sorted(
+            {e.position: e for e in (*from_base, *own_events)}.values(), key=attrgetter("position")
+        )
 
     def _shown(
-        self, stored: Sequence[AnyRecorded], wanted: Callable[[AnyRecorded], bool]
+        self, from_base: Sequence[AnyRecorded], is_wanted: Callable[[AnyRecorded], bool]
     ) -> list[AnyRecorded]:
         """Like `_merged`, but without the events that the overlay's histories leave out."""
-        changed = {e.stream for e in stored if self._select or e.stream in self.rewritten}
-        histories = self.histories([*changed]) if changed else {}
-        shown = {event.position for history in histories.values() for event in history}
-        kept = (e for e in stored if e.stream not in changed or e.position in shown)
-        return self._merged(kept, wanted)
+        changed_streams = {
+            event.stream for event in from_base if self._select or event.stream in self.rewritten
+        }
+        histories = self.histories([*changed_streams]) if changed_streams else {}
+        positions = {event.position for history in histories.values() for event in history}
+        visible = (
+            event
+            for event in from_base
+            if event.stream not in changed_streams or event.position in positions
+        )
+        return self._merged(visible, is_wanted)

@@ -1,13 +1,13 @@
-"""What an answer reads while it is worked out, so that the cache knows what outdates it (ADR 56).
+"""Tracks what a query reads, so that the cache knows which events invalidate it (ADR 56).
 
 A read has one of these names:
 
     award/2024/PA   the events of this stream
-    award/2024/     which streams begin so
+    award/2024/     the list of streams with this prefix
     award/2024/*    the events of all those streams
     reading.award   a table
 
-The recorder notes them whenever it lends a connection, so no read can go past it.
+The recorder notes them whenever it lends a connection, so no read escapes it.
 """
 
 import re
@@ -26,13 +26,16 @@ _TABLE = re.compile(r"\b(?:ledger|reading|desk|reports)\.\w+")
 
 
 def note(names: Iterable[str]) -> None:
-    """Add to the reads of the answer that is being worked out, if there is one."""
+    """Add `names` to the dependencies of the query that is being traced, if there is one."""
     if (reads := READS.get()) is not None:
         reads.update(names)
 
 
 def traced[T](ask: Callable[[], T]) -> tuple[T, set[str]]:
-    """Return an answer and what it read. An answer around it is told only if this one raises."""
+    """Run a query, and return its result with the names of what it read.
+
+    An enclosing traced query receives those names only if this one raises.
+    """
     reads = set[str]()
     outer = READS.set(reads)
     try:

@@ -1,8 +1,10 @@
-"""The events up to a point in time, and a cache of what pure functions work out from them (ADR 56).
+"""Memoises pure functions of the events up to a point in time (ADR 56).
+
+A `Reckoning` is a read-only view of the journal at that point:
 
     @reckoned
-    def stage(read: Reckoning, season: str, unit: str) -> CardStage:
-        return read.state(Scorecard, season, unit).stage
+    def stage(reckoning: Reckoning, season: str, unit: str) -> CardStage:
+        return reckoning.state(Scorecard, season, unit).stage
 
 While such a function runs, the streams that it reads and the other such functions that it calls are
 recorded. It runs again only when one of those has changed.
@@ -43,7 +45,7 @@ class _Result(NamedTuple):
 
 @dataclass
 class ReckonedMemory:
-    """What was read and worked out from one history, and what each event after `begun` changed."""
+    """The shared cache of histories and results, and what each event after `begun` changed."""
 
     begun: int
     changes: list[Sequence[str]] = field(default_factory=list)
@@ -54,8 +56,8 @@ class ReckonedMemory:
     @property
     def is_full(self) -> bool:
         """Whether it holds more than it may."""
-        held = self.events + len(self.stored) + len(self.changes)
-        return held > MOST_EVENTS or len(self.results) > MOST_RESULTS
+        size = self.events + len(self.stored) + len(self.changes)
+        return size > MOST_EVENTS or len(self.results) > MOST_RESULTS
 
 
 class Reckoning:
@@ -91,7 +93,7 @@ class Reckoning:
     def supposing(
         self, coming: Iterable[AnyRecorded] = (), without: Iterable[AnyRecorded] = ()
     ) -> Reckoning:
-        """Return the recorded events with others after them, and as if some had never been.
+        """Return a what-if view that adds the events `coming` and leaves out those in `without`.
 
         Call it outside reckoned functions: what the other reckoning reads is not recorded here.
         """
@@ -124,11 +126,11 @@ class Reckoning:
         """Return in order the ids of streams that begin with a prefix, which ends in a slash."""
         if not prefix.endswith("/"):
             raise ValueError(f"{prefix} is no prefix of streams")
-        listed = self._read(
+        listing = self._read(
             [prefix], "list", lambda _: {prefix: self._journal.streams(prefix, self.cut)}
         )
-        added = [stream for stream in self._coming if stream.startswith(prefix)]
-        return sorted({*listed[prefix], *added}) if added else listed[prefix]
+        new_streams = [stream for stream in self._coming if stream.startswith(prefix)]
+        return sorted({*listing[prefix], *new_streams}) if new_streams else listing[prefix]
 
     def histories(
         self, streams: Sequence[str], *, whole: bool = False, undated: bool = False
@@ -137,27 +139,30 @@ class Reckoning:
 
         `undated`: also those that take effect after `valid_on`.
         """
-        known = Cut(self.cut.position)
-        found = self._read(
+        undated_cut = Cut(self.cut.position)
+        by_stream = self._read(
             streams,
             "whole events" if whole else "events",
-            lambda unread: self._journal.histories(unread, known, whole=whole),
+            lambda unread: self._journal.histories(unread, undated_cut, whole=whole),
         )
         if self.valid_on and not undated:
-            found = {s: tuple(filter(self.cut.keeps, history)) for s, history in found.items()}
+            by_stream = {
+                stream: tuple(filter(self.cut.keeps, history))
+                for stream, history in by_stream.items()
+            }
         if (until := self._until) is not None:
-            for stream in filter(self._goes_on, streams):
-                found[stream] = tuple(r for r in found[stream] if r.position <= until)
-        for stream in self._supposed & found.keys():
-            if gone := self._without.get(stream):
-                found[stream] = standing(found[stream], gone)
-            found[stream] += self._coming.get(stream, ())
-        return found
+            for stream in filter(self._has_later_events, streams):
+                by_stream[stream] = tuple(r for r in by_stream[stream] if r.position <= until)
+        for stream in self._supposed & by_stream.keys():
+            if left_out := self._without.get(stream):
+                by_stream[stream] = standing(by_stream[stream], left_out)
+            by_stream[stream] += self._coming.get(stream, ())
+        return by_stream
 
     def below(self, prefix: str, *, undated: bool = False) -> Histories:
         """Return the histories of the streams that begin with a prefix and have events."""
-        found = self.histories(self.streams(prefix), undated=undated)
-        return {stream: history for stream, history in found.items() if history}
+        by_stream = self.histories(self.streams(prefix), undated=undated)
+        return {stream: history for stream, history in by_stream.items() if history}
 
     def state[S: State](self, kind: type[S], *codes: str, undated: bool = False) -> S:
         """Return the state of the stream with these codes."""
@@ -172,9 +177,9 @@ class Reckoning:
 
     def chosen(self, positions: Collection[int]) -> list[AnyRecorded]:
         """Return in order, with erasable parts, the events at positions that other events name."""
-        stored = [position for position in positions if position <= self.cut.position]
-        coming = (r for some in self._coming.values() for r in some if r.position in positions)
-        recorded = self._journal.chosen(stored) if stored else []
+        in_journal = [position for position in positions if position <= self.cut.position]
+        coming = (r for new in self._coming.values() for r in new if r.position in positions)
+        recorded = self._journal.chosen(in_journal) if in_journal else []
         return [*recorded, *sorted(coming, key=lambda r: r.position)]
 
     def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:
@@ -182,7 +187,7 @@ class Reckoning:
         if recorded.position <= self.cut.position:
             act = self._journal.with_its_act(recorded)
             return [r for r in act if r.position <= self.cut.position]
-        coming = (r for some in self._coming.values() for r in some if r.act == recorded.act)
+        coming = (r for new in self._coming.values() for r in new if r.act == recorded.act)
         return sorted(coming, key=lambda r: r.position)
 
     def _read[T](
@@ -194,83 +199,85 @@ class Reckoning:
         """Return what the journal has under some names; only what has changed is loaded."""
         self._names.update(names)
         note(names)
-        memory, at = self._memory, self.cut.position
-        known = {name: memory.stored.get((name, form), _NOTHING) for name in names}
-        found = {name: result.value for name, result in known.items()}
-        unread = [n for n, r in known.items() if r is _NOTHING or n in self._changed_since(r.at)]
-        found |= load(unread) if unread else {}
-        for name, result in known.items():
-            if result.at < at:
-                memory.events += len(found[name]) - len(result.value)
-                memory.stored[name, form] = _Result(at, found[name], ())
-        return found
+        memory, position = self._memory, self.cut.position
+        entries = {name: memory.stored.get((name, form), _NOTHING) for name in names}
+        values = {name: result.value for name, result in entries.items()}
+        unread = [n for n, r in entries.items() if r is _NOTHING or n in self._changed_since(r.at)]
+        values |= load(unread) if unread else {}
+        for name, result in entries.items():
+            if result.at < position:
+                memory.events += len(values[name]) - len(result.value)
+                memory.stored[name, form] = _Result(position, values[name], ())
+        return values
 
-    def _goes_on(self, name: str) -> bool:
-        """Tell whether a stream that was read has events after the position that `at` was given."""
+    def _has_later_events(self, name: str) -> bool:
+        """Return whether a stream that was read has events after the position passed to `at`."""
         if self._until is None:
             return False
         forms: tuple[_Form, ...] = ("events", "whole events")
-        stored = (self._memory.stored.get((name, form), _NOTHING) for form in forms)
-        return any(one.value[-1].position > self._until for one in stored if one.value)
+        entries = (self._memory.stored.get((name, form), _NOTHING) for form in forms)
+        return any(entry.value[-1].position > self._until for entry in entries if entry.value)
 
     # Working out
 
     def value_of(self, call: _Call) -> Any:  # noqa: ANN401 — what the function returns
-        """Return what a function gives for its arguments, and record that it was asked."""
+        """Return a memoised call's value, and record it as a dependency of the caller."""
         self._calls[call] = None  # if it raises, a caller that goes on is not reused
         result = self._result(call)
         self._calls[call] = result.mark
         if not self._depth and (reads := READS.get()) is not None and ANY not in reads:
-            self._tell(result, reads)
+            self._report_reads(result, reads)
         return result.value
 
-    def _tell(self, result: _Result, reads: set[str]) -> None:
+    def _report_reads(self, result: _Result, reads: set[str]) -> None:
         """Add all that a result came from to the reads of a cached answer."""
-        results, seen = [result], set[_Call]()
+        results, seen_calls = [result], set[_Call]()
         while results:
             reads.update((result := results.pop()).names)
             for call, mark in result.calls:
                 if mark is None:  # it raised, after reads that nobody kept
                     reads.add(ANY)
-                elif call not in seen:
-                    seen.add(call)
+                elif call not in seen_calls:
+                    seen_calls.add(call)
                     results.append(self._result(call))
 
     def _result(self, call: _Call) -> _Result:
         if call in self._current:
             return self._current[call]
-        at, known = self.cut.position, self._results.get(call)
-        if known and self._holds(known):
-            result = _Result(at, known.value, known.names, known.calls, known.mark)
+        position, previous = self.cut.position, self._results.get(call)
+        if previous and self._is_still_valid(previous):
+            result = _Result(
+                position, previous.value, previous.names, previous.calls, previous.mark
+            )
         else:
             result = self._run(call)
-            if known and type(result.value) is tuple and result.value == known.value:
-                result = result._replace(value=known.value, mark=known.mark)
-        if self._is_of_the_cut(result) and (known is None or known.at <= at):
+            if previous and type(result.value) is tuple and result.value == previous.value:
+                result = result._replace(value=previous.value, mark=previous.mark)
+        if self._is_shareable(result) and (previous is None or previous.at <= position):
             self._results[call] = result
         self._current[call] = result
         return result
 
-    def _is_of_the_cut(self, result: _Result) -> bool:
+    def _is_shareable(self, result: _Result) -> bool:
         """Return whether a result is what the recorded events give, so that others may have it."""
         if self._until is None:
             return not self._supposed
-        shared = ((self._results.get(call, _NOTHING), mark) for call, mark in result.calls)
-        return not any(map(self._goes_on, result.names)) and all(
-            one.at == result.at and one.mark is mark for one, mark in shared
+        dependencies = ((self._results.get(call, _NOTHING), mark) for call, mark in result.calls)
+        return not any(map(self._has_later_events, result.names)) and all(
+            other.at == result.at and other.mark is mark for other, mark in dependencies
         )
 
-    def _holds(self, known: _Result) -> bool:
-        """Tell whether all that a result came from is the same; calls are asked in their order."""
+    def _is_still_valid(self, result: _Result) -> bool:
+        """Return whether a cached result's dependencies are unchanged, checking calls in order."""
         if self._until is not None:
-            if any(map(self._goes_on, known.names)):
+            if any(map(self._has_later_events, result.names)):
                 return False
-        elif known.at == self.cut.position and not self._supposed:
+        elif result.at == self.cut.position and not self._supposed:
             return True
-        changed = self._changed_since(known.at), self._supposed
+        changes = self._changed_since(result.at), self._supposed
         try:
-            return all(some.isdisjoint(known.names) for some in changed) and all(
-                self._result(call).mark is mark for call, mark in known.calls
+            return all(names.isdisjoint(result.names) for names in changes) and all(
+                self._result(call).mark is mark for call, mark in result.calls
             )
         except LedgerError:
             return False
@@ -288,7 +295,7 @@ class Reckoning:
     def _changed_since(self, position: int) -> set[str]:
         """Return the streams and prefixes that differ between a position and this one."""
         if position not in self._changes:
-            first, last = sorted(at - self._memory.begun for at in (position, self.cut.position))
+            first, last = sorted(end - self._memory.begun for end in (position, self.cut.position))
             self._changes[position] = set().union(*self._memory.changes[first:last])
         return self._changes[position]
 
@@ -307,7 +314,7 @@ def reckoned[**P, T](
     """
 
     @wraps(function)
-    def cached(reckoning: Reckoning, *arguments: Hashable) -> T:
+    def wrapper(reckoning: Reckoning, *arguments: Hashable) -> T:
         return cast("T", reckoning.value_of((function, arguments)))
 
-    return cast("Callable[Concatenate[Reckoning, P], T]", cached)
+    return cast("Callable[Concatenate[Reckoning, P], T]", wrapper)

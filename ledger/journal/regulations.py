@@ -72,15 +72,15 @@ class Regulations:
         """Return a regulation; the default one for None. Unknown: none has this id."""
         if id is None or id in SHIPPED:
             return regulation(id or DEFAULT)
-        read = self._read.now()
-        if id not in read:
-            issued = self._issue(id)
-            rules = from_text(issued.text)
-            if issued.taken_from:
-                names = issued.own_names.by_body() if issued.own_names else {}
-                rules = rules.model_copy(update={"names": names, "replaces": issued.replaces})
-            read[id] = rules
-        return read[id]
+        cache = self._read.now()
+        if id not in cache:
+            issue = self._issue(id)
+            rules = from_text(issue.text)
+            if issue.taken_from:
+                names = issue.own_names.by_body() if issue.own_names else {}
+                rules = rules.model_copy(update={"names": names, "replaces": issue.replaces})
+            cache[id] = rules
+        return cache[id]
 
     def title(self, id: str) -> str:  # noqa: A002 — the word that fits
         """Return a regulation's title, with what tells it from those of that title it replaces."""
@@ -89,7 +89,7 @@ class Regulations:
             versions.append(self.by_id(old))
         if len(versions) == 1:
             return rules.title
-        paper, before = (one.paper and one.paper.number_and_day for one in versions[:2])
+        paper, before = (v.paper and v.paper.number_and_day for v in versions[:2])
         if paper != before:
             return f"{rules.title} ({paper})"
         return f"{rules.title} (bản sửa lần {len(versions) - 1})"
@@ -103,7 +103,7 @@ class Regulations:
     def _issue(self, id: str) -> RegulationIssued:  # noqa: A002 — the word that fits
         stream = IssuedRegulation.stream_id(id)
         history = self._journal.histories([stream])[stream]
-        if not history or not isinstance(issued := history[0].facts, RegulationIssued):
+        if not history or not isinstance(facts := history[0].facts, RegulationIssued):
             ids = ", ".join(rules.id for rules in self.offered())
             raise Unknown(
                 both(
@@ -111,7 +111,7 @@ class Regulations:
                     f"There is no regulation {id[:40]}. Known: {ids}.",
                 )
             )
-        return issued
+        return facts
 
     def to_adopt(self, id: str, council: str | None) -> Adoptable:  # noqa: A002 — likewise
         """Return a regulation for a council's season.
@@ -129,8 +129,8 @@ class Regulations:
                 f"quy định {id} là của Hội đồng {state.council}; muốn dùng thì chép ra và ban hành "
                 "với mã khác"
             )
-        ended = ending(rules, self.successor(rules, council))
-        return Adoptable(rules, ended, {state.stream: state.version}, self.title(id))
+        end = ending(rules, self.successor(rules, council))
+        return Adoptable(rules, end, {state.stream: state.version}, self.title(id))
 
     def successor(
         self, rules: Regulation, council: str | None, cut: Cut | None = None
@@ -157,7 +157,7 @@ class Regulations:
         """Return the seasons that have adopted a regulation."""
         histories = self._journal.below(Season.stream_prefix())
         seasons = (Season.folded(stream, past) for stream, past in histories.items())
-        return [s for s in seasons if any(adopted.regulation == id for adopted in s.regulations)]
+        return [s for s in seasons if any(entry.regulation == id for entry in s.regulations)]
 
     def offered(self) -> list[Regulation]:
         """Return those that a season can adopt: the shipped ones, then the issued ones in order."""
@@ -173,8 +173,8 @@ class Regulations:
 
     def of(self, season: Season, day: date) -> Regulation:
         """Return a season's regulation on a day; the default regulation if it adopted none."""
-        adopted = season.regulation(day)
-        return self.by_id(adopted.regulation if adopted else None)
+        adoption = season.regulation(day)
+        return self.by_id(adoption.regulation if adoption else None)
 
     def nearest(self, council: str | None, day: date) -> Regulation:
         """Return the regulation that a council works under, for what has no season.
@@ -185,9 +185,9 @@ class Regulations:
         """
         histories = self._known.below(Season.stream_prefix())
         seasons = [Season.folded(stream, past) for stream, past in histories.items()]
-        ruled = [s for s in seasons if s.regulations and council in {None, s.council}]
-        if ruled:
-            season = min(ruled, key=lambda s: abs(s.within(day) - day))
+        candidates = [s for s in seasons if s.regulations and council in {None, s.council}]
+        if candidates:
+            season = min(candidates, key=lambda s: abs(s.within(day) - day))
             return self.of(season, season.within(day))
         for state in reversed(_standing(self._known.below(REGULATIONS))):
             if state.issued and (council is None or state.issued.council in {None, council}):

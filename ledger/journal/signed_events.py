@@ -52,15 +52,17 @@ def heads(connection: Connection[Any], streams: Sequence[str]) -> dict[str, Seal
 
 def erasures(connection: Connection[Any], positions: Collection[int]) -> dict[int, SealedEvent]:
     """Return, by position, the first order that erased an event's erasable part."""
-    ordered = dict(
+    order_positions = dict(
         connection.execute(
             "select position, min(ordered) from ledger.erasures where position = any(%s)"
             " group by position",
             (list(positions),),
         )
     )
-    orders = {row.position: row for row in sealed(connection, (), 0, list(ordered.values()))}
-    return {position: orders[order] for position, order in ordered.items()}
+    orders = {
+        row.position: row for row in sealed(connection, (), 0, list(order_positions.values()))
+    }
+    return {position: orders[order] for position, order in order_positions.items()}
 
 
 class WrongEnd(NamedTuple):

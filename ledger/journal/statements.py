@@ -15,9 +15,9 @@ def columns(rows: Iterable[Sequence[Any]]) -> list[list[Any]]:
     return [list(column) for column in zip(*rows, strict=True)]
 
 
-def inserted(one: str, many: str, rows: Sequence[Sequence[Any]]) -> Write:
+def inserted(for_one_row: str, for_many_rows: str, rows: Sequence[Sequence[Any]]) -> Write:
     """Return the insert for rows: the cheaper statement if there is only one row."""
-    return (one, rows[0]) if len(rows) == 1 else (many, columns(rows))
+    return (for_one_row, rows[0]) if len(rows) == 1 else (for_many_rows, columns(rows))
 
 
 def write_together(cursor: Cursor[Any], writes: Sequence[Write]) -> None:
@@ -30,5 +30,5 @@ def write_together(cursor: Cursor[Any], writes: Sequence[Write]) -> None:
 @cache
 def _together(statements: tuple[str, ...]) -> str:
     *first, last = statements
-    named = ", ".join(f"write_{n} as ({statement})" for n, statement in enumerate(first))
-    return f"with {named} {last}" if first else last
+    clauses = ", ".join(f"write_{n} as ({statement})" for n, statement in enumerate(first))
+    return f"with {clauses} {last}" if first else last

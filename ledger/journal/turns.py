@@ -1,8 +1,8 @@
-"""Turns (lượt): acts on one stream that keep overtaking each other wait for each other instead.
+"""Serialises the commands on a stream that has had recent concurrency conflicts (lượt).
 
-Nothing is locked while acts rarely meet: each is decided on what it read, and tried again if that
-has changed. On the last day of a season many people change the same cards; without turns the same
-few would win again and again.
+While conflicts are rare, nothing is locked: a command decides on what it read, and is retried if
+that has changed. On the last day of a season many people change the same scorecards, and the same
+few would win again and again. So such commands take turns, by an advisory lock on the stream.
 """
 
 import threading
@@ -31,11 +31,11 @@ class Turns:
         self._crowded: dict[str, float] = {}
 
     def crowded(self, stream: str) -> bool:
-        """Say whether acts on a stream met a moment ago."""
+        """Return whether the stream had a concurrency conflict in the last `CROWDED_SECONDS`."""
         return self._crowded.get(stream, 0.0) > time.monotonic()
 
     def met(self, stream: str) -> None:
-        """Remember that two acts on a stream met."""
+        """Record a concurrency conflict on a stream, so that its next commands take turns."""
         if len(self._crowded) >= _STREAMS_KEPT:
             self._crowded.clear()
         self._crowded[stream] = time.monotonic() + CROWDED_SECONDS

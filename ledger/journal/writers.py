@@ -62,11 +62,11 @@ class Writers:
         if getattr(self._thread, "has_slot", False):
             yield
             return
-        arrived = monotonic()
+        arrival = monotonic()
         if not self._acquire(_STALLED_SECONDS, since=0.0):
             with IDLE_THREAD.get()() as may_wait:
                 # A thread that others need waits only while the writers still make progress.
-                seconds, since = (LOCK_WAIT_SECONDS, arrived) if may_wait else (1, 0.0)
+                seconds, since = (LOCK_WAIT_SECONDS, arrival) if may_wait else (1, 0.0)
                 if not self._acquire(seconds, since):
                     raise Busy
         self._thread.has_slot = True

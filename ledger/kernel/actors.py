@@ -110,7 +110,7 @@ def pass_correlation() -> str | None:
 
     Return None if the request came without such a credential (an `ActingPass`).
     """
-    return f"pass/{used.number}" if (used := PASS_IN_USE.get()) else None
+    return f"pass/{acting_pass.number}" if (acting_pass := PASS_IN_USE.get()) else None
 
 
 def must_not_be_the_citys(code: str, *, under: str | None = None) -> None:

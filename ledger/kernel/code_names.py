@@ -34,7 +34,7 @@ def names_of(hint: Any) -> Mapping[str, str]:  # noqa: ANN401 — any annotation
     if get_origin(hint) is Annotated:
         return names_of(get_args(hint)[0])
     if get_origin(hint) in {Union, UnionType, tuple}:
-        return {code: name for one in get_args(hint) for code, name in names_of(one).items()}
+        return {code: name for arg in get_args(hint) for code, name in names_of(arg).items()}
     if isinstance(hint, type) and issubclass(hint, Enum):
         return _LISTS.get(hint) or {str(m.value): m.viet for m in hint if hasattr(m, "viet")}
     if get_origin(hint) is Literal:
@@ -72,6 +72,6 @@ def named(codes: Collection[str]) -> str:
     >>> named(["EVEN", "ODD"])
     'EVEN (chẵn), ODD (lẻ)'
     """
-    own = next((names for names in _LISTS.values() if names.keys() == {*codes}), None)
-    own = own or every_name()
-    return ", ".join(f"{code} ({own[code]})" if code in own else code for code in codes)
+    labels = next((names for names in _LISTS.values() if names.keys() == {*codes}), None)
+    labels = labels or every_name()
+    return ", ".join(f"{code} ({labels[code]})" if code in labels else code for code in codes)

@@ -108,13 +108,13 @@ def write_first(file: Path, content: bytes, *, mode: int = 0o644) -> bool:
 
 def append_lines(file: Path, lines: bytes) -> None:
     """Add lines to a file durably. A last line that a crash left unfinished is ended first."""
-    with file.open("a+b") as opened:
-        fcntl.flock(opened, fcntl.LOCK_EX)  # appending is not atomic on NFS
-        size = os.fstat(opened.fileno()).st_size
-        is_torn = size and os.pread(opened.fileno(), 1, size - 1) != b"\n"
-        opened.write(b"\n" + lines if is_torn else lines)
-        opened.flush()
-        os.fsync(opened.fileno())
+    with file.open("a+b") as handle:
+        fcntl.flock(handle, fcntl.LOCK_EX)  # appending is not atomic on NFS
+        size = os.fstat(handle.fileno()).st_size
+        is_torn = size and os.pread(handle.fileno(), 1, size - 1) != b"\n"
+        handle.write(b"\n" + lines if is_torn else lines)
+        handle.flush()
+        os.fsync(handle.fileno())
 
 
 def rename_new(draft: Path, file: Path) -> None:
@@ -151,9 +151,9 @@ def move(draft: Path, place: Path) -> None:
 def make_directory(directory: Path) -> None:
     """Create a directory and its missing parents, syncing each to disk before using it."""
     missing = [d for d in (directory, *directory.parents) if not d.exists()]
-    for one in reversed(missing):
-        one.mkdir(exist_ok=True)
-        sync_directory(one.parent)
+    for path in reversed(missing):
+        path.mkdir(exist_ok=True)
+        sync_directory(path.parent)
 
 
 def remove(files: Iterable[Path]) -> None:
@@ -167,10 +167,10 @@ def remove(files: Iterable[Path]) -> None:
 def _is_there(file: Path, content: bytes) -> bool:
     """Return whether the file exists. Raises Differs if its content is not `content`."""
     try:
-        found = file.read_bytes()
+        existing = file.read_bytes()
     except FileNotFoundError:
         return False
-    if found != content:
+    if existing != content:
         raise Differs(file)
     return True
 
@@ -184,10 +184,10 @@ def _drafted(draft: Path, content: bytes, mode: int) -> Path:
     """Write and sync the temporary file `draft`, replacing any leftover. Return its path."""
     draft.unlink(missing_ok=True)
     descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
-    with os.fdopen(descriptor, "wb") as opened:
-        opened.write(content)
-        opened.flush()
-        os.fsync(opened.fileno())
+    with os.fdopen(descriptor, "wb") as handle:
+        handle.write(content)
+        handle.flush()
+        os.fsync(handle.fileno())
     return draft
 
 

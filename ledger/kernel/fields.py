@@ -35,9 +35,9 @@ class Called:
 class Link:
     """Marks a field that holds the position of an event on which this event depends."""
 
-    def __init__(self, why: str) -> None:
+    def __init__(self, reason: str) -> None:
         """Store the reason for the dependency, in Vietnamese, with `{}` for the event position."""
-        self.why = why
+        self.why = reason
 
 
 class Codes:
@@ -135,8 +135,8 @@ def names_something(field: FieldInfo) -> CodeOf | None:
     Return None if the field holds the code of something being created, or no code at all.
     """
     marks = (m for m in marks_of(field, object) if isinstance(m, CodeOf) or m is NEW_CODE)
-    found = next(marks, None)
-    return found if isinstance(found, CodeOf) else None
+    mark = next(marks, None)
+    return mark if isinstance(mark, CodeOf) else None
 
 
 def marks_in[M](hint: Any, kind: type[M]) -> Iterator[M]:  # noqa: ANN401 — any annotation
@@ -149,8 +149,8 @@ def marks_in[M](hint: Any, kind: type[M]) -> Iterator[M]:  # noqa: ANN401 — an
         yield from (mark for mark in reversed(marks) if isinstance(mark, kind))
         yield from marks_in(inner, kind)
     elif get_origin(hint) in {Union, UnionType, tuple}:
-        for one in get_args(hint):
-            yield from marks_in(one, kind)
+        for member in get_args(hint):
+            yield from marks_in(member, kind)
 
 
 @cache
@@ -180,8 +180,8 @@ def example_of(field: FieldInfo) -> Any:  # noqa: ANN401 — as JSON has it
 def _own_example(marks: Sequence[object], hint: Any) -> Any:  # noqa: ANN401
     """Return the last example declared in the metadata `marks`, or derive one from the type."""
     words = (mark for mark in reversed(marks) if isinstance(mark, Called))
-    own = next((one.example for one in words if one.example is not None), None)
-    return _example(hint) if own is None else own
+    example = next((label.example for label in words if label.example is not None), None)
+    return _example(hint) if example is None else example
 
 
 def _example(hint: Any) -> Any:  # noqa: ANN401, PLR0911 — one answer for each kind of type
@@ -198,8 +198,8 @@ def _example(hint: Any) -> Any:  # noqa: ANN401, PLR0911 — one answer for each
         return get_args(hint)[0]
     if isinstance(hint, type):
         if issubclass(hint, BaseModel):
-            required = {n: f for n, f in hint.model_fields.items() if f.is_required()}
-            return {name: example_of(field) for name, field in required.items()}
+            required_fields = {n: f for n, f in hint.model_fields.items() if f.is_required()}
+            return {name: example_of(field) for name, field in required_fields.items()}
         if issubclass(hint, Enum):
             return next(iter(hint)).value
         return _PLAIN.get(hint)
@@ -216,15 +216,15 @@ _PLAIN: dict[type, object] = {
 
 def describe_fields(model: type[BaseModel], properties: dict[str, Any]) -> None:
     """Add each field's label, hint and example to a model's JSON schema `properties`, in place."""
-    for name, said in properties.items():
+    for name, schema in properties.items():
         field = model.model_fields.get(name)
         if field is None or (words := words_of(field)) is None:
             continue
-        said["title"] = words.label
-        if hint := " ".join(filter(None, (words.hint, said.get("description")))):
-            said["description"] = hint
+        schema["title"] = words.label
+        if hint := " ".join(filter(None, (words.hint, schema.get("description")))):
+            schema["description"] = hint
         if (example := example_of(field)) is not None:
-            said["examples"] = [example]
+            schema["examples"] = [example]
 
 
 def values_in(record: BaseModel) -> Iterator[tuple[type[BaseModel], str, Any]]:
@@ -233,11 +233,11 @@ def values_in(record: BaseModel) -> Iterator[tuple[type[BaseModel], str, Any]]:
     This descends into nested models and tuples.
     """
     for name, value in vars(record).items():
-        for one in value if isinstance(value, tuple) else (value,):
-            if isinstance(one, BaseModel):
-                yield from values_in(one)
-            elif one is not None:
-                yield type(record), name, one
+        for element in value if isinstance(value, tuple) else (value,):
+            if isinstance(element, BaseModel):
+                yield from values_in(element)
+            elif element is not None:
+                yield type(record), name, element
 
 
 def plain(hint: Any) -> Any:  # noqa: ANN401 — any annotation
@@ -245,5 +245,5 @@ def plain(hint: Any) -> Any:  # noqa: ANN401 — any annotation
     if get_origin(hint) is Annotated:
         return plain(get_args(hint)[0])
     if get_origin(hint) in {Union, UnionType}:
-        return plain(next(one for one in get_args(hint) if one is not type(None)))
+        return plain(next(member for member in get_args(hint) if member is not type(None)))
     return hint

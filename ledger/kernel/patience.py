@@ -32,6 +32,6 @@ def within[T](seconds: float, key: Hashable, call: Callable[[], T]) -> T:
         if key not in _under_way:
             Thread(target=run, args=(new := Future[T](),), daemon=True).start()
             _under_way[key] = new, monotonic()
-        shared, began = _under_way[key]
-    answer: T = shared.result(began + seconds - monotonic())
+        future, began = _under_way[key]
+    answer: T = future.result(began + seconds - monotonic())
     return answer

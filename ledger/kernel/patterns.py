@@ -100,7 +100,7 @@ def budget(*, share: bool = False) -> Iterator[None]:
         _BUDGET.reset(outer)
 
 
-def _limited[T](run: Callable[..., T], text: str | bytes, *arguments: object) -> T:
+def _run_with_limits[T](run: Callable[..., T], text: str | bytes, *arguments: object) -> T:
     """Return the result of a matching method of `regex`. TooSlow: it exceeded a limit.
 
     A call that ends within its allowance is not charged, and succeeds even when the budget is
@@ -112,16 +112,16 @@ def _limited[T](run: Callable[..., T], text: str | bytes, *arguments: object) ->
     try:
         return run(*arguments, concurrent=False, timeout=allowance)
     except TimeoutError:
-        shared = _BUDGET.get() or _Budget()
+        time_budget = _BUDGET.get() or _Budget()
     for releases_gil, seconds in (False, allowance + _PAUSE), (True, CALL_SECONDS):
-        if shared.spent > BUDGET_SECONDS:
+        if time_budget.spent > BUDGET_SECONDS:
             break
         began = thread_time()
         try:
             with suppress(TimeoutError):
                 return run(*arguments, concurrent=releases_gil, timeout=seconds)
         finally:
-            shared.spent += thread_time() - began
+            time_budget.spent += thread_time() - began
     raise TooSlow(text)
 
 
@@ -133,42 +133,44 @@ class Pattern[AnyStr: (bytes, str)]:
         self.flags = flags
 
     @cached_property
-    def _compiled(self) -> regex.Pattern[AnyStr]:
+    def _regex(self) -> regex.Pattern[AnyStr]:
         """Compile at the first use, because a command uses few of the patterns that it imports."""
         if self.flags & ASCII or isinstance(self.pattern, bytes):
             return regex.compile(self.pattern, self.flags)
-        spelled = _ESCAPE_OR_CLASS.sub(_spelled_out, self.pattern)
+        translation = _ESCAPE_OR_CLASS.sub(_spelled_out, self.pattern)
         # Version 1 allows a class within a class; (?-f) turns its «ß» = «ss» off.
-        return regex.compile(f"(?-f){spelled}", self.flags | regex.VERSION1)
+        return regex.compile(f"(?-f){translation}", self.flags | regex.VERSION1)
 
     def match(self, text: AnyStr, pos: int = 0, endpos: int | None = None) -> Match[AnyStr] | None:
         """Return the match at the beginning of the text, or at `pos`."""
-        return _limited(self._compiled.match, text, text, pos, endpos)
+        return _run_with_limits(self._regex.match, text, text, pos, endpos)
 
     def fullmatch(self, text: AnyStr) -> Match[AnyStr] | None:
         """Return the match of the whole text."""
         if len(text) <= _HARMLESS_LENGTH:
-            return self._compiled.fullmatch(text, concurrent=False)
-        return _limited(self._compiled.fullmatch, text, text)
+            return self._regex.fullmatch(text, concurrent=False)
+        return _run_with_limits(self._regex.fullmatch, text, text)
 
     def search(self, text: AnyStr, pos: int = 0, endpos: int | None = None) -> Match[AnyStr] | None:
         """Return the first match."""
-        return _limited(self._compiled.search, text, text, pos, endpos)
+        return _run_with_limits(self._regex.search, text, text, pos, endpos)
 
     def findall(self, text: AnyStr) -> list[Any]:
         """Return the text, or the groups, of every match."""
-        return _limited(self._compiled.findall, text, text)
+        return _run_with_limits(self._regex.findall, text, text)
 
     def finditer(
         self, text: AnyStr, pos: int = 0, endpos: int | None = None
     ) -> Iterator[Match[AnyStr]]:
         """Return every match. All are found at once, so the caller's loop is not timed."""
-        scan = self._compiled.finditer
-        return iter(_limited(lambda **limits: list(scan(text, pos, endpos, **limits)), text))
+        scan = self._regex.finditer
+        return iter(
+            _run_with_limits(lambda **limits: list(scan(text, pos, endpos, **limits)), text)
+        )
 
     def split(self, text: AnyStr, maxsplit: int = 0) -> list[AnyStr | Any]:
         """Return the parts between the matches, and the groups of the matches."""
-        return _limited(self._compiled.split, text, text, maxsplit)
+        return _run_with_limits(self._regex.split, text, text, maxsplit)
 
     def sub(
         self, new: AnyStr | Callable[[Match[AnyStr]], AnyStr], text: AnyStr, count: int = 0
@@ -181,14 +183,14 @@ class Pattern[AnyStr: (bytes, str)]:
     ) -> tuple[AnyStr, int]:
         """Return what `sub` returns, and the number of replacements."""
         if not callable(new):
-            return _limited(self._compiled.subn, text, new, text, count)
+            return _run_with_limits(self._regex.subn, text, new, text, count)
         # The function may query the database: it must be neither timed nor called twice.
         matches = list(self.finditer(text))[: count or None]
         parts: list[AnyStr] = []
         end = 0
-        for found in matches:
-            parts += text[end : found.start()], new(found)
-            end = found.end()
+        for hit in matches:
+            parts += text[end : hit.start()], new(hit)
+            end = hit.end()
         parts.append(text[end:])
         return text[:0].join(parts), len(matches)
 

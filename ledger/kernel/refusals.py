@@ -346,15 +346,15 @@ class Faults:
         field: str,
     ) -> None:
         """Collect an error for each duplicate in `codes`, the list in `field`. None is ignored."""
-        known: set[Hashable] = set()
-        for n, code in enumerate(codes):
-            if code in known:
+        seen_codes: set[Hashable] = set()
+        for index, code in enumerate(codes):
+            if code in seen_codes:
                 english = english_of(says) or "{} is given twice."
-                filled = both(says.format(code), english.format(code))
-                twice = Refused(filled, under=under or self._under, code="duplicate")
-                self.add(twice, field, n)
+                message = both(says.format(code), english.format(code))
+                twice = Refused(message, under=under or self._under, code="duplicate")
+                self.add(twice, field, index)
             elif code is not None:
-                known.add(code)
+                seen_codes.add(code)
 
     def refuse(self) -> None:
         """Raise the collected errors as one exception, or do nothing if there are none.
@@ -384,11 +384,11 @@ class _At:
         pass
 
     def __exit__(
-        self, kind: type[BaseException] | None, raised: BaseException | None, trace: object
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: object
     ) -> bool | None:
-        if not isinstance(raised, Refused | Conflict) or isinstance(raised, Stale | Moved):
+        if not isinstance(error, Refused | Conflict) or isinstance(error, Stale | Moved):
             return None
-        self._faults.add(raised, *self._path)
+        self._faults.add(error, *self._path)
         return True
 
 
@@ -400,20 +400,20 @@ def resting_on[T](document: T | None, reason: str | None, act: str, under: str) 
     """
     faults = Faults(under)
     paper = faults.paper(document, act)
-    why = faults.reason(reason, act)
+    stated_reason = faults.reason(reason, act)
     faults.refuse()
-    return paper, why
+    return paper, stated_reason
 
 
-def together(says: Sequence[str], more: int = 0) -> str:
+def together(says: Sequence[str], extra_count: int = 0) -> str:
     """Join error messages into one Vietnamese sentence, which lists at most `SHOWN` of them.
 
-    `more` is the number of further errors to include in the count.
+    `extra_count` is the number of further errors to include in the count.
 
     >>> together(["thiếu lý do", "thiếu văn bản"])
     '2 chỗ chưa đúng: thiếu lý do; thiếu văn bản'
     """
-    count = len(says) + more
+    count = len(says) + extra_count
     if count == 1:
         return says[0]
     others = f"; và {count - SHOWN} chỗ khác" if count > SHOWN else ""

@@ -22,7 +22,9 @@ def topics() -> dict[str, Topic]:
     """Load all topics from `topics.toml`, keyed by dotted name such as `score.review`."""
     parts = tomllib.loads(files(__package__).joinpath("topics.toml").read_text("utf-8"))
     return {
-        f"{part}.{name}": Topic(**topic) for part, of in parts.items() for name, topic in of.items()
+        f"{part}.{name}": Topic(**topic)
+        for part, section in parts.items()
+        for name, topic in section.items()
     }
 
 

@@ -89,7 +89,7 @@ class AwardDraft(StateDraft[Award]):
             )
         elif isinstance(facts, ProposalReturned):
             self._row(facts.level)["returned_on"] = recorded.on
-        elif step := _step(facts):
+        elif step := _procedure_columns(facts):
             self._row(facts.level).update(step)
         for level in self.state.decisions:
             self.levels[level]["review_flagged"] = self.state.is_flagged(level)
@@ -127,7 +127,7 @@ class AwardDraft(StateDraft[Award]):
         return self.levels.setdefault(level, {"review_flagged": False})
 
 
-def _step(facts: Any) -> dict[str, Any]:  # noqa: ANN401, PLR0911 — one return for each event
+def _procedure_columns(facts: Any) -> dict[str, Any]:  # noqa: ANN401, PLR0911 — one return for each event
     """Return the award columns that an event sets, or an empty dict if it sets none.
 
     Only intermediate events count: council ballot, check of standards, publication and award file.

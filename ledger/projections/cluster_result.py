@@ -98,13 +98,17 @@ class MemberResult:
         """
         award, score = self.award, self.score
         files = [
-            one.file for one in award.procedure.levels.values() if one.file and one.file.people
+            procedure.file
+            for procedure in award.procedure.levels.values()
+            if procedure.file and procedure.file.people
         ]
-        file = max(files, key=lambda one: one.position, default=None)
+        file = max(files, key=lambda dossier: dossier.position, default=None)
         facts = self.facts._replace(
             holds=tuple(filter(award.granted, award.decisions)),
             lacks=tuple(
-                code for code, d in award.decisions.items() if d.cancelled or d.outcome == "REFUSED"
+                code
+                for code, decision in award.decisions.items()
+                if decision.cancelled or decision.outcome == "REFUSED"
             ),
         )
         women, people = (file.women, file.people) if file else (None, None)
@@ -177,7 +181,7 @@ class ClusterResult:
     @cached_property
     def counted(self) -> Mapping[str, MemberResult]:
         """The members whose awards use this cluster's slots: all that did not move to another."""
-        return {unit: one for unit, one in self.units.items() if unit not in self.moved_on}
+        return {unit: member for unit, member in self.units.items() if unit not in self.moved_on}
 
     @cached_property
     def ladder(self) -> dict[str, AwardRule | GradeRule]:
@@ -198,12 +202,16 @@ class ClusterResult:
     @cached_property
     def scores(self) -> Mapping[str, Score]:
         """The score totals of each member, by unit."""
-        return {unit: one.score for unit, one in self.units.items()}
+        return {unit: member.score for unit, member in self.units.items()}
 
     @cached_property
     def quotas(self) -> Mapping[str, int]:
         """How many of each award the annual guidance gives the cluster."""
-        return {level: n for (of, level), n in self.guidance.quotas.items() if of == self.cluster}
+        return {
+            level: quota
+            for (cluster, level), quota in self.guidance.quotas.items()
+            if cluster == self.cluster
+        }
 
     @property
     def has_places(self) -> bool:
@@ -236,13 +244,13 @@ class ClusterResult:
         authority above the organising office, because it keeps that slot.
         """
         aside = {a.code for a in self.rules.awards if a.beside or a.granted_by == "DISTRICT"}
-        numbered = self.numbered - aside
-        holds = {one.unit: {*one.entrant.facts.holds} for one in self.staying}
+        higher_awards = self.numbered - aside
+        holds = {member.unit: {*member.entrant.facts.holds} for member in self.staying}
 
         def is_candidate(unit: str, code: str) -> bool:
             if code not in self._aims[unit]:
                 return False
-            keeps_other_slot = code in holds[unit] and numbered & holds[unit]
+            keeps_other_slot = code in holds[unit] and higher_awards & holds[unit]
             return not keeps_other_slot and not self.units[unit].is_only_lowered_from(code)
 
         return {
@@ -252,7 +260,7 @@ class ClusterResult:
 
     @cached_property
     def _aims(self) -> Mapping[str, frozenset[str]]:
-        return {one.unit: one.award.aims(self.rules.titles) for one in self.staying}
+        return {member.unit: member.award.aims(self.rules.titles) for member in self.staying}
 
     @cached_property
     def room_for_all(self) -> Mapping[str, int]:
@@ -260,7 +268,11 @@ class ClusterResult:
 
         They let the allocation continue to the lower awards.
         """
-        return {c: len(self.members) for c, of in self.placing.awards.items() if of.unnumbered}
+        return {
+            code: len(self.members)
+            for code, slots in self.placing.awards.items()
+            if slots.unnumbered
+        }
 
     @cached_property
     def open_placing(self) -> Placing:
@@ -270,7 +282,7 @@ class ClusterResult:
     @cached_property
     def has_nominations(self) -> bool:
         """Whether a nomination of any current member is recorded, even one that has ended."""
-        awards = (one.award for one in self.staying)
+        awards = (member.award for member in self.staying)
         return any(award.nominated or award.titles or award.ended for award in awards)
 
     @property
@@ -279,41 +291,45 @@ class ClusterResult:
 
         A quota is a maximum, and need not be used.
         """
-        return self._capped or self
+        return self._without_unrequested or self
 
     @cached_property
-    def _capped(self) -> ClusterResult | None:
+    def _without_unrequested(self) -> ClusterResult | None:
         if self.ceilings or not (self.has_nominations or any(self._aims.values())):
             return None
-        limited = (
-            a for a in self.rules.awards if a.code in self.numbered and "NOMINATED" in a.before
+        limited_awards = (
+            award
+            for award in self.rules.awards
+            if award.code in self.numbered and "NOMINATED" in award.before
         )
-        ceilings = {a.code: 0 for a in limited if self._is_unasked(a)}
+        ceilings = {award.code: 0 for award in limited_awards if self._is_unasked(award)}
         return replace(self, ceilings=ceilings) if ceilings else None
 
     def _is_unasked(self, award: AwardRule) -> bool:
         """Return whether the events show that nobody requested an award."""
         code, aims = award.code, self._aims
-        asked = {level for one in self.staying for level in (*aims[one.unit], *one.award.ended)}
-        if code in asked or any(one.is_up_for(code) for one in self.staying):
+        requested_levels = {
+            level for member in self.staying for level in (*aims[member.unit], *member.award.ended)
+        }
+        if code in requested_levels or any(member.is_up_for(code) for member in self.staying):
             return False
         placing = self.placing
-        fallen = (unit for unit, higher in placing.lowered.items() if higher == code)
+        lowered_units = (unit for unit, higher in placing.lowered.items() if higher == code)
         due = (*placing.awards[code].inside, *placing.awards[code].contending)
-        if not due and any(placing.grounds[u].at_best(code)[1] in aims[u] for u in fallen):
+        if not due and any(placing.grounds[u].at_best(code)[1] in aims[u] for u in lowered_units):
             return False
         if self.has_nominations:
             return True
         # Another grantor's decision may still come, unless the unit took a place further down.
         lower = () if award.beside else self.rules.awards[self.rules.rank[code] + 1 :]
         instead = (a.code for a in lower if not (a.beside or a.may_precede(award)))
-        numbered = {other for other in instead if placing.awards[other].number}
-        return any(aims[unit] & numbered for unit in due)
+        lower_with_slots = {other for other in instead if placing.awards[other].number}
+        return any(aims[unit] & lower_with_slots for unit in due)
 
     @cached_property
     def is_decided(self) -> bool:
         """Whether a granting authority has decided on an award for any current member."""
-        return any(one.award.decisions for one in self.staying)
+        return any(member.award.decisions for member in self.staying)
 
     @cached_property
     def went_unverified(self) -> bool:
@@ -321,7 +337,7 @@ class ClusterResult:
 
         Always False under a built-in regulation.
         """
-        stages = (one.score.stage for one in self.staying)
+        stages = (member.score.stage for member in self.staying)
         return not self.rules.is_shipped and self.is_decided and "VERIFIED" not in stages
 
     @cached_property
@@ -331,9 +347,9 @@ class ClusterResult:
         The cluster's ballots count if it voted on that award; otherwise the council's do.
         """
         ballots = [
-            (one.unit, recorded.facts)
-            for one in self.staying
-            for recorded in one.award.past
+            (member.unit, recorded.facts)
+            for member in self.staying
+            for recorded in member.award.past
             if isinstance(recorded.facts, AwardBallotRecorded)
         ]
         of_cluster = {ballot.level for _, ballot in ballots if ballot.voters == "CLUSTER"}
@@ -351,25 +367,29 @@ class ClusterResult:
 
     def placing_with(
         self,
-        supposed: Mapping[str, Entrant],
+        overrides: Mapping[str, Entrant],
         quotas: Mapping[str, int] | None = None,
         loser: str | None = None,
     ) -> Placing:
         """Return the ranks and award allocation for a what-if scenario.
 
-        `supposed` replaces the points and facts of some units. `quotas` adds to or overrides the
+        `overrides` replaces the points and facts of some units. `quotas` adds to or overrides the
         cluster's quotas. The unit `loser` comes last in every unresolved tie.
         """
-        orders = {lv: order for (of, lv), order in self.guidance.ties.items() if of == self.cluster}
+        orders = {
+            level: order
+            for (cluster, level), order in self.guidance.ties.items()
+            if cluster == self.cluster
+        }
         # An order of units still holds if their tie moves to another award of the ladder.
         ladder = [award.code for award in self.rules.awards if not award.beside]
-        known = tuple(dict.fromkeys(u for level in ladder for u in orders.get(level, ())))
-        if any(orders.get(level) == known for level in ladder):
-            orders = dict.fromkeys(ladder, known) | orders
+        overall_order = tuple(dict.fromkeys(u for level in ladder for u in orders.get(level, ())))
+        if any(orders.get(level) == overall_order for level in ladder):
+            orders = dict.fromkeys(ladder, overall_order) | orders
         for level in self.rules.rank if loser else ():
             last = dict.fromkeys((*orders.get(level, ()), str(loser)))
             orders[level] = (*(unit for unit in self.units if unit not in last), *last)
-        entrants = (supposed.get(one.unit) or one.entrant for one in self.staying)
+        entrants = (overrides.get(member.unit) or member.entrant for member in self.staying)
         placing = fill_places(
             [e._replace(votes=self.votes[e.unit]) if e.unit in self.votes else e for e in entrants],
             self.rules,
@@ -388,11 +408,11 @@ class ClusterResult:
         dossier for that award.
         """
         entrants = []
-        for one in self.staying:
-            if one.award.stages(level) and one.unit not in without:
-                file, votes = one.award.procedure.of(level).file, self.votes.get(one.unit, {})
+        for member in self.staying:
+            if member.award.stages(level) and member.unit not in without:
+                file, votes = member.award.procedure.of(level).file, self.votes.get(member.unit, {})
                 women, people = (file.women, file.people) if file else (None, None)
-                entrants.append(one.entrant._replace(women=women, people=people, votes=votes))
+                entrants.append(member.entrant._replace(women=women, people=people, votes=votes))
         order = self.guidance.ties.get((self.cluster, level), ())
         return places_among(entrants, level, number, order, self.rules)
 
@@ -422,8 +442,8 @@ def result_of(
             known=known_of(row, [*facts[SEASON_ITSELF], *facts[unit]]), card_events=events,
             award=Award.folded(award, histories.get(award, ())),
         )  # fmt: skip
-    guided = Guidance.stream_id(season)
-    guidance = Guidance.folded(guided, histories.get(guided, ()))
+    guidance_stream = Guidance.stream_id(season)
+    guidance = Guidance.folded(guidance_stream, histories.get(guidance_stream, ()))
     return ClusterResult(
         cluster=cluster, rules=rules, guidance=guidance, members=members, units=units
     )
@@ -448,7 +468,9 @@ def result_around(
 ) -> ClusterResult | None:
     """Return the result of the cluster that a unit currently belongs to; None if there is none."""
     homes = (
-        c for c, of in rosters(reckoning, season, reckoning.valid_on).items() if (unit, None) in of
+        cluster
+        for cluster, roster in rosters(reckoning, season, reckoning.valid_on).items()
+        if (unit, None) in roster
     )
     return next((cluster_result(reckoning, season, cluster, rules) for cluster in homes), None)
 

@@ -66,12 +66,13 @@ class CriterionDraft(StateDraft[CriteriaSet]):
         """Return a row for each criterion and heading in every version of the criteria set."""
         del recorded
         rows: dict[tuple[Any, ...], tuple[Any, ...]] = {}
-        of_set = self.path[1], _set_of(self.stream)
-        for version, issued in self.state.sets.items():
-            names: dict[str | None, str] = {c.code: c.name for c in issued.criteria}
-            for ordinal, c in enumerate(issued.criteria, start=1):
-                rows[*of_set, version, c.code] = (
-                    ordinal, c.name, c.parent, names.get(c.parent), c.type, c.max, c.scored_by,
+        set_key = self.path[1], _set_of(self.stream)
+        for version, criteria_set in self.state.sets.items():
+            names: dict[str | None, str] = {c.code: c.name for c in criteria_set.criteria}
+            for ordinal, criterion in enumerate(criteria_set.criteria, start=1):
+                rows[*set_key, version, criterion.code] = (
+                    ordinal, criterion.name, criterion.parent, names.get(criterion.parent),
+                    criterion.type, criterion.max, criterion.scored_by,
                 )  # fmt: skip
         return {CRITERION.name: rows}
 

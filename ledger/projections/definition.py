@@ -32,5 +32,5 @@ def definition(package: Path = PACKAGE) -> str:
 def _files(package: Path) -> Iterator[Path]:
     for name in MAKES_ROWS:
         path = package / name
-        found = path.rglob("*") if path.is_dir() else (path,)
-        yield from sorted(f for f in found if f.suffix in {".py", ".toml"})
+        files = path.rglob("*") if path.is_dir() else (path,)
+        yield from sorted(f for f in files if f.suffix in {".py", ".toml"})

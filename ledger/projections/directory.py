@@ -124,8 +124,8 @@ class StateDraft[S: State](RowBuilder):
         self.state = self.state.after(recorded)
         for table, contents in self.contents(recorded).items():
             rows = self.rows[table]
-            gone = {key: self.blank.get(table) for key in rows if key not in contents}
-            for key, content in (*contents.items(), *gone.items()):
+            tombstones = {key: self.blank.get(table) for key in rows if key not in contents}
+            for key, content in (*contents.items(), *tombstones.items()):
                 if content is None:
                     del rows[key]
                     continue
@@ -158,18 +158,18 @@ class SeasonDraft(StateDraft[Season]):
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return the season's row, which names the regulation in force on its last day."""
         del recorded
-        s = self.state
-        last = s.regulation(s.ends_on) if s.ends_on else None
+        season = self.state
+        last = season.regulation(season.ends_on) if season.ends_on else None
         row = (
-            s.name,
-            s.kind,
-            s.starts_on,
-            s.ends_on,
-            s.council,
+            season.name,
+            season.kind,
+            season.starts_on,
+            season.ends_on,
+            season.council,
             last.regulation if last else None,
-            s.closed,
+            season.closed,
         )
-        return {"season": {(self.path[1],): row} if s.ends_on else {}}
+        return {"season": {(self.path[1],): row} if season.ends_on else {}}
 
 
 class CouncilDraft(StateDraft[Council]):
@@ -202,19 +202,23 @@ class ClusterDraft(StateDraft[Cluster]):
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return the rows for the cluster, and for every membership and name that it has had."""
-        c = self.state
+        cluster = self.state
         code = self.path[1]
         if isinstance(recorded.facts, MemberAdmitted):
             self.admitted.append(recorded.position)
         members: Contents = {
-            (code, b.what, admitted): (known.from_day, known.to_day) if known else (None, None)
-            for b, admitted in zip(c.members, self.admitted, strict=True)
-            for known in (c.as_far_as_it_stood(b),)
+            (code, member.what, position): (period.from_day, period.to_day)
+            if period
+            else (None, None)
+            for member, position in zip(cluster.members, self.admitted, strict=True)
+            for period in (cluster.as_far_as_it_stood(member),)
         }
         return {
-            "cluster": {(code,): (c.names.last, c.kind, c.council, c.to_day)},
+            "cluster": {
+                (code,): (cluster.names.last, cluster.kind, cluster.council, cluster.to_day)
+            },
             "member": members,
-            "name": borne(code, c.names),
+            "name": borne(code, cluster.names),
         }
 
 
@@ -244,11 +248,11 @@ class BodyDraft(StateDraft[Body]):
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return the organisation's row with its latest name, and a row for each name it had."""
         del recorded
-        b = self.state
+        body = self.state
         code = self.path[1]
         return {
-            "body": {(code,): (b.names.last, b.kind.value if b.kind else "", b.to_day)},
-            "name": borne(code, b.names),
+            "body": {(code,): (body.names.last, body.kind.value if body.kind else "", body.to_day)},
+            "name": borne(code, body.names),
         }
 
 
@@ -284,18 +288,18 @@ def memberships(connection: Connection[Any], unit: str) -> list[Membership]:
     return [Membership(*row) for row in rows]
 
 
-def belongs_to(known: Sequence[Membership], on: date, season: Season | None) -> str | None:
+def belongs_to(periods: Sequence[Membership], on: date, season: Season | None) -> str | None:
     """Return the code of the cluster that a unit belongs to on a date, or None.
 
-    `known` holds the unit's memberships, earliest first. With a season, the date is clamped to the
-    season, and if no membership covers it, the last membership in that season is used.
+    `periods` holds the unit's memberships, earliest first. With a season, the date is clamped to
+    the season, and if no membership covers it, the last membership in that season is used.
     """
     day = on if season is None else season.within(on)
-    if now := [m for m in known if _covers(m, day, day)]:
+    if now := [m for m in periods if _covers(m, day, day)]:
         return now[-1].cluster
     if season is None or season.starts_on is None or season.ends_on is None:
         return None
-    in_season = [m for m in known if _covers(m, season.starts_on, season.ends_on)]
+    in_season = [m for m in periods if _covers(m, season.starts_on, season.ends_on)]
     return in_season[-1].cluster if in_season else None
 
 

@@ -70,22 +70,23 @@ class DisputeDraft(StateDraft[Dispute]):
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Update the dispute's dates with an event, and return its current row."""
-        d = self.state
-        if d.matter is None:
+        dispute = self.state
+        if dispute.matter is None:
             return {DISPUTE.name: {}}
         if isinstance(recorded.facts, DisagreementReopened):
             self.days[1:] = [None] * (len(_DAYS) - 1)
         if (index := _DAYS.get(type(recorded.facts))) is not None:
             self.days[index] = recorded.on
-        if not d.is_decided:
+        if not dispute.is_decided:
             self.days[_DAYS[CouncilDecisionIssued] :] = None, None
         if isinstance(recorded.facts, DisagreementSentBack):
             self.days[_DAYS[DisagreementEscalated]] = None
         if isinstance(recorded.facts, DisagreementSettled):
             self.settled_by = recorded.by.body
         row = (
-            d.stage.value, d.round, d.matter.kind, d.matter.raised_by, d.matter.unit,
-            d.matter.criterion, d.figure, d.claimed, d.escalated_by_role, d.outcome, *self.days,
+            dispute.stage.value, dispute.round, dispute.matter.kind, dispute.matter.raised_by,
+            dispute.matter.unit, dispute.matter.criterion, dispute.figure, dispute.claimed,
+            dispute.escalated_by_role, dispute.outcome, *self.days,
             self.days[1] and self.settled_by,
         )  # fmt: skip
         return {DISPUTE.name: {(self.path[1], self.path[2]): row}}

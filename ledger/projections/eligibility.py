@@ -161,8 +161,10 @@ class _FactDraft[S: State](StateDraft[S]):
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         self._events[recorded.position] = recorded
-        season, said = self.path[1], self.said().items()
-        return {FACT.name: {(season, u, self.stream): (json.encode(f).decode(),) for u, f in said}}
+        season, unit_facts = self.path[1], self.said().items()
+        return {
+            FACT.name: {(season, u, self.stream): (json.encode(f).decode(),) for u, f in unit_facts}
+        }
 
     def said(self) -> Mapping[str, StreamFacts]:
         """Return the eligibility facts in the aggregate's current state, by unit."""
@@ -173,18 +175,26 @@ class _FactDraft[S: State](StateDraft[S]):
 
         Each item of `grounds` lists the positions of one fact's events.
         """
-        days = {at[0]: [d for p in at for d in _days(self._events[p]) if d] for at in grounds}
-        return tuple(FactPeriod(at, min(its), max(its)) for at, its in days.items() if its)
+        days = {
+            positions[0]: [d for p in positions for d in _days(self._events[p]) if d]
+            for positions in grounds
+        }
+        return tuple(
+            FactPeriod(position, min(dates), max(dates))
+            for position, dates in days.items()
+            if dates
+        )
 
 
 def _days(recorded: AnyRecorded) -> tuple[date | None, ...]:
+    """Return the dates that bound the fact in an event; `date.max` ends one that is still open."""
     match recorded.facts:
         case InspectionOpened(opened_on=day) | MatterOpened(opened_on=day):
             return (day, date.max) if recorded.dated or day != recorded.on else ()
         case ShortcomingFound(occurred_on=date() as day):
             return (day,)
-        case DisciplineRecorded() as e if decided := day_on_paper(recorded):
-            return e.offence_from, e.offence_to, decided
+        case DisciplineRecorded() as facts if decided_on := day_on_paper(recorded):
+            return facts.offence_from, facts.offence_to, decided_on
     return (day_on_paper(recorded),)
 
 
@@ -195,40 +205,59 @@ class ConductFacts(_FactDraft[Conduct]):
 
     def said(self) -> Mapping[str, StreamFacts]:
         """Return the conduct entries that count for eligibility, with event positions, by unit."""
-        c = self.state
-        if not (c.codes or c.confirmed):
+        conduct = self.state
+        if not (conduct.codes or conduct.confirmed):
             return {}
         inspections = (
             Inspection(
-                g.signs_of_violation,
-                g.status,
-                DeferralException(e.authority, e.document, (e.position,))
-                if (e := g.exception)
+                entry.signs_of_violation,
+                entry.status,
+                DeferralException(exception.authority, exception.document, (exception.position,))
+                if (exception := entry.exception)
                 else None,
-                g.positions,
+                entry.positions,
             )
-            for g in counting(c.inspections)
+            for entry in counting(conduct.inspections)
         )
         disciplines = (
-            Discipline(g.leader, g.form, g.positions, g.post == "CHIEF" if g.post else None)
-            for g in counting(c.disciplines)
+            Discipline(
+                entry.leader,
+                entry.form,
+                entry.positions,
+                entry.post == "CHIEF" if entry.post else None,
+            )
+            for entry in counting(conduct.disciplines)
         )
-        replacements = counting(c.replacements)[-1:]
+        replacements = counting(conduct.replacements)[-1:]
         grounds = ConductGrounds(
-            tuple(Shortcoming(g.kind, g.positions) for g in counting(c.shortcomings)),
+            tuple(
+                Shortcoming(entry.kind, entry.positions) for entry in counting(conduct.shortcomings)
+            ),
             tuple(inspections),
             tuple(disciplines),
-            tuple(ProsecutionCase(g.stage, g.ended, g.positions) for g in counting(c.prosecutions)),
-            tuple(Confirmation(code, so, (at,)) for code, (so, at) in c.confirmed.items()),
-            next((ReplacementFact(g.level, g.positions) for g in replacements), None),
+            tuple(
+                ProsecutionCase(entry.stage, entry.ended, entry.positions)
+                for entry in counting(conduct.prosecutions)
+            ),
+            tuple(
+                Confirmation(code, is_so, (position,))
+                for code, (is_so, position) in conduct.confirmed.items()
+            ),
+            next((ReplacementFact(entry.level, entry.positions) for entry in replacements), None),
         )
         effective = (
-            *counting(c.shortcomings), *counting(c.disciplines), *replacements,
-            *(g for g in counting(c.prosecutions) if g.ended in {None, "CONVICTED"}),
-            *(g for g in counting(c.inspections) if g.may_be_excepted),
-        )  # fmt: skip
-        periods = self.periods(g.positions for g in effective)
-        return {c.unit: StreamFacts(conduct=grounds, periods=periods)}
+            *counting(conduct.shortcomings),
+            *counting(conduct.disciplines),
+            *replacements,
+            *(
+                entry
+                for entry in counting(conduct.prosecutions)
+                if entry.ended in {None, "CONVICTED"}
+            ),
+            *(entry for entry in counting(conduct.inspections) if entry.may_be_excepted),
+        )
+        periods = self.periods(entry.positions for entry in effective)
+        return {conduct.unit: StreamFacts(conduct=grounds, periods=periods)}
 
 
 class MatterFacts(_FactDraft[Matters]):
@@ -239,9 +268,10 @@ class MatterFacts(_FactDraft[Matters]):
     def said(self) -> Mapping[str, StreamFacts]:
         """Return the open and concluded verification matters, with event positions, by unit."""
         matters = tuple(
-            VerifiedMatter(m.kind, m.violation, m.positions) for m in self.state.matters.values()
+            VerifiedMatter(matter.kind, matter.violation, matter.positions)
+            for matter in self.state.matters.values()
         )
-        periods = self.periods(m.positions for m in matters if m.violation is None)
+        periods = self.periods(matter.positions for matter in matters if matter.violation is None)
         return {self.path[2]: StreamFacts(matters=matters, periods=periods)} if matters else {}
 
 
@@ -252,8 +282,12 @@ class GradeFacts(_FactDraft[UnitGrade]):
 
     def said(self) -> Mapping[str, StreamFacts]:
         """Return the decided grade and the decision's position, by unit; empty if undecided."""
-        decided, at = self.state.decided, self.state.position
-        return {self.path[2]: StreamFacts(grade=decided.grade, graded_at=(at,))} if decided else {}
+        decision, position = self.state.decided, self.state.position
+        return (
+            {self.path[2]: StreamFacts(grade=decision.grade, graded_at=(position,))}
+            if decision
+            else {}
+        )
 
 
 class RatingFacts(_FactDraft[PartyRating]):
@@ -263,15 +297,22 @@ class RatingFacts(_FactDraft[PartyRating]):
 
     def said(self) -> Mapping[str, StreamFacts]:
         """Return the party organisation's current rating for each unit that it covers."""
-        if (r := self.state.rating) is None:
+        if (rating := self.state.rating) is None:
             return {}
         fact = RatingFact(
-            self.path[2], r.level, r.status, r.as_of, r.evaluator, None, r.positions, r.order
+            self.path[2],
+            rating.level,
+            rating.status,
+            rating.as_of,
+            rating.evaluator,
+            None,
+            rating.positions,
+            rating.order,
         )
-        certified, periods = self.state.certified, self.periods([r.positions])
+        certificates, periods = self.state.certified, self.periods([rating.positions])
         return {
-            u: StreamFacts(fact._replace(certificate=certified.get(u)), periods=periods)
-            for u in r.covers
+            unit: StreamFacts(fact._replace(certificate=certificates.get(unit)), periods=periods)
+            for unit in rating.covers
         }
 
 
@@ -285,10 +326,10 @@ class SeasonFacts(_FactDraft[Season]):
 
         The only key is `SEASON_ITSELF`, because these facts apply to every unit.
         """
-        adopted = tuple(InForce(r.from_day, r.regulation) for r in self.state.regulations)
+        regulations = tuple(InForce(r.from_day, r.regulation) for r in self.state.regulations)
         first, last = self.state.starts_on, self.state.ends_on
         days = (first, last) if first and last else None
-        return {SEASON_ITSELF: StreamFacts(adopted=adopted, days=days)}
+        return {SEASON_ITSELF: StreamFacts(adopted=regulations, days=days)}
 
 
 DRAFTS: dict[str, type[RowBuilder]] = {
@@ -349,61 +390,63 @@ _OPEN = TAKES | OPEN_FOR_UNIT
 """The stages in which the cluster can still change points, whatever the council has decided."""
 
 
-def case(known: KnownFacts, on: date | None = None) -> UnitCase:
+def case(inputs: KnownFacts, on: date | None = None) -> UnitCase:
     """Combine a unit's recorded facts into the input for an eligibility assessment.
 
     `on` selects the regulation in force on that date. None selects the last one adopted, which
     applies at the season's end. A date before the first regulation selects the first.
     """
     rating: RatingFact | None = None
-    conduct, matters, position = _NO_CONDUCT, _NOTHING.matters, known.moved
-    season = graded = _NOTHING
-    for text, moved_at in known.facts:
-        said = said_in(text)
+    conduct, matters, position = _NO_CONDUCT, _NOTHING.matters, inputs.moved
+    season = grade_facts = _NOTHING
+    for text, moved_at in inputs.facts:
+        stream_facts = said_in(text)
         position = max(position, moved_at)
-        if said.rating and (rating is None or rating.precedence() < said.rating.precedence()):
-            rating = said.rating
-        conduct, matters = said.conduct or conduct, said.matters or matters
-        if said.adopted is not None:
-            season = said
-        if said.grade:
-            graded = said
-    rated = rating or conduct.replacement
+        if stream_facts.rating and (
+            rating is None or rating.precedence() < stream_facts.rating.precedence()
+        ):
+            rating = stream_facts.rating
+        conduct, matters = stream_facts.conduct or conduct, stream_facts.matters or matters
+        if stream_facts.adopted is not None:
+            season = stream_facts
+        if stream_facts.grade:
+            grade_facts = stream_facts
+    assessment = rating or conduct.replacement
     facts = Facts(
         requested="CITY_MERIT",
-        points=known.points,
-        party_rating=rated.level if rated else None,
+        points=inputs.points,
+        party_rating=assessment.level if assessment else None,
         shortcomings=conduct.shortcomings,
         inspections=conduct.inspections,
         disciplines=conduct.disciplines,
         prosecutions=conduct.prosecutions,
-        points_provisional=known.layer != "COUNCIL" or known.stage in _OPEN or known.lacking > 0,
-        points_positions=(known.at,) if known.at else (),
-        party_positions=rated.positions if rated else (),
+        points_provisional=inputs.layer != "COUNCIL" or inputs.stage in _OPEN or inputs.lacking > 0,
+        points_positions=(inputs.at,) if inputs.at else (),
+        party_positions=assessment.positions if assessment else (),
         rated_by=rating.rated_by if rating else None,
         matters=matters,
-        scale=known.scale,
-        zero=known.zero,
-        no_self_score=bool(known.at)
-        and (known.layer is None or (known.scale is not None and known.own is None)),
+        scale=inputs.scale,
+        zero=inputs.zero,
+        no_self_score=bool(inputs.at)
+        and (inputs.layer is None or (inputs.scale is not None and inputs.own is None)),
         confirmed=conduct.confirmed,
         must_confirm=True,
-        grade=graded.grade,
-        grade_positions=graded.graded_at,
+        grade=grade_facts.grade,
+        grade_positions=grade_facts.graded_at,
     )
-    adopted = season.adopted or ()
-    begun = adopted if on is None else [a for a in adopted if a.since <= on]
-    last = max(len(begun), min(1, len(adopted)))
-    now, previous = (adopted[i] if i >= 0 else None for i in (last - 1, last - 2))
+    regulations = season.adopted or ()
+    in_effect = regulations if on is None else [a for a in regulations if a.since <= on]
+    last = max(len(in_effect), min(1, len(regulations)))
+    now, previous = (regulations[i] if i >= 0 else None for i in (last - 1, last - 2))
     return UnitCase(
         facts,
-        known.layer,
+        inputs.layer,
         now.regulation if now else DEFAULT,
         position,
         now.since if now else None,
         previous,
         _day_of_season(season.days, on),
-        known.lacking,
+        inputs.lacking,
     )
 
 
@@ -415,26 +458,29 @@ def _day_of_season(days: tuple[date, date] | None, on: date | None) -> date | No
 
 
 def verdicts(
-    unit_case: UnitCase, under: Regulation | None = None
+    unit_case: UnitCase, regulation_used: Regulation | None = None
 ) -> Iterator[tuple[str, CaseVerdict]]:
     """Return the unit's eligibility verdict for each award that can be requested.
 
-    `under` may be omitted only if the case's regulation is a built-in one.
+    `regulation_used` may be omitted only if the case's regulation is a built-in one.
     """
-    rules = under or regulation(unit_case.regulation)
+    rules = regulation_used or regulation(unit_case.regulation)
     return assess_each(unit_case.facts, rules, rules.requestable)
 
 
 def verdict_for(
-    unit_case: UnitCase, level: str, nominated: str | None, under: Regulation | None = None
+    unit_case: UnitCase,
+    level: str,
+    nominated_for: str | None,
+    regulation_used: Regulation | None = None,
 ) -> tuple[str, CaseVerdict]:
     """Return the award to assess and its eligibility verdict, for a command on the award `level`.
 
-    The assessed award can be higher than `level`. `nominated` is the award that the unit was
+    The assessed award can be higher than `level`. `nominated_for` is the award that the unit was
     nominated for before any downgrade; a unit is downgraded only once, from there (B.III.1.2-3).
     """
     return assess_level(
-        unit_case.facts, under or regulation(unit_case.regulation), level, nominated
+        unit_case.facts, regulation_used or regulation(unit_case.regulation), level, nominated_for
     )
 
 
@@ -465,16 +511,16 @@ def known_in_memory(
 
     Returns None if the histories hold nothing about the unit.
     """
-    own = {
+    relevant = {
         stream: history
         for stream, history in histories.items()
         if not PartyRating.owns(stream) or any(unit in r.facts.concerns() for r in history)
     }
     card = Scorecard.stream_id(season, unit)
-    facts = facts_by_unit(own, season)
+    facts = facts_by_unit(relevant, season)
     row = in_memory(CardDraft, card, histories.get(card, ()))[SCORE.name].get((season, unit))
-    known = known_of(row, [*facts[SEASON_ITSELF], *facts[unit]])
-    return known if known.at or any(text != NOTHING_SAID for text, _ in facts[unit]) else None
+    inputs = known_of(row, [*facts[SEASON_ITSELF], *facts[unit]])
+    return inputs if inputs.at or any(text != NOTHING_SAID for text, _ in facts[unit]) else None
 
 
 def facts_by_unit(
@@ -487,9 +533,11 @@ def facts_by_unit(
     facts = defaultdict(list)
     for stream, history in histories.items():
         if history and (draft := DRAFTS.get(kind_of(stream))):
-            for (of, unit, _), (text, at) in in_memory(draft, stream, history)[FACT.name].items():
-                if of == season:
-                    facts[unit].append((text, at))
+            for (row_season, unit, _), (text, position) in in_memory(draft, stream, history)[
+                FACT.name
+            ].items():
+                if row_season == season:
+                    facts[unit].append((text, position))
     return facts
 
 
@@ -547,41 +595,75 @@ _MANY = _NOW.format(
 
 
 def known_now(
-    connection: Connection[Any], season: str, units: Sequence[str], among: Stood = NOW
+    connection: Connection[Any], season: str, units: Sequence[str], snapshot: Stood = NOW
 ) -> Now:
     """Load the units' eligibility data from the read models, omitting units that have none.
 
     A single SQL statement reads the facts and the journal's head, so that they are consistent. Pass
-    `among` to read the tables as they were at an earlier point in time.
+    `snapshot` to read the tables as they were at an earlier point in time.
     """
-    query, asked = (_ONE, units[0]) if len(units) == 1 else (_MANY, list(units))
+    query, unit_param = (_ONE, units[0]) if len(units) == 1 else (_MANY, list(units))
     cursor = connection.cursor(binary=True)
-    given = {"season": season, "asked": asked, **among.params}
-    cursor.execute(among.over(query), given, prepare=True)
+    params = {"season": season, "asked": unit_param, **snapshot.params}
+    cursor.execute(snapshot.over(query), params, prepare=True)
     rows = cursor.fetchall()
     cards: dict[str, tuple[Any, ...]] = {}
     facts: dict[str, list[tuple[str, int]]] = {}
     marks: dict[str, list[tuple[str, str]]] = {}
-    said: set[str] = set()
+    units_with_data: set[str] = set()
     for row in rows:
-        unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage, lacking = row[5:]
+        (
+            unit,
+            figure,
+            layer,
+            rests_on,
+            changed_at,
+            contents,
+            scale,
+            zero,
+            self_total,
+            stage,
+            lacking,
+        ) = row[5:]
         if contents and layer:  # A `ground_mark` row has its source stream in `layer`.
             marks.setdefault(unit, []).append((layer, contents))
             continue
         if contents is not None:
-            facts.setdefault(unit, []).append((contents, moved))
+            facts.setdefault(unit, []).append((contents, changed_at))
         elif unit is not None:
-            cards[unit] = (figure, layer, rests_on, moved, scale, zero, own, stage, lacking)
-        if rests_on or contents not in {None, NOTHING_SAID}:
-            said.add(unit)
-    of_season = facts.pop(SEASON_ITSELF, [])
-    known: dict[str, KnownFacts] = {}
-    for unit in dict.fromkeys([*cards, *facts]):
-        if unit in said:
-            points, layer, at, moved, scale, zero, own, stage, lacking = cards.get(unit, _NO_CARD)
-            about = [*facts.get(unit, []), *of_season]
-            marked = [*marks.get(unit, ()), *marks.get(EVERY, ())]
-            known[unit] = KnownFacts(
-                points, layer, at, moved, about, scale, zero, own, marked, stage, lacking
+            cards[unit] = (
+                figure,
+                layer,
+                rests_on,
+                changed_at,
+                scale,
+                zero,
+                self_total,
+                stage,
+                lacking,
             )
-    return Now(known, *rows[0][:5])
+        if rests_on or contents not in {None, NOTHING_SAID}:
+            units_with_data.add(unit)
+    of_season = facts.pop(SEASON_ITSELF, [])
+    inputs_by_unit: dict[str, KnownFacts] = {}
+    for unit in dict.fromkeys([*cards, *facts]):
+        if unit in units_with_data:
+            points, layer, card_position, changed_at, scale, zero, self_total, stage, lacking = (
+                cards.get(unit, _NO_CARD)
+            )
+            unit_facts = [*facts.get(unit, []), *of_season]
+            unit_marks = [*marks.get(unit, ()), *marks.get(EVERY, ())]
+            inputs_by_unit[unit] = KnownFacts(
+                points,
+                layer,
+                card_position,
+                changed_at,
+                unit_facts,
+                scale,
+                zero,
+                self_total,
+                unit_marks,
+                stage,
+                lacking,
+            )
+    return Now(inputs_by_unit, *rows[0][:5])

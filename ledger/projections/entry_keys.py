@@ -52,9 +52,9 @@ def entry_keys(events: Iterable[AnyRecorded]) -> EntryKey:
     return lambda event: (*event.act, rows[event.position]) if event.position in rows else event.act
 
 
-def entered_with(event: AnyRecorded, among: Iterable[AnyRecorded]) -> list[AnyRecorded]:
+def entered_with(event: AnyRecorded, events: Iterable[AnyRecorded]) -> list[AnyRecorded]:
     """Return those of some events that belong to the same entry as `event`."""
-    transaction = [other for other in among if other.act == event.act]
+    transaction = [other for other in events if other.act == event.act]
     entry_of = entry_keys([*transaction, event])
     return [other for other in transaction if entry_of(other) == entry_of(event)]
 

@@ -79,8 +79,8 @@ class EventDraft(RowBuilder):
         """Extract the season and the cluster from the stream id, if it names them."""
         super().__init__(stream)
         kind = self.path[0]
-        seasoned = len(self.path) >= _SEASONED or kind in _OF_A_SEASON
-        self.season = self.path[1] if seasoned else ""
+        has_season = len(self.path) >= _SEASONED or kind in _OF_A_SEASON
+        self.season = self.path[1] if has_season else ""
         self.cluster = self.path[_CLUSTER_AT[kind]] if kind in _CLUSTER_AT else None
 
     def fold(self, recorded: AnyRecorded) -> None:
@@ -93,31 +93,31 @@ class EventDraft(RowBuilder):
         for recorded in events:
             envelope = vars(recorded)  # the attributes of a model are slow to read
             facts, position = envelope["facts"], envelope["position"]
-            fields, by = vars(facts), vars(envelope["by"])
-            lost = gained = None
+            fields, actor = vars(facts), vars(envelope["by"])
+            loss = gain = None
             if lines := lines_set(facts):
                 criteria = " ".join(map(_criterion_of, lines))
-                lost, gained = _lost_and_gained(lines)
+                loss, gain = _lost_and_gained(lines)
             else:
                 criteria = fields.get("criterion")
             papers, words = cited(facts, envelope["source"])
             corrects = envelope["corrects"]
-            entered = recorded.first_recorded_at if corrects else envelope["recorded_at"]
+            entered_at = recorded.first_recorded_at if corrects else envelope["recorded_at"]
             rows[(position,)] = [
                 season,
                 cluster or fields.get("cluster"),
                 stream,
                 envelope["topic"],
                 envelope["on"],
-                (entered + _AHEAD).date(),
-                by["person"],
-                by["body"],
-                by["role"]._value_,
+                (entered_at + _AHEAD).date(),
+                actor["person"],
+                actor["body"],
+                actor["role"]._value_,
                 criteria and f" {criteria} ",
                 papers,
                 words,
-                lost,
-                gained,
+                loss,
+                gain,
                 facts.position if type(facts) is EnteredInError else None,
                 envelope["on_behalf_of"],
                 envelope["represented"] and envelope["represented"]._value_,
@@ -131,15 +131,15 @@ def _lost_and_gained(lines: Iterable[LineMovement]) -> tuple[Decimal | None, Dec
 
     Scoring a criterion for the first time does not count as a change.
     """
-    lost = gained = _NOTHING
+    loss = gain = _NOTHING
     for _, _, before, after, _ in lines:
         if before is None or after == before:
             continue
         if after < before:
-            lost += before - after
+            loss += before - after
         else:
-            gained += after - before
-    return (lost, gained) if lost or gained else (None, None)
+            gain += after - before
+    return (loss, gain) if loss or gain else (None, None)
 
 
 LISTED_KINDS = sorted(STREAMS.keys() - {"log"})

@@ -44,8 +44,8 @@ EVERYTHING = StreamSpan("", "\U0010ffff")
 """The span that covers every stream id."""
 
 
-def divided(connection: Connection[TupleRow], upto: int, many: int) -> tuple[StreamSpan, ...]:
-    """Partition all stream ids into at most `many` ranges with similar numbers of events.
+def divided(connection: Connection[TupleRow], upto: int, max_spans: int) -> tuple[StreamSpan, ...]:
+    """Partition all stream ids into at most `max_spans` ranges with similar numbers of events.
 
     The boundaries come from a sample of the events up to position `upto`.
     """
@@ -53,7 +53,7 @@ def divided(connection: Connection[TupleRow], upto: int, many: int) -> tuple[Str
         "select originator_id from ledger.events where notification_id = any(%s) order by 1",
         (list(_sample(upto)),),
     ).fetchall()
-    inner = [rows[len(rows) * n // many][0] for n in range(1, many)] if rows else []
+    inner = [rows[len(rows) * n // max_spans][0] for n in range(1, max_spans)] if rows else []
     bounds = [EVERYTHING.after, *inner, EVERYTHING.last]
     return tuple(StreamSpan(after, last) for after, last in pairwise(bounds) if after != last)
 
@@ -94,8 +94,8 @@ class Spans:
 
     def __iter__(self) -> Iterator[StreamSpan]:
         """Claim and yield stream ranges until the shared queue is empty."""
-        while self._made_by in {os.getpid(), os.getppid()} and (taken := os.read(self._waiting, 1)):
-            yield self._spans[taken[0]]
+        while self._made_by in {os.getpid(), os.getppid()} and (byte := os.read(self._waiting, 1)):
+            yield self._spans[byte[0]]
 
     def __enter__(self) -> Self:
         """Return the queue itself."""
@@ -167,7 +167,7 @@ def streams_of(
     kinds: Sequence[str],
     upto: int,
     span: StreamSpan,
-    read: ReadHistories | None = None,
+    read_histories: ReadHistories | None = None,
 ) -> Histories:
     """Yield (stream id, events up to position `upto`) for each stream of these kinds in `span`.
 
@@ -183,7 +183,7 @@ def streams_of(
             (*span, upto, list(kinds)),
         )
         rows = chain.from_iterable(iter(partial(cursor.fetchmany, FETCH), []))
-        yield from (read or CheckedReads().histories)(connection, rows)
+        yield from (read_histories or CheckedReads().histories)(connection, rows)
 
 
 def fold_spans(
@@ -192,32 +192,32 @@ def fold_spans(
     projections: Sequence[Projection],
     upto: int,
     spans: Iterable[StreamSpan],
-    done: Callable[[int], None],
-    read: ReadHistories | None = None,
+    on_progress: Callable[[int], None],
+    read_histories: ReadHistories | None = None,
 ) -> None:
     """Run the projections over the streams in `spans`, and write the rows through `copies`.
 
-    Events after position `upto` are ignored. `done` reports progress: it receives the number of
-    events folded since its last call.
+    Events after position `upto` are ignored. `on_progress` receives the number of events folded
+    since its last call.
     """
     drafts: dict[str, list[type[RowBuilder]]] = defaultdict(list)
     for projection in projections:
         for kind, draft in projection.drafts.items():
             drafts[kind].append(draft)
-    folded = 0
+    unreported_count = 0
     with _collector_off():
         for span in spans:
-            for stream, history in streams_of(reading, list(drafts), upto, span, read):
+            for stream, history in streams_of(reading, list(drafts), upto, span, read_histories):
                 for kind_of_draft in drafts[kind_of(stream)]:
                     rows = in_memory(kind_of_draft, stream, history)
                     for table in kind_of_draft.tables:
                         copies.add(table, rows[table.name])
-                folded += len(history)
-                if folded >= FETCH:
-                    done(folded)
-                    folded = 0
+                unreported_count += len(history)
+                if unreported_count >= FETCH:
+                    on_progress(unreported_count)
+                    unreported_count = 0
     copies.close()
-    done(folded)
+    on_progress(unreported_count)
 
 
 def fold_into_shadows(
@@ -225,8 +225,8 @@ def fold_into_shadows(
     projections: Sequence[Projection],
     upto: int,
     spans: Iterable[StreamSpan],
-    done: Callable[[int], None],
-    read: ReadHistories | None = None,
+    on_progress: Callable[[int], None],
+    read_histories: ReadHistories | None = None,
 ) -> None:
     """Project the streams in `spans` into a rebuild's shadow tables, using two new connections."""
     with (
@@ -237,16 +237,16 @@ def fold_into_shadows(
         writing.execute("set synchronous_commit = off")
         tables = [t for p in projections for t in p.tables]
         copies = Copies(writing, tables, SHADOW)
-        fold_spans(reading, copies, projections, upto, spans, done, read)
+        fold_spans(reading, copies, projections, upto, spans, on_progress, read_histories)
 
 
 @contextmanager
 def _collector_off() -> Iterator[None]:
     """Pause the garbage collector: a fold makes millions of values without reference cycles."""
-    on = gc.isenabled()
+    was_enabled = gc.isenabled()
     gc.disable()
     try:
         yield
     finally:
-        if on:
+        if was_enabled:
             gc.enable()

@@ -44,8 +44,8 @@ class HistoryDraft(RowBuilder):
     def __init__(self, stream: str) -> None:
         """Extract the season and the owning unit from the stream id, if it names them."""
         super().__init__(stream)
-        seasoned = len(self.path) >= _SEASONED or self.path[0] in _OF_A_SEASON
-        self.season = self.path[1] if seasoned else ""
+        has_season = len(self.path) >= _SEASONED or self.path[0] in _OF_A_SEASON
+        self.season = self.path[1] if has_season else ""
         owner = _OWNERS.get(self.path[0])
         self.owner = () if owner is None else (self.path[owner],)
 
@@ -77,8 +77,8 @@ def units_of(recorded: AnyRecorded) -> tuple[str, ...]:
     """Return the units whose histories include this event, without duplicates."""
     path = recorded.stream.split("/")
     owner = _OWNERS.get(path[0])
-    own = () if owner is None else (path[owner],)
-    return tuple(dict.fromkeys((*own, *recorded.facts.concerns())))
+    owners = () if owner is None else (path[owner],)
+    return tuple(dict.fromkeys((*owners, *recorded.facts.concerns())))
 
 
 _OF_A_SEASON = frozenset({"season", "guidance", "paper"})

@@ -28,9 +28,9 @@ from ledger.kernel.values import DocumentRef, printed_day
 def stated_day(recorded: AnyRecorded) -> date | None:
     """Return the effective date that an event's author entered, or None if it was defaulted."""
     facts = recorded.facts
-    own: date | None = getattr(facts, facts.happened) if facts.happened else None
-    if own and own != recorded.on:
-        return own
+    payload_day: date | None = getattr(facts, facts.happened) if facts.happened else None
+    if payload_day and payload_day != recorded.on:
+        return payload_day
     return recorded.on if recorded.dated else None
 
 
@@ -76,7 +76,7 @@ class Inversion:
     def days(self) -> tuple[date, date]:
         """The conflicting dates: that of `older`, and that of the last event in `later`."""
         pairs = ((day(self.older), day(self.later[-1])) for day in (stated_day, day_on_paper))
-        return next((one, other) for one, other in pairs if one and other and one < other)
+        return next((day_a, day_b) for day_a, day_b in pairs if day_a and day_b and day_a < day_b)
 
 
 class _Setting(NamedTuple):
@@ -95,52 +95,65 @@ def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
     days = [day for r in valid if r.facts.sets for day in sorted(days_of(r))]
     if days == sorted(days):
         return []
-    found = list[Inversion]()
+    conflicts = list[Inversion]()
     settings = defaultdict[Thing, list[_Setting]](list)
     for recorded in _not_withdrawn(valid):
-        for how in recorded.facts.sets:
-            stated = stated_day(recorded)
-            for thing, value in how.values(recorded.facts):
-                on_paper = day_on_paper(recorded) if how.by_paper else stated
-                new, earlier = _Setting(recorded, how, value, stated, on_paper), settings[thing]
-                later, is_stated = _overruled(new, earlier)
+        for rule in recorded.facts.sets:
+            entered_day = stated_day(recorded)
+            for thing, value in rule.values(recorded.facts):
+                on_paper = day_on_paper(recorded) if rule.by_paper else entered_day
+                new, earlier = (
+                    _Setting(recorded, rule, value, entered_day, on_paper),
+                    settings[thing],
+                )
+                later, is_stated = _overridden_events(new, earlier)
                 if later and value != earlier[-1].value:
-                    is_impossible = is_stated and not how.is_line
-                    found.append(Inversion(recorded, later, thing, how.is_line, is_impossible))
+                    is_impossible = is_stated and not rule.is_line
+                    conflicts.append(Inversion(recorded, later, thing, rule.is_line, is_impossible))
                 # An event that confirms a criterion's points may cite the older document again.
-                elif not how.adds and (not later or (how.is_line and not is_stated)):
-                    for inversion in (one for one in found if one.thing == thing):
+                elif not rule.adds and (not later or (rule.is_line and not is_stated)):
+                    for inversion in (
+                        conflict for conflict in conflicts if conflict.thing == thing
+                    ):
                         inversion.ended_by = inversion.ended_by or recorded
                 earlier.append(new)
-    return found
+    return conflicts
 
 
-def _overruled(new: _Setting, earlier: Sequence[_Setting]) -> tuple[list[AnyRecorded], bool]:
+def _overridden_events(
+    new: _Setting, earlier: Sequence[_Setting]
+) -> tuple[list[AnyRecorded], bool]:
     """Return the already recorded events that `new` overrides although they are dated after it.
 
     The list is empty if the latest of them set the same value. The flag is True if the conflict is
     between author-entered dates, and False if it is between document dates.
     """
-    facts = [one.event.facts for one in earlier]
+    facts = [setting.event.facts for setting in earlier]
     rivals = [
-        one
-        for one, replaced in zip(earlier, (None, *facts), strict=False)
-        if not (new.how.adds and one.how.adds)
-        if not new.event.facts.prevails_over(one.event.facts, replaced)
+        rival
+        for rival, previous in zip(earlier, (None, *facts), strict=False)
+        if not (new.how.adds and rival.how.adds)
+        if not new.event.facts.prevails_over(rival.event.facts, previous)
     ]
-    for by in ("stated", "on_paper"):
-        day = getattr(new, by) or date.max
+    for date_field in ("stated", "on_paper"):
+        day = getattr(new, date_field) or date.max
         later = sorted(
-            (its, n) for n, one in enumerate(rivals) if (its := getattr(one, by) or day) > day
+            (rival_day, index)
+            for index, rival in enumerate(rivals)
+            if (rival_day := getattr(rival, date_field) or day) > day
         )
         if later and rivals[later[-1][1]].value != new.value:
-            return [rivals[n].event for _, n in later], by == "stated"
+            return [rivals[index].event for _, index in later], date_field == "stated"
     return [], False
 
 
 def _not_withdrawn(valid: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+    """Return the events whose setting no other event has cancelled (see `Sets.until`)."""
     ends = {
-        r.position: (how.until, *r.subject[2:]) for r in valid for how in r.facts.sets if how.until
+        event.position: (rule.until, *event.subject[2:])
+        for event in valid
+        for rule in event.facts.sets
+        if rule.until
     }
     recorded = [r.subject[1:] for r in valid] if ends else []
     return [r for r in valid if ends.get(r.position) not in recorded]

@@ -53,13 +53,13 @@ def still_open(valid: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
     An inspection counts if it defers an award and has no approved exception. A matter counts until
     it is decided whether there was a violation.
     """
-    for r in valid:
-        if type(r.facts) is InspectionOpened:
-            inspection = Conduct.folded(r.stream, valid).inspections[r.facts.code]
-            yield from [r] if inspection.may_be_excepted else ()
-        elif type(r.facts) is MatterOpened:
-            matter = Matters.folded(r.stream, valid).matters[r.facts.code]
-            yield from [r] if matter.violation is None else ()
+    for event in valid:
+        if type(event.facts) is InspectionOpened:
+            inspection = Conduct.folded(event.stream, valid).inspections[event.facts.code]
+            yield from [event] if inspection.may_be_excepted else ()
+        elif type(event.facts) is MatterOpened:
+            matter = Matters.folded(event.stream, valid).matters[event.facts.code]
+            yield from [event] if matter.violation is None else ()
 
 
 class _Marks(RowBuilder):
@@ -83,10 +83,10 @@ class _Marks(RowBuilder):
             self._inverted = [u for pair in pairs for r in pair for u in units_of(r) or [EVERY]]
         if days:
             self._last_day = max(self._last_day, *days)
-        marked, rows = self.marked(), self.rows[MARK.name]
+        marks, rows = self.marked(), self.rows[MARK.name]
         for row in rows.values():
             row[:] = (None, recorded.position) if row[0] else row
-        for key, periods in marked.items():
+        for key, periods in marks.items():
             rows[*key, self.stream] = [json.encode(periods).decode(), recorded.position]
 
     def succeed(self, before: RowBuilder, position: int) -> None:
@@ -106,15 +106,15 @@ class _CaseMarks(_Marks):
 
 class _RatingMarks(_Marks):
     def marked(self) -> _Marked:
-        dropped = PartyRating.folded(self.stream, self.past).dropped
-        return super().marked() | {(unit, self.path[1]): () for unit in dropped}
+        dropped_units = PartyRating.folded(self.stream, self.past).dropped
+        return super().marked() | {(unit, self.path[1]): () for unit in dropped_units}
 
 
 class _CoverageMarks(_Marks):
     def marked(self) -> _Marked:
         periods = defaultdict(list)
-        for one in PartyOrganisation.folded(self.stream, self.past).coverages:
-            periods[one.what, EVERY].append((one.from_day, one.to_day or date.max))
+        for coverage in PartyOrganisation.folded(self.stream, self.past).coverages:
+            periods[coverage.what, EVERY].append((coverage.from_day, coverage.to_day or date.max))
         return {**periods}
 
 

@@ -24,17 +24,17 @@ class IndexedDocument(NamedTuple):
 
 def papers_of(facts: Event, source: DocumentRef | None = None) -> dict[str, IndexedDocument]:
     """Return the documents that an event cites, and its `source`, indexed and keyed by code."""
-    found: dict[str, IndexedDocument] = {}
-    for paper in map(_paper, every_paper(facts, source)):
-        found.setdefault(paper.code, paper)
-    return found
+    by_code: dict[str, IndexedDocument] = {}
+    for paper in map(_index_document, every_paper(facts, source)):
+        by_code.setdefault(paper.code, paper)
+    return by_code
 
 
 def every_paper(facts: Event, source: DocumentRef | None = None) -> list[DocumentRef]:
     """Return every document reference in an event, then `source`, without removing duplicates."""
-    found: list[DocumentRef] = []
-    _add_papers((facts, source), found)
-    return found
+    references: list[DocumentRef] = []
+    _add_papers((facts, source), references)
+    return references
 
 
 def cited(facts: Event, source: DocumentRef | None = None) -> tuple[str | None, str | None]:
@@ -44,16 +44,16 @@ def cited(facts: Event, source: DocumentRef | None = None) -> tuple[str | None, 
     documents.
     """
     fields = facts.__dict__
-    named: list[object] = [source] if source else []
+    values: list[object] = [source] if source else []
     for name in _with_papers(type(facts)):
         if value := fields[name]:
-            named += value if type(value) is tuple else (value,)
-    if not named:
+            values += value if type(value) is tuple else (value,)
+    if not values:
         return None, None
-    if len(named) == 1 and type(only := named[0]) is DocumentRef:  # the most frequent case
-        _, _, folded, words = _paper(only)
-        return folded, words
-    papers = [*map(_paper, every_paper(facts, source))]
+    if len(values) == 1 and type(only := values[0]) is DocumentRef:  # the most frequent case
+        _, _, titles, words = _index_document(only)
+        return titles, words
+    papers = [*map(_index_document, every_paper(facts, source))]
     if not papers:
         return None, None
     if len(papers) == 1:
@@ -61,23 +61,23 @@ def cited(facts: Event, source: DocumentRef | None = None) -> tuple[str | None, 
     texts: dict[str, str] = {}
     for paper in papers:
         texts.setdefault(paper.code, paper.folded)
-    found = {word for words in {paper.words for paper in papers} for word in words.split(" ")}
-    folded = "\n".join(texts.values())
-    return folded, " ".join(sorted(found, key=str.encode))
+    all_words = {word for words in {paper.words for paper in papers} for word in words.split(" ")}
+    titles = "\n".join(texts.values())
+    return titles, " ".join(sorted(all_words, key=str.encode))
 
 
 _PAPERS: dict[tuple[object, ...], IndexedDocument] = {}
 """A cache of indexed documents, keyed by field values. Many events cite the same documents."""
-_MOST = 4_096
+_CACHE_SIZE = 4_096
 
 
-def _paper(document: DocumentRef) -> IndexedDocument:
+def _index_document(document: DocumentRef) -> IndexedDocument:
     fields = tuple(document.__dict__.values())
-    if (known := _PAPERS.get(fields)) is not None:
-        return known
-    besides = (document.number, document.symbol, document.issuer, document.subject)
-    text = " ".join([document.printed, *(one or "" for one in besides)])
-    if len(_PAPERS) >= _MOST:
+    if (cache_entry := _PAPERS.get(fields)) is not None:
+        return cache_entry
+    details = (document.number, document.symbol, document.issuer, document.subject)
+    text = " ".join([document.printed, *(part or "" for part in details)])
+    if len(_PAPERS) >= _CACHE_SIZE:
         _PAPERS.clear()
     code = paper_code(document)
     words = vector(text, *(f"#{mark}" for mark in (code, document.file) if mark))
@@ -85,15 +85,15 @@ def _paper(document: DocumentRef) -> IndexedDocument:
     return paper
 
 
-def _add_papers(value: object, found: list[DocumentRef]) -> None:
-    for one in value if type(value) is tuple else (value,):
-        if type(one) is DocumentRef:
-            found.append(one)
-        elif type(one) is tuple:
-            _add_papers(one, found)
-        elif isinstance(one, BaseModel):
-            for name in _with_papers(type(one)):
-                _add_papers(getattr(one, name), found)
+def _add_papers(value: object, references: list[DocumentRef]) -> None:
+    for element in value if type(value) is tuple else (value,):
+        if type(element) is DocumentRef:
+            references.append(element)
+        elif type(element) is tuple:
+            _add_papers(element, references)
+        elif isinstance(element, BaseModel):
+            for name in _with_papers(type(element)):
+                _add_papers(getattr(element, name), references)
 
 
 @cache

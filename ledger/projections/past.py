@@ -98,15 +98,17 @@ def stood(
     ]
     rows: dict[str, list[Sequence[Any]]] = {name: [] for name in shapes}
     kinds = {kind for kind, _ in drafts}
-    for stream, known in _moved(connection, checked_reads or CheckedReads(), kinds, params):
-        history = known if kind_of(stream) in DIRECTORY.drafts else [*filter(keeps, known)]
+    for stream, events in _changed_streams(
+        connection, checked_reads or CheckedReads(), kinds, params
+    ):
+        history = events if kind_of(stream) in DIRECTORY.drafts else [*filter(keeps, events)]
         for kind, draft in drafts:
             if kind == kind_of(stream):
-                for name, found in in_memory(draft, stream, history).items():
+                for name, table_rows in in_memory(draft, stream, history).items():
                     if valid_on and name == SEASON.name:
-                        _end_on(valid_on, Season.folded(stream, history), found)
+                        _end_on(valid_on, Season.folded(stream, history), table_rows)
                     if name in rows:
-                        rows[name] += [(*key, *row) for key, row in found.items()]
+                        rows[name] += [(*key, *row) for key, row in table_rows.items()]
     clauses = [f"moved as ({_MOVED})"]
     for name, table in shapes.items():
         clause, values = _clause(table, rows[name])
@@ -120,13 +122,13 @@ def _end_on(day: date, season: Season, rows: Rows) -> None:
 
     A `day` outside the season is clamped to the season's first or last day.
     """
-    adopted = season.regulation(last := season.within(day))
+    adoption = season.regulation(last := season.within(day))
     for row in rows.values() if season.ends_on else ():
-        then = {"ends_on": last, "regulation": adopted.regulation if adopted else None}
-        row[:] = (SEASON.by_name(row) | then).values()
+        changes = {"ends_on": last, "regulation": adoption.regulation if adoption else None}
+        row[:] = (SEASON.by_name(row) | changes).values()
 
 
-def _moved(
+def _changed_streams(
     connection: Connection[Any],
     checked_reads: CheckedReads,
     kinds: Collection[str],
@@ -157,7 +159,7 @@ def _clause(table: Table, rows: Sequence[Sequence[Any]]) -> tuple[str, dict[str,
 
     It combines the live rows of unchanged streams with `rows`, which were folded in memory.
     """
-    held = (
+    query = (
         f"select * from {SCHEMA}.{table.name}"  # noqa: S608 — our own text
         f" where not exists (select from moved where originator_id = {_STREAM_OF[table.name]})"
     )
@@ -165,5 +167,5 @@ def _clause(table: Table, rows: Sequence[Sequence[Any]]) -> tuple[str, dict[str,
     if rows:
         values = {f"{table.name}_{n}": column for n, column in enumerate(columns(rows))}
         arrays = (f"%({v})b::{kind}[]" for v, (_, kind) in zip(values, table.columns, strict=True))
-        held += f" union all select * from unnest({', '.join(arrays)})"  # noqa: S608
-    return f"{table.name} as ({held})", values
+        query += f" union all select * from unnest({', '.join(arrays)})"  # noqa: S608
+    return f"{table.name} as ({query})", values

@@ -85,11 +85,11 @@ class RowBuilder:
         the error declaration. Unchanged rows keep the position that they had in `before`.
         """
         for name, rows in self.rows.items():
-            known = before.rows[name]
+            old_rows = before.rows[name]
             for key, row in rows.items():
-                was = known.get(key)
-                same = was is not None and was[:-1] == row[:-1]
-                row[-1] = was[-1] if same and was is not None else position
+                old_row = old_rows.get(key)
+                is_same = old_row is not None and old_row[:-1] == row[:-1]
+                row[-1] = old_row[-1] if is_same and old_row is not None else position
 
     def finish(self) -> None:
         """Compute the columns that depend on others; called before the rows are read."""
@@ -122,16 +122,20 @@ def carry_on(
     if draft.append_only:
         draft.fold_all(new)
         return draft
-    for n, recorded in enumerate(new, start=1):
+    for count, recorded in enumerate(new, start=1):
         if type(recorded.facts) is not EnteredInError:
             draft.fold(recorded)
             continue
-        if n < len(new) and type(new[n].facts) is EnteredInError and new[n].act == recorded.act:
+        if (
+            count < len(new)
+            and type(new[count].facts) is EnteredInError
+            and new[count].act == recorded.act
+        ):
             continue
         draft.finish()
         fresh = type(draft)(draft.stream)
-        for counted in standing([*so_far, *new[:n]]):
-            fresh.fold(counted)
+        for event in standing([*so_far, *new[:count]]):
+            fresh.fold(event)
         fresh.finish()
         fresh.succeed(draft, recorded.position)
         draft = fresh

@@ -95,8 +95,8 @@ class Rebuild:
                 damages = damaged_events(self.checked, owner)
             if not (damages := [*filter(self._stops, damages)]):
                 raise
-            failed = both("chưa dựng lại được bảng đọc, vì ", "The read models were not rebuilt.")
-            raise Damaged(extended(in_one_message(damages), before=failed)) from None
+            preamble = both("chưa dựng lại được bảng đọc, vì ", "The read models were not rebuilt.")
+            raise Damaged(extended(in_one_message(damages), before=preamble)) from None
 
     def _stops(self, damage: Damaged) -> bool:
         return not (self.without_damaged or damage.subject in self.checked.verdicts.read().losses)
@@ -128,27 +128,29 @@ class Rebuild:
 
     def _fold(self, owner: Connection[TupleRow], upto: int, report: Report) -> None:
         kinds = sorted({kind for p in self.projections for kind in p.drafts})
-        of = estimated(owner, upto, kinds)
-        counted = 0
-        helpers = self.workers - 1 if of > WORTH_HELP else 0
-        many = self.workers * SPANS_EACH if helpers else 1
-        with Spans(divided(owner, upto, many)) as spans, ExitStack() as stack:
+        estimate = estimated(owner, upto, kinds)
+        own_count = 0
+        helpers = self.workers - 1 if estimate > WORTH_HELP else 0
+        span_count = self.workers * SPANS_EACH if helpers else 1
+        with Spans(divided(owner, upto, span_count)) as spans, ExitStack() as stack:
 
-            def work(done: Callable[[int], None]) -> None:
-                read = partial(self.checked.histories, on_damage=self._on_damage)
-                fold_into_shadows(self.conninfo, self.projections, upto, spans, done, read)
+            def work(on_progress: Callable[[int], None]) -> None:
+                read_histories = partial(self.checked.histories, on_damage=self._on_damage)
+                fold_into_shadows(
+                    self.conninfo, self.projections, upto, spans, on_progress, read_histories
+                )
 
             others = [stack.enter_context(helper(work)) for _ in range(helpers)]
 
-            def done(events: int) -> None:
-                nonlocal counted
-                counted += events
-                seen = counted + sum(other.folded for other in others)
-                report(seen, max(of, seen))
+            def report_progress(events: int) -> None:
+                nonlocal own_count
+                own_count += events
+                progress = own_count + sum(other.folded for other in others)
+                report(progress, max(estimate, progress))
 
-            work(done)
-        folded = counted + sum(other.folded for other in others)
-        report(folded, folded)
+            work(report_progress)
+        total = own_count + sum(other.folded for other in others)
+        report(total, total)
 
     def _index(self, waiting: Iterator[Table]) -> None:
         """Create keys, indexes and statistics for each shadow table from the shared iterator."""
@@ -238,11 +240,11 @@ class Helper:
 
     def _run(self, work: Callable[[Callable[[int], None]], None]) -> None:
         try:
-            work(self._done)
+            work(self._add_progress)
         except Damaged:
             sys.exit(1)  # without a traceback: the first process reports the damage
 
-    def _done(self, events: int) -> None:
+    def _add_progress(self, events: int) -> None:
         self._folded.value += events
 
 
@@ -252,12 +254,12 @@ def helper(work: Callable[[Callable[[int], None]], None]) -> Iterator[Helper]:
 
     Raises RuntimeError if the process failed. If the block raises, the process is killed.
     """
-    helps = Helper(work)
+    worker = Helper(work)
     try:
-        yield helps
-        helps.process.join()
-        if helps.process.exitcode != 0:
+        yield worker
+        worker.process.join()
+        if worker.process.exitcode != 0:
             raise RuntimeError("a worker of the rebuild failed; the read models stand as they were")
     finally:
-        helps.process.kill()  # no effect if it has already exited
-        helps.process.join()
+        worker.process.kill()  # no effect if it has already exited
+        worker.process.join()

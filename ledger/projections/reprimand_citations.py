@@ -66,19 +66,23 @@ class Citation(NamedTuple):
 
 def citations(facts: Event, grounds: Collection[ScoreGround]) -> list[Citation]:
     """Return a scorecard event's citations of the documents in `grounds`, once per criterion."""
-    named = [*_by_place(facts, grounds)]
-    placed = {one.ground for one in named}
-    if named and type(facts) is ReprimandApplied:  # its title may cite other documents
-        return named
-    named += _by_note(facts, grounds)
-    noted = {(one.ground, one.criterion) for one in named if one.is_noted}
+    refs = [*_by_batch_key(facts, grounds)]
+    cited_by_key = {ref.ground for ref in refs}
+    if refs and type(facts) is ReprimandApplied:  # its title may cite other documents
+        return refs
+    refs += _by_note(facts, grounds)
+    cited_in_note = {(ref.ground, ref.criterion) for ref in refs if ref.is_noted}
     for criterion, documents in _documents(facts):
         for ground in grounds:
-            if not ground.document or ground in placed or (ground, criterion) in noted:
+            if (
+                not ground.document
+                or ground in cited_by_key
+                or (ground, criterion) in cited_in_note
+            ):
                 continue
-            if any(cites(cited, ground.document) for cited in documents):
-                named.append(Citation(ground, criterion))
-    return named
+            if any(cites(document, ground.document) for document in documents):
+                refs.append(Citation(ground, criterion))
+    return refs
 
 
 def rests_on(recorded: AnyRecorded, paper: DocumentRef) -> bool:
@@ -86,26 +90,38 @@ def rests_on(recorded: AnyRecorded, paper: DocumentRef) -> bool:
     return bool(citations(recorded.facts, [ScoreGround(paper)]))
 
 
-def _by_place(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Citation]:
+def _by_batch_key(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Citation]:
     for ground in grounds:
         match facts:
-            case ReprimandApplied() as e if (e.reprimand, e.reprimand_code) in ground.places:
-                yield Citation(ground, e.criterion, e.size, applies=True, includes=bool(e.included))
-            case ReprimandReversed() as e if (e.reprimand, e.reprimand_code) in ground.places:
-                yield Citation(ground, e.criterion, returns=True)
-            case CouncilScoreDetermined() as e:
-                is_answered = not {*e.relies_on}.isdisjoint(ground.withdrawals)
-                cited = [one for one in e.reprimands if (one.batch, one.code) in ground.places]
-                for one in cited:
+            case ReprimandApplied() as event if (
+                event.reprimand,
+                event.reprimand_code,
+            ) in ground.places:
+                yield Citation(
+                    ground, event.criterion, event.size, applies=True, includes=bool(event.included)
+                )
+            case ReprimandReversed() as event if (
+                event.reprimand,
+                event.reprimand_code,
+            ) in ground.places:
+                yield Citation(ground, event.criterion, returns=True)
+            case CouncilScoreDetermined() as event:
+                is_answered = not {*event.relies_on}.isdisjoint(ground.withdrawals)
+                entries = [
+                    entry
+                    for entry in event.reprimands
+                    if (entry.batch, entry.code) in ground.places
+                ]
+                for entry in entries:
                     yield Citation(
                         ground,
-                        one.criterion,
-                        one.amount,
+                        entry.criterion,
+                        entry.amount,
                         applies=True,
                         returns=is_answered,
                         includes=True,
                     )
-                if is_answered and not cited:
+                if is_answered and not entries:
                     yield Citation(ground, returns=True)
 
 
@@ -127,19 +143,21 @@ def _documents(facts: Event) -> Iterator[tuple[str | None, Sequence[DocumentRef]
     match facts:
         case SelfScoreSubmitted(lines=lines):
             yield from (
-                (n.criterion, n.evidence) for n in lines if n.evidence and n.scored_by == "SELF"
+                (line.criterion, line.evidence)
+                for line in lines
+                if line.evidence and line.scored_by == "SELF"
             )
         case CriterionScored() | CriterionAdjusted() if facts.documents and not keeps_stated(facts):
             yield facts.criterion, facts.documents
         case ReprimandApplied():
             yield facts.criterion, (facts.document,)
         case CouncilScoreDetermined():
-            numbered = (DocumentRef(printed=number) for number in facts.cited_numbers or ())
-            yield None, (facts.document, *numbered)
+            references = (DocumentRef(printed=number) for number in facts.cited_numbers or ())
+            yield None, (facts.document, *references)
 
 
-def cites(cited: DocumentRef, paper: DocumentRef) -> bool:
-    """Return whether `cited` refers to the document `paper`, or mentions it in its own title.
+def cites(reference: DocumentRef, paper: DocumentRef) -> bool:
+    """Return whether `reference` refers to the document `paper`, or mentions it in its own title.
 
     People often type only the printed title, so a matching number and symbol are enough, unless the
     issuer or the year differs.
@@ -152,31 +170,44 @@ def cites(cited: DocumentRef, paper: DocumentRef) -> bool:
     >>> [cites(DocumentRef(printed=printed), paper) for printed in others]
     [False, False, False, False]
     """
-    if (cited.file and cited.file == paper.file) or same_numbered(cited, paper):
+    if (reference.file and reference.file == paper.file) or same_numbered(reference, paper):
         return True
-    own, its = _numbers(paper)[:1], _numbers(cited) + _NUMBERED.findall(_plain(cited.subject or ""))
-    if own and own[0] in its:
-        return own[0] != its[0] or not _told_apart(cited, paper)
-    typed, printed = _plain(cited.printed), _plain(paper.printed)
-    begins = typed[-1:].isdecimal() and not its and printed.startswith((f"{typed}/", f"{typed} "))
-    return (typed == printed or begins) and not (own and its) and not _told_apart(cited, paper)
+    own_number, ref_numbers = (
+        _numbers(paper)[:1],
+        _numbers(reference) + _NUMBERED.findall(_plain(reference.subject or "")),
+    )
+    if own_number and own_number[0] in ref_numbers:
+        return own_number[0] != ref_numbers[0] or not _year_or_issuer_differs(reference, paper)
+    ref_title, title = _plain(reference.printed), _plain(paper.printed)
+    begins = (
+        ref_title[-1:].isdecimal()
+        and not ref_numbers
+        and title.startswith((f"{ref_title}/", f"{ref_title} "))
+    )
+    return (
+        (ref_title == title or begins)
+        and not (own_number and ref_numbers)
+        and not _year_or_issuer_differs(reference, paper)
+    )
 
 
-def _told_apart(one: DocumentRef, other: DocumentRef) -> bool:
+def _year_or_issuer_differs(first: DocumentRef, second: DocumentRef) -> bool:
     """Return whether two document references state different years or different issuers.
 
     Issuers match if one name is a prefix of the other, since «UBND quận» may be a shortened name.
     """
-    if one.date and other.date and one.date.year != other.date.year:
+    if first.date and second.date and first.date.year != second.date.year:
         return True
-    short, long = sorted((_plain(one.issuer or ""), _plain(other.issuer or "")), key=len)
+    short, long = sorted((_plain(first.issuer or ""), _plain(second.issuer or "")), key=len)
     return not long.startswith(short)
 
 
 def _numbers(document: DocumentRef) -> list[tuple[str, str]]:
     """Return normalised (number, symbol) pairs: the document's own, then others in its title."""
-    given = f"{document.number}/{document.symbol}" if document.number and document.symbol else ""
-    return _NUMBERED.findall(_plain(f"{given}; {document.printed}"))
+    own_number = (
+        f"{document.number}/{document.symbol}" if document.number and document.symbol else ""
+    )
+    return _NUMBERED.findall(_plain(f"{own_number}; {document.printed}"))
 
 
 @lru_cache(maxsize=4_096)

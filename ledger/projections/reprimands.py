@@ -43,12 +43,12 @@ class ReprimandDraft(StateDraft[ReprimandBatch]):
         batch = self.state
         rows: Contents = {
             (self.path[1], self.path[2], code, unit): (
-                d.kind, batch.month, batch.sent_on, d.document.printed, d.document.number,
-                d.document.symbol, d.document.date, d.issued_by_district,
-                bool(batch.withdrawal(code, unit)),
+                paper.kind, batch.month, batch.sent_on, paper.document.printed,
+                paper.document.number, paper.document.symbol, paper.document.date,
+                paper.issued_by_district, bool(batch.withdrawal(code, unit)),
             )
-            for code, d in batch.documents.items()
-            for unit in d.units
+            for code, paper in batch.documents.items()
+            for unit in paper.units
         }  # fmt: skip
         return {REPRIMAND.name: rows}
 

@@ -59,7 +59,9 @@ def rosters(
 
 def last_clusters(members: Mapping[str, Sequence[MemberPlace]]) -> dict[str, str]:
     """Map each unit to the cluster that it is still in, or else to the one that it left last."""
-    stays = ((left or date.max, unit, code) for code, of in members.items() for unit, left in of)
+    stays = (
+        (left or date.max, unit, code) for code, roster in members.items() for unit, left in roster
+    )
     return {unit: cluster for _, unit, cluster in sorted(stays)}
 
 
@@ -91,14 +93,14 @@ def bearing_on(reckoning: Reckoning, cluster: str, prefix: str) -> tuple[str, ..
     clusters are omitted. A unit counts as the cluster's if it was ever named as a member.
     """
     stream = Cluster.stream_id(cluster)
-    naming = _naming(reckoning, prefix)
+    naming = _streams_by_code(reckoning, prefix)
     history = reckoning.histories([stream], undated=True)[stream]
     units = {unit for event in history for unit in event.facts.concerns()}
     return tuple(sorted({s for code in (None, cluster, *units) for s in naming.get(code, ())}))
 
 
 @reckoned
-def _naming(reckoning: Reckoning, prefix: str) -> Mapping[str | None, list[str]]:
+def _streams_by_code(reckoning: Reckoning, prefix: str) -> Mapping[str | None, list[str]]:
     """Index the ids of the streams under `prefix` by the unit and cluster codes that they mention.
 
     The key None holds streams that mention neither, and streams with voided events, which any
@@ -106,9 +108,9 @@ def _naming(reckoning: Reckoning, prefix: str) -> Mapping[str | None, list[str]]
     """
     naming: dict[str | None, list[str]] = defaultdict(list)
     for stream, history in reckoning.below(prefix).items():
-        named: set[str | None] = {*filter(None, map(cluster_of, history))}
+        codes: set[str | None] = {*filter(None, map(cluster_of, history))}
         if not Meeting.owns(stream):
-            named.update(*map(units_of, history))
-        for code in named if named and not voided(history) else [None]:
+            codes.update(*map(units_of, history))
+        for code in codes if codes and not voided(history) else [None]:
             naming[code].append(stream)
     return naming

@@ -31,7 +31,7 @@ def as_csv(rows: Iterable[Sequence[object]]) -> bytes:
     >>> as_csv([(1, 'a "b" c'), (2, None)])
     b'1,"a ""b"" c"\n2,null\n'
     """
-    return _unescaped(_escaped_lines(rows), _IN_CSV)
+    return _unescape(_escaped_lines(rows), _IN_CSV)
 
 
 def as_csv_rows(rows: Iterable[Sequence[object]]) -> list[bytes]:
@@ -42,7 +42,7 @@ def as_csv_rows(rows: Iterable[Sequence[object]]) -> list[bytes]:
     """
     text = _escaped_lines(rows)
     lines = text.splitlines(keepends=True)
-    return [_unescaped(line, _IN_CSV) for line in lines] if b"\\" in text else lines
+    return [_unescape(line, _IN_CSV) for line in lines] if b"\\" in text else lines
 
 
 def _escaped_lines(rows: Iterable[Sequence[object]]) -> bytes:
@@ -56,11 +56,11 @@ def as_array(values: Sequence[object]) -> str:
     >>> as_array(["a, b", None, "null"])
     '{"a, b",null,"null"}'
     """
-    inner = _unescaped(_JSON.encode(values)[1:-1], {rb"\"": rb"\"", rb"\\": rb"\\"})
+    inner = _unescape(_JSON.encode(values)[1:-1], {rb"\"": rb"\"", rb"\\": rb"\\"})
     return f"{{{inner.decode()}}}"
 
 
-def _unescaped(text: bytes, special: Mapping[bytes, bytes]) -> bytes:
+def _unescape(text: bytes, special: Mapping[bytes, bytes]) -> bytes:
     """Decode the JSON escape sequences in `text`, using the replacements in `special` first."""
     if b"\\" not in text:
         return text

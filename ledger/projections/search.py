@@ -86,8 +86,8 @@ def vector(text: str, *marks: str) -> str:
     `marks` are extra tokens, such as `=unit`, which are added unchanged.
     """
     words = words_of(text)
-    found = {*marks, *(word[:_WORD_LENGTH] for word in (*words, *shortened(words)))}
-    return " ".join(f"'{word}'" for word in sorted(found, key=str.encode))
+    terms = {*marks, *(word[:_WORD_LENGTH] for word in (*words, *shortened(words)))}
+    return " ".join(f"'{word}'" for word in sorted(terms, key=str.encode))
 
 
 def shortened(words: list[str]) -> list[str]:
@@ -114,38 +114,38 @@ class SearchDraft(RowBuilder):
         name_things = _NAMING.get(type(facts))
         if self.path[0] in NAMED and facts.__dict__.get("name"):
             name_things = _the_stream
-        for n, named in enumerate(name_things(self.path, facts) if name_things else ()):
-            self.rows[FINDABLE.name][position, n] = [
-                named.kind, named.code, named.season, named.of, named.says,
-                vector(f"{named.says} {named.besides}", f"={named.kind}"), position,
+        for index, entity in enumerate(name_things(self.path, facts) if name_things else ()):
+            self.rows[FINDABLE.name][position, index] = [
+                entity.kind, entity.code, entity.season, entity.of, entity.says,
+                vector(f"{entity.says} {entity.besides}", f"={entity.kind}"), position,
             ]  # fmt: skip
 
 
-def _the_stream(path: Sequence[str], e: Any) -> Iterator[Named]:  # noqa: ANN401 — with a name
+def _the_stream(path: Sequence[str], facts: Any) -> Iterator[Named]:  # noqa: ANN401 — with a name
     kind, code, *_ = path
-    yield Named(kind, code, "", None, e.name, code)
+    yield Named(kind, code, "", None, facts.name, code)
 
 
-def _person(path: Sequence[str], e: RoleGranted) -> Iterator[Named]:
-    yield Named("person", path[1], "", e.body, e.role.viet, path[1])
+def _person(path: Sequence[str], facts: RoleGranted) -> Iterator[Named]:
+    yield Named("person", path[1], "", facts.body, facts.role.viet, path[1])
 
 
-def _leader(path: Sequence[str], e: LeadershipAssigned) -> Iterator[Named]:
-    says, code = names_of(Leads)[e.role], path[1]
+def _leader(path: Sequence[str], facts: LeadershipAssigned) -> Iterator[Named]:
+    says, code = names_of(Leads)[facts.role], path[1]
     also = f"{says.replace(',', '')} {says.replace('khối', '')} {code}"
-    yield Named("leader", code, e.season or "", e.unit, says.capitalize(), also)
+    yield Named("leader", code, facts.season or "", facts.unit, says.capitalize(), also)
 
 
-def _dispute(path: Sequence[str], e: DisagreementRaised) -> Iterator[Named]:
+def _dispute(path: Sequence[str], facts: DisagreementRaised) -> Iterator[Named]:
     _, season, code = path
-    unit = e.matter.unit or e.matter.raised_by
-    about = names_of(DisputeKind)[e.matter.kind]
-    about += f", tiêu chí {e.matter.criterion}" if e.matter.criterion else ""
-    yield Named("dispute", code, season, unit, about, f"{code} ý kiến khác nhau")
+    unit = facts.matter.unit or facts.matter.raised_by
+    description = names_of(DisputeKind)[facts.matter.kind]
+    description += f", tiêu chí {facts.matter.criterion}" if facts.matter.criterion else ""
+    yield Named("dispute", code, season, unit, description, f"{code} ý kiến khác nhau")
 
 
-def _criteria(path: Sequence[str], e: CriteriaSetIssued) -> Iterator[Named]:
-    for row in e.criteria:
+def _criteria(path: Sequence[str], facts: CriteriaSetIssued) -> Iterator[Named]:
+    for row in facts.criteria:
         yield Named("criterion", row.code, path[1], path[2], row.name, row.code)
 
 

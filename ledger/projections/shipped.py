@@ -32,7 +32,7 @@ PROJECTIONS: tuple[Projection, ...] = (
 
 def projections(names: Sequence[str] = ()) -> tuple[Projection, ...]:
     """Return the named projections, or all if none is named. Raises ValueError if unknown."""
-    known = {p.name: p for p in PROJECTIONS}
-    if strange := [name for name in names if name not in known]:
-        raise ValueError(f"không có bảng đọc {', '.join(strange)}; có: {', '.join(known)}")
-    return tuple(known[name] for name in names) if names else PROJECTIONS
+    by_name = {p.name: p for p in PROJECTIONS}
+    if unknown := [name for name in names if name not in by_name]:
+        raise ValueError(f"không có bảng đọc {', '.join(unknown)}; có: {', '.join(by_name)}")
+    return tuple(by_name[name] for name in names) if names else PROJECTIONS

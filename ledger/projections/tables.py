@@ -75,20 +75,22 @@ def index(table: Table, place: TableSet = LIVE) -> list[Composed]:
     """Return the statements that add a table's primary key and its indexes, which omit nulls."""
     name = place.of(table)
     keys = SQL(", ").join(map(Identifier, table.keys))
-    made = [SQL("alter table {} add primary key ({})").format(name, keys)]
+    statements = [SQL("alter table {} add primary key ({})").format(name, keys)]
     for columns in table.indexes:
-        listed = SQL(", ").join(Identifier(c.strip()) for c in columns.split(","))
+        column_list = SQL(", ").join(Identifier(c.strip()) for c in columns.split(","))
         first = Identifier(columns.split(",")[0].strip())
         method = SQL("gin" if dict(table.columns).get(columns) == "tsvector" else "btree")
         statement = SQL("create index on {} using {} ({}) where {} is not null")
-        made.append(statement.format(name, method, listed, first))
-    return made
+        statements.append(statement.format(name, method, column_list, first))
+    return statements
 
 
 def analyze(table: Table, place: TableSet = LIVE) -> Composed:
     """Return the statement that collects planner statistics on the key and indexed columns."""
-    indexed = (c.strip() for columns in table.indexes for c in columns.split(","))
-    columns = SQL(", ").join(map(Identifier, dict.fromkeys([*table.keys, *indexed, "position"])))
+    index_columns = (c.strip() for columns in table.indexes for c in columns.split(","))
+    columns = SQL(", ").join(
+        map(Identifier, dict.fromkeys([*table.keys, *index_columns, "position"]))
+    )
     return SQL("analyze {} ({})").format(place.of(table), columns)
 
 
@@ -132,11 +134,17 @@ def rights(connection: Connection[Any], tables: Sequence[Table], place: TableSet
         table = names[name]
         if column is not None and column not in dict(table.columns):
             continue
-        of: Composable = SQL(" ({})").format(Identifier(column)) if column else SQL("")
-        what = SQL(", ").join(SQL(privilege) + of for privilege in privileges.split(", "))
-        whom = Identifier(role) if role else SQL("public")
-        on = SQL(" with grant option") if grantable else SQL("")
-        statements.append(SQL("grant {} on {} to {}{};").format(what, place.of(table), whom, on))
+        column_clause: Composable = SQL(" ({})").format(Identifier(column)) if column else SQL("")
+        privilege_list = SQL(", ").join(
+            SQL(privilege) + column_clause for privilege in privileges.split(", ")
+        )
+        grantee = Identifier(role) if role else SQL("public")
+        grant_option = SQL(" with grant option") if grantable else SQL("")
+        statements.append(
+            SQL("grant {} on {} to {}{};").format(
+                privilege_list, place.of(table), grantee, grant_option
+            )
+        )
     return SQL("\n").join(statements)
 
 
@@ -170,14 +178,14 @@ def _views(connection: Connection[Any], tables: Sequence[Table]) -> list[Compose
     types: dict[str, str] = dict(cursor.execute(_TYPES, (kinds,)).fetchall())
     columns = [[table.name, name, types[kind]] for table in tables for name, kind in table.columns]
     statements, stuck = [], []
-    for name, query, options, replaceable, used in views:
-        if lost := [f"{one[0]}.{one[1]}" for one in used or () if one not in columns]:
-            stuck.append(f"{name} (dùng cột đã bỏ hoặc đổi kiểu: {', '.join(lost)})")
+    for name, query, options, replaceable, used_columns in views:
+        if missing := [f"{col[0]}.{col[1]}" for col in used_columns or () if col not in columns]:
+            stuck.append(f"{name} (dùng cột đã bỏ hoặc đổi kiểu: {', '.join(missing)})")
         elif not replaceable:
             stuck.append(f"{name} (khung nhìn cụ thể hóa, tạm thời, hoặc của vai trò khác)")
-        kept = SQL(f"with ({options})" if options else "")
+        with_options = SQL(f"with ({options})" if options else "")
         statements.append(
-            SQL("create or replace view {} {} as {}").format(SQL(name), kept, SQL(query))
+            SQL("create or replace view {} {} as {}").format(SQL(name), with_options, SQL(query))
         )
     if stuck:
         raise ViewsInTheWay(IN_THE_WAY.format("; ".join(stuck)))
@@ -234,15 +242,15 @@ def ensure(connection: Connection[Any], projections: Sequence[Projection]) -> li
     holds_something = connection.execute("select from ledger.events limit 1").fetchone() is not None
     shapes = _shapes(connection)
     wrong = {p.name: [t for t in p.tables if shapes.get(t.name) != shape(t)] for p in projections}
-    replaced = [] if holds_something else [table for tables in wrong.values() for table in tables]
-    if replaced:
-        granted = rights(connection, replaced, LIVE)
-        with replacing(connection, replaced), set_aside(connection, replaced):
-            for table in replaced:
+    to_create = [] if holds_something else [table for tables in wrong.values() for table in tables]
+    if to_create:
+        grants = rights(connection, to_create, LIVE)
+        with replacing(connection, to_create), set_aside(connection, to_create):
+            for table in to_create:
                 for statement in (*create(table), *index(table)):
                     connection.execute(statement)
-        connection.execute(granted)
-    _mend_rights(connection, [t for t in all_tables(projections) if t.name in shapes])
+        connection.execute(grants)
+    _restore_rights(connection, [t for t in all_tables(projections) if t.name in shapes])
     return [name for name, tables in wrong.items() if tables] if holds_something else []
 
 
@@ -254,15 +262,15 @@ def stale(connection: Connection[Any], projections: Sequence[Projection]) -> boo
 
 def _shapes(connection: Connection[Any]) -> dict[str, str | None]:
     """Return the stored fingerprint (see `shape`) of each live table, by table name."""
-    found = connection.cursor(row_factory=tuple_row).execute(
+    rows = connection.cursor(row_factory=tuple_row).execute(
         "select relname, obj_description(oid, 'pg_class') from pg_class"
         " where relnamespace = %s::regnamespace and relkind = 'r'",
         (SCHEMA,),
     )
-    return dict(found.fetchall())
+    return dict(rows.fetchall())
 
 
-def _mend_rights(connection: Connection[Any], tables: Sequence[Table]) -> None:
+def _restore_rights(connection: Connection[Any], tables: Sequence[Table]) -> None:
     """Grant the application's roles any missing privileges; a restored backup may have none."""
     lacking = connection.cursor(row_factory=tuple_row).execute(
         "select relname, role from unnest(%s::text[]) role, pg_class where relname = any(%s)"
@@ -272,5 +280,5 @@ def _mend_rights(connection: Connection[Any], tables: Sequence[Table]) -> None:
     )
     for name, role in lacking.fetchall():
         table = Identifier(SCHEMA, name)
-        given = SQL("grant {} on {} to {}").format(SQL(_SERVICE), table, Identifier(role))
-        connection.execute(given)
+        grant = SQL("grant {} on {} to {}").format(SQL(_SERVICE), table, Identifier(role))
+        connection.execute(grant)

@@ -38,8 +38,8 @@ class Difference:
 
     def add(self, table: Table, was: Mapping[Key, tuple[Any, ...]], now: Rows) -> None:
         """Record the upserts and deletions that turn a stream's old rows (`was`) into `now`."""
-        if changed := [(*key, *row) for key, row in now.items() if was.get(key) != tuple(row)]:
-            self.changed[table] += changed
+        if upserts := [(*key, *row) for key, row in now.items() if was.get(key) != tuple(row)]:
+            self.changed[table] += upserts
         self.gone[table] += [key for key in was if key not in now]
 
     def write(self, cursor: Cursor[Any], place: TableSet = LIVE) -> None:
@@ -53,8 +53,8 @@ class Difference:
 def _upsert(table: Table, rows: Sequence[tuple[Any, ...]], place: TableSet) -> Write:
     """Return the SQL statement and parameters that upsert `rows` into a table."""
     if len(rows) == 1:
-        return _one(table, place), rows[0]
-    return _many(table, place), [
+        return _upsert_one_sql(table, place), rows[0]
+    return _upsert_many_sql(table, place), [
         as_array(column) if supported(kind) else column
         for (_, kind), column in zip(table.columns, columns(rows), strict=True)
     ]
@@ -75,14 +75,14 @@ def _insert(table: Table, place: TableSet, values: str) -> str:
 
 
 @cache
-def _one(table: Table, place: TableSet) -> str:
+def _upsert_one_sql(table: Table, place: TableSet) -> str:
     return _insert(
         table, place, f"values ({', '.join(f'%s::{kind}' for _, kind in table.columns)})"
     )
 
 
 @cache
-def _many(table: Table, place: TableSet) -> str:
+def _upsert_many_sql(table: Table, place: TableSet) -> str:
     arrays = ", ".join(f"%{'s' if supported(kind) else 'b'}::{kind}[]" for _, kind in table.columns)
     return _insert(table, place, f"select * from unnest({arrays})")
 
@@ -139,15 +139,15 @@ class ReadModelsInStep:
         """Add to `into` the row changes from appending `fresh` to a stream's events `before`."""
         for _projection, kind in self._drafts.get(kind_of(stream), ()):
             draft = kind(stream)
-            was: dict[str, dict[Key, tuple[Any, ...]]] = {}
+            old_rows: dict[str, dict[Key, tuple[Any, ...]]] = {}
             if not kind.append_only and before:
                 draft = carry_on(draft, (), before)
                 draft.finish()
-                was = {
+                old_rows = {
                     name: {k: tuple(r) for k, r in rows.items()}
                     for name, rows in draft.rows.items()
                 }
             draft = carry_on(draft, before, fresh)
             draft.finish()
             for table in draft.tables:
-                into.add(table, was.get(table.name, {}), draft.rows[table.name])
+                into.add(table, old_rows.get(table.name, {}), draft.rows[table.name])

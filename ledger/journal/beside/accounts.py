@@ -65,8 +65,8 @@ def all_accounts(connection: Connection[Any]) -> list[IssuerAccount]:
 
 def accounts_about(connection: Connection[Any], issuer: str, subject: str) -> list[IssuerAccount]:
     """Return the account of a subject at an issuer, and those of the person with that code."""
-    where = "where (issuer = %s and subject = %s) or person = %s"
-    return _read(connection, f"{_ROWS} {where}", (issuer, subject, subject))
+    condition = "where (issuer = %s and subject = %s) or person = %s"
+    return _read(connection, f"{_ROWS} {condition}", (issuer, subject, subject))
 
 
 def _read(connection: Connection[Any], query: str, values: Sequence[str]) -> list[IssuerAccount]:

@@ -107,13 +107,15 @@ class Certificates:
         if not (files := [*files]):
             return {}
         version = self.version()
-        reports = self._cached(files, version)
+        reports = self._cached_reports(files, version)
         if unread := [file for file, report in reports.items() if report is None]:
-            with _READING, pdf_reader(trust_store(one.item for one in self.stored())) as read:
+            with _READING, pdf_reader(trust_store(row.item for row in self.stored())) as read_pdf:
                 for file in unread:
-                    reports |= self._cached([file], version)  # another request may have read it
+                    reports |= self._cached_reports(
+                        [file], version
+                    )  # another request may have read it
                     if reports[file] is None and (body := self.pdf(file)):
-                        reports[file] = report = read(body)
+                        reports[file] = report = read_pdf(body)
                         self._cache(file, version if report.signatures else _ANY_TRUST, report)
         return {file: report for file, report in reports.items() if report}
 
@@ -127,13 +129,13 @@ class Certificates:
     def pdf(self, file: str) -> bytes:
         """Return a file that is stored or waits in a form; nothing if there is none."""
         with self._recorder.reading(()) as connection:
-            asked = f"select body from {_PDFS} where sha256 = %s limit 1"
-            row = connection.execute(asked, (file,), binary=True).fetchone()
+            query = f"select body from {_PDFS} where sha256 = %s limit 1"
+            row = connection.execute(query, (file,), binary=True).fetchone()
         if row:
             self._recorder.checked.expect_file(file, row[0])
         return row[0] if row else b""
 
-    def _cached(self, files: list[str], version: str) -> dict[str, PdfReport | None]:
+    def _cached_reports(self, files: list[str], version: str) -> dict[str, PdfReport | None]:
         with self._recorder.reading(_READS) as connection:
             rows = connection.execute(_CACHED, ([version, _ANY_TRUST], files)).fetchall()
         return {file: report and msgpack.decode(report, type=PdfReport) for file, report in rows}

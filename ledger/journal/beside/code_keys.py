@@ -32,13 +32,13 @@ def encrypt(code_key: bytes, app_key: AppKey) -> bytes:
     return _cipher(app_key).encrypt(code_key)
 
 
-def decrypt(stored: bytes, app_keys: Iterable[AppKey]) -> bytes | None:
+def decrypt(token: bytes, app_keys: Iterable[AppKey]) -> bytes | None:
     """Return the key of one-time codes in a stored value; None if none of `app_keys` opens it."""
-    if len(stored) == _PLAIN_BYTES:
-        return stored
+    if len(token) == _PLAIN_BYTES:
+        return token
     for app_key in app_keys:
         with suppress(InvalidToken):
-            return _cipher(app_key).decrypt(stored)
+            return _cipher(app_key).decrypt(token)
     return None
 
 
@@ -48,14 +48,14 @@ def stored_keys(connection: Connection[Any]) -> dict[str, bytes]:
 
 
 def encrypting_with(
-    app_key: AppKey, stored: dict[str, bytes], app_keys: Sequence[AppKey]
+    app_key: AppKey, tokens: dict[str, bytes], app_keys: Sequence[AppKey]
 ) -> list[Write]:
     """Return the write that puts stored values under `app_key`; none if nothing needs it.
 
     A value that none of `app_keys` opens stays, since its application key may be found again.
     """
     changes = []
-    for account, value in stored.items():
+    for account, value in tokens.items():
         is_current = len(value) != _PLAIN_BYTES and decrypt(value, [app_key])
         if not is_current and (code_key := decrypt(value, app_keys)):
             changes.append((account, value, encrypt(code_key, app_key)))
@@ -63,5 +63,5 @@ def encrypting_with(
 
 
 def _cipher(app_key: AppKey) -> Fernet:
-    derived = hmac.digest(app_key.signer.seed, b"thidua/one-time-codes/v1", "sha256")
-    return Fernet(urlsafe_b64encode(derived))
+    key = hmac.digest(app_key.signer.seed, b"thidua/one-time-codes/v1", "sha256")
+    return Fernet(urlsafe_b64encode(key))

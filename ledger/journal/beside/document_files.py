@@ -42,7 +42,7 @@ def store_file(
     address = sha256(body).hexdigest()
     try:
         with connection.transaction():
-            kept = connection.execute(_STORE, (address, media_type, body))
+            insertion = connection.execute(_STORE, (address, media_type, body))
             connection.execute(
                 "insert into ledger.commands (person, id, fingerprint, file)"
                 " values (%s, %s, %s, %s)",
@@ -52,17 +52,17 @@ def store_file(
         raise CommandTaken from None
     except ObjectNotInPrerequisiteState as bar:
         raise refusal(bar) from None
-    return stored_file(connection, address, again=kept.rowcount == 0)
+    return stored_file(connection, address, is_repeat=insertion.rowcount == 0)
 
 
-def stored_file(connection: Connection[Any], address: str, *, again: bool = True) -> StoredFile:
+def stored_file(connection: Connection[Any], address: str, *, is_repeat: bool = True) -> StoredFile:
     """Return the SHA-256 and media type of a stored file."""
     cursor = connection.cursor(row_factory=tuple_row)
     cursor.execute("select media_type from ledger.files where sha256 = %s", (address,))
     row = cursor.fetchone()
     if row is None:
         raise RuntimeError(f"the paper {address} was kept and is not there")
-    return StoredFile(address, row[0], again)
+    return StoredFile(address, row[0], is_repeat)
 
 
 def file_content(connection: Connection[Any], address: str) -> tuple[str, bytes] | None:

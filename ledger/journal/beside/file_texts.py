@@ -53,8 +53,8 @@ def _text(file: bytes) -> tuple[str, bool]:
         from pypdf import PdfReader  # noqa: PLC0415 — only this process needs it
 
         pages = [page.extract_text() for page in PdfReader(BytesIO(file)).pages]
-        certificates = (bytes.fromhex(one.decode()) for one in _SIGNATURE.findall(file))
-        signers = (one.decode(errors="replace") for one in certificates)
+        certificates = (bytes.fromhex(digits.decode()) for digits in _SIGNATURE.findall(file))
+        signers = (der.decode(errors="replace") for der in certificates)
         return " ".join([*pages, *signers]), all(len(page) >= _LEAST_ON_PAGE for page in pages)
     return file.decode(), True
 

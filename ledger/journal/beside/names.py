@@ -99,8 +99,8 @@ def persons_named(
 
     `councils` are those whose names the caller may see, None for all.
     """
-    given = {"councils": councils, "words": [f"% {word} %" for word in words]}
-    rows = connection.execute(_NAMED, given)
+    params = {"councils": councils, "words": [f"% {word} %" for word in words]}
+    rows = connection.execute(_NAMED, params)
     return [NamedPerson(council, person, on_one_line(name)) for council, person, name in rows]
 
 

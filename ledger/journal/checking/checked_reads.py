@@ -169,9 +169,9 @@ class CheckedReads:
         slots = [*starmap(self._slot, rows)]
         if not all(slots):
             unread = [(row, slot) for row, slot in zip(rows, slots, strict=True) if not slot]
-            found = _select(connection, _ENTRIES, [row[3] for row, _ in unread])
-            signed = {row[0]: row[1:] for row in found}
-            with_entries = [row + signed.get(row[3], (None, b"")) for row, _ in unread]
+            entry_rows = _select(connection, _ENTRIES, [row[3] for row, _ in unread])
+            salt_and_entry = {row[0]: row[1:] for row in entry_rows}
+            with_entries = [row + salt_and_entry.get(row[3], (None, b"")) for row, _ in unread]
             for (_, slot), event in zip(unread, self.check(connection, with_entries), strict=True):
                 slot[:] = [event]
         return [slot[0] for slot in slots]
@@ -187,20 +187,20 @@ class CheckedReads:
             if has_text and commitment(salt or b"", text) != event.commitment:
                 self._refuse_text(event, "không đúng như đã ký")
             events.append(with_erasable(event, text))
-        if not (erased := [event.position for event in events if event.erased]):
+        if not (erased_positions := [event.position for event in events if event.erased]):
             return events
-        orders = self.events(connection, _select(connection, _ERASURE_ORDERS, erased))
+        orders = self.events(connection, _select(connection, _ERASURE_ORDERS, erased_positions))
         erased_by = {
             position: order.position
             for order in reversed(orders)
             if isinstance(order.facts, ErasureOrdered)
             for position in order.facts.positions
         }
-        for n, event in enumerate(events):
+        for index, event in enumerate(events):
             if event.erased:
                 if event.position not in erased_by:
                     self._refuse_text(event, "đã mất mà không có lệnh xóa")
-                events[n] = event.model_copy(update={"erased_by": erased_by[event.position]})
+                events[index] = event.model_copy(update={"erased_by": erased_by[event.position]})
         return events
 
     def check(self, connection: Connection[Any], rows: Sequence[Row]) -> list[AnyRecorded]:
@@ -209,15 +209,15 @@ class CheckedReads:
         The newest comes first in the check, because a genuine entry confirms the one that it links
         to. So a stream costs at most one signature.
         """
-        linked: set[bytes] = set()
+        trusted_leaves: set[bytes] = set()
         events = []
         for topic, state, stream, position, salt, entry in reversed(rows):
             if entry is None:  # the database has no entries at all
                 is_genuine = not self.outside.has_entries()
             elif is_genuine := _matches(entry, topic, state, salt):
-                if leaf_hash(entry) not in linked:
+                if leaf_hash(entry) not in trusted_leaves:
                     is_genuine = self._accepts(connection, stream, position, entry)
-                linked.add(leaf_linked(entry))
+                trusted_leaves.add(leaf_linked(entry))
             event = decode(topic, state) if is_genuine else None
             if event is None or event.position != position or event.stream != stream:
                 self._refuse_event(stream, position)
@@ -228,27 +228,29 @@ class CheckedReads:
         self,
         connection: Connection[Any],
         events: Iterable[AnyRecorded],
-        wanted: Collection[str] = (),
+        patterns: Collection[str] = (),
     ) -> None:
         """Check that streams lack no event; `events` are their first ones, each stream in order.
 
-        `wanted` are the streams that were asked for, or patterns such as `conduct/2024/*`. A stream
+        `patterns` name the streams that were asked for, by id or like `conduct/2024/*`. A stream
         without any event looks like a new one, unless the verdict knows that it was deleted.
         """
         versions = self._last_versions(events)
         for stream in self.verdicts.last.deleted_streams:
-            if stream not in versions and any(fnmatchcase(stream, name) for name in wanted):
+            if stream not in versions and any(fnmatchcase(stream, name) for name in patterns):
                 self.refuse_deleted(stream)
-        for damage in self._truncated(connection, versions):
+        for damage in self._find_truncations(connection, versions):
             raise damage
 
     def stream_ids(
         self, connection: Connection[Any], prefix: str, until: int | None
     ) -> tuple[str, ...]:
         """Return in order the streams with a prefix, also deleted ones, so that loading fails."""
-        deleted = [name for name in self.verdicts.last.deleted_streams if name.startswith(prefix)]
-        listed = stream_ids(connection, prefix, until)
-        return tuple(sorted({*listed, *deleted})) if deleted else listed
+        deleted_ids = [
+            name for name in self.verdicts.last.deleted_streams if name.startswith(prefix)
+        ]
+        stored_ids = stream_ids(connection, prefix, until)
+        return tuple(sorted({*stored_ids, *deleted_ids})) if deleted_ids else stored_ids
 
     def histories(
         self, connection: Connection[Any], rows: Iterable[Row], on_damage: OnDamage | None = None
@@ -263,8 +265,8 @@ class CheckedReads:
         versions: dict[str, int] = {}
         size = 0
 
-        def untruncated() -> Histories:
-            for damage in self._truncated(connection, versions):
+        def complete_streams() -> Histories:
+            for damage in self._find_truncations(connection, versions):
                 on_damage(damage)
                 del batch[damage.subject]
             yield from batch.items()
@@ -278,9 +280,9 @@ class CheckedReads:
                 continue
             batch[stream] = history
             if (size := size + len(history)) >= BATCH_EVENTS:
-                yield from untruncated()
+                yield from complete_streams()
                 batch, versions, size = {}, {}, 0
-        yield from untruncated()
+        yield from complete_streams()
 
     def expect_no_gaps(
         self,
@@ -316,21 +318,23 @@ class CheckedReads:
             if count != version:
                 self.refuse(
                     both(
-                        f"{_named(stream)} có sự kiện đã bị xóa khỏi sổ",
+                        f"{_stream_label(stream)} có sự kiện đã bị xóa khỏi sổ",
                         f"Events of {stream!a} were deleted.",
                     ),
                     stream,
                 )
             versions[stream] = version
-        for damage in self._truncated(connection, versions):
+        for damage in self._find_truncations(connection, versions):
             raise damage
 
     def _refuse_gaps(self, rows: Sequence[Row], on_damage: OnDamage | None = None) -> None:
         gaps = [
             Damaged(
-                both(f"sự kiện số {at} đã bị xóa khỏi sổ", f"Event {at} was deleted."), str(at), at
+                both(f"sự kiện số {position} đã bị xóa khỏi sổ", f"Event {position} was deleted."),
+                str(position),
+                position,
             )
-            for (at,) in rows
+            for (position,) in rows
         ]
         if gaps:
             self.verdicts.note_failures((gap.subject, str(gap)) for gap in gaps)
@@ -395,7 +399,7 @@ class CheckedReads:
         """Note and raise that a stream lacks the event with a version."""
         self.refuse(
             both(
-                f"sự kiện thứ {version} của {_named(stream)} đã bị xóa khỏi sổ",
+                f"sự kiện thứ {version} của {_stream_label(stream)} đã bị xóa khỏi sổ",
                 f"Version {version} of {stream!a} was deleted.",
             ),
             stream,
@@ -405,7 +409,7 @@ class CheckedReads:
         """Note and raise that a stream has no event left."""
         self.refuse(
             both(
-                f"mọi sự kiện của {_named(stream)} đã bị xóa khỏi sổ",
+                f"mọi sự kiện của {_stream_label(stream)} đã bị xóa khỏi sổ",
                 f"All events of {stream!a} were deleted.",
             ),
             DELETED + stream,
@@ -413,13 +417,13 @@ class CheckedReads:
 
     def _refuse_event(self, stream: str, position: int) -> NoReturn:
         says = both(
-            f"sự kiện số {position} ({_named(stream)}) không đúng như đã ký",
+            f"sự kiện số {position} ({_stream_label(stream)}) không đúng như đã ký",
             f"Event {position} ({stream!a}) is not what was signed.",
         )
         self.refuse(says, stream, position)
 
-    def _refuse_text(self, event: AnyRecorded, how: str) -> NoReturn:
-        says = f"phần lời của sự kiện số {event.position} ({_named(event.stream)}) {how}"
+    def _refuse_text(self, event: AnyRecorded, problem: str) -> NoReturn:
+        says = f"phần lời của sự kiện số {event.position} ({_stream_label(event.stream)}) {problem}"
         says = both(says, f"The text of event {event.position} was changed or deleted.")
         self.refuse(says, f"text/{event.position}", event.position)
 
@@ -452,13 +456,15 @@ class CheckedReads:
                 self._refuse_missing(event.stream, version)
         return versions
 
-    def _truncated(self, connection: Connection[Any], versions: Mapping[str, int]) -> list[Damaged]:
+    def _find_truncations(
+        self, connection: Connection[Any], versions: Mapping[str, int]
+    ) -> list[Damaged]:
         """Return the damage of streams that end at these versions, although the log has more.
 
         A stream that was read up to a point in time goes on, so its next event is looked for.
         """
-        accepted = self._accepted
-        streams = {place_in_stream(accepted[s])[0]: s for s in versions if s in accepted}
+        entries = self._accepted
+        streams = {place_in_stream(entries[s])[0]: s for s in versions if s in entries}
         longer = {
             streams[oid]: oid
             for oid, (version, _) in self.outside.stream_ends(streams).items()
@@ -471,15 +477,15 @@ class CheckedReads:
             self.events(connection, [row[:4] for row in rows if row[3] is not None])
         damages = []
         for topic, state, stream, position, head in rows:
-            wanted = versions[stream] + 1
+            next_version = versions[stream] + 1
             try:
                 if position is None:
-                    is_missing = self._is_deleted(connection, longer[stream], wanted, head)
+                    is_missing = self._is_deleted(connection, longer[stream], next_version, head)
                 else:
                     [following] = self.events(connection, [(topic, state, stream, position)])
-                    is_missing = following.version != wanted
+                    is_missing = following.version != next_version
                 if is_missing:
-                    self._refuse_missing(stream, wanted)
+                    self._refuse_missing(stream, next_version)
             except Damaged as damage:
                 damages.append(damage)
         return damages
@@ -515,7 +521,7 @@ def _select(connection: Connection[Any], query: str, *params: object) -> list[Ro
     return cursor.execute(query, params).fetchall()
 
 
-def _named(stream: str) -> str:
+def _stream_label(stream: str) -> str:
     """Return a stream's name for people; its id may be forged too."""
     with suppress(IndexError, AttributeError):
         return viet_stream(stream)

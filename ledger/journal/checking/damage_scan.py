@@ -23,10 +23,14 @@ def damaged_events(
     The connection is in a transaction.
     """
     damages: list[Damaged] = []
-    where, params = ("", ()) if streams is None else ("where originator_id = any(%s)", (streams,))
+    condition, params = (
+        ("", ()) if streams is None else ("where originator_id = any(%s)", (streams,))
+    )
     with connection.cursor(name="scan", binary=True) as cursor:
         cursor.itersize = BATCH_EVENTS
-        cursor.execute(f"{WITH_ENTRIES} {where} order by originator_id, originator_version", params)
+        cursor.execute(
+            f"{WITH_ENTRIES} {condition} order by originator_id, originator_version", params
+        )
         for _ in checked_reads.histories(connection, cursor, damages.append):
             pass
     return damages + deleted_events(checked_reads, connection)
@@ -46,7 +50,7 @@ def deleted_events(checked_reads: CheckedReads, connection: Connection[Any]) -> 
 
 
 def all_damage(checked_reads: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
-    """Return the same, and the damaged erasable texts and files; each subject comes once."""
+    """Return all damaged or missing events, erasable texts and files; each subject once."""
     damages = damaged_events(checked_reads, connection)
     streams = [damage.subject for damage in damages]
     with connection.cursor(name="scan", binary=True) as cursor:
@@ -65,8 +69,8 @@ def all_damage(checked_reads: CheckedReads, connection: Connection[Any]) -> list
 
 def in_one_message(damages: list[Damaged]) -> str:
     """Return the first damages and the number of the others."""
-    says, more = [marked(message_of(d)) for d in damages[:_LISTED]], len(damages) - _LISTED
-    says += [both(f"và {more} chỗ nữa", f"And {more} more.")] if more > 0 else []
+    says, others = [marked(message_of(d)) for d in damages[:_LISTED]], len(damages) - _LISTED
+    says += [both(f"và {others} chỗ nữa", f"And {others} more.")] if others > 0 else []
     return both("; ".join(says), " ".join(map(prefer_english, says)))
 
 

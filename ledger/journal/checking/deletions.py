@@ -59,11 +59,13 @@ class Deletions:
         return self._mark, recorder.history(), recorder.checked.verdicts.read().length
 
     def _count(self) -> list[Damaged]:
-        checked, state = self._recorder.checked, self._state()
+        checked_reads, state = self._recorder.checked, self._state()
         with self._recorder.reading(()) as connection:
-            deleted = deleted_events(checked, connection)
+            deletions = deleted_events(checked_reads, connection)
         damages = [
-            damage for damage in deleted if damage.subject not in checked.verdicts.last.losses
+            damage
+            for damage in deletions
+            if damage.subject not in checked_reads.verdicts.last.losses
         ]
         self._counted = state, damages
         return damages

@@ -64,35 +64,35 @@ def due(connection: Connection[Any]) -> NextKey:
     state = log_state(connection)
     cursor = connection.cursor(row_factory=tuple_row)
     after, last, first = cursor.execute(_BEGUN).fetchone() or (0, None, None)
-    k = key_id(state.app) if state.app else first
-    if k is not None:
-        return NextKey(state.version, k, retired=state.retired)
+    signer_id = key_id(state.app) if state.app else first
+    if signer_id is not None:
+        return NextKey(state.version, signer_id, retired=state.retired)
     return NextKey(state.version, last, only=after + 1)
 
 
 def signer(
-    connection: Connection[Any], keys: Iterable[AppKey], kept: Collection[str]
+    connection: Connection[Any], keys: Iterable[AppKey], stored_key_ids: Collection[str]
 ) -> KnownSigner:
-    """Return the first of these keys that the ledger accepts now. KeyUnknown: it accepts none.
+    """Return the first of these keys that the ledger accepts now, or raise KeyUnknown.
 
-    `kept` are the ids of the public keys stored with them. In earlier releases keys were replaced
-    by hand, without an act. Such a ledger accepts the new key if the old public key is stored next
-    to it.
+    `stored_key_ids` identify the public keys stored with them. In earlier releases keys were
+    replaced by hand, without an event. Such a ledger accepts the new key if the old public key is
+    stored next to it.
     """
-    found = list(keys)
+    local_keys = list(keys)
     now = due(connection)
-    for key in found:
+    for key in local_keys:
         if now.k in {None, key.k} or (
-            now.only and now.k in kept and not has_signed(connection, key.k)
+            now.only and now.k in stored_key_ids and not has_signed(connection, key.k)
         ):
             return KnownSigner(key, now.version, now.only)
-    raise _unknown(found, now)
+    raise _unknown(local_keys, now)
 
 
-def has_signed(connection: Connection[Any], k: str) -> bool:
-    """Say whether the key with this id has signed any entry."""
+def has_signed(connection: Connection[Any], signer_id: str) -> bool:
+    """Return whether the key with this id has signed any entry."""
     cursor = connection.cursor(row_factory=tuple_row)
-    return cursor.execute(_EVER, (k,)).fetchone() == (True,)
+    return cursor.execute(_EVER, (signer_id,)).fetchone() == (True,)
 
 
 def signers(connection: Connection[Any]) -> set[str]:
@@ -100,27 +100,27 @@ def signers(connection: Connection[Any]) -> set[str]:
     return {k for (k,) in connection.cursor(row_factory=tuple_row).execute(_SIGNERS)}
 
 
-def refuses_new(connection: Connection[Any], kept: Collection[str]) -> str | None:
-    """Return the id of the key that a new key cannot replace; None: any key may sign now.
+def refuses_new(connection: Connection[Any], stored_key_ids: Collection[str]) -> str | None:
+    """Return the id of the key that a new key cannot replace; None if any key may sign now.
 
-    `kept` are the ids of the public keys that were set aside when a key was replaced by hand.
+    `stored_key_ids` identify the public keys set aside when a key was replaced by hand.
     """
     cursor = connection.cursor(row_factory=tuple_row)
-    there = "select to_regclass('ledger.entries') is null, to_regclass('ledger.keys_announced')"
-    empty, announced = cursor.execute(there).fetchone() or (True, None)
+    query = "select to_regclass('ledger.entries') is null, to_regclass('ledger.keys_announced')"
+    empty, announcements = cursor.execute(query).fetchone() or (True, None)
     if empty:
         return None
-    if announced is None:  # the database belongs to an older release and is not migrated yet
+    if announcements is None:  # the database belongs to an older release and is not migrated yet
         row = cursor.execute(_LAST).fetchone()
-        return row[0] if row and row[0] not in kept else None
+        return row[0] if row and row[0] not in stored_key_ids else None
     now = due(connection)
-    return None if now.only and now.k in kept else now.k
+    return None if now.only and now.k in stored_key_ids else now.k
 
 
-def _unknown(found: Iterable[AppKey], now: NextKey) -> KeyUnknown:
-    here = list(dict.fromkeys(key.k for key in found))
-    keys = ", ".join(here)
-    if any(k in now.retired for k in here):
+def _unknown(local_keys: Iterable[AppKey], now: NextKey) -> KeyUnknown:
+    local_ids = list(dict.fromkeys(key.k for key in local_keys))
+    keys = ", ".join(local_ids)
+    if any(k in now.retired for k in local_ids):
         return KeyUnknown(
             phrase(
                 "khóa ứng dụng {keys} đã được thay bằng khóa {current}, mà khóa đó không có ở đây. "

@@ -110,7 +110,7 @@ class VerdictFile:
         try:
             status = self.path.stat()
             if (stamp := (status.st_size, status.st_mtime_ns)) != self._stamp:
-                self.last, self._stamp = _folded(self.path.read_bytes()), stamp
+                self.last, self._stamp = _fold_verdict(self.path.read_bytes()), stamp
         except FileNotFoundError:
             self.last, self._stamp = LedgerVerdict(), None
         except OSError:
@@ -120,11 +120,11 @@ class VerdictFile:
     def note_failures(self, failures: Iterable[tuple[str, str]], began: int | None = None) -> None:
         """Add failures, each as its subject and its message, unless they are known already."""
         verdict = self.read()
-        known = {*verdict.failures, *verdict.losses, *verdict.findings}
+        known_subjects = {*verdict.failures, *verdict.losses, *verdict.findings}
         lines = [
             VerdictLine(kind="failed", subject=subject, says=says, began=began)
             for subject, says in dict(failures).items()
-            if subject not in known
+            if subject not in known_subjects
         ]
         with suppress(OSError):  # a reader who may not write here is refused all the same
             self.append(*lines)
@@ -145,7 +145,7 @@ class VerdictFile:
         self.read()
 
 
-def _folded(content: bytes) -> LedgerVerdict:
+def _fold_verdict(content: bytes) -> LedgerVerdict:
     """Return the verdict after all lines. One that is unreadable or half-written is a failure."""
     failures: dict[int, VerdictLine] = {}
     offset, ruling, repaired_at = 0, VerdictLine(kind="passed"), 0
@@ -159,13 +159,15 @@ def _folded(content: bytes) -> LedgerVerdict:
                 failures[offset] = line
         else:
             failures = {
-                at: failure
-                for at, failure in failures.items()
-                if (at if failure.began is None else failure.began) >= line.clears
+                start: failure
+                for start, failure in failures.items()
+                if (start if failure.began is None else failure.began) >= line.clears
             }
             ruling, repaired_at = line, offset
         offset += len(text) + 1
     losses, findings = frozenset(ruling.losses), frozenset(ruling.findings)
-    accepted = losses | findings
-    still_open = {line.subject: line for line in failures.values() if line.subject not in accepted}
+    accepted_subjects = losses | findings
+    still_open = {
+        line.subject: line for line in failures.values() if line.subject not in accepted_subjects
+    }
     return LedgerVerdict(still_open, losses, findings, repaired_at, len(content))

@@ -16,9 +16,9 @@ _NOT_HANDED_ON = {
 """The parameters with which the owner logs in."""
 
 
-def for_role(owner: str, role: str, password: str | None = None, **more: str) -> str:
+def for_role(owner: str, role: str, password: str | None = None, **extra: str) -> str:
     """Return the address of the owner's database for another role of this program."""
-    parts = conninfo_to_dict(owner) | {"user": role, "password": password, **more}
+    parts = conninfo_to_dict(owner) | {"user": role, "password": password, **extra}
     return make_conninfo("", **parts | {"dbname": _parts(owner).get("dbname")})
 
 
@@ -28,13 +28,17 @@ def for_database(server: str, database: str) -> str:
 
 
 def address_for(owner: str, role: str, password: str | None) -> str:
-    """Return the same as a URL for somebody else, who lacks our environment and credentials."""
+    """Return a role's database URL for somebody who lacks our environment and credentials."""
     with connect(owner) as connection:
         info = connection.info
         parts = {"host": info.host, "port": str(info.port), **_parts(owner), "dbname": info.dbname}
         if "service" in parts:  # only libpq reads that file; what we add to an address is left out
-            added = connection.address.keys() - conninfo_to_dict(owner).keys()
-            parts |= {name: v for name, v in info.get_parameters().items() if name not in added}
+            our_params = connection.address.keys() - conninfo_to_dict(owner).keys()
+            parts |= {
+                name: value
+                for name, value in info.get_parameters().items()
+                if name not in our_params
+            }
     login = quote(role, safe="") + (f":{quote(password, safe='')}" if password else "")
     servers = ",".join(
         f"[{quote(host, safe=':')}]:{port}" if ":" in host else f"{quote(host, safe='')}:{port}"
@@ -45,13 +49,13 @@ def address_for(owner: str, role: str, password: str | None) -> str:
     return f"postgresql://{login}@{servers}/{quote(parts['dbname'], safe='')}?{query}".rstrip("?")
 
 
-def same_database(one: str, other: str) -> bool:
-    """Say whether two addresses have the database's name and a server in common.
+def same_database(address: str, other: str) -> bool:
+    """Return whether two addresses have the database's name and a server in common.
 
     >>> same_database("postgresql://a,b/kho", "host=b port=5432 dbname=kho")
     True
     """
-    first, second = _parts(one), _parts(other)
+    first, second = _parts(address), _parts(other)
     common = set(_servers(first)) & set(_servers(second))
     return bool(common) and first.get("dbname") == second.get("dbname")
 

@@ -67,6 +67,6 @@ def refusal(error: psycopg.errors.ObjectNotInPrerequisiteState) -> Exception:
 
 
 def is_closed(connection: psycopg.Connection[tuple[object, ...]]) -> bool:
-    """Say whether the ledger in a database is closed to new events."""
-    found = connection.execute("select to_regprocedure('ledger.moved_away()') is not null")
-    return found.fetchone() == (True,)
+    """Return whether the ledger in a database is closed to new events."""
+    cursor = connection.execute("select to_regprocedure('ledger.moved_away()') is not null")
+    return cursor.fetchone() == (True,)

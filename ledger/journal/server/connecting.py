@@ -116,25 +116,25 @@ def connect(
 
     psycopg.OperationalError: the server does not answer, or refuses the login.
     """
-    hurried = patience or "connect_timeout" in parameters
+    is_hurried = patience or "connect_timeout" in parameters
     if patience and "connect_timeout" not in conninfo_to_dict(conninfo):
         parameters = {"connect_timeout": patience, **parameters}
-    connection = BUDGET.within(lambda: _opened(conninfo, parameters))
+    connection = BUDGET.within(lambda: _open_connection(conninfo, parameters))
     try:
         login = ASK_SECONDS + timeout_from_conninfo(connection.address)
-        connection.silent_most = max(SILENT_SECONDS if hurried else LONG_SILENT_SECONDS, login)
+        connection.silent_most = max(SILENT_SECONDS if is_hurried else LONG_SILENT_SECONDS, login)
         # Outside a transaction, because a rollback would undo the settings.
-        (row,) = connection.execute(_set(connection, session), prepare=False)
+        (row,) = connection.execute(_settings_statement(connection, session), prepare=False)
         pid, synchronous, connection.server = row[:3]
-        same, started = _place(connection), connection.server.split()[0]
-        given: dict[str, Any] = {**parameters, **same, "connect_timeout": _SHORTEST_TIMEOUT}
-        patient = given | {"connect_timeout": int(max(login, LONG_SILENT_SECONDS))}
+        same_host, start_time = _place(connection), connection.server.split()[0]
+        probe: dict[str, Any] = {**parameters, **same_host, "connect_timeout": _SHORTEST_TIMEOUT}
+        patient = probe | {"connect_timeout": int(max(login, LONG_SILENT_SECONDS))}
         direct = pid == connection.info.backend_pid
-        connection.answers = partial(_answers, conninfo, patient, started if direct else None)
-        connection.stuck = partial(_waits_for_client, conninfo, given, pid) if direct else None
-        connection.pulse = _PULSES.setdefault((*same.values(), started), connection.pulse)
-        beside = partial(connect, conninfo, autocommit=True, **given)
-        connection.watch(pid, beside, synchronous=synchronous)
+        connection.answers = partial(_answers, conninfo, patient, start_time if direct else None)
+        connection.stuck = partial(_waits_for_client, conninfo, probe, pid) if direct else None
+        connection.pulse = _PULSES.setdefault((*same_host.values(), start_time), connection.pulse)
+        connect_again = partial(connect, conninfo, autocommit=True, **probe)
+        connection.watch(pid, connect_again, synchronous=synchronous)
         connection.autocommit = autocommit
     except BaseException:
         connection.close()
@@ -191,7 +191,7 @@ def cause(error: psycopg.Error) -> str | None:
 
 
 def only_reads(connection: Connection[Any]) -> bool:
-    """Say whether the server is a standby, which accepts no writes."""
+    """Return whether the server is a standby, which accepts no writes."""
     return connection.execute("select where pg_is_in_recovery()").rowcount > 0
 
 
@@ -207,11 +207,11 @@ def expect_primary(connection: Connection[Any]) -> None:
     if not isinstance(connection, WatchedConnection):
         return
     for host in _hosts(address := connection.address):
-        theirs = ""
-        with suppress(psycopg.OperationalError), _opened("", address | host) as other:
+        other_timeline = ""
+        with suppress(psycopg.OperationalError), _open_connection("", address | host) as other:
             other.silent_most = connection.silent_most
-            theirs = _timeline(other)
-        if theirs > timeline:
+            other_timeline = _timeline(other)
+        if other_timeline > timeline:
             _try_first(address, host, detour=True)
             connection.pulse.given_up = monotonic()
             connection.close()
@@ -237,50 +237,50 @@ def look(conninfo: str) -> AddressCheck:
     MendFirst, in Vietnamese: the address leads to a connection pooler that gives each transaction
     another session, but settings, locks and prepared statements belong to one session.
     """
-    with _opened(conninfo, {}) as one:
-        found = AddressCheck(
-            one.info.server_version, one.info.parameter_status("server_encoding") or ""
+    with _open_connection(conninfo, {}) as first:
+        check = AddressCheck(
+            first.info.server_version, first.info.parameter_status("server_encoding") or ""
         )
-        if _session_of(one) == one.info.backend_pid:
-            return found  # no pooler: a pooler reports a made-up process id
-        with _opened(conninfo, {}) as other:
+        if _session_of(first) == first.info.backend_pid:
+            return check  # no pooler: a pooler reports a made-up process id
+        with _open_connection(conninfo, {}) as other:
             # In session mode each connection keeps its own session. In transaction mode a
             # connection gets the session that the other one just released, or they alternate.
             # This order of queries detects both.
-            seen = {one: set[int](), other: set[int]()}
-            for connection in (one, other, other, one, one, other) * 2:
-                seen[connection].add(_session_of(connection))
-    if len(seen[one]) > 1 or len(seen[other]) > 1 or seen[one] == seen[other]:
+            pids = {first: set[int](), other: set[int]()}
+            for connection in (first, other, other, first, first, other) * 2:
+                pids[connection].add(_session_of(connection))
+    if len(pids[first]) > 1 or len(pids[other]) > 1 or pids[first] == pids[other]:
         raise MendFirst(
             "địa chỉ cơ sở dữ liệu đi qua một bộ gom kết nối (như PgBouncer) ở chế độ transaction "
             "hoặc statement, nơi mỗi giao dịch có thể rơi vào một phiên khác; sổ cái cần giữ "
             "nguyên phiên: hãy đặt pool_mode = session cho cơ sở dữ liệu này, hoặc dùng địa chỉ "
             "của chính PostgreSQL"
         )
-    return found
+    return check
 
 
-def _opened(conninfo: str, parameters: dict[str, Any]) -> WatchedConnection:
+def _open_connection(conninfo: str, parameters: dict[str, Any]) -> WatchedConnection:
     address = conninfo_to_dict(conninfo)
-    more = {name: value for name, value in _NETWORK.items() if name not in address} | parameters
-    whole, began = address | more, monotonic()
-    hosts = _hosts(whole)
-    first, until = _FIRST.get(_host_list(whole), ({}, 0.0))
+    extra = {name: value for name, value in _NETWORK.items() if name not in address} | parameters
+    full_address, began = address | extra, monotonic()
+    hosts = _hosts(full_address)
+    first, until = _FIRST.get(_host_list(full_address), ({}, 0.0))
     if began < until:
         hosts.sort(key=lambda host: host != first)
-        more |= {name: ",".join(host[name] for host in hosts) for name in first}
+        extra |= {name: ",".join(host[name] for host in hosts) for name in first}
     try:
-        connection = _logged_in(conninfo, more)
+        connection = _logged_in(conninfo, extra)
     except psycopg.OperationalError:
         # The password may have been changed since this program started.
         if (password := password_now(address)) is None:
             raise
-        more["password"] = whole["password"] = password
-        connection = _logged_in(conninfo, more)
-    connection.address, connection.pulse = whole, Pulse()
+        extra["password"] = full_address["password"] = password
+        connection = _logged_in(conninfo, extra)
+    connection.address, connection.pulse = full_address, Pulse()
     for host in hosts[1:]:
         if all(value in {"", _place(connection)[name]} for name, value in host.items()):
-            _try_first(whole, host, detour=monotonic() - began >= _SHORTEST_TIMEOUT)
+            _try_first(full_address, host, detour=monotonic() - began >= _SHORTEST_TIMEOUT)
     return connection
 
 
@@ -317,34 +317,34 @@ def _try_first(address: Mapping[str, Any], host: dict[str, str], *, detour: bool
         _FIRST[_host_list(address)] = host, monotonic() + DETOUR_SECONDS
 
 
-def _answers(conninfo: str, parameters: dict[str, Any], started: str | None) -> bool:
-    """Say whether the server that started at that time answers, if only by refusing the login.
+def _answers(conninfo: str, parameters: dict[str, Any], start_time: str | None) -> bool:
+    """Return whether the server that started at that time answers, if only by refusing the login.
 
     A floating address may lead to another one by now. A pooler (None) is not asked which, since it
     may have no free session. The budget is passed over: waiting statements may have used it up.
     """
     try:
-        with _opened(conninfo, parameters) as other:
-            return not started or other.execute(f"select {_STARTED}").fetchone() == (started,)
+        with _open_connection(conninfo, parameters) as other:
+            return not start_time or other.execute(f"select {_STARTED}").fetchone() == (start_time,)
     except psycopg.Error as error:
         # The second: the queue of a Unix socket is full of connections that nobody accepts.
         return not (isinstance(error, ConnectionTimeout) or "temporarily unavailable" in str(error))
 
 
 def _waits_for_client(conninfo: str, parameters: dict[str, Any], pid: int) -> bool:
-    """Say whether a session waits for its client; False if the server does not tell."""
+    """Return whether a session waits for its client; False if the server does not tell."""
     waiting = "select from pg_stat_activity where pid = %s and wait_event_type = 'Client'"
-    with suppress(psycopg.Error), _opened(conninfo, parameters) as other:
+    with suppress(psycopg.Error), _open_connection(conninfo, parameters) as other:
         other.silent_most = SILENT_SECONDS
         return other.execute(waiting, (pid,)).rowcount > 0
     return False
 
 
-def _set(connection: Connection[TupleRow], session: Mapping[str, str]) -> str:
+def _settings_statement(connection: Connection[TupleRow], session: Mapping[str, str]) -> str:
     """Return the statement that applies the settings of a session, and tells which it is."""
-    version, given = connection.info.server_version, connection.info.options.lower()
-    timeouts = {n: "0" for n, since in _TIMEOUTS.items() if version >= since and n not in given}
-    settings = {n: v for n, v in _SETTINGS.items() if n != "search_path" or n not in given}
+    version, options = connection.info.server_version, connection.info.options.lower()
+    timeouts = {n: "0" for n, since in _TIMEOUTS.items() if version >= since and n not in options}
+    settings = {n: v for n, v in _SETTINGS.items() if n != "search_path" or n not in options}
     return f"select {_SESSION}, {_DURABLE}" + "".join(
         f", set_config('{name}', '{value}', false)"
         for name, value in {**settings, **timeouts, **session}.items()

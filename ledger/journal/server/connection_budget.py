@@ -70,8 +70,10 @@ class ConnectionBudget:
 
     def _reserve(self, most: int) -> bool:
         with self._lock:
-            while self._connecting + sum(not made.closed for made in self._made) >= most:
-                idle = {pool: at for pool in self._pools if (at := pool.idle_since()) is not None}
+            while self._connecting + sum(not c.closed for c in self._made) >= most:
+                idle = {
+                    pool: since for pool in self._pools if (since := pool.idle_since()) is not None
+                }
                 if not idle:
                     return False
                 oldest = min(idle, key=idle.__getitem__)

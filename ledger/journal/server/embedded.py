@@ -223,14 +223,14 @@ class Server:
 
     def _bring_up(self) -> None:
         deadline = time.monotonic() + _PATIENCE_SECONDS
-        started = False
+        has_started = False
         while True:
             postmaster = Postmaster.of(self.cluster)
             if postmaster is None:
-                if started:
+                if has_started:
                     raise ServerUnavailable(self._why("PostgreSQL đã dừng ngay sau khi khởi động"))
                 self._start()
-                started = True
+                has_started = True
             elif postmaster.ready:
                 self._socket_directory = postmaster.socket_directory
                 if not (self._socket_directory / f".s.PGSQL.{_PORT}").exists():
@@ -245,12 +245,12 @@ class Server:
         """Return whether the server answers; create the database if it does not exist."""
         try:
             with connect(self.conninfo("postgres"), autocommit=True) as connection:
-                found = "SELECT FROM pg_database WHERE datname = %s"
-                if connection.execute(found, [DATABASE]).rowcount == 0:
-                    made = "CREATE DATABASE {} TEMPLATE template0 ENCODING 'UTF8'"
+                query = "SELECT FROM pg_database WHERE datname = %s"
+                if connection.execute(query, [DATABASE]).rowcount == 0:
+                    creation = "CREATE DATABASE {} TEMPLATE template0 ENCODING 'UTF8'"
                     # The statement of a process that was killed may still run and create it first.
                     with contextlib.suppress(errors.DuplicateDatabase, errors.UniqueViolation):
-                        connection.execute(sql.SQL(made).format(sql.Identifier(DATABASE)))
+                        connection.execute(sql.SQL(creation).format(sql.Identifier(DATABASE)))
         except psycopg.OperationalError as error:
             postmaster = Postmaster.of(self.cluster)
             if postmaster is not None and postmaster.ready:
@@ -274,19 +274,19 @@ class Server:
             log.replace(self.cluster / "server.log.old")
         settings = self._settings | {"unix_socket_directories": str(self._socket_directory)}
         options = " ".join(f"-c {shlex.quote(f'{k}={v}')}" for k, v in settings.items())
-        done = programs.run(
+        process = programs.run(
             "pg_ctl", "start", "--pgdata", self.cluster, "--log", log, "--wait",
             "--timeout", str(_PATIENCE_SECONDS), "--options", options,
         )  # fmt: skip
-        if done.returncode != 0:
+        if process.returncode != 0:
             raise ServerUnavailable(self._why("không khởi động được PostgreSQL"))
 
     def _stop(self) -> None:
-        done = self._programs().run(
+        process = self._programs().run(
             "pg_ctl", "stop", "--pgdata", self.cluster, "--mode", "fast", "--wait",
             "--timeout", str(_PATIENCE_SECONDS),
         )  # fmt: skip
-        if done.returncode != 0 and Postmaster.of(self.cluster) is not None:
+        if process.returncode != 0 and Postmaster.of(self.cluster) is not None:
             raise ServerUnavailable(self._why("không dừng được PostgreSQL"))
         self._remove_socket_directory()
 
@@ -314,13 +314,13 @@ class Server:
             )
             raise MendFirst(message)
 
-    def _why(self, what: str) -> str:
+    def _why(self, message: str) -> str:
         """Return the message followed by the last lines of the server's log."""
         try:
-            said = (self.cluster / "server.log").read_text(errors="replace").splitlines()[-8:]
+            log_lines = (self.cluster / "server.log").read_text(errors="replace").splitlines()[-8:]
         except FileNotFoundError:
-            said = []
-        return "\n    ".join([f"{what} ({self.cluster})", *said])
+            log_lines = []
+        return "\n    ".join([f"{message} ({self.cluster})", *log_lines])
 
     # Creating files in the directory.
 
@@ -359,14 +359,16 @@ class Server:
             if programs.major >= _BUILTIN_LOCALE_SINCE
             else ("--locale=C.UTF-8",)
         )
-        done = programs.run(
+        process = programs.run(
             "initdb", "--pgdata", draft, "--username", OWNER, "--encoding=UTF8", *locale,
             "--data-checksums", "--auth-local=trust", "--auth-host=reject", "--no-instructions",
             *(() if self._settings.get("fsync") != "off" else ("--no-sync",)),
             holding=[self._held_gate],
         )  # fmt: skip
-        if done.returncode != 0:
-            message = f"không tạo được cụm dữ liệu PostgreSQL trong {self.directory}: {done.stdout}"
+        if process.returncode != 0:
+            message = (
+                f"không tạo được cụm dữ liệu PostgreSQL trong {self.directory}: {process.stdout}"
+            )
             raise ServerUnavailable(message)
         (draft / "pg_hba.conf").write_text(_HBA)
         draft.rename(self.cluster)
@@ -379,31 +381,31 @@ class Server:
         server there. It is emptied first: a leftover lock file can name a running process and
         prevent the start.
         """
-        if (known := self._known_socket_directory()) is not None:
-            return known
+        if (former := self._known_socket_directory()) is not None:
+            return former
         self._remove_socket_directory()
         place = Path(tempfile.gettempdir())
         if len(os.fsencode(place)) > _SOCKET_PATH_BYTES_MAX or (
             self._account is not None and self._account.barred_by(place) is not None
         ):
             place = Path("/tmp")  # noqa: S108 - the directory made in it is private
-        made = Path(tempfile.mkdtemp(prefix="thidua-", dir=place))
-        self._give(made)
-        (self.directory / "socket").write_text(str(made))
-        return made
+        directory = Path(tempfile.mkdtemp(prefix="thidua-", dir=place))
+        self._give(directory)
+        (self.directory / "socket").write_text(str(directory))
+        return directory
 
     def _known_socket_directory(self) -> Path | None:
         """Return the recorded directory, emptied; None if it is gone or another account's."""
         try:
-            known = Path((self.directory / "socket").read_text())
-            found = known.lstat()
-            if not stat.S_ISDIR(found.st_mode) or found.st_uid != self._uid():
+            directory = Path((self.directory / "socket").read_text())
+            status = directory.lstat()
+            if not stat.S_ISDIR(status.st_mode) or status.st_uid != self._uid():
                 return None
-            for left in known.iterdir():
+            for left in directory.iterdir():
                 left.unlink()
         except OSError:
             return None
-        return known
+        return directory
 
     def _remove_socket_directory(self) -> None:
         record = self.directory / "socket"

@@ -49,33 +49,34 @@ def service_login(owner: str, data: Path) -> Service:
     """
     if login := kept(data):
         service = _service(owner, data, login.role, login)
-        if _refused(service) is None:
+        if _login_refusal(service) is None:
             return service
     with connect(owner, autocommit=True) as connection:
         connection.execute("select pg_advisory_lock(%s)", (_LOCK,))  # two starts at once create one
         login = kept(data)
-        own = role_of(_database(connection))
+        own_role = role_of(_database(connection))
         before = [role for role in serving(connection) if role.startswith(APP_ROLE)]
         refusals = []
-        for role in dict.fromkeys([*([login.role] if login else []), own, *before]):
+        for role in dict.fromkeys([*([login.role] if login else []), own_role, *before]):
             if not exists(connection, role):
                 continue
             service = _service(owner, data, role, login)
-            if (says := _refused(service)) is None:
+            if (says := _login_refusal(service)) is None:
                 return service
             refusals.append(says)
-        if exists(connection, own):
+        if exists(connection, own_role):
             raise PasswordUnknown(
-                f"vai trò «{own}» của dịch vụ đã có trên máy chủ cơ sở dữ liệu, nhưng không vào "
+                f"vai trò «{own_role}» của dịch vụ đã có trên máy chủ cơ sở dữ liệu, "
+                "nhưng không vào "
                 f"được bằng mật khẩu giữ tại {file_of(data)} ({'; '.join(refusals)}). Nếu dịch vụ "
                 "còn chạy ở máy khác, hãy chép tệp đó từ thư mục dữ liệu của máy ấy; nếu không, "
                 "chạy «thidua migrate --new-password» để đặt mật khẩu mới"
             )
-        if login is None or login.role != own:  # else an earlier start could not create it
-            login = Login(own, new_password())
+        if login is None or login.role != own_role:  # else an earlier start could not create it
+            login = Login(own_role, new_password())
             keep(data, login)
-        make_role(connection, own, login.password)
-    return _service(owner, data, own, login)
+        make_role(connection, own_role, login.password)
+    return _service(owner, data, own_role, login)
 
 
 def renew_password(owner: str, data: Path) -> list[str]:
@@ -91,7 +92,7 @@ def renew_password(owner: str, data: Path) -> list[str]:
         role = role_of(_database(connection))
         if login and exists(connection, login.role):
             service = _service(owner, data, login.role, login)
-            role = login.role if _refused(service) is None else role
+            role = login.role if _login_refusal(service) is None else role
         login = Login(role, new_password())
         keep(data, login)  # before the server: until it has the new one, the old one is tried too
         if exists(connection, role):
@@ -108,7 +109,7 @@ def _service(owner: str, data: Path, role: str, login: Login | None) -> Service:
     return Service(role, for_role(owner, role))
 
 
-def _refused(service: Service) -> str | None:
+def _login_refusal(service: Service) -> str | None:
     """Return the message with which the server refuses a login; None: the login works."""
     try:
         connect(service.address).close()

@@ -82,5 +82,5 @@ def _read(file: Path) -> Login | None:
         line = file.read_text("utf-8")
     except OSError, UnicodeDecodeError:
         return None
-    found = _LINE.fullmatch(line)
-    return Login(*(re.sub(r"\\(.)", r"\1", field) for field in found.groups())) if found else None
+    fields = _LINE.fullmatch(line)
+    return Login(*(re.sub(r"\\(.)", r"\1", field) for field in fields.groups())) if fields else None

@@ -69,7 +69,7 @@ class Pool:
 
     @property
     def closed(self) -> bool:
-        """Say whether the pool was closed."""
+        """Return whether the pool was closed."""
         return self._closed
 
     def open(self, *_: object) -> None:
@@ -124,9 +124,11 @@ class Pool:
     def counts(self) -> dict[str, int]:
         """Return how many connections are allowed, how many exist, and how many are idle."""
         # `keyrefs` copies the keys in one step, as other threads add to the dictionary.
-        made = [known() for known in self._made.keyrefs()]
-        there = sum(connection is not None and not connection.closed for connection in made)
-        return {"most": self.size, "open": there, "idle": len(self._idle)}
+        connections = [ref() for ref in self._made.keyrefs()]
+        open_count = sum(
+            connection is not None and not connection.closed for connection in connections
+        )
+        return {"most": self.size, "open": open_count, "idle": len(self._idle)}
 
     def close(self) -> None:
         """Close the idle connections; those in use are closed when they are given back."""
@@ -155,14 +157,14 @@ class Pool:
             time.sleep(_RETRY_SECONDS)
 
     def _new(self) -> Connection[Any]:
-        watched = connect(
+        fresh = connect(
             self._conninfo, autocommit=True, session=self._session, patience=self._patience
         )
-        watched.standbys = self.standbys
-        if self._server not in {None, watched.server}:
+        fresh.standbys = self.standbys
+        if self._server not in {None, fresh.server}:
             self.history += 1
-        self._server = watched.server
-        connection: Connection[Any] = watched
+        self._server = fresh.server
+        connection: Connection[Any] = fresh
         connection.row_factory = dict_row
         connection.prepared_max = STATEMENTS
         self._made[connection] = time.monotonic()
@@ -183,7 +185,7 @@ class Pool:
 
 
 def _readable(connection: Connection[Any]) -> bool:
-    """Say whether an idle connection has data to read, which means that the server closed it.
+    """Return whether an idle connection has data to read, which means that the server closed it.
 
     This needs no round trip. A server may send other data unasked, but then the connection is not
     worth keeping either.

@@ -48,14 +48,14 @@ class ServerAccount:
     def barred_by(self, directory: Path) -> Path | None:
         """Return the first directory in a path that the account may not enter."""
         for step in (*reversed(directory.parents), directory):
-            found = step.stat()
-            if found.st_uid == self.uid:
-                needed = stat.S_IXUSR
-            elif found.st_gid == self.gid:
-                needed = stat.S_IXGRP
+            status = step.stat()
+            if status.st_uid == self.uid:
+                permission = stat.S_IXUSR
+            elif status.st_gid == self.gid:
+                permission = stat.S_IXGRP
             else:
-                needed = stat.S_IXOTH
-            if not found.st_mode & needed:
+                permission = stat.S_IXOTH
+            if not status.st_mode & permission:
                 return step
         return None
 
@@ -132,10 +132,10 @@ class Programs:
     @property
     def major(self) -> int:
         """Return PostgreSQL's major version."""
-        said = self.run("postgres", "--version").stdout
-        number = re.search(r"\) (\d+)", said)
+        output = self.run("postgres", "--version").stdout
+        number = re.search(r"\) (\d+)", output)
         if number is None:
-            message = f"không đọc được phiên bản PostgreSQL từ {said!r}"
+            message = f"không đọc được phiên bản PostgreSQL từ {output!r}"
             raise MendFirst(message)
         return int(number[1])
 
@@ -148,7 +148,7 @@ class Programs:
         the server it was starting, and waits for it, so that nothing is left incomplete. The file
         descriptors in `holding` stay open until the program ends, even if this process is killed.
         """
-        lent = self.account
+        account = self.account
         process = None
         try:
             with signals_held():
@@ -164,17 +164,17 @@ class Programs:
                     start_new_session=True,
                     pass_fds=holding,
                     umask=0o077,
-                    user=None if lent is None else lent.uid,
-                    group=None if lent is None else lent.gid,
-                    extra_groups=None if lent is None else (),
+                    user=None if account is None else account.uid,
+                    group=None if account is None else account.gid,
+                    extra_groups=None if account is None else (),
                 )
-            said, _ = process.communicate()
+            output, _ = process.communicate()
         except BaseException:
             if process is not None:
                 process.send_signal(signal.SIGINT)
                 process.communicate()
             raise
-        return subprocess.CompletedProcess(name, process.returncode, said)
+        return subprocess.CompletedProcess(name, process.returncode, output)
 
     def _runs(self) -> bool:
         try:
@@ -218,14 +218,14 @@ def _folder_in_wheel(major: int | None) -> Path:
         raise MendFirst(message)
     if major is None:
         return max(folders, key=lambda folder: int(re.sub(r"\D", "", folder.parent.name) or 0))
-    carried = {Programs(folder, None).major: folder for folder in folders}
-    if major not in carried:
+    by_major = {Programs(folder, None).major: folder for folder in folders}
+    if major not in by_major:
         message = (
             f"dữ liệu là của PostgreSQL {major}, còn chương trình là PostgreSQL "
-            f"{' và '.join(map(str, sorted(carried)))}. {MOVING.format(major)}"
+            f"{' và '.join(map(str, sorted(by_major)))}. {MOVING.format(major)}"
         )
         raise MendFirst(message)
-    return carried[major]
+    return by_major[major]
 
 
 MOVING = (
@@ -240,22 +240,22 @@ def _copy(folder: Path, copies: Path) -> Path:
 
     The copy keeps the layout, because the programs find their libraries and data by relative paths.
     """
-    installed = folder.parent
-    package = installed.parent
-    shipped = (folder / "postgres").stat()
-    mark = f"{folder}|{shipped.st_size}|{shipped.st_mtime_ns}"
+    installation = folder.parent
+    package = installation.parent
+    status = (folder / "postgres").stat()
+    mark = f"{folder}|{status.st_size}|{status.st_mtime_ns}"
     copy = copies / f"programs-{hashlib.sha256(mark.encode()).hexdigest()[:12]}"
     if not copy.exists():
         for older in copies.glob("programs-*"):
             shutil.rmtree(older)
         draft = Path(tempfile.mkdtemp(prefix="programs-new-", dir=copies))
-        root = draft / package.name / installed.name
+        root = draft / package.name / installation.name
         (root / "bin").mkdir(parents=True)
         for name in _NEEDED:
             shutil.copy2(folder / name, root / "bin" / name)
         for part in ("lib", "share"):
             shutil.copytree(
-                installed / part, root / part, ignore=shutil.ignore_patterns("*.a", "pkgconfig")
+                installation / part, root / part, ignore=shutil.ignore_patterns("*.a", "pkgconfig")
             )
         libraries = package.parent / f"{package.name}.libs"
         if libraries.is_dir():
@@ -263,4 +263,4 @@ def _copy(folder: Path, copies: Path) -> Path:
         for path in (draft, *draft.rglob("*")):
             path.chmod(path.stat().st_mode | (0o055 if path.is_dir() else 0o044))
         draft.rename(copy)
-    return copy / package.name / installed.name / folder.name
+    return copy / package.name / installation.name / folder.name

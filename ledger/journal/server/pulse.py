@@ -1,4 +1,4 @@
-"""Tell a frozen server from a slow statement: only a live server answers a new connection.
+"""Distinguish a frozen server from a slow statement: only a live one answers a new connection.
 
 TCP keepalives cannot tell, because the kernel of a frozen server still answers them (ADR 49).
 

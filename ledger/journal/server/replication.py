@@ -28,13 +28,13 @@ from ledger.journal.server.pulse import ASK_SECONDS, Pulse
 WAIT_SECONDS = 5.0
 """How long a request waits for the standbys."""
 LONG_WAIT_SECONDS = 60.0
-"""The same for maintenance, whose transactions may be large."""
+"""How long maintenance, whose transactions may be large, waits for the standbys."""
 BRIEF_WAIT_SECONDS = 1.0
-"""The same once a wait has failed, until one succeeds."""
+"""How long to wait for the standbys once a wait has failed, until one succeeds."""
 SILENT_SECONDS = 8.0
 """How long a request or the log waits for a server that gives no sign of life."""
 LONG_SILENT_SECONDS = 30.0
-"""The same for maintenance, which has more to lose."""
+"""How long maintenance, which has more to lose, waits for a silent server."""
 SERVING_SECONDS = 90.0
 """How long a running service waits for a lock, or for a statement that seems to be running."""
 _BEHIND_SECONDS = 0.2
@@ -57,7 +57,7 @@ class NotReplicated(psycopg.OperationalError):
     """The standbys have not confirmed; what was written may be kept or lost. In Vietnamese."""
 
     def __init__(self, *says: str) -> None:
-        """Say what to do."""
+        """Use the given message, or by default one that tells the user to retry."""
         super().__init__(*says or (_NOT_REPLICATED,))
 
 
@@ -120,17 +120,22 @@ class WatchedConnection(Connection[TupleRow]):
     """Why this side has cut the socket."""
     _warnings: list[None] | None = None
 
-    def watch(self, pid: int, beside: Callable[[], Connection[Any]], *, synchronous: bool) -> None:
-        """Begin to watch; `pid` is the session's, `beside` opens another one on the same server."""
+    def watch(
+        self, pid: int, connect_again: Callable[[], Connection[Any]], *, synchronous: bool
+    ) -> None:
+        """Start limiting the waits of the session `pid` for its standbys.
+
+        `connect_again` opens another connection to the same server, from which to cancel a wait.
+        """
         self.standbys = Standbys(LONG_WAIT_SECONDS)
-        self._pid, self._beside, self._synchronous = pid, beside, synchronous
+        self._pid, self._beside, self._synchronous = pid, connect_again, synchronous
         self._warnings = warnings = list[None]()
 
-        def noticed(notice: Diagnostic) -> None:
+        def on_notice(notice: Diagnostic) -> None:
             if notice.source_function == _WAITS_IN:
                 warnings.append(None)
 
-        self.add_notice_handler(noticed)
+        self.add_notice_handler(on_notice)
         self._watching = True
 
     def wait[T](self, gen: Generator[Any, Any, T], *args: Any, **kwargs: Any) -> T:  # noqa: ANN401
@@ -156,11 +161,11 @@ class WatchedConnection(Connection[TupleRow]):
 
     def _limited[T](self, steps: Generator[Any, Any, T]) -> Generator[Any, Any, T]:
         """Pass on the driver's steps. It wakes ten times a second while the server is silent."""
-        since, not_before, silent, woke, looked, stuck = None, 0.0, 0.0, 0.0, 0.0, False
+        since, not_before, silent, woke, checked_at, stuck = None, 0.0, 0.0, 0.0, 0.0, False
         try:
-            wanted = next(steps)
+            wait_for = next(steps)
             while True:
-                if ready := (yield wanted):
+                if ready := (yield wait_for):
                     woke, stuck = 0.0, False
                 else:
                     now = monotonic()
@@ -177,19 +182,19 @@ class WatchedConnection(Connection[TupleRow]):
                         self._hang_up(f"the statement took more than {self.longest:g} seconds")
                     elif silent >= ASK_SECONDS and self.answers:
                         self.pulse.ask(self.answers)
-                    elif heard >= max(since, looked) + WAIT_SECONDS:
-                        looked, stuck = now, self._is_stuck()
+                    elif heard >= max(since, checked_at) + WAIT_SECONDS:
+                        checked_at, stuck = now, self._is_stuck()
                     elif self._watching and now >= max(since + self._patience(), not_before):
                         self._cancel_if_held_up()
                         pause = BRIEF_WAIT_SECONDS if self._synchronous else LONG_WAIT_SECONDS
                         not_before = monotonic() + pause
-                wanted = steps.send(ready)
+                wait_for = steps.send(ready)
         except StopIteration as end:
             answer: T = end.value
             return answer
 
     def _is_stuck(self) -> bool:
-        """Say whether session and client wait for each other; then only an answer shows life."""
+        """Return whether session and client wait for each other; then only an answer shows life."""
         asking = self.pgconn.transaction_status == TransactionStatus.ACTIVE
         return asking and self.stuck is not None and self.stuck()
 
@@ -197,9 +202,9 @@ class WatchedConnection(Connection[TupleRow]):
         standbys = self.standbys
         return min(BRIEF_WAIT_SECONDS if standbys.absent else standbys.patience, self.patience)
 
-    def _hang_up(self, why: str) -> None:
+    def _hang_up(self, reason: str) -> None:
         """Cut the socket, so that the driver leaves a pipeline or a COPY as after a crash."""
-        self._hung_up = why
+        self._hung_up = reason
         with suppress(OSError), socket.socket(fileno=os.dup(self.fileno())) as end:
             end.shutdown(socket.SHUT_RDWR)
 
@@ -209,10 +214,10 @@ class WatchedConnection(Connection[TupleRow]):
         Closing the connection would not do: the session would go on waiting, with its locks.
         """
         try:
-            with self._beside() as beside:
-                self._synchronous = _is_synchronous(beside)
+            with self._beside() as other:
+                self._synchronous = _is_synchronous(other)
                 if self._synchronous:
-                    self._cancelled |= _cancel_wait(beside, self._pid)
+                    self._cancelled |= _cancel_wait(other, self._pid)
         except psycopg.Error:  # such as no free connection, which a cancel request does not need
             if self._synchronous and min(self.standbys.patience, self.patience) <= WAIT_SECONDS:
                 with suppress(psycopg.Error):
@@ -253,19 +258,19 @@ def is_not_replicated(error: BaseException) -> bool:
     return isinstance(error, NotReplicated) or isinstance(error.__cause__, NotReplicated)
 
 
-def _cancel_wait(beside: Connection[Any], pid: int) -> bool:
+def _cancel_wait(connection: Connection[Any], pid: int) -> bool:
     """Cancel a session's wait for the standbys, or for a lock while they are absent.
 
     A commit keeps its locks while it waits, also that of a process that has died.
     """
     waits_for = "SyncRep"
-    if beside.execute(f"select {_WAITING}", (pid, "Lock")).rowcount:
+    if connection.execute(f"select {_WAITING}", (pid, "Lock")).rowcount:
         try:
-            wait_replicated(beside, briefly=True)
+            wait_replicated(connection, briefly=True)
         except NotReplicated:
             waits_for = "Lock"
     cancel = f"select pg_cancel_backend(pid) {_WAITING}"
-    return beside.execute(cancel, (pid, waits_for)).rowcount > 0
+    return connection.execute(cancel, (pid, waits_for)).rowcount > 0
 
 
 def _is_synchronous(connection: Connection[Any]) -> bool:

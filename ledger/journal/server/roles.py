@@ -44,18 +44,18 @@ def role_of(database: str) -> str:
 
 def serving(connection: Connection[Any]) -> list[str]:
     """Return the roles that may add events to this database; none if it holds no ledger yet."""
-    found = connection.cursor(row_factory=tuple_row).execute(
+    cursor = connection.cursor(row_factory=tuple_row).execute(
         "select distinct r.rolname from pg_class c, aclexplode(c.relacl) a, pg_roles r"
         " where c.oid = to_regclass('ledger.events') and a.privilege_type = 'INSERT'"
         " and r.oid = a.grantee and a.grantee <> c.relowner order by 1"
     )
-    return [name for (name,) in found]
+    return [name for (name,) in cursor]
 
 
 def exists(connection: Connection[Any], role: str) -> bool:
-    """Say whether the server has a role."""
-    found = connection.execute("select from pg_roles where rolname = %s", (role,))
-    return found.rowcount > 0
+    """Return whether the server has a role."""
+    cursor = connection.execute("select from pg_roles where rolname = %s", (role,))
+    return cursor.rowcount > 0
 
 
 def make_role(connection: Connection[Any], role: str, password: str | None) -> None:
@@ -65,33 +65,33 @@ def make_role(connection: Connection[Any], role: str, password: str | None) -> N
     """
     if exists(connection, role):
         return
-    made = SQL("create role {} login").format(Identifier(role))
+    statement = SQL("create role {} login").format(Identifier(role))
     try:
-        connection.execute(made + _with(connection, role, password))
+        connection.execute(statement + _password_clause(connection, role, password))
     except psycopg.errors.DuplicateObject, psycopg.errors.UniqueViolation:
         return  # another process created it first
     except psycopg.errors.InsufficientPrivilege:
-        raise RoleMissing(_to_be_run(connection, role, made, password)) from None
+        raise RoleMissing(_advice_for_admin(connection, role, statement, password)) from None
 
 
 def set_password(connection: Connection[Any], role: str, password: str) -> None:
     """Change the password of a role. RoleMissing: the owner may not do that."""
-    changed = SQL("alter role {}").format(Identifier(role))
+    statement = SQL("alter role {}").format(Identifier(role))
     try:
-        connection.execute(changed + _with(connection, role, password))
+        connection.execute(statement + _password_clause(connection, role, password))
     except psycopg.errors.InsufficientPrivilege:
-        raise RoleMissing(_to_be_run(connection, role, changed, password)) from None
+        raise RoleMissing(_advice_for_admin(connection, role, statement, password)) from None
 
 
 def elsewhere(connection: Connection[Any], role: str) -> list[str]:
     """Return the other databases of the server in which a role has rights."""
-    found = connection.cursor(row_factory=tuple_row).execute(
+    cursor = connection.cursor(row_factory=tuple_row).execute(
         "select distinct d.datname from pg_shdepend s join pg_database d on d.oid = s.dbid"
         " where s.refclassid = 'pg_authid'::regclass and s.refobjid = to_regrole(%s)::oid"
         " and d.datname <> current_database() order by 1",
         (Identifier(role).as_string(connection),),
     )
-    return [name for (name,) in found]
+    return [name for (name,) in cursor]
 
 
 def without_rights(text: str) -> str:
@@ -125,11 +125,11 @@ def grant(connection: Connection[Any], migrations: Iterable[str], roles: Iterabl
     """
     rights = [right for text in migrations for right in _RIGHT.findall(text)]
     of_service = "\n".join(right for right in rights if _TO_SERVICE.match(right))
-    said = [right for right in rights if not _TO_SERVICE.match(right)]
-    named = [Identifier(role).as_string(connection) for role in roles]
-    said += [of_service.replace(APP_ROLE, name) for name in named]
-    statements = "\n".join(said)
-    if not statements or _mark(connection, statements) == _marked(connection):
+    to_run = [right for right in rights if not _TO_SERVICE.match(right)]
+    role_names = [Identifier(role).as_string(connection) for role in roles]
+    to_run += [of_service.replace(APP_ROLE, name) for name in role_names]
+    statements = "\n".join(to_run)
+    if not statements or _mark(connection, statements) == _stored_mark(connection):
         return
     connection.execute(statements.encode())
     mark = Literal(_mark(connection, statements))
@@ -142,31 +142,31 @@ def _mark(connection: Connection[Any], statements: str) -> str:
     return f"rights {sha256(f'{standing} {statements}'.encode()).hexdigest()}"
 
 
-def _marked(connection: Connection[Any]) -> str | None:
-    found = "select obj_description('public.migrations'::regclass, 'pg_class')"
-    ((mark,),) = connection.execute(found).fetchall()
+def _stored_mark(connection: Connection[Any]) -> str | None:
+    query = "select obj_description('public.migrations'::regclass, 'pg_class')"
+    ((mark,),) = connection.execute(query).fetchall()
     return None if mark is None else str(mark)
 
 
-def _with(connection: Connection[Any], role: str, password: str | None) -> Composable:
+def _password_clause(connection: Connection[Any], role: str, password: str | None) -> Composable:
     """Return the SQL that sets a password by its hash, as logs and screens may show statements."""
     if password is None:
         return SQL("")
-    hashed = connection.pgconn.encrypt_password(password.encode(), role.encode())
-    return SQL(" password {}").format(Literal(hashed.decode()))
+    digest = connection.pgconn.encrypt_password(password.encode(), role.encode())
+    return SQL(" password {}").format(Literal(digest.decode()))
 
 
-def _to_be_run(
+def _advice_for_admin(
     connection: Connection[Any], role: str, statement: Composable, password: str | None
 ) -> str:
-    found = connection.cursor(row_factory=tuple_row).execute(
+    cursor = connection.cursor(row_factory=tuple_row).execute(
         "select current_user::text, current_database()::text"
     )
-    ((owner, database),) = found.fetchall()
+    ((owner, database),) = cursor.fetchall()
     connecting = SQL("grant connect on database {} to {}").format(
         Identifier(database), Identifier(role)
     )
-    statements = (statement + _with(connection, role, password), connecting)
+    statements = (statement + _password_clause(connection, role, password), connecting)
     return (
         f"vai trò «{owner}» của chủ cơ sở dữ liệu không được lập hay sửa vai trò «{role}» của dịch "
         "vụ; người quản trị máy chủ PostgreSQL hãy chạy hai lệnh sau, rồi chạy lại chương trình:\n"

@@ -30,8 +30,8 @@ def missing_standby(connection: Connection[Any]) -> str | None:
     row = cursor.execute(_SEEN).fetchone()
     if row is None:
         return None
-    setting, connected = row
-    if lacks := lacking(setting, connected):
+    setting, standbys = row
+    if lacks := lacking(setting, standbys):
         return f"thiếu {lacks} máy theo synchronous_standby_names = '{setting}': {_TO_DO}"
     try:
         wait_replicated(connection, briefly=True)
@@ -40,7 +40,7 @@ def missing_standby(connection: Connection[Any]) -> str | None:
     return None
 
 
-def lacking(setting: str, connected: Sequence[str]) -> int:
+def lacking(setting: str, standbys: Sequence[str]) -> int:
     """Return how many more standbys `synchronous_standby_names` asks for than are connected.
 
     >>> lacking('ANY 2 (db1, "DB-2", db3)', ["db-2", "pg_basebackup"])
@@ -48,7 +48,7 @@ def lacking(setting: str, connected: Sequence[str]) -> int:
     >>> lacking("db1, db2", ["db2"]), lacking("*", []), lacking("2 (*)", ["a", "b", "c"])
     (0, 1, 0)
     """
-    counted = _COUNTED.fullmatch(setting.lower())
-    wanted, listed = (int(counted[1]), counted[2]) if counted else (1, setting.lower())
-    names = {quoted.replace('""', '"') or plain for quoted, plain in _NAME.findall(listed)}
-    return max(wanted - sum("*" in names or name.lower() in names for name in connected), 0)
+    with_count = _COUNTED.fullmatch(setting.lower())
+    number, name_list = (int(with_count[1]), with_count[2]) if with_count else (1, setting.lower())
+    names = {in_quotes.replace('""', '"') or plain for in_quotes, plain in _NAME.findall(name_list)}
+    return max(number - sum("*" in names or name.lower() in names for name in standbys), 0)
