@@ -81,23 +81,23 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     document: Annotated[Document | None, NeededWhen("khi không ghi nội dung khiếu nại")] = None,
 ) -> Receipt:
     """Record a complaint about a decision on a unit's award; a member complains in its own name."""
-    decided = desk.ledger.journal.at(against, "against")
-    of_award = isinstance(decided.facts, AwardDecided | AwardCancelled)
+    decision = desk.ledger.journal.at(against, "against")
+    of_award = isinstance(decision.facts, AwardDecided | AwardCancelled)
     desk.faults.check(
-        of_award and decided.stream == Award.stream_id(season, unit),
+        of_award and decision.stream == Award.stream_id(season, unit),
         f"sự kiện số {against} không phải là quyết định khen thưởng hay hủy khen thưởng về {unit}",
         field="against",
     )
-    by = desk.mandate.by
-    if by.role is Role.MEMBER and (person is not None or complainant not in {None, by.body}):
+    actor = desk.mandate.by
+    if actor.role is Role.MEMBER and (person is not None or complainant not in {None, actor.body}):
         says = "đơn vị chỉ khiếu nại nhân danh chính mình; không nêu cá nhân hay đơn vị khác"
         raise Refused(says, field="complainant")
-    who = by.body if by.role is Role.MEMBER else complainant
-    registered_units(desk, [who] if who else [], "complainant")
-    matter = ComplaintMatter(unit=unit, against=against, complainant=who)
+    complaining_unit = actor.body if actor.role is Role.MEMBER else complainant
+    registered_units(desk, [complaining_unit] if complaining_unit else [], "complainant")
+    matter = ComplaintMatter(unit=unit, against=against, complainant=complaining_unit)
     return desk.on(Complaint, season, code).decide(
         new(
-            lambda c: c.receive(
+            lambda state: state.receive(
                 matter,
                 received_on=received_on or desk.mandate.on,
                 known_on=known_on,
@@ -152,7 +152,7 @@ def refuse(
 ) -> Receipt:
     """Refuse to settle a complaint, on a ground of the law."""
     return desk.on(Complaint, season, complaint).decide(
-        lambda c: c.refuse(
+        lambda state: state.refuse(
             acting(desk), ground, document=document, reason=reason, provision=provision
         )
     )
@@ -203,7 +203,7 @@ def hold_dialogue(
     """Record a dialogue with its minutes."""
     registered(desk, present, "present")
     return desk.on(Complaint, season, complaint).decide(
-        lambda c: c.hold_dialogue(
+        lambda state: state.hold_dialogue(
             held_on=held_on or desk.mandate.on, minutes=minutes, present=present, content=content
         )
     )
@@ -232,9 +232,9 @@ def decide(
     receipt = desk.on(Complaint, season, complaint).decide(
         lambda c: c.decide(acting(desk), found, effect, document=document, reasons=reasons)
     )
-    decided = receipt.events[0].facts
-    award = desk.ledger.journal.at(decided.matter.against)
-    says = beyond_authority(desk.ledger, decided.settled_by, award)
+    decision = receipt.events[0].facts
+    award = desk.ledger.journal.at(decision.matter.against)
+    says = beyond_authority(desk.ledger, decision.settled_by, award)
     return receipt._replace(notices=(*receipt.notices, says)) if says else receipt
 
 
@@ -305,7 +305,7 @@ def complain_again(
 ) -> Receipt:
     """Record a second complaint."""
     return desk.on(Complaint, season, complaint).decide(
-        lambda c: c.complain_again(
+        lambda state: state.complain_again(
             received_on=received_on or desk.mandate.on, content=content, document=document
         )
     )

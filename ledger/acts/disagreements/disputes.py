@@ -155,9 +155,9 @@ _RECORDERS = (
 """The other organisations whose scores, ratings and documents can be disputed."""
 
 
-def _with_noughts(given: object) -> object:
+def _with_zero_counts(ballot: object) -> object:
     """Default the vote counts that a request omits to 0; in a stored ballot they mean unknown."""
-    return dict.fromkeys(blank_counts(Ballot), 0) | given if isinstance(given, dict) else given
+    return dict.fromkeys(blank_counts(Ballot), 0) | ballot if isinstance(ballot, dict) else ballot
 
 
 _NOUGHTS: dict[str, Any] = {
@@ -172,7 +172,7 @@ _DESCRIBED = create_model(
     **_NOUGHTS,
 )
 GivenBallot = Annotated[
-    CouncilBallot, BeforeValidator(_with_noughts, json_schema_input_type=_DESCRIBED)
+    CouncilBallot, BeforeValidator(_with_zero_counts, json_schema_input_type=_DESCRIBED)
 ]
 
 
@@ -227,9 +227,13 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     if not desk.replays:  # a stored dispute may have a field of another kind
         _must_fit_kind(desk, kind, {**dict(matter), "claimed": claimed, "disputed": disputed})
     card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
-    of_figure = kind == "SCORE" or claimed is not None
-    sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
-    for earlier in (*sent, *_named(desk, season, card, disputed)):
+    is_about_points = kind == "SCORE" or claimed is not None
+    submissions = [
+        event
+        for event in card.past
+        if is_about_points and isinstance(event.facts, SelfScoreSubmitted)
+    ][:1]
+    for earlier in (*submissions, *_disputed_event(desk, season, card, disputed)):
         after_what(desk, earlier)
     if criterion is not None and not (criterion == TOTAL_LINE and card.leaves):
         _must_be_scored(desk, season, card, unit, criterion, kind)
@@ -253,69 +257,75 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     if kind == "ELIGIBILITY" and not disputed and unit == matter.raised_by:
         fact = only_fact(desk.ledger.reckoning(), season, matter.raised_by, desk.mandate.on)
         disputed = fact.position if fact else None
-        notices += [_taken_for(fact)] if fact else []
+        notices += [_assumed_fact_notice(fact)] if fact else []
     if kind == "LEADERSHIP":
         matter = _with_leader(desk, season, cluster, matter)
     if level:
-        notices += _on_nomination(desk, season, matter, level)
-    at = meeting_named(desk, season, meeting)
+        notices += _nomination_notices(desk, season, matter, level)
+    meeting_state = meeting_named(desk, season, meeting)
     receipt = desk.on(Dispute, season, code).decide(
         new(
-            lambda d: d.raise_disagreement(
+            lambda state: state.raise_disagreement(
                 matter,
                 reason=reason,
                 figure=figure,
                 claimed=claimed,
                 disputed=disputed,
-                meeting=at.stream if at else None,
+                meeting=meeting_state.stream if meeting_state else None,
                 documents=documents,
             )
         )
     )
     if kind == "ELIGIBILITY" and not disputed:
-        raised = Dispute.folded(Dispute.stream_id(season, code), receipt.events[:1])
-        notices.append(_taken_for(outside_fact(raised, desk.ledger.journal.below)))
+        new_dispute = Dispute.folded(Dispute.stream_id(season, code), receipt.events[:1])
+        notices.append(_assumed_fact_notice(outside_fact(new_dispute, desk.ledger.journal.below)))
     return receipt._replace(notices=(*receipt.notices, *notices))
 
 
-def _must_fit_kind(desk: Desk, kind: Kind, given: Mapping[str, object]) -> None:
+def _must_fit_kind(desk: Desk, kind: Kind, fields: Mapping[str, object]) -> None:
     """Add a validation error for each given field that does not apply to this kind of dispute.
 
     A SCORE dispute may also name the change that it contests, although its form does not ask.
     """
-    taken = {*KINDS[kind].takes, *(["disputed"] if kind == "SCORE" else [])}
-    for name in sorted(given.keys() - taken - {"raised_by", "kind", "unit", "for_season"}):
+    allowed_fields = {*KINDS[kind].takes, *(["disputed"] if kind == "SCORE" else [])}
+    for name in sorted(
+        fields.keys() - allowed_fields - {"raised_by", "kind", "unit", "for_season"}
+    ):
         says = both(
             f"ý kiến về {KINDS[kind].name} không có mục này; hãy để trống",
             f"A disagreement of the kind {kind} does not take this field.",
         )
-        desk.faults.check(given[name] is None, says, under=COLLECTIVE, field=name, code="not-taken")
+        desk.faults.check(
+            fields[name] is None, says, under=COLLECTIVE, field=name, code="not-taken"
+        )
 
 
-def _named(desk: Desk, season: str, card: Scorecard, disputed: int | None) -> list[AnyRecorded]:
-    """Load the event at position `disputed`, as a list of one; empty if absent or invalid.
+def _disputed_event(
+    desk: Desk, season: str, card: Scorecard, position: int | None
+) -> list[AnyRecorded]:
+    """Load the event at `position`, as a list of one; empty if absent or invalid.
 
     Adds a validation error unless the event is on the unit's scorecard, or is a rating, reprimand
     or disciplinary record about the unit in this season.
     """
-    if disputed is None:
+    if position is None:
         return []
-    spoken_of = desk.ledger.journal.at(disputed, "disputed")
-    is_outside = spoken_of.topic.startswith(OUTSIDE_FACTS) and card.code(2) in units_of(spoken_of)
+    event = desk.ledger.journal.at(position, "disputed")
+    is_outside = event.topic.startswith(OUTSIDE_FACTS) and card.code(2) in units_of(event)
     fits = desk.faults.check(
-        spoken_of.stream == card.stream or (is_outside and season_of(spoken_of.stream) == season),
+        event.stream == card.stream or (is_outside and season_of(event.stream) == season),
         both(
-            f"sự kiện số {disputed} không thuộc phiếu của đơn vị, cũng không phải là xếp loại, "
+            f"sự kiện số {position} không thuộc phiếu của đơn vị, cũng không phải là xếp loại, "
             "phê bình hay kỷ luật đối với đơn vị trong năm này",
-            f"Event {disputed} is not about this unit in this season.",
+            f"Event {position} is not about this unit in this season.",
         ),
         under=COLLECTIVE,
         field="disputed",
     )
-    return [spoken_of] if fits else []
+    return [event] if fits else []
 
 
-def _taken_for(fact: AnyRecorded | None) -> str:
+def _assumed_fact_notice(fact: AnyRecorded | None) -> str:
     """Return a Vietnamese notice of which event an eligibility dispute is assumed to be about.
 
     This is for disputes that name no event. `fact` is None if none could be inferred.
@@ -325,9 +335,11 @@ def _taken_for(fact: AnyRecorded | None) -> str:
             "chưa nêu việc có ý kiến, nên nơi đã ghi việc đó không được báo",
             "No disputed event is named, so its author is not told.",
         )
-    what = "xếp loại tổ chức đảng" if PartyRating.owns(fact.stream) else f"«{fact.facts.words()}»"
+    subject = (
+        "xếp loại tổ chức đảng" if PartyRating.owns(fact.stream) else f"«{fact.facts.words()}»"
+    )
     return both(
-        f"chưa nêu việc có ý kiến, nên sổ hiểu là ý kiến về {what}",
+        f"chưa nêu việc có ý kiến, nên sổ hiểu là ý kiến về {subject}",
         f"No disputed event is named, so event {fact.position} is assumed.",
     )
 
@@ -338,15 +350,21 @@ def _with_leader(desk: Desk, season: str, cluster: str, matter: DisputeMatter) -
     The role defaults to HEAD, and the unit to the one already put forward for that role.
     """
     coming, role = coming_season(desk.ledger, season), matter.role or "HEAD"
-    opened = opened_after(desk.ledger, season)
-    known = coming.clusters.get(cluster)
-    year = opened.code(1) if opened else coming.code
-    named = known.leaders.get(role) if known and role not in known.staying else None
-    unit = matter.unit or (None if named == matter.instead else named)
+    next_season = opened_after(desk.ledger, season)
+    next_cluster = coming.clusters.get(cluster)
+    year = next_season.code(1) if next_season else coming.code
+    candidate = (
+        next_cluster.leaders.get(role)
+        if next_cluster and role not in next_cluster.staying
+        else None
+    )
+    unit = matter.unit or (None if candidate == matter.instead else candidate)
     return matter.model_copy(update={"role": role, "for_season": year, "unit": unit})
 
 
-def _on_nomination(desk: Desk, season: str, matter: DisputeMatter, level: str) -> Iterator[str]:
+def _nomination_notices(
+    desk: Desk, season: str, matter: DisputeMatter, level: str
+) -> Iterator[str]:
     """Yield warnings that a nomination dispute would have less effect than its author may expect.
 
     Adds a validation error if `level` is not an award for which units can be nominated.
@@ -378,12 +396,15 @@ def _must_be_scored(
     Until the cluster has a set, a CRITERION dispute may name any criterion, such as a drafted one.
     """
     streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, desk.scope.cluster))
-    issued = [s for s in desk.states(CriteriaSet, streams) if s.latest]
-    known = {
-        c.code for s in issued if unit is None or s.covers(unit) for c in s.sets[s.latest].criteria
+    criteria_sets = [table for table in desk.states(CriteriaSet, streams) if table.latest]
+    codes = {
+        row.code
+        for table in criteria_sets
+        if unit is None or table.covers(unit)
+        for row in table.sets[table.latest].criteria
     }
     desk.faults.check(
-        criterion in {*known, *card.leaves} or (kind == "CRITERION" and not issued),
+        criterion in {*codes, *card.leaves} or (kind == "CRITERION" and not criteria_sets),
         both(
             f"không có tiêu chí {criterion} trong bảng tiêu chí của "
             f"{f'đơn vị {unit}' if unit else 'cụm, khối'}",
@@ -425,12 +446,12 @@ def state_position(
     """
     if points is not None:
         _figure_replaced(desk, season, desk.ledger.state(Dispute, season, dispute), points)
-    by = desk.mandate.by.body
+    body = desk.mandate.by.body
     of_council = desk.mandate.by.role in {Role.COUNCIL, Role.STANDING_BODY}
-    is_answer = desk.ledger.state(Dispute, season, dispute).awaits == by
+    is_answer = desk.ledger.state(Dispute, season, dispute).awaits == body
     receipt = desk.on(Dispute, season, dispute).decide(
-        lambda d: d.state_position(
-            by, statement=statement, documents=documents, points=points, of_council=of_council
+        lambda state: state.state_position(
+            body, statement=statement, documents=documents, points=points, of_council=of_council
         )
     )
     says = both(
@@ -491,27 +512,33 @@ def reserve(
     reason: ReasonText | None = None,
 ) -> Receipt:
     """Record that the author's unit maintains its dissenting opinion on a dispute."""
-    at = meeting_named(desk, season, meeting)
-    known = desk.ledger.state(Dispute, season, dispute)
+    meeting_state = meeting_named(desk, season, meeting)
+    current = desk.ledger.state(Dispute, season, dispute)
     receipt = desk.on(Dispute, season, dispute).decide(
-        lambda d: d.reserve(desk.mandate.by.body, reason=reason, meeting=at.stream if at else None)
+        lambda state: state.reserve(
+            desk.mandate.by.body,
+            reason=reason,
+            meeting=meeting_state.stream if meeting_state else None,
+        )
     )
-    return _at_meeting(desk, known, at, receipt)
+    return _warn_if_meeting_precedes(desk, current, meeting_state, receipt)
 
 
-def _at_meeting(desk: Desk, dispute: Dispute, at: Meeting | None, receipt: Receipt) -> Receipt:
-    """Add a warning to the receipt if the meeting `at` was held before the dispute was raised.
+def _warn_if_meeting_precedes(
+    desk: Desk, dispute: Dispute, meeting: Meeting | None, receipt: Receipt
+) -> Receipt:
+    """Add a warning to the receipt if the meeting was held before the dispute was raised.
 
     This is not an error: a dispute raised at that meeting may have been entered later without
     naming the meeting.
     """
-    arose = arose_on(desk.ledger, dispute) if at else date.min
-    if at is None or at.held_on is None or at.held_on >= arose:
+    arose = arose_on(desk.ledger, dispute) if meeting else date.min
+    if meeting is None or meeting.held_on is None or meeting.held_on >= arose:
         return receipt
     says = both(
-        f"cuộc họp đã chọn họp ngày {viet_day(at.held_on)}, trước ngày ý kiến được nêu "
+        f"cuộc họp đã chọn họp ngày {viet_day(meeting.held_on)}, trước ngày ý kiến được nêu "
         f"({viet_day(arose)}); chỉ đúng nếu ý kiến đã nêu tại cuộc họp đó mà ghi vào sổ sau",
-        f"The meeting of {at.held_on} precedes the disagreement ({arose}). That is "
+        f"The meeting of {meeting.held_on} precedes the disagreement ({arose}). That is "
         "right only if it was raised there and entered later.",
     )
     return receipt._replace(notices=(*receipt.notices, says))
@@ -556,30 +583,39 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     An escalated dispute can be settled until the council votes or decides, but needs a document:
     `documents`, the command's source document, or the meeting's minutes.
     """
-    at = meeting_named(desk, season, meeting)
-    whole = Combined(desk)
-    known = desk.ledger.state(Dispute, season, dispute)
-    if known.is_with_council and not documents:
-        minutes = (r.facts.minutes for r in (at.past if at else ()) if type(r.facts) is MeetingHeld)
+    meeting_state = meeting_named(desk, season, meeting)
+    transaction = Combined(desk)
+    state = desk.ledger.state(Dispute, season, dispute)
+    if state.is_with_council and not documents:
+        minutes = (
+            event.facts.minutes
+            for event in (meeting_state.past if meeting_state else ())
+            if type(event.facts) is MeetingHeld
+        )
         documents = (*filter(None, (desk.mandate.source, *minutes)),)[:1]
-    matter, figure = known.matter, _figure_replaced(desk, season, known, points)
-    if matter and known.may_be_settled and points not in {None, figure} and not desk.faults:
-        shown = [paper for r in known.past for paper in papers(r.facts, None)]
-        whole.put(
+    matter, figure = state.matter, _figure_replaced(desk, season, state, points)
+    if matter and state.may_be_settled and points not in {None, figure} and not desk.faults:
+        party_papers = [paper for event in state.past for paper in papers(event.facts, None)]
+        transaction.put(
             "scorecard.adjust", (), unit=matter.unit, criterion=matter.criterion, points=points,
-            seen=figure, reason=outcome or "-", documents=documents or [*dict.fromkeys(shown)],
-            meeting=meeting if at and at.kind == scoring_meeting(desk.scope.rules) else None,
+            seen=figure, reason=outcome or "-",
+            documents=documents or [*dict.fromkeys(party_papers)],
+            meeting=(
+                meeting
+                if meeting_state and meeting_state.kind == scoring_meeting(desk.scope.rules)
+                else None
+            ),
             with_deputy=with_deputy, cited_numbers=cited_numbers, for_other=for_other,
             itemises=itemises, other_matter=other_matter,
         )  # fmt: skip
     decision = partial(
-        Dispute.settle, outcome=outcome, meeting=at.stream if at else None, points=points,
-        documents=documents,
+        Dispute.settle, outcome=outcome, meeting=meeting_state.stream if meeting_state else None,
+        points=points, documents=documents,
     )  # fmt: skip
-    with whole.part() as part:
-        part.decide(Dispute, known.stream, decision)
-    receipt = _at_meeting(desk, known, at, whole.record())
-    notices = _settlement_notices(desk, known, points, figure)
+    with transaction.part() as part:
+        part.decide(Dispute, state.stream, decision)
+    receipt = _warn_if_meeting_precedes(desk, state, meeting_state, transaction.record())
+    notices = _settlement_notices(desk, state, points, figure)
     return receipt._replace(notices=(*receipt.notices, *notices))
 
 
@@ -640,22 +676,22 @@ def escalate(
     version of every stream from which the file was computed. Findings on procedure are exempt,
     because they state the journal position at which they were computed.
     """
-    by = desk.mandate.by
-    registered_only = by.role is Role.STANDING_BODY
+    actor = desk.mandate.by
+    registered_only = actor.role is Role.STANDING_BODY
     stream = DISPUTE.format(season=season, dispute=dispute)
     journal, cluster = desk.ledger.journal, desk.scope.cluster
     desk.ledger.kept.expect_complete(recount_for=desk.mandate)
     head, _ = journal.head()
-    found = (
+    findings = (
         procedure_heard(stream, partial(Upto, journal), cluster, head, desk.mandate.on)
         if cluster
         else None
     )
-    hearing = prepared(stream, journal.histories, found)
+    hearing = prepared(stream, journal.histories, findings)
 
-    def decision(d: Dispute) -> Sequence[Decision]:
-        escalated = d.escalate(
-            desk.mandate.on_behalf_of or by.body,
+    def decision(state: Dispute) -> Sequence[Decision]:
+        escalation = state.escalate(
+            desk.mandate.on_behalf_of or actor.body,
             "STANDING_BODY" if registered_only else "HEAD",
             reason=reason,
             document=document,
@@ -663,7 +699,7 @@ def escalate(
         if hearing is None:
             raise Moved("ý kiến vừa được nêu", stream=stream)
         file, sha256, _ = hearing
-        return escalated, lambda first: d.freeze(file, sha256, escalated=first)
+        return escalation, lambda first: state.freeze(file, sha256, escalated=first)
 
     return desk.record(
         [Act(Dispute, stream, decision)],
@@ -702,19 +738,29 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     a vote with no `motion`, but the decision cannot then be checked against it.
     """
     registered(desk, (v.unit for v in votes), "votes")
-    known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
-    held = _session(desk, season, meeting, known)
-    units = {one.member: one.unit for one in held.workplaces} if held else {}
+    current = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
+    meeting_state = _session(desk, season, meeting, current)
+    units = (
+        {workplace.member: workplace.unit for workplace in meeting_state.workplaces}
+        if meeting_state
+        else {}
+    )
     session = (
-        CouncilSession(held.stream, held.members, held.quorate, held.quorum_of, units)
-        if held
+        CouncilSession(
+            meeting_state.stream,
+            meeting_state.members,
+            meeting_state.quorate,
+            meeting_state.quorum_of,
+            units,
+        )
+        if meeting_state
         else None
     )
-    figure = _moved_from(desk, season, known, motion) if motion else None
+    figure = _moved_from(desk, season, current, motion) if motion else None
     receipt = desk.decide(
         Dispute,
-        known.stream,
-        lambda d: d.record_ballot(
+        current.stream,
+        lambda state: state.record_ballot(
             votes=votes,
             ballot=ballot,
             session=session,
@@ -723,7 +769,7 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
             motion=motion,
             figure=figure,
         ),
-        relies_on={held.stream: held.version} if held else None,
+        relies_on={meeting_state.stream: meeting_state.version} if meeting_state else None,
     )
     if motion is None:
         says = both(
@@ -731,7 +777,7 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
             "No motion is recorded, so the ledger cannot say what the members voted for.",
         )
         return receipt._replace(notices=(*receipt.notices, says))
-    return _compared(receipt, known)
+    return _warn_if_vote_differs(receipt, current)
 
 
 def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Meeting | None:
@@ -739,22 +785,22 @@ def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Mee
 
     Adds a validation error if the meeting was held before the dispute was raised.
     """
-    held = meeting_named(desk, season, code, MeetingKind.COUNCIL)
-    if held and held.held_on and dispute.arose:
+    meeting = meeting_named(desk, season, code, MeetingKind.COUNCIL)
+    if meeting and meeting.held_on and dispute.arose:
         arose = arose_on(desk.ledger, dispute)
         desk.faults.check(
-            held.held_on >= arose,
+            meeting.held_on >= arose,
             both(
-                f"phiên họp ngày {viet_day(held.held_on)} diễn ra trước khi có ý kiến này (ngày "
+                f"phiên họp ngày {viet_day(meeting.held_on)} diễn ra trước khi có ý kiến này (ngày "
                 f"{viet_day(arose)}, sự kiện số {dispute.arose.position}); hãy chọn phiên họp từ "
                 "ngày đó trở đi, hoặc không nêu phiên họp",
-                f"The session of {held.held_on} precedes the disagreement ({arose}, event "
+                f"The session of {meeting.held_on} precedes the disagreement ({arose}, event "
                 f"{dispute.arose.position}). Name a later session, or none.",
             ),
             under=COLLECTIVE,
             field="meeting",
         )
-    return held
+    return meeting
 
 
 def _moved_from(desk: Desk, season: str, dispute: Dispute, motion: Motion) -> Decimal | None:
@@ -803,18 +849,18 @@ def _figure_replaced(
     return card.figure(criterion, Layer.COUNCIL) if card.has(criterion) else None
 
 
-def _compared(receipt: Receipt, before: Dispute) -> Receipt:
+def _warn_if_vote_differs(receipt: Receipt, before: Dispute) -> Receipt:
     """Add a warning to the receipt if the council's vote and decision now contradict each other.
 
     `before` is the dispute's state before the receipt's events.
     """
-    made = [recorded.facts for recorded in receipt.events]
-    voted = next((e for e in made if isinstance(e, CouncilBallotRecorded)), before.ballot)
-    decided = next((e for e in made if isinstance(e, CouncilDecisionIssued)), before.decision)
-    if voted is None or decided is None or not voted.is_contradicted_by(decided):
+    payloads = [recorded.facts for recorded in receipt.events]
+    ballot = next((e for e in payloads if isinstance(e, CouncilBallotRecorded)), before.ballot)
+    decision = next((e for e in payloads if isinstance(e, CouncilDecisionIssued)), before.decision)
+    if ballot is None or decision is None or not ballot.is_contradicted_by(decision):
         return receipt
     says = both(
-        f"quyết định khác với kết quả biểu quyết: {voted.motion_words()}",
+        f"quyết định khác với kết quả biểu quyết: {ballot.motion_words()}",
         "The decision differs from the motion that was voted on.",
     )
     return receipt._replace(notices=(*receipt.notices, says))
@@ -847,11 +893,15 @@ def send_back(
     document: Document | None = None,
 ) -> Receipt:
     """Send a dispute back for clarification; the cluster then settles it or escalates it again."""
-    held = _session(desk, season, meeting, desk.ledger.state(Dispute, season, dispute))
-    at = held.stream if held else None
+    session = _session(desk, season, meeting, desk.ledger.state(Dispute, season, dispute))
+    session_stream = session.stream if session else None
     return desk.on(Dispute, season, dispute).decide(
-        lambda d: d.send_back(
-            question=question, due=due, on=desk.mandate.on, meeting=at, document=document
+        lambda state: state.send_back(
+            question=question,
+            due=due,
+            on=desk.mandate.on,
+            meeting=session_stream,
+            document=document,
         )
     )
 
@@ -935,59 +985,76 @@ def decide(  # noqa: PLR0913 — each is a field of the body
 
     `order` breaks the tie in a ranking dispute, as `guidance.decide-tie` does.
     """
-    ours = of_cluster(desk, (e.unit for e in effects), "effects")
+    cluster_units = of_cluster(desk, (line.unit for line in effects), "effects")
     of_cluster(desk, [chosen] if chosen else [], "chosen")
     registered(desk, voters_from, "voters_from")
-    known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
-    held = _session(desk, season, meeting, known)
+    current = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
+    session = _session(desk, season, meeting, current)
     effects = tuple(_with_seen(desk, season, line) for line in effects)
     lines = [
         Effect(
-            unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points, itemises=e.itemises
+            unit=line.unit,
+            criterion=line.criterion,
+            before=line.seen,
+            after=line.points,
+            itemises=line.itemises,
         )
-        for e in effects
+        for line in effects
     ]
-    units = tuple(dict.fromkeys(e.unit for e in effects if e.unit in ours))
+    units = tuple(dict.fromkeys(line.unit for line in effects if line.unit in cluster_units))
     leaders = Leaders(desk.ledger.reckoning(), desk.ledger.state(Season, season), desk.mandate.on)
     cards = list[Act[Scorecard]]()
-    read = dict[str, int]()
-    for n, cited in enumerate(reprimands):
+    relies_on = dict[str, int]()
+    for index, reprimand in enumerate(reprimands):
         says = both(
-            f"quyết định không nêu điểm nào của {cited.unit}",
-            f"The decision sets no points of {cited.unit}.",
+            f"quyết định không nêu điểm nào của {reprimand.unit}",
+            f"The decision sets no points of {reprimand.unit}.",
         )
-        desk.faults.check(cited.unit in units, says, path=("reprimands", n, "unit"))
-    answered = {r.position: r.facts.concerns() for r in desk.ledger.journal.chosen(withdrawals)}
+        desk.faults.check(reprimand.unit in units, says, path=("reprimands", index, "unit"))
+    withdrawal_units = {
+        event.position: event.facts.concerns() for event in desk.ledger.journal.chosen(withdrawals)
+    }
     for unit in units:
-        mine = {e.criterion: (n, e) for n, e in enumerate(effects) if e.unit == unit}
-        places = places_of_cited(season, (cited for cited in reprimands if cited.unit == unit))
+        unit_lines = {
+            line.criterion: (index, line) for index, line in enumerate(effects) if line.unit == unit
+        }
+        places = places_of_cited(
+            season, (reprimand for reprimand in reprimands if reprimand.unit == unit)
+        )
         cuts = [
-            PointCut(e.criterion, e.seen, e.points, reasons, [document], places=places)
-            for _, e in mine.values()
-            if not (other_matter or e.itemises)
+            PointCut(line.criterion, line.seen, line.points, reasons, [document], places=places)
+            for _, line in unit_lines.values()
+            if not (other_matter or line.itemises)
         ]
         refuse_repeated(desk, desk.state(Scorecard, Scorecard.stream_id(season, unit)), cuts)
         decision, versions = determining(
-            desk, unit, [e for _, e in mine.values()],
-            reprimands={n: cited for n, cited in enumerate(reprimands) if cited.unit == unit},
-            withdrawals=_withdrawals_for(unit, units, withdrawals, answered),
-            document=document, reason=reasons, for_other=for_other, dispute=known.stream,
-            itemises={code: e.itemises for code, (_, e) in mine.items()},
+            desk, unit, [line for _, line in unit_lines.values()],
+            reprimands={
+                index: reprimand for index, reprimand in enumerate(reprimands)
+                if reprimand.unit == unit
+            },
+            withdrawals=_withdrawals_for(unit, units, withdrawals, withdrawal_units),
+            document=document, reason=reasons, for_other=for_other, dispute=current.stream,
+            itemises={code: line.itemises for code, (_, line) in unit_lines.items()},
         )  # fmt: skip
-        placed = at_places(decision, "lines", [("effects", n) for n, _ in mine.values()])
-        cards.append(Act(Scorecard, Scorecard.stream_id(season, unit), placed))
-        read |= versions
+        card_decision = at_places(
+            decision, "lines", [("effects", index) for index, _ in unit_lines.values()]
+        )
+        cards.append(Act(Scorecard, Scorecard.stream_id(season, unit), card_decision))
+        relies_on |= versions
     after = leaders.read
     with suppress(Refused, Conflict):  # reported later, with the decision's other errors
         after = after.supposing(would_record(desk.ledger.journal, cards, desk.mandate))
-    ruling = Ruling(outcome, lines, order, chosen, held.stream if held else None, chosen_level)
+    ruling = Ruling(
+        outcome, lines, order, chosen, session.stream if session else None, chosen_level
+    )
     parts = Parts()
     notices = list[str]()
-    referred, applies = None, False
-    if matter := known.matter:
-        about = leaders, desk.scope.cluster, known, matter
-        remedy = TieRemedy(*about) if order else remedy_of(*about)
-        ruling = _checked(desk, remedy, _with_group_outcome(remedy, ruling, after))
+    referee, applies_fact = None, False
+    if matter := current.matter:
+        context = leaders, desk.scope.cluster, current, matter
+        remedy = TieRemedy(*context) if order else remedy_of(*context)
+        ruling = _validate_ruling(desk, remedy, _with_group_outcome(remedy, ruling, after))
         if document and reasons and not desk.faults:
             parts = remedy.parts(ruling._replace(document=document, reason=reasons))
             desk.faults.check(
@@ -999,13 +1066,13 @@ def decide(  # noqa: PLR0913 — each is a field of the body
                 field="order",
             )
         if order and isinstance(remedy, TieRemedy) and remedy.result:
-            read = {one.card.stream: one.card.version for one in remedy.result.staying}
-        referred, applies = remedy.referee(ruling, after), remedy.applies_fact
-        notices += _left_as_it_is(remedy, ruling, parts)
-    decided = Act(
+            relies_on = {entry.card.stream: entry.card.version for entry in remedy.result.staying}
+        referee, applies_fact = remedy.referee(ruling, after), remedy.applies_fact
+        notices += _no_change_notices(remedy, ruling, parts)
+    decision_act = Act(
         Dispute,
-        known.stream,
-        lambda d: d.decide(
+        current.stream,
+        lambda state: state.decide(
             lines,
             document=document,
             reasons=reasons,
@@ -1015,19 +1082,23 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             meeting=ruling.meeting,
             voters_from=voters_from,
             needs_report=asks_for_report(desk.scope.rules),
-            fact_of=referred,
+            fact_of=referee,
             unreferred=unreferred,
             chosen=ruling.chosen,
             chosen_level=ruling.level,
-            applies_fact=applies,
+            applies_fact=applies_fact,
             carried_out=bool(parts and not order),
         ),
     )
     parts = [replace(part, caused_by=0) for part in parts]
-    receipt = desk.record([decided, *cards, *parts], relies_on=read)
-    notices = notices or [_taken_as(receipt.events[0].facts, order, is_named=outcome is not None)]
+    receipt = desk.record([decision_act, *cards, *parts], relies_on=relies_on)
+    notices = notices or [
+        _interpretation_notice(receipt.events[0].facts, order, is_named=outcome is not None)
+    ]
     notices += _uncited_reprimand_notices(after, season, lines, reprimands)
-    return _compared(receipt._replace(notices=(*receipt.notices, *filter(None, notices))), known)
+    return _warn_if_vote_differs(
+        receipt._replace(notices=(*receipt.notices, *filter(None, notices))), current
+    )
 
 
 def _withdrawals_for(
@@ -1066,43 +1137,44 @@ def _uncited_reprimand_notices(
 
 def _with_group_outcome(remedy: DisputeRemedy, ruling: Ruling, after: Reckoning) -> Ruling:
     """Infer that a claim on a group or the total is accepted, if decided criteria add up to it."""
-    code, claimed = remedy.matter.criterion, remedy.state.claimed
+    code, claimed_points = remedy.matter.criterion, remedy.state.claimed
     if (
         ruling.outcome
         or not code
-        or claimed is None
+        or claimed_points is None
         or all(e.before == e.after for e in ruling.effects)
     ):
         return ruling
     card = with_group(after, after.state(Scorecard, remedy.season, remedy.unit), code)
-    is_met = code in card.groups and card.figure(code, Layer.COUNCIL) == claimed
+    is_met = code in card.groups and card.figure(code, Layer.COUNCIL) == claimed_points
     return ruling._replace(outcome="ACCEPTED") if is_met else ruling
 
 
-def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
+def _validate_ruling(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
     """Validate the council's ruling against the dispute, and infer its outcome if none is given.
 
     The outcome follows from the points, the tie-break order, or the chosen unit or award. Adds
     validation errors if these do not fit the dispute or the stated outcome.
     """
-    matter, outcome, chosen = remedy.matter, ruling.outcome, ruling.chosen
-    if ruling.effects and not (outcome or ruling.order or chosen):
+    matter, outcome, chosen_unit = remedy.matter, ruling.outcome, ruling.chosen
+    if ruling.effects and not (outcome or ruling.order or chosen_unit):
         outcome = remedy.outcome_by_points(ruling.effects)
     if ruling.order and isinstance(remedy, TieRemedy):
-        tied = remedy.tied
+        tied_units = remedy.tied
         says = both(
-            f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc",
-            f"List each of {', '.join(tied)} once, and change no points in the same decision.",
+            f"hãy xếp đủ {', '.join(tied_units)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc",
+            f"List each of {', '.join(tied_units)} once, "
+            "and change no points in the same decision.",
         )
         says = (
             says
-            if tied
+            if tied_units
             else both(
                 "ý kiến này không về các đơn vị ngang nhau ở suất cuối",
                 "This disagreement is not about units that tie for the last slot.",
             )
         )
-        fits = not ruling.effects and sorted(ruling.order) == sorted(tied)
+        fits = not ruling.effects and sorted(ruling.order) == sorted(tied_units)
         desk.faults.check(fits, says, under=COLLECTIVE, field="order")
         outcome = outcome or outcome_by_order(matter, ruling.order)
     if level := ruling.level:
@@ -1113,13 +1185,14 @@ def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
         is_other = level in desk.scope.rules.rank and matter.level not in {None, level}
         fits = is_other and bool(matter.unit) and outcome != "STANDS"
         desk.faults.check(fits, says, field="chosen_level")
-        chosen = None if chosen == matter.unit else chosen
-        outcome = outcome or (None if chosen else "OTHERWISE")
-    if chosen:
-        follows = remedy.outcome_by(chosen)
+        chosen_unit = None if chosen_unit == matter.unit else chosen_unit
+        outcome = outcome or (None if chosen_unit else "OTHERWISE")
+    if chosen_unit:
+        follows = remedy.outcome_by(chosen_unit)
         says = both(
-            f"chọn {chosen} là {OUTCOMES[follows]}; hãy sửa kết quả, hoặc để trống đơn vị",
-            f"Choosing {chosen} means the outcome {follows}. Change the outcome, or omit the unit.",
+            f"chọn {chosen_unit} là {OUTCOMES[follows]}; hãy sửa kết quả, hoặc để trống đơn vị",
+            f"Choosing {chosen_unit} means the outcome {follows}. "
+            "Change the outcome, or omit the unit.",
         )
         if not (chooses := "instead" in KINDS[matter.kind].takes):
             says = both(
@@ -1127,11 +1200,11 @@ def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
                 "This kind of disagreement chooses no unit. Omit it.",
             )
         desk.faults.check(chooses and outcome in {None, follows}, says, field="chosen")
-        outcome, chosen = follows, chosen if follows == "OTHERWISE" else None
-    return ruling._replace(outcome=outcome, chosen=chosen)
+        outcome, chosen_unit = follows, chosen_unit if follows == "OTHERWISE" else None
+    return ruling._replace(outcome=outcome, chosen=chosen_unit)
 
 
-def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Iterator[str]:
+def _no_change_notices(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Iterator[str]:
     """Yield Vietnamese warnings where a council decision changes less than its author may expect.
 
     `parts` are the follow-up commands that the decision carries out.
@@ -1156,9 +1229,9 @@ def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Itera
         )
     elif "instead" in KINDS[matter.kind].takes:
         if ruling.is_in_words:
-            what = "đơn vị hay mức khen" if matter.level else "đơn vị"
+            choice = "đơn vị hay mức khen" if matter.level else "đơn vị"
             yield both(
-                f"chưa nêu {what} Hội đồng chọn, nên sổ chưa đổi gì",
+                f"chưa nêu {choice} Hội đồng chọn, nên sổ chưa đổi gì",
                 "The council's choice is not named, so nothing changed.",
             )
         elif matter.role and ruling.outcome not in {None, "STANDS"}:
@@ -1173,7 +1246,9 @@ def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Itera
         )
 
 
-def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named: bool) -> str:
+def _interpretation_notice(
+    decision: CouncilDecisionIssued, order: Sequence[str], *, is_named: bool
+) -> str:
     """Return a Vietnamese notice of how an ambiguous council decision was interpreted, or "".
 
     `is_named` is whether the request stated the outcome explicitly.

@@ -86,30 +86,34 @@ def agree(
     """Agree cards at the preparatory meeting or the conference; this locks them for the cluster."""
     del cluster  # it is the scope
     kind = scoring_kind(desk, season, meeting)
-    held = cluster_meeting(desk, season, meeting, kind)
-    at, quorate = (held.stream, held.quorate) if held else (None, True)
+    meeting_state = cluster_meeting(desk, season, meeting, kind)
+    meeting_stream, quorate = (
+        (meeting_state.stream, meeting_state.quorate) if meeting_state else (None, True)
+    )
     units = [c.unit for c in cards]
     desk.faults.once(units, field="cards")
-    ours = with_cards_here(desk, units, "cards")
+    cluster_units = with_cards_here(desk, units, "cards")
 
-    def agreeing(n: int, agreed: Agreed) -> Act[Scorecard]:
+    def agreeing(index: int, entry: Agreed) -> Act[Scorecard]:
         def decision(card: Scorecard) -> ScoresAgreed:
-            return with_groups(desk, card, agreed.unsettled).agree(
-                meeting=at,
+            return with_groups(desk, card, entry.unsettled).agree(
+                meeting=meeting_stream,
                 quorate=quorate,
-                quorum_of=held.quorum_of if held else None,
+                quorum_of=meeting_state.quorum_of if meeting_state else None,
                 rules=desk.scope.rules,
-                unsettled=agreed.unsettled,
+                unsettled=entry.unsettled,
                 document=document,
                 by_meeting=desk.by_meeting,
                 at_conference=kind == "YEAREND",
             )
 
-        stream = CARD.format(season=season, unit=agreed.unit)
-        return Act(Scorecard, stream, of_part(decision, "cards", n))
+        stream = CARD.format(season=season, unit=entry.unit)
+        return Act(Scorecard, stream, of_part(decision, "cards", index))
 
-    acts = [agreeing(n, card) for n, card in enumerate(cards) if card.unit in ours]
-    return desk.record(acts, relies_on={held.stream: held.version} if held else None)
+    acts = [agreeing(index, card) for index, card in enumerate(cards) if card.unit in cluster_units]
+    return desk.record(
+        acts, relies_on={meeting_state.stream: meeting_state.version} if meeting_state else None
+    )
 
 
 @act(

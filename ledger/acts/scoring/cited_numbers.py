@@ -43,21 +43,21 @@ CitedNumbers = Annotated[
 ]
 
 
-def numbered(cited: str | None) -> list[DocumentRef]:
+def numbered(numbers: str | None) -> list[DocumentRef]:
     """Return a reference to each document that some numbers cite."""
-    return [DocumentRef(printed=f"Văn bản số {n}") for n in numbers_cited(cited or "")]
+    return [DocumentRef(printed=f"Văn bản số {n}") for n in numbers_cited(numbers or "")]
 
 
-def with_noted_papers(sent: SelfScoreSubmitted) -> SelfScoreSubmitted:
+def with_noted_papers(submission: SelfScoreSubmitted) -> SelfScoreSubmitted:
     """Return a self-score with the documents for which its notes say that the unit deducted points.
 
     These can never be erased, so only an official number is taken: «12/UBND-VP», but not the
     address «12/Nguyễn-Trãi». On a criterion that is not for deductions, the note must also speak of
     deducting, since it may cite a reprimand only to say that the fault was mended.
     """
-    penalties = {line.criterion for line in sent.lines if line.type == "penalty"}
+    penalties = {line.criterion for line in submission.lines if line.type == "penalty"}
     papers = []
-    for note in sent.notes:
+    for note in submission.notes:
         for mention in parse_note(note.note).mentions:
             is_official = _OFFICIAL_NUMBER.fullmatch(mention.number)
             if not (is_official and mention.may_reprimand) or mention.is_spared:
@@ -68,7 +68,7 @@ def with_noted_papers(sent: SelfScoreSubmitted) -> SelfScoreSubmitted:
                         criterion=note.criterion, number=mention.number, amount=mention.amount
                     )
                 )
-    return sent.model_copy(update={"noted_papers": tuple(papers)}) if papers else sent
+    return submission.model_copy(update={"noted_papers": tuple(papers)}) if papers else submission
 
 
 def _speaks_of_deducting(mention: Mention) -> bool:

@@ -56,20 +56,24 @@ def confirm_changes(
     """
     del cluster  # it is the scope
     desk.faults.once(units, field="units")
-    ours = with_cards_here(desk, units, "units")
+    cluster_units = with_cards_here(desk, units, "units")
     needs_document = desk.mandate.by.role is Role.HEAD
 
     def confirming(card: Scorecard) -> ChangesConfirmed:
         return card.confirm_changes(document=document, needs_document=needs_document)
 
-    named = [
-        (unit, of_part(confirming, "units", n)) for n, unit in enumerate(units) if unit in ours
+    decisions = [
+        (unit, of_part(confirming, "units", index))
+        for index, unit in enumerate(units)
+        if unit in cluster_units
     ]
     if not units:
         streams = [CARD.format(season=season, unit=unit) for unit in cards_here(desk)]
         cards, rules = desk.states(Scorecard, streams), desk.scope.rules
-        named = [(card.code(2), confirming) for card in cards if card_takes(_CONFIRM, card, rules)]
-        if not named:
+        decisions = [
+            (card.code(2), confirming) for card in cards if card_takes(_CONFIRM, card, rules)
+        ]
+        if not decisions:
             raise Refused(
                 both(
                     "không có thay đổi nào của cụm, khối trưởng đang chờ cụm, khối phó xác nhận",
@@ -79,5 +83,8 @@ def confirm_changes(
                 field="units",
             )
     return desk.record(
-        [Act(Scorecard, CARD.format(season=season, unit=unit), decide) for unit, decide in named]
+        [
+            Act(Scorecard, CARD.format(season=season, unit=unit), decide)
+            for unit, decide in decisions
+        ]
     )

@@ -1,4 +1,4 @@
-"""Acts on the criteria (bộ tiêu chí) of a cluster's groups: the Head decides their issue (B.I)."""
+"""Commands for criteria sets (bộ tiêu chí), which a cluster's head issues for each group (B.I)."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -153,20 +153,22 @@ def issue(  # noqa: PLR0913 — each is a field of the body
             f"bộ tiêu chí đứng tên {names_now(desk.ledger).get(author, author)}; "
             "nếu của nơi khác, hãy chọn ở «Ghi thay cơ quan khác»"
         )
-    whole = Combined(desk)
-    for one in (cluster, *without_criteria(desk.ledger, season, but=cluster)):
-        with whole.part() as part:
-            scope = resolve(part.ledger, {"season": season, "cluster": one}, desk.mandate.on)
+    transaction = Combined(desk)
+    for cluster_code in (cluster, *without_criteria(desk.ledger, season, but=cluster)):
+        with transaction.part() as part:
+            scope = resolve(
+                part.ledger, {"season": season, "cluster": cluster_code}, desk.mandate.on
+            )
             notices += _issue(
                 replace(part, scope=scope),
-                (season, one, group),
+                (season, cluster_code, group),
                 draft,
                 document=document,
-                reason=reason if one == cluster else None,
+                reason=reason if cluster_code == cluster else None,
                 keep_exemptions=keep_exemptions,
             ).notices
         desk.faults.refuse()  # every other cluster would repeat the table's errors
-    receipt = whole.record()
+    receipt = transaction.record()
     return receipt._replace(notices=tuple(dict.fromkeys((*receipt.notices, *notices))))
 
 
@@ -194,8 +196,8 @@ def _for_issuer(desk: Desk, document: DocumentRef | None) -> Desk:
         if council in (councils_served(ledger, body, desk.mandate.on, {}) or [council])
     }
     issuer = next(iter(committees)) if len(committees) == 1 else None
-    if read := document and issuer_initials(document.printed, document.issuer):
-        issuer = issuer_among(read, committees | {council: names_now(ledger)[council]})
+    if initials := document and issuer_initials(document.printed, document.issuer):
+        issuer = issuer_among(initials, committees | {council: names_now(ledger)[council]})
     role = Role.COUNCIL if issuer == council else Role.DISTRICT if issuer else None
     return replace(desk, mandate=replace(desk.mandate, on_behalf_of=issuer, represented=role))
 
@@ -203,8 +205,10 @@ def _for_issuer(desk: Desk, document: DocumentRef | None) -> Desk:
 def without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:
     """Return the season's other clusters that have members and no table."""
     sets = [*ledger.states(CriteriaSet, season).values()]
-    served = {but, *(one.code(2) for one in sets if one.latest)}
-    return [cluster for cluster in units_in_season(ledger, season) if cluster not in served]
+    excluded_clusters = {but, *(table.code(2) for table in sets if table.latest)}
+    return [
+        cluster for cluster in units_in_season(ledger, season) if cluster not in excluded_clusters
+    ]
 
 
 @act(
@@ -251,24 +255,24 @@ def clone(  # noqa: PLR0913 — each is a field of the body
     By default, it is the latest version for the same cluster, group and units. The new version
     names its original. Marks that a criterion does not apply to a unit are not copied.
     """
-    named = CRITERIA.format(
+    source_stream = CRITERIA.format(
         season=from_season, cluster=from_cluster or cluster, group=from_group or group
     )
-    source = desk.state(CriteriaSet, named)
+    source = desk.state(CriteriaSet, source_stream)
     version = from_version or source.latest
-    if (issued := source.sets.get(version)) is None:
-        which = f", lần {from_version}," if from_version else ""
+    if (table := source.sets.get(version)) is None:
+        version_text = f", lần {from_version}," if from_version else ""
         field = "from_version" if from_version and source.latest else "from_season"
         raise Refused(
-            f"chưa có {viet_stream(named)}{which} để chép",
+            f"chưa có {viet_stream(source_stream)}{version_text} để chép",
             under=clause_about("criteria.scale"),
             field=field,
         )
     draft = CriteriaDraft(
-        criteria=issued.criteria,
-        units=issued.units if units is None else units,
-        bonus_inside=issued.bonus_inside,
-        not_applicable=issued.not_applicable,
+        criteria=table.criteria,
+        units=table.units if units is None else units,
+        bonus_inside=table.bonus_inside,
+        not_applicable=table.not_applicable,
     )
     return _issue(
         desk,
@@ -276,13 +280,13 @@ def clone(  # noqa: PLR0913 — each is a field of the body
         draft,
         document=document,
         reason=reason,
-        origin=Origin(criteria=named, version=version),
+        origin=Origin(criteria=source_stream, version=version),
         relies_on={source.stream: source.version},
     )
 
 
 def carry_over(
-    desk: Desk, where: tuple[str, str, str], source: CriteriaSet, draft: CriteriaDraft
+    desk: Desk, stream_key: tuple[str, str, str], source: CriteriaSet, draft: CriteriaDraft
 ) -> Receipt:
     """Use a table in another season, naming who first issued it and by which paper."""
     _check_scorers(desk, draft.criteria)
@@ -298,11 +302,12 @@ def carry_over(
     )  # fmt: skip
     relies_on = {source.stream: source.version}
     return _issue(
-        desk, where, draft, document=None, reason=None, origin=origin, relies_on=relies_on
+        desk, stream_key, draft, document=None, reason=None, origin=origin, relies_on=relies_on
     )
 
 
 def _issues(desk: Desk, stream: str) -> dict[int, AnyRecorded]:
+    """Return the valid events that issued a criteria set, by version."""
     valid = standing(desk.ledger.journal.history(stream))
     return {r.facts.version: r for r in valid if isinstance(r.facts, CriteriaSetIssued)}
 
@@ -315,7 +320,7 @@ def _check_scorers(desk: Desk, criteria: TableRows) -> None:
 
 def _issue(
     desk: Desk,
-    where: tuple[str, str, str],
+    stream_key: tuple[str, str, str],
     draft: CriteriaDraft,
     *,
     document: DocumentRef | None,
@@ -325,22 +330,22 @@ def _issue(
     relies_on: Mapping[str, int] | None = None,
 ) -> Receipt:
     """Issue a table for a group, relying on the current tables of the other groups."""
-    season, cluster, group = where
+    season, cluster, group = stream_key
     stream = CRITERIA.format(season=season, cluster=cluster, group=group)
     of_cluster(desk, draft.units, "units")
     streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, cluster))
     others = desk.states(CriteriaSet, [s for s in streams if s != stream])
     elsewhere = {u: s.code(3) for s in others if s.latest for u in s.sets[s.latest].units}
-    of_all = [s.code(3) for s in others if s.latest and not s.sets[s.latest].units]
+    catch_all_groups = [s.code(3) for s in others if s.latest and not s.sets[s.latest].units]
 
     history = desk.ledger.journal.history(stream)  # with reasons, which are copied
     marks = [r.facts for r in standing(history)] if keep_exemptions else []
-    marked = [m for m in marks if isinstance(m, CriterionMarkedNotApplicable)]
+    exemptions = [m for m in marks if isinstance(m, CriterionMarkedNotApplicable)]
 
     def decision(criteria_set: CriteriaSet) -> Sequence[Event]:
         faults = Faults(clause_about("criteria.scale"))
         with faults.at():
-            issued = criteria_set.issue(
+            event = criteria_set.issue(
                 draft,
                 regulation=rules(desk),
                 document=document,
@@ -349,13 +354,13 @@ def _issue(
                 origin=origin,
             )
         faults.check(
-            not of_all or draft.units,
-            f"nhóm {', '.join(of_all)} đã dùng cho mọi đơn vị của cụm, khối; "
+            not catch_all_groups or draft.units,
+            f"nhóm {', '.join(catch_all_groups)} đã dùng cho mọi đơn vị của cụm, khối; "
             "nhóm khác phải nêu các đơn vị của mình",
             field="units",
         )
         faults.refuse()
-        return issued, *criteria_set.carried(issued, marked)
+        return event, *criteria_set.carried(event, exemptions)
 
     receipt = desk.decide(
         CriteriaSet,
@@ -370,16 +375,17 @@ def _issue(
     return receipt._replace(notices=(*receipt.notices, *_bonus_elsewhere(draft, rules(desk))))
 
 
-def _bonus_elsewhere(draft: CriteriaDraft, under: Regulation) -> Iterator[str]:
+def _bonus_elsewhere(draft: CriteriaDraft, regulation: Regulation) -> Iterator[str]:
     """Yield a warning if a table has its bonus elsewhere than an issued regulation says."""
-    inside = under.scale.bonus_inside
-    if under.is_shipped or draft.bonus_inside in {None, inside}:
+    inside = regulation.scale.bonus_inside
+    if regulation.is_shipped or draft.bonus_inside in {None, inside}:
         return
     if any(row.type == "bonus" for row in draft.criteria):
-        stated, here = ("trong", "ngoài") if inside else ("ngoài", "trong")
+        in_regulation, in_table = ("trong", "ngoài") if inside else ("ngoài", "trong")
         yield (
-            f"bộ tiêu chí này để điểm thưởng {here} thang điểm, còn quy định để {stated} thang "
-            f"điểm ({under.cited(under.scale.clause)}); sổ sẽ tính theo bộ tiêu chí"
+            f"bộ tiêu chí này để điểm thưởng {in_table} thang điểm, "
+            f"còn quy định để {in_regulation} thang "
+            f"điểm ({regulation.cited(regulation.scale.clause)}); sổ sẽ tính theo bộ tiêu chí"
         )
 
 

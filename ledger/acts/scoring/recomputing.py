@@ -59,19 +59,19 @@ class Compared(NamedTuple):
 
     def achieved(self) -> dict[str, dict[str, Achieved]]:
         """Return what the compared units achieved, by criterion and unit."""
-        found: dict[str, dict[str, Achieved]] = {}
+        by_criterion: dict[str, dict[str, Achieved]] = {}
         for unit, card in self.cards.items():
             if unit in self.units:
                 for criterion, standing in card.achieved().items():
-                    found.setdefault(criterion, {})[unit] = standing
-        return found
+                    by_criterion.setdefault(criterion, {})[unit] = standing
+        return by_criterion
 
     def due(self) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
         """Yield each line that is not as computed, with its card after the lines before it."""
-        achieved = self.achieved()
+        achievements = self.achieved()
         for unit in sorted(self.units & self.cards.keys()):
             card = self.cards[unit]
-            for due in card.recomputed(_without(achieved, unit)):
+            for due in card.recomputed(_without(achievements, unit)):
                 yield card, due
                 card = card.with_recomputed(due)
 
@@ -84,8 +84,8 @@ def others_of(
     desk: ActContext, season: str, unit: str, criteria: str
 ) -> tuple[dict[str, Others], dict[str, int]]:
     """Return what the other units achieved, by criterion, and the versions relied on."""
-    histories, reliance = _known(desk, season, criteria)
-    of_set = _set(criteria, histories, _season(desk, season))
+    histories, reliance = _read_histories(desk, season, criteria)
+    of_set = _comparison_from(criteria, histories, _season(desk, season))
     return of_set.others_of(unit), reliance
 
 
@@ -93,15 +93,17 @@ def others_together(
     desk: ActContext, season: str, criteria: str, acts: Sequence[Act[Any]]
 ) -> Compared:
     """Return what all units achieved, once several acts on their cards are recorded."""
-    histories, _ = _known(desk, season, criteria)
-    return _set(criteria, with_events(histories, imagined(desk, acts)), _season(desk, season))
+    histories, _ = _read_histories(desk, season, criteria)
+    return _comparison_from(
+        criteria, with_events(histories, imagined(desk, acts)), _season(desk, season)
+    )
 
 
 def others_measured(
-    desk: ActContext, season: str, unit: str, measured: str | None
+    desk: ActContext, season: str, unit: str, measurement: str | None
 ) -> tuple[Mapping[str, Others], Mapping[str, int]]:
     """Return what the other units achieved, if a measured value could be scored against it."""
-    if measured is None:
+    if measurement is None:
         return {}, {}
     card = desk.ledger.state(Scorecard, season, unit)
     if not card.compares:
@@ -112,7 +114,7 @@ def others_measured(
 def lines_after(
     desk: ActContext, acts: Sequence[Act[Any]], cards: Histories, criteria: Collection[str]
 ) -> Recomputed:
-    """Return how acts change the lines of cards.
+    """Return the recomputations of scorecards that some pending acts cause.
 
     `cards` are the histories of the acts' own cards. `criteria` are criteria sets, in addition to
     those of these cards, that are known to compare units.
@@ -120,57 +122,67 @@ def lines_after(
     sets = dict.fromkeys([*criteria, *_comparing(cards)])
     if not sets and not any(act.kind is Chronicle and act.stream in cards for act in acts):
         return Recomputed()
-    made = imagined(desk, acts)
-    if not any(map(may_move, made)):
+    new_events = imagined(desk, acts)
+    if not any(map(may_move, new_events)):
         return Recomputed()
-    sets |= dict.fromkeys(_comparing(with_events(cards, made)))
-    found = Recomputed(reliance=versions(cards))
-    for of in sets:
-        _recompute(desk, of.split("/")[1], of, made, found)
-    return found
+    sets |= dict.fromkeys(_comparing(with_events(cards, new_events)))
+    recomputation = Recomputed(reliance=versions(cards))
+    for criteria_set in sets:
+        _recompute(desk, criteria_set.split("/")[1], criteria_set, new_events, recomputation)
+    return recomputation
 
 
 def may_move(recorded: AnyRecorded) -> bool:
-    """Tell whether an event can move a line or a verdict; if not, its act reads no other cards."""
+    """Return whether an event can change points or a verdict; if not, no other cards are read."""
     return not recorded.topic.startswith(_MOVING_NOTHING)
 
 
 def comparing_in(desk: ActContext, clusters: Collection[str]) -> list[str]:
     """Return the criteria sets that compare the members of clusters; closed seasons keep theirs."""
     journal = desk.ledger.journal
-    listed = journal.streams(CriteriaSet.stream_prefix()) if clusters else ()
-    streams = [s for s in listed if s.split("/")[2] in clusters]
+    all_sets = journal.streams(CriteriaSet.stream_prefix()) if clusters else ()
+    streams = [s for s in all_sets if s.split("/")[2] in clusters]
     comparing = [s.stream for s in desk.states(CriteriaSet, streams) if s.compares]
     return [s for s in comparing if not _season(desk, s.split("/")[1]).closed]
 
 
 def _recompute(
-    desk: ActContext, season: str, criteria: str, made: Sequence[AnyRecorded], found: Recomputed
+    desk: ActContext,
+    season: str,
+    criteria: str,
+    new_events: Sequence[AnyRecorded],
+    recomputation: Recomputed,
 ) -> None:
     """Add how the assumed events change the lines under one criteria set."""
-    histories, reliance = _known(desk, season, criteria, made)
-    found.reliance.update(reliance)
+    histories, reliance = _read_histories(desk, season, criteria, new_events)
+    recomputation.reliance.update(reliance)
     year = _season(desk, season)
-    if opening := [r for r in made if r.stream == year.stream and not year.ends_on]:
+    if opening := [r for r in new_events if r.stream == year.stream and not year.ends_on]:
         year = Season.folded(year.stream, opening)
-    was = _set(criteria, histories, year).achieved()
-    will_be = _set(criteria, with_events(histories, made), year)
-    achieved = will_be.achieved()
+    before = _comparison_from(criteria, histories, year).achieved()
+    will_be = _comparison_from(criteria, with_events(histories, new_events), year)
+    after = will_be.achieved()
     decisions: dict[str, list[Decision]] = {}
     days: dict[str, date] = {}
     for card, due in will_be.due():
         unit = card.code(2)
-        then = was.get(due.criterion, {})
-        now = achieved.get(due.criterion, {})
-        moved = {other for other in {*then, *now} if then.get(other) != now.get(other)}
-        nth, moved_by = _cause(made, moved, unit)
+        old_results = before.get(due.criterion, {})
+        new_results = after.get(due.criterion, {})
+        changed_units = {
+            other
+            for other in {*old_results, *new_results}
+            if old_results.get(other) != new_results.get(other)
+        }
+        nth, moved_by = _cause(new_events, changed_units, unit)
         decisions.setdefault(unit, []).append(decision(card, due, nth, moved_by))
-        if day := _own_day(desk, made[nth], card, due.criterion):
+        if day := _own_day(desk, new_events[nth], card, due.criterion):
             days[unit] = max(day, days.get(unit, day))
-    for unit, own in decisions.items():
+    for unit, unit_decisions in decisions.items():
         stream = Scorecard.stream_id(season, unit)
-        found.acts.append(Act(Scorecard, stream, _decided(own), on=days.get(unit)))
-        found.cards.append((season, unit))
+        recomputation.acts.append(
+            Act(Scorecard, stream, _as_decision(unit_decisions), on=days.get(unit))
+        )
+        recomputation.cards.append((season, unit))
 
 
 def _own_day(desk: ActContext, cause: AnyRecorded, card: Scorecard, criterion: str) -> date | None:
@@ -186,9 +198,9 @@ def _own_day(desk: ActContext, cause: AnyRecorded, card: Scorecard, criterion: s
     while type(cause.facts) is EnteredInError:
         cause = desk.ledger.journal.at(cause.facts.position)
 
-    def sets_line(e: Event) -> bool:
-        lines = (e,) if isinstance(e, RecomputationFlagged) else lines_set(e)
-        return isinstance(e, ScoresAgreed) or any(line.criterion == criterion for line in lines)
+    def sets_line(facts: Event) -> bool:
+        lines = (facts,) if isinstance(facts, RecomputationFlagged) else lines_set(facts)
+        return isinstance(facts, ScoresAgreed) or any(line.criterion == criterion for line in lines)
 
     return max([cause.on, *(r.on for r in card.past if sets_line(r.facts))])
 
@@ -196,38 +208,42 @@ def _own_day(desk: ActContext, cause: AnyRecorded, card: Scorecard, criterion: s
 def lines_due(desk: ActContext, criteria: str) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
     """Yield each line under a criteria set that is not as computed, with its card before it."""
     season = criteria.split("/")[1]
-    return _set(criteria, _known(desk, season, criteria)[0], _season(desk, season)).due()
+    return _comparison_from(
+        criteria, _read_histories(desk, season, criteria)[0], _season(desk, season)
+    ).due()
 
 
 def decision(card: Scorecard, due: RecomputedFigure, nth: int, moved_by: str | None) -> Decision:
     """Return the event caused by the act's nth event, whose position is known once recorded."""
-    made = card.flag_recomputation if card.stage in LOCKED else card.recompute
-    return lambda first: made(due, because_of=first + nth, moved_by=moved_by)
+    make_event = card.flag_recomputation if card.stage in LOCKED else card.recompute
+    return lambda first: make_event(due, because_of=first + nth, moved_by=moved_by)
 
 
-def _decided(decisions: Sequence[Decision]) -> Callable[[Scorecard], Sequence[Decision]]:
+def _as_decision(decisions: Sequence[Decision]) -> Callable[[Scorecard], Sequence[Decision]]:
     return lambda _: decisions
 
 
-def _cause(made: Sequence[AnyRecorded], moved: set[str], unit: str) -> tuple[int, str | None]:
+def _cause(
+    new_events: Sequence[AnyRecorded], changed_units: set[str], unit: str
+) -> tuple[int, str | None]:
     """Return which event of the act changed a line, and which other unit it was about."""
-    for n, recorded in enumerate(made):
-        for whose in _whose(recorded):
-            if whose in moved and whose != unit:
-                return n, whose
-    first = next(iter(_whose(made[0])), None)
+    for index, recorded in enumerate(new_events):
+        for other_unit in _units_concerned(recorded):
+            if other_unit in changed_units and other_unit != unit:
+                return index, other_unit
+    first = next(iter(_units_concerned(new_events[0])), None)
     return 0, None if first == unit else first
 
 
-def _whose(recorded: AnyRecorded) -> tuple[str, ...]:
+def _units_concerned(recorded: AnyRecorded) -> tuple[str, ...]:
     kind, *codes = recorded.stream.split("/")
     if kind == "unit":  # a merger changes lines only by the departures that follow from it
         return ()
     return (codes[1],) if kind == "scorecard" else recorded.facts.concerns()
 
 
-def _known(
-    desk: ActContext, season: str, criteria: str, made: Sequence[AnyRecorded] = ()
+def _read_histories(
+    desk: ActContext, season: str, criteria: str, new_events: Sequence[AnyRecorded] = ()
 ) -> tuple[dict[str, Any], dict[str, int]]:
     """Return the histories of a set's cluster and its units' cards, with their versions.
 
@@ -235,7 +251,10 @@ def _known(
     """
     stream = Cluster.stream_id(criteria.split("/")[2])
     before = desk.ledger.journal.histories([stream])
-    clusters = (Cluster.folded(stream, h[stream]) for h in (before, with_events(before, made)))
+    clusters = (
+        Cluster.folded(stream, streams[stream])
+        for streams in (before, with_events(before, new_events))
+    )
     units = dict.fromkeys(b.what for cluster in clusters for b in cluster.members)
     histories = desk.ledger.journal.histories(
         [stream, *(Scorecard.stream_id(season, unit) for unit in units)]
@@ -243,11 +262,11 @@ def _known(
     return dict(histories), versions(histories)
 
 
-def _set(criteria: str, histories: Histories, year: Season) -> Compared:
+def _comparison_from(criteria: str, histories: Histories, year: Season) -> Compared:
     stream = Cluster.stream_id(criteria.split("/")[2])
     cluster = Cluster.folded(stream, histories[stream])
-    folded = [Scorecard.folded(s, h) for s, h in histories.items() if s != stream and h]
-    return compared(criteria, folded, cluster, year.ends_on)
+    cards = [Scorecard.folded(s, h) for s, h in histories.items() if s != stream and h]
+    return compared(criteria, cards, cluster, year.ends_on)
 
 
 def compared(
@@ -262,10 +281,10 @@ def compared(
     return Compared({c.code(2): c for c in cards if c.criteria == criteria}, members)
 
 
-def _without(achieved: Mapping[str, Mapping[str, Achieved]], unit: str) -> dict[str, Others]:
+def _without(achievements: Mapping[str, Mapping[str, Achieved]], unit: str) -> dict[str, Others]:
     return {
-        criterion: tuple(standing for other, standing in of.items() if other != unit)
-        for criterion, of in achieved.items()
+        criterion: tuple(standing for other, standing in by_unit.items() if other != unit)
+        for criterion, by_unit in achievements.items()
     }
 
 
@@ -275,20 +294,20 @@ def _comparing(histories: Histories) -> list[str]:
 
 
 def with_events(
-    histories: Histories, made: Sequence[AnyRecorded]
+    histories: Histories, new_events: Sequence[AnyRecorded]
 ) -> dict[str, Sequence[AnyRecorded]]:
     """Return histories with the assumed events of their streams."""
     after = {stream: tuple(history) for stream, history in histories.items()}
-    for recorded in made:
+    for recorded in new_events:
         if recorded.stream in after:
             after[recorded.stream] = (*after[recorded.stream], recorded)
     return dict(after)
 
 
 def _season(desk: ActContext, season: str) -> Season:
-    known = desk.scope.season_state
-    if known is not None and known.code(1) == season:
-        return known
+    in_scope = desk.scope.season_state
+    if in_scope is not None and in_scope.code(1) == season:
+        return in_scope
     return desk.ledger.state(Season, season)
 
 

@@ -105,7 +105,7 @@ class PointCut(NamedTuple):
         if not self.is_stated:
             return self.names(reprimand)
         return place in self.places or any(
-            cites(d, reprimand) for d in numbered(self.cited_numbers)
+            cites(document, reprimand) for document in numbered(self.cited_numbers)
         )
 
     def is_undone_by(self, rise: LineMovement) -> bool:
@@ -118,11 +118,14 @@ def _words(text: str) -> str:
     return " ".join(re.findall(r"\w+", text))
 
 
-def places_of_cited(season: str, cited: Iterable[Cited]) -> list[Paper]:
+def places_of_cited(season: str, citations: Iterable[Cited]) -> list[Paper]:
     """Return the batch keys of the reprimands that a request applies."""
     return [
-        (ReprimandBatch.stream_id(one.batch_season or season, one.batch), one.document)
-        for one in cited
+        (
+            ReprimandBatch.stream_id(citation.batch_season or season, citation.batch),
+            citation.document,
+        )
+        for citation in citations
     ]
 
 
@@ -145,16 +148,16 @@ def question_on_cuts(ledger: Ledger, card: Scorecard, cuts: Iterable[PointCut]) 
     # Without a figure in its grounds, a cut can name only a title, and is spared the reading.
     new_cuts = [cut for cut in cuts if (cut.has_number or card.reprimands) and cut.lowers(card)]
     batches = ledger.states(ReprimandBatch).values() if new_cuts else ()
-    named: list[tuple[PointCut, Paper, DocumentRef]] = []
+    matches: list[tuple[PointCut, Paper, DocumentRef]] = []
     for batch in batches:
-        for code, listed in batch.documents.items():
-            if unit in listed.units:
-                place, reprimand = (batch.stream, code), listed.document
-                named += [
+        for code, entry in batch.documents.items():
+            if unit in entry.units:
+                place, reprimand = (batch.stream, code), entry.document
+                matches += [
                     (new, place, reprimand) for new in new_cuts if new.may_be_for(place, reprimand)
                 ]
-    for event, old in _recorded_cuts(ledger, card) if named else ():
-        for new, place, reprimand in named:
+    for event, old in _recorded_cuts(ledger, card) if matches else ():
+        for new, place, reprimand in matches:
             if not (old.is_stated and new.is_stated) and old.may_be_for(place, reprimand):
                 return _question(unit, event, old.criterion, reprimand.printed)
     return None
@@ -181,10 +184,10 @@ def _as_cut(event: Event, line: LineMovement) -> PointCut | None:
         case ReprimandApplied():
             return cut(places=[(event.reprimand, event.reprimand_code)])
         case CriterionScored() | CriterionAdjusted():
-            stated = (d.printed for d in event.documents if [d] == numbered(d.printed))
-            return cut(event.reason, event.documents, "; ".join(stated))
+            numbers = (d.printed for d in event.documents if [d] == numbered(d.printed))
+            return cut(event.reason, event.documents, "; ".join(numbers))
         case CouncilScoreDetermined():
-            places = [(one.batch, one.code) for one in event.reprimands]
+            places = [(paper.batch, paper.code) for paper in event.reprimands]
             return cut(event.reason, [event.document], "; ".join(event.cited_numbers or ()), places)
     return None
 

@@ -1,6 +1,6 @@
-"""Hold the amounts that an act states for reprimands against their accounts.
+"""Check the amounts that a command states for reprimands against what each has already cost.
 
-Only a stated amount is refused. A request that gives a line's points gets a notice instead.
+Only a stated amount is refused. A request that gives a criterion's points gets a notice instead.
 """
 
 from collections.abc import Iterator
@@ -30,12 +30,14 @@ from ledger.projections.reprimand_account import (
 from ledger.rulebook.leaf import NOTHING
 
 
-def check_application(card: Scorecard, applied: ReprimandApplied, others: list[Account]) -> None:
+def check_application(
+    card: Scorecard, application: ReprimandApplied, others: list[Account]
+) -> None:
     """Refuse an amount that the line cannot have included, or that its points contradict."""
-    amount, code = applied.amount, applied.criterion
+    amount, code = application.amount, application.criterion
     if amount is None:
         return
-    if applied.included and amount > (room := unattributed(card, code, others)):
+    if application.included and amount > (room := unattributed(card, code, others)):
         says = both(
             f"tiêu chí {code} chỉ có {viet(room)} điểm đã trừ mà chưa thuộc văn bản nào, "
             f"nên không thể đã trừ {viet(amount)} điểm theo văn bản này",
@@ -43,8 +45,8 @@ def check_application(card: Scorecard, applied: ReprimandApplied, others: list[A
             "cannot have been deducted for this one.",
         )
         raise Refused(says, under=REPRIMANDS, field="amount")
-    left = max((applied.before or NOTHING) - amount, card.span_of(code)[0])
-    if not applied.included and applied.after != left:
+    left = max((application.before or NOTHING) - amount, card.span_of(code)[0])
+    if not application.included and application.after != left:
         says = both(
             f"trừ {viet(amount)} điểm thì tiêu chí {code} còn {viet(left)} điểm",
             f"Deducting {amount} leaves {code} with {left} points; amount and points disagree.",
@@ -52,61 +54,71 @@ def check_application(card: Scorecard, applied: ReprimandApplied, others: list[A
         raise Refused(says, under=REPRIMANDS, field="points")
 
 
-def check_reversal(account: Account, returned: ReprimandReversed, amount: Decimal) -> None:
+def check_reversal(account: Account, reversal: ReprimandReversed, amount: Decimal) -> None:
     """Refuse an amount above what the document can have cost, or one that its points contradict."""
-    if amount > (held := account.most_of(returned.criterion)):
+    if amount > (held_points := account.most_of(reversal.criterion)):
         raise OutOfRange(
-            _too_much(returned.withdrawn.printed, held), under=REPRIMANDS, field="amount"
+            _too_much(reversal.withdrawn.printed, held_points), under=REPRIMANDS, field="amount"
         )
-    if returned.after - returned.before > amount:
+    if reversal.after - reversal.before > amount:
         says = both(
-            f"trả lại {viet(amount)} điểm thì tiêu chí có {viet(returned.before + amount)} điểm",
-            f"Restoring {amount} points would give the criterion {returned.before + amount}.",
+            f"trả lại {viet(amount)} điểm thì tiêu chí có {viet(reversal.before + amount)} điểm",
+            f"Restoring {amount} points would give the criterion {reversal.before + amount}.",
         )
         raise Refused(says, under=REPRIMANDS, field="points")
 
 
-def check_determination(card: Scorecard, decided: CouncilScoreDetermined, books: Accounts) -> None:
+def check_determination(card: Scorecard, decision: CouncilScoreDetermined, books: Accounts) -> None:
     """Refuse amounts that the lines of a decision do not bear out."""
     faults = Faults(REPRIMANDS)
-    answered = [a for ground, a in books.items() if {*ground.withdrawals} & {*decided.relies_on}]
-    for line in (line for line in decided.lines if not line.restates):
+    withdrawn_accounts = [
+        other for ground, other in books.items() if {*ground.withdrawals} & {*decision.relies_on}
+    ]
+    for line in (line for line in decision.lines if not line.restates):
         code, gain = line.criterion, line.after - (line.before or NOTHING)
-        stated = [
-            (n, one.amount, account_at(books, [(one.batch, one.code)]))
-            for n, one in enumerate(decided.reprimands)
-            if one.amount is not None and one.criterion in {None, code}
+        amounts = [
+            (index, paper.amount, account_at(books, [(paper.batch, paper.code)]))
+            for index, paper in enumerate(decision.reprimands)
+            if paper.amount is not None and paper.criterion in {None, code}
         ]
-        others = [a for a in books.values() if all(a is not own for *_, own in stated)]
-        room = sum((one.most_of(code) for one in answered), -gain)
-        is_new = not any(own.most_of(code) for *_, own in stated)
+        others = [
+            other
+            for other in books.values()
+            if all(other is not cited_account for *_, cited_account in amounts)
+        ]
+        room = sum(
+            (withdrawn_account.most_of(code) for withdrawn_account in withdrawn_accounts), -gain
+        )
+        is_new = not any(cited_account.most_of(code) for *_, cited_account in amounts)
         room += unattributed(card, code, others) if is_new and gain <= 0 else NOTHING
         back = gain
-        for n, amount, account in stated:
-            if gain > 0 and (held := account.most_of(code)):
+        for index, amount, account in amounts:
+            if gain > 0 and (held_points := account.most_of(code)):
                 says = (
-                    _too_much("văn bản", held)
-                    if amount > held
+                    _too_much("văn bản", held_points)
+                    if amount > held_points
                     else both(
                         f"tiêu chí {code} chỉ tăng {viet(gain)} điểm",
                         f"{code} rises by only {gain} points.",
                     )
                 )
                 back -= amount
-                faults.check(amount <= held and back >= 0, says, path=("reprimands", n, "amount"))
+                faults.check(
+                    amount <= held_points and back >= 0, says, path=("reprimands", index, "amount")
+                )
             elif line.after > card.span_of(code)[0]:
                 room -= amount
                 says = both(
                     f"điểm của tiêu chí {code} chưa trừ đủ số điểm ghi cho các văn bản",
                     f"{code} has lost fewer points than are stated for the documents.",
                 )
-                if held := account.most_of(code):
+                if held_points := account.most_of(code):
                     advice = both(
-                        f"; văn bản này đã trừ {viet(held)} điểm, chỉ ghi số điểm trừ thêm",
-                        f"This one has already cost {held}; state only the further points.",
+                        f"; văn bản này đã trừ {viet(held_points)} điểm, chỉ ghi số điểm trừ thêm",
+                        f"This one has already cost {held_points}; state only the further points.",
                     )
                     says = extended(says, after=advice)
-                faults.check(room >= 0, says, path=("reprimands", n, "amount"))
+                faults.check(room >= 0, says, path=("reprimands", index, "amount"))
     faults.refuse()
 
 
@@ -115,52 +127,54 @@ def application_notices(
 ) -> Iterator[str]:
     """Yield what is unusual in an application; the card and accounts are as they were before it."""
     for recorded in receipt.events:
-        if not isinstance(e := recorded.facts, ReprimandApplied) or e.included:
+        if not isinstance(facts := recorded.facts, ReprimandApplied) or facts.included:
             continue
-        code, printed, size = e.criterion, e.document.printed, e.size
-        if e.before is None:
+        code, title, size = facts.criterion, facts.document.printed, facts.size
+        if facts.before is None:
             yield both(
-                f"nơi được giao chưa chấm tiêu chí {code}; nay nó có {viet(e.after)} điểm",
-                f"The assigned body has not scored {code} yet; it now has {e.after} points.",
+                f"nơi được giao chưa chấm tiêu chí {code}; nay nó có {viet(facts.after)} điểm",
+                f"The assigned body has not scored {code} yet; it now has {facts.after} points.",
             )
         elif not size:
             yield (
                 both(
-                    f"{printed} không trừ điểm nào: tiêu chí {code} vẫn là {viet(e.after)} điểm. "
+                    f"{title} không trừ điểm nào: tiêu chí {code} vẫn là {viet(facts.after)} điểm. "
                     "Nếu phải trừ, hãy ghi số điểm trừ; nếu đã trừ rồi, hãy đánh dấu «Đã trừ rồi»",
-                    f"{printed} deducts nothing: {code} stays at {e.after}.",
+                    f"{title} deducts nothing: {code} stays at {facts.after}.",
                 )
             )
-        elif max(e.before - size, card.span_of(code)[0]) != e.after:
+        elif max(facts.before - size, card.span_of(code)[0]) != facts.after:
             yield (
                 both(
-                    f"trừ {viet(size)} điểm mà tiêu chí {code} từ {viet(e.before)} thành "
-                    f"{viet(e.after)} điểm; muốn tính theo số điểm trừ, hãy xóa số điểm còn lại",
-                    f"The deduction is {size}, but {code} goes from {e.before} to {e.after}. To go "
-                    "by the deduction, omit the remaining points.",
+                    f"trừ {viet(size)} điểm mà tiêu chí {code} từ {viet(facts.before)} thành "
+                    f"{viet(facts.after)} điểm; muốn tính theo số điểm trừ, "
+                    "hãy xóa số điểm còn lại",
+                    f"The deduction is {size}, but {code} goes from {facts.before} to "
+                    f"{facts.after}. To go by the deduction, omit the remaining points.",
                 )
             )
-        elif e.before - e.after < size:
+        elif facts.before - facts.after < size:
             yield both(
-                f"tiêu chí {code} đã hết mức, chỉ trừ được {viet(e.before - e.after)} điểm",
-                f"{code} is at its minimum; only {e.before - e.after} points were deducted.",
+                f"tiêu chí {code} đã hết mức, chỉ trừ được {viet(facts.before - facts.after)} điểm",
+                f"{code} is at its minimum; "
+                f"only {facts.before - facts.after} points were deducted.",
             )
         standing = (d for d in account.deductions if d.unreturned)
         if size and size > account.unpaid and (first := next(standing, None)):
             yield (
                 both(
-                    f"{printed} đã được trừ điểm ở tiêu chí {first.criterion} "
+                    f"{title} đã được trừ điểm ở tiêu chí {first.criterion} "
                     f"ngày {viet_day(first.event.on)}; đây là lần trừ thứ hai",
-                    f"{printed} was already deducted from {first.criterion}; this is a second "
+                    f"{title} was already deducted from {first.criterion}; this is a second "
                     "deduction.",
                 )
             )
-        for taken in _taken_for_no_document(card, code, account, books) if size else ():
+        for notice in _unattributed_deductions(card, code, account, books) if size else ():
             advice = both(
                 "; nếu đó là điểm trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»",
                 "If that was for this document, set included.",
             )
-            yield extended(taken, after=advice)
+            yield extended(notice, after=advice)
         later = [event for event in card.past if _is_scored_later(event, recorded, code)]
         if size and later:
             yield (
@@ -181,7 +195,7 @@ def _is_scored_later(event: AnyRecorded, application: AnyRecorded, criterion: st
     return any(line.criterion == criterion for line in lines_set(event.facts))
 
 
-def _taken_for_no_document(
+def _unattributed_deductions(
     card: Scorecard, criterion: str, account: Account, books: Accounts
 ) -> Iterator[str]:
     """Yield the earlier deductions that applying `account`'s document may be repeating."""
@@ -191,8 +205,8 @@ def _taken_for_no_document(
             f"tiêu chí {criterion} vẫn giảm {viet(left)} điểm của một việc đã bỏ",
             f"{criterion} still lacks {left} points because of a voided entry.",
         )
-    own = {} if account.deductions else self_deducted(card, books.values())
-    for code, points in own.items():
+    self_deductions = {} if account.deductions else self_deducted(card, books.values())
+    for code, points in self_deductions.items():
         yield both(
             f"đơn vị đã tự trừ {viet(points)} điểm ở tiêu chí {code}",
             f"The unit has already deducted {points} points on {code} itself.",
@@ -200,24 +214,25 @@ def _taken_for_no_document(
 
 
 def reversal_notices(account: Account, receipt: Receipt) -> Iterator[str]:
-    """Yield how a reversal differs from what its document held before it."""
-    for e in (r.facts for r in receipt.events if isinstance(r.facts, ReprimandReversed)):
-        back, held = e.after - e.before, account.most_of(e.criterion)
-        if back > held:
+    """Warn if a reversal gives back more or less than its reprimand had cost."""
+    for facts in (r.facts for r in receipt.events if isinstance(r.facts, ReprimandReversed)):
+        back, held_points = facts.after - facts.before, account.most_of(facts.criterion)
+        if back > held_points:
             yield both(
-                f"{_too_much(e.withdrawn.printed, held)}; ở đây trả lại {viet(back)} điểm",
-                f"Restoring {back} points exceeds what {e.withdrawn.printed} has cost.",
+                f"{_too_much(facts.withdrawn.printed, held_points)}; "
+                f"ở đây trả lại {viet(back)} điểm",
+                f"Restoring {back} points exceeds what {facts.withdrawn.printed} has cost.",
             )
         elif back < account.least:
             left = viet(account.least - back)
             yield both(
-                f"{e.withdrawn.printed} đã thu hồi, nhưng vẫn còn trừ {left} điểm",
-                f"{e.withdrawn.printed} is withdrawn, but still costs {account.least - back}.",
+                f"{facts.withdrawn.printed} đã thu hồi, nhưng vẫn còn trừ {left} điểm",
+                f"{facts.withdrawn.printed} is withdrawn, but still costs {account.least - back}.",
             )
 
 
 def unpaid_notices(card: Scorecard, books: Accounts, receipt: Receipt) -> Iterator[str]:
-    """Yield the papers that the floor had stopped, and for which an act's raise makes room."""
+    """Warn of reprimands that a criterion's minimum had cut short, and that a raise now allows."""
     events = [r for r in receipt.events if r.stream == card.stream]
     after = Scorecard.folded(card.stream, [*card.past, *events])
     for ground, account in accounts(after, books).items():
@@ -232,8 +247,8 @@ def unpaid_notices(card: Scorecard, books: Accounts, receipt: Receipt) -> Iterat
             )
 
 
-def _too_much(printed: str, held: Decimal) -> str:
+def _too_much(title: str, held_points: Decimal) -> str:
     return both(
-        f"{printed} chỉ còn trừ {viet(held)} điểm, nên chỉ có chừng đó để trả lại",
-        f"The document now costs only {held} points, so no more can be restored.",
+        f"{title} chỉ còn trừ {viet(held_points)} điểm, nên chỉ có chừng đó để trả lại",
+        f"The document now costs only {held_points} points, so no more can be restored.",
     )

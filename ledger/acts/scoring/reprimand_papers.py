@@ -58,43 +58,53 @@ def paper_for(
     unit, or is dated in another season than the act's.
     """
     stream = ReprimandBatch.stream_id(season, batch)
-    own = desk.state(ReprimandBatch, stream)
+    batch_state = desk.state(ReprimandBatch, stream)
     try:
-        paper = own.applicable(code, unit)
+        paper = batch_state.applicable(code, unit)
     except Refused as refused:
-        named = "batch" if refused.field == "batch" else field
-        refused.tell([fault._replace(path=(named,)) for fault in refused.errors])
+        error_field = "batch" if refused.field == "batch" else field
+        refused.tell([fault._replace(path=(error_field,)) for fault in refused.errors])
         raise
-    _of_season(desk, paper.document, field)
+    _require_in_season(desk, paper.document, field)
     registers = [] if desk.replays else desk.ledger.states(PaperRegister).values()
-    noted = fate_of(paper.document, (one for of in registers for one in of.noted), season)
-    if noted and noted.fate == "RECALLED":
+    note = fate_of(
+        paper.document, (entry for register in registers for entry in register.noted), season
+    )
+    if note and note.fate == "RECALLED":
         says = both(
-            f"{noted.words()} (sự kiện số {noted.position}), nên không dùng để trừ điểm",
-            f"Because of event {noted.position}, this document cannot cost points.",
+            f"{note.words()} (sự kiện số {note.position}), nên không dùng để trừ điểm",
+            f"Because of event {note.position}, this document cannot cost points.",
         )
         raise Refused(says, under=REPRIMANDS, field=field)
     others = batches_known(desk, stream)
     places = [p for p in places_of(others, paper.document) if p != (stream, code)]
-    by_stream = {b.stream: b for b in others}
+    by_stream = {other_batch.stream: other_batch for other_batch in others}
     if desk.replays:  # older releases took two spellings for two documents, and deducted twice
         key = paper.document.key()
         places = [
-            (s, c) for s, c in places if key and by_stream[s].documents[c].document.key() == key
+            (batch_stream, paper_code)
+            for batch_stream, paper_code in places
+            if key and by_stream[batch_stream].documents[paper_code].document.key() == key
         ]
     for other, its_code in places:
-        if at := by_stream[other].withdrawal(its_code, unit):
+        if position := by_stream[other].withdrawal(its_code, unit):
             raise Refused(
                 both(
-                    f"văn bản {paper.document.printed} đã thu hồi (sự kiện số {at}, "
+                    f"văn bản {paper.document.printed} đã thu hồi (sự kiện số {position}, "
                     f"{viet_stream(other)})",
-                    f"The document {paper.document.printed} is withdrawn (event {at}).",
+                    f"The document {paper.document.printed} is withdrawn (event {position}).",
                 ),
                 under=REPRIMANDS,
                 field=field,
             )
-    relied = {s: b.version for s, b in by_stream.items() if s in {p[0] for p in places}}
-    return PaperFound(paper.document, ((stream, code), *places), {**relied, stream: own.version})
+    versions = {
+        batch_stream: other_batch.version
+        for batch_stream, other_batch in by_stream.items()
+        if batch_stream in {p[0] for p in places}
+    }
+    return PaperFound(
+        paper.document, ((stream, code), *places), {**versions, stream: batch_state.version}
+    )
 
 
 def withdrawal_of(
@@ -112,12 +122,14 @@ def withdrawal_of(
             )
             raise Refused(says, under=REPRIMANDS, field=field)
         if batch.position and position in {*batch.withdrawn.values(), *batch.spared.values()}:
-            own = (event.stream, facts.code)
+            own_place = (event.stream, facts.code)
             others = places_of(batches_known(desk, event.stream), facts.withdrawn)
-            places = (own, *(p for p in others if p != own))
-            ever = (position, *(p for p in _withdrawals(desk, places, unit) if p != position))
-            relied = {event.stream: batch.version}
-            return Withdrawn(facts.withdrawn, facts.document, Withdrawal(ever, places), relied)
+            places = (own_place, *(p for p in others if p != own_place))
+            positions = (position, *(p for p in _withdrawals(desk, places, unit) if p != position))
+            versions = {event.stream: batch.version}
+            return Withdrawn(
+                facts.withdrawn, facts.document, Withdrawal(positions, places), versions
+            )
     raise Refused(
         both(
             f"sự kiện số {position} không phải là việc thu hồi văn bản phê bình, nhắc nhở còn giá "
@@ -138,8 +150,8 @@ def accounts_of(desk: Desk, card: Scorecard) -> Accounts:
 
 def account_at(books: Accounts, places: Sequence[Paper]) -> Account:
     """Return the account of the document at some places."""
-    own = (account for ground, account in books.items() if {*places} & {*ground.places})
-    return next(own, Account())
+    matches = (account for ground, account in books.items() if {*places} & {*ground.places})
+    return next(matches, Account())
 
 
 def as_accounted(
@@ -154,18 +166,26 @@ def as_accounted(
     A `withdrawn` document counts as applied to the lines that are owed, also if a deduction only
     cites it. The documents at `free` count as not applied.
     """
-    gone = {place for places in free for place in places}
-    applied = {place: one for place, one in card.reprimands.items() if place not in gone}
-    answered = dict(card.answered)
+    free_places = {place for places in free for place in places}
+    applications = {
+        place: application
+        for place, application in card.reprimands.items()
+        if place not in free_places
+    }
+    answers = dict(card.answered)
     for positions, places in withdrawn:
         account = account_at(books, places)
         if due := owed(card, account, positions):
-            answered = {at: answer for at, answer in answered.items() if at not in positions}
-        if made := account.application:
-            lines = tuple(one.criterion for one in due or made)
-            own = [place for place in places if place in applied] or places[:1]
-            applied |= dict.fromkeys(own, Applied(made[0].event.position, lines))
-    return card.but(reprimands=applied, answered=answered)
+            answers = {
+                position: answer
+                for position, answer in answers.items()
+                if position not in positions
+            }
+        if deductions := account.application:
+            lines = tuple(part.criterion for part in due or deductions)
+            own_places = [place for place in places if place in applications] or places[:1]
+            applications |= dict.fromkeys(own_places, Applied(deductions[0].event.position, lines))
+    return card.but(reprimands=applications, answered=answers)
 
 
 def _withdrawals(desk: Desk, places: Sequence[Paper], unit: str | None) -> list[int]:
@@ -182,12 +202,14 @@ def _withdrawals(desk: Desk, places: Sequence[Paper], unit: str | None) -> list[
     return positions
 
 
-def batches_known(desk: Desk, *named: str) -> list[ReprimandBatch]:
+def batches_known(desk: Desk, *extra_streams: str) -> list[ReprimandBatch]:
     """Return every batch of the council's seasons, and those named.
 
     Batches entered in error are included, because points may have been changed by their documents.
     """
-    return [batch_known(stream, history) for stream, history in _batches(desk, *named).items()]
+    return [
+        batch_known(stream, history) for stream, history in _batches(desk, *extra_streams).items()
+    ]
 
 
 def seasons_known(desk: Desk) -> dict[str, Season]:
@@ -196,17 +218,17 @@ def seasons_known(desk: Desk) -> dict[str, Season]:
     return {season.code(1): season for season in seasons if season.council == desk.scope.council}
 
 
-def _batches(desk: Desk, *named: str) -> Histories:
+def _batches(desk: Desk, *extra_streams: str) -> Histories:
     journal = desk.ledger.journal
     streams = (
-        b
+        stream
         for code in seasons_known(desk)
-        for b in journal.streams(ReprimandBatch.stream_prefix(code))
+        for stream in journal.streams(ReprimandBatch.stream_prefix(code))
     )
-    return journal.histories([*dict.fromkeys([*named, *streams])])
+    return journal.histories([*dict.fromkeys([*extra_streams, *streams])])
 
 
-def _of_season(desk: Desk, paper: DocumentRef, field: str) -> None:
+def _require_in_season(desk: Desk, paper: DocumentRef, field: str) -> None:
     """Refuse a document whose own date is outside the season."""
     season = desk.scope.season_state
     if season is None or season.starts_on is None or season.ends_on is None or paper.date is None:

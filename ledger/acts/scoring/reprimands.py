@@ -96,10 +96,12 @@ def forward(  # noqa: PLR0913 — each is a field of the body
         sent_on=sent_on or desk.mandate.on, nil=nil, direct=direct, listing=listing,
         assumed=[name for name in assumed if name != "sent_on" or not sent_on],
     )  # fmt: skip
-    named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
-    registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
+    indexed_units = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
+    registered_units(
+        desk, [unit for _, unit in indexed_units], "documents", [n for n, _ in indexed_units]
+    )
     batches = desk.ledger.states(ReprimandBatch).values() if documents else ()
-    twice = (*_entered_twice(batches, documents),)
+    duplicate_notices = (*_entered_twice(batches, documents),)
     if not (adds_units or desk.replays):
         others = [b for b in batches if b.code(1) == season and b.code(2) != batch]
         _refuse_corrected_copies(desk, others, documents)
@@ -108,7 +110,7 @@ def forward(  # noqa: PLR0913 — each is a field of the body
         decision(ReprimandBatch(stream=ReprimandBatch.stream_id(season, batch)))
         if documents:
             receipt = desk.record([*_monthly(desk, season, documents, sent_on, decision)])
-            return receipt._replace(notices=twice)
+            return receipt._replace(notices=duplicate_notices)
     receipt = desk.on(ReprimandBatch, season, batch).decide(decision)
     elsewhere = (
         both(
@@ -120,7 +122,7 @@ def forward(  # noqa: PLR0913 — each is a field of the body
         for paper in documents
         if (day := paper.document.date) and not in_batch_of(month, day, rules(desk))
     )
-    return receipt._replace(notices=(*twice, *elsewhere))
+    return receipt._replace(notices=(*duplicate_notices, *elsewhere))
 
 
 def _refuse_corrected_copies(
@@ -132,17 +134,21 @@ def _refuse_corrected_copies(
         by_number[number_of(new.document)].append(new)
     for batch in batches:
         for old in batch.standing:
-            alike = by_number.get(number_of(old.document), ())
-            copies = [new for new in alike if is_one_paper(old.document, new.document)]
-            repeated = {unit for new in copies if new.kind == old.kind for unit in new.units}
-            lost = ", ".join(unit for unit in batch.still_named(old.code) if unit not in repeated)
-            if copies and lost:
-                printed, position = old.document.printed, batch.position
+            same_number = by_number.get(number_of(old.document), ())
+            copies = [new for new in same_number if is_one_paper(old.document, new.document)]
+            repeated_units = {unit for new in copies if new.kind == old.kind for unit in new.units}
+            missing_units = ", ".join(
+                unit for unit in batch.still_named(old.code) if unit not in repeated_units
+            )
+            if copies and missing_units:
+                title, position = old.document.printed, batch.position
                 says = both(
-                    f"sổ đã có {printed} đối với {lost} (sự kiện số {position}), khác với lần này. "
+                    f"sổ đã có {title} đối với {missing_units} (sự kiện số {position}), "
+                    "khác với lần này. "
                     "Nếu đây là bản sửa lại, hãy dùng «Sửa sai» ở sự kiện đó. Nếu cả hai đều "
                     "đúng, hãy đánh dấu «Ghi thêm vào văn bản đã có»",
-                    f"Event {position} has {printed} against {lost}, and this copy differs. If it "
+                    f"Event {position} has {title} against {missing_units}, "
+                    "and this copy differs. If it "
                     f"is a corrected copy, send all documents of batch {batch.code(2)} again with "
                     f"corrects.position {position} and a corrects.reason. If both are right, set "
                     "adds_units.",
@@ -154,21 +160,29 @@ def _entered_twice(
     batches: Collection[ReprimandBatch], documents: PapersForwarded
 ) -> Iterator[str]:
     """Yield a warning for each reprimand that duplicates one in this or a stored batch."""
-    stored = [(one, batch_named(b.code(2))) for b in batches for one in b.documents.values()]
-    papers = [*stored, *((new, "này") for new in documents)]
+    stored_papers = [
+        (paper, batch_named(stored_batch.code(2)))
+        for stored_batch in batches
+        for paper in stored_batch.documents.values()
+    ]
+    papers = [*stored_papers, *((new, "này") for new in documents)]
     places = defaultdict[object, list[int]](list)
-    for n, (new, _) in enumerate(papers):
+    for index, (new, _) in enumerate(papers):
         marks = paper_marks(new.document)
-        earlier = {at for mark in marks for at in places[mark]} if n >= len(stored) else ()
-        for one, batch in (papers[at] for at in sorted(earlier)):
-            if {*one.units} & {*new.units} and same_paper(one.document, new.document):
+        earlier = (
+            {other for mark in marks for other in places[mark]}
+            if index >= len(stored_papers)
+            else ()
+        )
+        for paper, batch in (papers[other] for other in sorted(earlier)):
+            if {*paper.units} & {*new.units} and same_paper(paper.document, new.document):
                 yield both(
                     f"{new.document.printed} đã có trong đợt {batch}, chỉ trừ điểm một lần",
                     f"{new.document.printed} was already forwarded; it costs points only once.",
                 )
                 break
         for mark in marks:
-            places[mark].append(n)
+            places[mark].append(index)
 
 
 def _monthly(
@@ -176,21 +190,25 @@ def _monthly(
     season: str,
     documents: PapersForwarded,
     sent_on: date | None,
-    whole: Callable[..., ReprimandBatchForwarded],
+    forward_all: Callable[..., ReprimandBatchForwarded],
 ) -> Iterator[Act[ReprimandBatch]]:
     """Split reprimands by month of issue, and yield a command that creates a batch for each.
 
-    `whole` is the decision for the unsplit batch; its month, documents and date are overridden.
+    `forward_all` decides the unsplit batch; its month, documents and date are overridden.
     """
-    taken = desk.ledger.journal.streams(ReprimandBatch.stream_prefix(season))
-    dated = [(paper.document.date, paper) for paper in documents if paper.document.date]
-    for month in sorted({f"{day:%Y-%m}" for day, _ in dated}):
-        days, papers = zip(*(one for one in dated if f"{one[0]:%Y-%m}" == month), strict=True)
+    used_streams = desk.ledger.journal.streams(ReprimandBatch.stream_prefix(season))
+    dated_papers = [(paper.document.date, paper) for paper in documents if paper.document.date]
+    for month in sorted({f"{day:%Y-%m}" for day, _ in dated_papers}):
+        days, papers = zip(
+            *(pair for pair in dated_papers if f"{pair[0]:%Y-%m}" == month), strict=True
+        )
         codes = (month if n == 1 else f"{month}-{n}" for n in count(1))
         streams = (ReprimandBatch.stream_id(season, code) for code in codes)
         day = sent_on or max(days)
-        decision = partial(whole, month=month, documents=papers, sent_on=day)
-        yield Act(ReprimandBatch, next(s for s in streams if s not in taken), decision, on=day)
+        decision = partial(forward_all, month=month, documents=papers, sent_on=day)
+        yield Act(
+            ReprimandBatch, next(s for s in streams if s not in used_streams), decision, on=day
+        )
 
 
 @act(

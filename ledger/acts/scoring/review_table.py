@@ -1,6 +1,7 @@
-"""A cluster's table (bảng chấm điểm của cụm, khối): the steps that it shows beside adjustments.
+"""Record all that a cluster's score table (bảng chấm điểm của cụm, khối) shows, atomically.
 
-Each step is put as the act that exists for it, under that act's rights and rules.
+Besides adjustments, a table may show self-scores, a meeting, an agreement and nominations. Each
+step is run as its own command, with that command's permissions and rules.
 
 Points from minutes are the meeting's (`by_meeting`), and are recorded under the chair's right. Only
 a raise for the chair's own unit is then a conflict of interest. After a recorded review they go
@@ -141,7 +142,7 @@ def record_table(  # noqa: C901 — one branch per step of a table
     by_meeting = has_met if desk.by_meeting is None else desk.by_meeting
     agreeing = [row.unit for row in table if row.agreed]
     desk = replace(desk, by_meeting=by_meeting, agreeing=agreeing, implies_opening=True)
-    units, faults, whole = [row.unit for row in table], desk.faults, Combined(desk)
+    units, faults, transaction = [row.unit for row in table], desk.faults, Combined(desk)
     faults.once(units, field="table")
     with_cards_here(desk, units, "table")
     is_extra = agrees_at_conference(desk.scope.rules) and any(row.at_preparatory for row in table)
@@ -152,61 +153,68 @@ def record_table(  # noqa: C901 — one branch per step of a table
     )
     faults.refuse()
     paper = desk.mandate.source or next(iter(documents), None)
-    rows = [(("table", n), row) for n, row in enumerate(table)]
+    rows = [(("table", index), row) for index, row in enumerate(table)]
 
     _check_unmoved(desk, table)
-    _first_points(whole, desk, table, paper)
-    if opened := [row.unit for row in table if row.opened]:
-        whole.put("cluster.open-reviews", ("table",), units=opened)
+    _add_first_points(transaction, desk, table, paper)
+    if units_to_open := [row.unit for row in table if row.opened]:
+        transaction.put("cluster.open-reviews", ("table",), units=units_to_open)
     faults.refuse()
 
     if scores := [{"unit": row.unit, **dict(line)} for row in table for line in row.scores]:
-        whole.put("cluster.score", ("table",), lines=scores, documents=documents)
+        transaction.put("cluster.score", ("table",), lines=scores, documents=documents)
     if adjust:
-        with whole.part() as part:
+        with transaction.part() as part:
             adjust(part)
-    for at, row in () if faults else rows:  # they go on from the adjusted figures
-        for n, line in enumerate(row.reprimands):
+    for path, row in () if faults else rows:  # they go on from the adjusted figures
+        for index, line in enumerate(row.reprimands):
             cut = dict(line, unit=row.unit, reason=line.reason or reason, with_deputy=with_deputy)
             cut["other_matter"] = True  # the act has compared the whole table with the stored cards
-            with whole.part() as part:
+            with transaction.part() as part:
                 card = part.ledger.state(Scorecard, desk.scope.season, row.unit)
                 card = with_groups(part, card, [line.criterion])
                 cut |= _figure_and_amount(card, line)
                 cut["itemises"] = _itemises(card, line, stated.get(row.unit, ()))
-            whole.put("scorecard.apply-reprimand", (*at, "reprimands", n), **cut)
+            transaction.put("scorecard.apply-reprimand", (*path, "reprimands", index), **cut)
     if adjust and not faults:
-        with whole.part() as part:
+        with transaction.part() as part:
             adjust(part, of_groups=True)
-    if completed := [row.unit for row in table if row.completed]:
-        whole.put("cluster.complete-reviews", ("table",), units=completed, with_deputy=with_deputy)
+    if units_to_complete := [row.unit for row in table if row.completed]:
+        transaction.put(
+            "cluster.complete-reviews", ("table",), units=units_to_complete, with_deputy=with_deputy
+        )
 
-    kind = _agreeing(desk, table)
-    met = _meeting(whole, desk, kind, table, paper)
+    kind = _agreeing_meeting_kind(desk, table)
+    citation = _add_meeting(transaction, desk, kind, table, paper)
     if cards := [{"unit": row.unit, "unsettled": row.unsettled} for row in table if row.agreed]:
-        whole.put("cluster.agree-scores", ("table",), cards=cards, **met)
-    agreed_at, last = met["meeting"], MeetingKind.YEAREND
-    met = met if kind is last else _meeting(whole, desk, last, table, paper)
-    _dissents(whole, desk, table, paper, agreed_at or met["meeting"])
-    for at, row in rows:
+        transaction.put("cluster.agree-scores", ("table",), cards=cards, **citation)
+    agreed_at, last = citation["meeting"], MeetingKind.YEAREND
+    citation = citation if kind is last else _add_meeting(transaction, desk, last, table, paper)
+    _add_dissents(transaction, desk, table, paper, agreed_at or citation["meeting"])
+    for path, row in rows:
         for level in row.nominated:
-            whole.put("award.nominate", at, unit=row.unit, level=level, **met)
+            transaction.put("award.nominate", path, unit=row.unit, level=level, **citation)
     faults.check(
-        faults or not whole.is_empty,
+        faults or not transaction.is_empty,
         both("bảng không có việc nào để ghi", "The table has nothing to record."),
         field="lines",
     )
-    return whole.record()
+    return transaction.record()
 
 
-def _itemises(card: Scorecard, line: ReprimandedLine, stated: Collection[str]) -> bool | None:
-    """Return a row's answer. A table that states the groups above the row needs none."""
+def _itemises(card: Scorecard, line: ReprimandedLine, stated_codes: Collection[str]) -> bool | None:
+    """Return a row's `itemises`; by default False if the table states all groups above it."""
     groups = {*card.unitemised(line.criterion, Layer.AGREED)}
-    return False if line.itemises is None and groups and groups <= {*stated} else line.itemises
+    return (
+        False if line.itemises is None and groups and groups <= {*stated_codes} else line.itemises
+    )
 
 
 def _figure_and_amount(card: Scorecard, line: ReprimandedLine) -> dict[str, Decimal]:
-    """Return whichever of the two a row lacks: with both, the line keeps the table's figure."""
+    """Compute a reprimand's `points` or `amount`, whichever the row lacks.
+
+    With both, the criterion keeps the table's points if an earlier event is corrected.
+    """
     now = card.figure(line.criterion, Layer.AGREED)
     if now is None or line.included or line.criterion not in {*card.leaves, *card.groups}:
         return {}
@@ -218,57 +226,61 @@ def _figure_and_amount(card: Scorecard, line: ReprimandedLine) -> dict[str, Deci
 
 def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
     """Refuse cards that have changed, also on lines that the table leaves as they were."""
-    for n, row in ((n, row) for n, row in enumerate(table) if row.points_before is not None):
+    for index, row in (
+        (index, row) for index, row in enumerate(table) if row.points_before is not None
+    ):
         card = desk.state(Scorecard, Scorecard.stream_id(desk.scope.season, row.unit))
         now = sum(card.figures(Layer.COUNCIL).values()) if card.leaves else None
         says = both(
             f"điểm của {row.unit} đã thay đổi sau khi đọc bảng; hãy nạp lại tệp",
             f"The points of {row.unit} changed after the table was read. Load it again.",
         )
-        desk.faults.check(now == row.points_before, says, path=("table", n, "points_before"))
+        desk.faults.check(now == row.points_before, says, path=("table", index, "points_before"))
 
 
-def _first_points(
-    whole: Combined, desk: Desk, table: Sequence[UnitSteps], paper: DocumentRef | None
+def _add_first_points(
+    transaction: Combined, desk: Desk, table: Sequence[UnitSteps], paper: DocumentRef | None
 ) -> None:
     """Add who sent nothing, then the first points. Only the standing body enters a self-score."""
     mandate, lines, papers = desk.mandate, list[object](), []
-    for n, row in ((n, row) for n, row in enumerate(table) if row.missing):
+    for index, row in ((index, row) for index, row in enumerate(table) if row.missing):
         says = both(
             "không thể vừa có điểm tự chấm vừa không gửi điểm tự chấm",
             "A unit cannot both have a self-score and have sent none.",
         )
-        desk.faults.check(row.unsent or not row.first, says, path=("table", n, "missing"))
-        whole.put("scorecard.miss", ("table", n), unit=row.unit, reason=row.missing)
+        desk.faults.check(row.unsent or not row.first, says, path=("table", index, "missing"))
+        transaction.put("scorecard.miss", ("table", index), unit=row.unit, reason=row.missing)
     desk.faults.refuse()
-    for n, row in ((n, row) for n, row in enumerate(table) if row.first):
+    for index, row in ((index, row) for index, row in enumerate(table) if row.first):
         if row.unsent or not desk.scope.rules.scoring.self:
-            at = ("table", n)
-            whole.put("scorecard.enter", at, unit=row.unit, lines=row.first, document=paper)
+            path = ("table", index)
+            transaction.put("scorecard.enter", path, unit=row.unit, lines=row.first, document=paper)
             continue
         stage = desk.state(Scorecard, Scorecard.stream_id(desk.scope.season, row.unit)).stage
         says = both(
             f"sổ đã có điểm tự chấm của {row.unit}; hãy đọc lại bảng",
             f"The ledger already has the self-score of {row.unit}. Read the table again.",
         )
-        desk.faults.check(stage is not CardStage.SUBMITTED, says, path=("table", n, "first"))
+        desk.faults.check(stage is not CardStage.SUBMITTED, says, path=("table", index, "first"))
         in_order = (row.sent_on or mandate.on) <= mandate.on
         desk.faults.check(
             in_order,
             both("ngày tự chấm ở sau ngày rà soát", "The self-score is dated after the review."),
-            path=("table", n, "sent_on"),
+            path=("table", index, "sent_on"),
         )
         lines += [{"unit": row.unit, **line.model_dump(exclude_none=True)} for line in row.first]
         day = {"sent_on": row.sent_on} if row.sent_on else {"assumed": ("on",)}
         papers.append({"unit": row.unit, "document": paper, **day})
     if lines:
-        own = Mandate(by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated)
-        whole.put("cluster.submit-scores", ("table",), own, lines=lines, papers=papers)
+        clerk_mandate = Mandate(by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated)
+        transaction.put(
+            "cluster.submit-scores", ("table",), clerk_mandate, lines=lines, papers=papers
+        )
     desk.faults.refuse()
 
 
-def _dissents(
-    whole: Combined,
+def _add_dissents(
+    transaction: Combined,
     desk: Desk,
     table: Sequence[UnitSteps],
     paper: DocumentRef | None,
@@ -276,39 +288,41 @@ def _dissents(
 ) -> None:
     """Add each disagreement in its unit's name, which only the standing body may do."""
     mandate, prefix = desk.mandate, Dispute.stream_prefix(desk.scope.season)
-    taken = {stream.removeprefix(prefix) for stream in desk.ledger.journal.streams(prefix)}
-    taken |= {line.code for row in table for line in row.dissents if line.code}
-    free = (code for n in count(1) if (code := f"YK-{n:02d}") not in taken)
-    for n, row in enumerate(table):
-        theirs = Mandate(
+    used_codes = {stream.removeprefix(prefix) for stream in desk.ledger.journal.streams(prefix)}
+    used_codes |= {line.code for row in table for line in row.dissents if line.code}
+    free = (code for number in count(1) if (code := f"YK-{number:02d}") not in used_codes)
+    for row_index, row in enumerate(table):
+        unit_mandate = Mandate(
             by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated,
             on_behalf_of=row.unit, represented=Role.MEMBER, source=paper,
         )  # fmt: skip
-        for k, line in enumerate(row.dissents):
-            said = dict(line, code=line.code or next(free), kind="SCORE", unit=row.unit)
-            said |= {"meeting": meeting, "documents": [paper] if paper else []}
-            whole.put("dispute.raise", ("table", n, "dissents", k), theirs, **said)
+        for index, line in enumerate(row.dissents):
+            fields = dict(line, code=line.code or next(free), kind="SCORE", unit=row.unit)
+            fields |= {"meeting": meeting, "documents": [paper] if paper else []}
+            transaction.put(
+                "dispute.raise", ("table", row_index, "dissents", index), unit_mandate, **fields
+            )
 
 
-def _agreeing(desk: Desk, table: Sequence[UnitSteps]) -> MeetingKind:
+def _agreeing_meeting_kind(desk: Desk, table: Sequence[UnitSteps]) -> MeetingKind:
     """Return the kind of meeting that agrees a table: the conference, if only that met that day."""
     rules, on, last = desk.scope.rules, desk.mandate.on, MeetingKind.YEAREND
-    prepared = any(row.at_preparatory for row in table)
-    prepared = prepared or on in _codes_by_day(desk, MeetingKind.PREPARATORY)
-    conferred = any(row.at_conference for row in table) or on in _codes_by_day(desk, last)
-    is_instead = conferred and not prepared and has_meeting(rules, "PREPARATORY")
+    has_preparatory = any(row.at_preparatory for row in table)
+    has_preparatory = has_preparatory or on in _codes_by_day(desk, MeetingKind.PREPARATORY)
+    has_conference = any(row.at_conference for row in table) or on in _codes_by_day(desk, last)
+    is_instead = has_conference and not has_preparatory and has_meeting(rules, "PREPARATORY")
     return last if is_instead else MeetingKind(scoring_meeting(rules))
 
 
 def _codes_by_day(desk: Desk, kind: MeetingKind) -> dict[date | None, str]:
     """Return the cluster's meetings of a kind by their day; None for one that is only planned."""
     meetings = desk.states_below(Meeting, Meeting.stream_prefix(desk.scope.season))
-    ours = (m for m in meetings if (m.kind, m.cluster) == (kind, desk.scope.cluster))
-    return {m.held_on: m.code(2) for m in ours}
+    cluster_meetings = (m for m in meetings if (m.kind, m.cluster) == (kind, desk.scope.cluster))
+    return {m.held_on: m.code(2) for m in cluster_meetings}
 
 
-def _meeting(
-    whole: Combined,
+def _add_meeting(
+    transaction: Combined,
     desk: Desk,
     kind: MeetingKind,
     table: Sequence[UnitSteps],
@@ -317,15 +331,26 @@ def _meeting(
     """Add a meeting that somebody came to, unless the ledger has it; return how acts cite it."""
     cluster, on, is_last = desk.scope.cluster, desk.mandate.on, kind is MeetingKind.YEAREND
     came = [row.unit for row in table if (row.at_conference if is_last else row.at_preparatory)]
-    ours = _codes_by_day(desk, kind)
-    if came and on not in ours:
+    codes_by_day = _codes_by_day(desk, kind)
+    if came and on not in codes_by_day:
         meetings = desk.states_below(Meeting, Meeting.stream_prefix(desk.scope.season))
-        taken = {m.code(2) for m in meetings if m.kind}
+        used_codes = {m.code(2) for m in meetings if m.kind}
         letters = "TK" if is_last else "TB"
-        free = (code for n in count(1) if (code := f"{letters}{n}-{cluster}"[:64]) not in taken)
-        ours[on] = ours.get(None) or next(free)
-        held = _attendance(desk, table, came)
-        whole.put("meeting.hold", ("table",), meeting=ours[on], kind=kind, minutes=paper, **held)
+        free = (
+            code
+            for number in count(1)
+            if (code := f"{letters}{number}-{cluster}"[:64]) not in used_codes
+        )
+        codes_by_day[on] = codes_by_day.get(None) or next(free)
+        attendance = _attendance(desk, table, came)
+        transaction.put(
+            "meeting.hold",
+            ("table",),
+            meeting=codes_by_day[on],
+            kind=kind,
+            minutes=paper,
+            **attendance,
+        )
     agrees = kind == scoring_meeting(desk.scope.rules)
     decides = any((is_last and row.nominated) or (agrees and row.agreed) for row in table)
     if decides and has_meeting(desk.scope.rules, "YEAREND" if is_last else "PREPARATORY"):
@@ -333,9 +358,9 @@ def _meeting(
             f"bảng không phải biên bản {kind.viet}, nên chưa ghi được kết quả của cuộc họp đó",
             "The table is not that meeting's minutes, so its result cannot be recorded.",
         )
-        desk.faults.check(on in ours, says, under=kind.clause, field="table")
+        desk.faults.check(on in codes_by_day, says, under=kind.clause, field="table")
     desk.faults.refuse()
-    return {"meeting": ours.get(on), "document": paper}
+    return {"meeting": codes_by_day.get(on), "document": paper}
 
 
 def _attendance(desk: Desk, table: Sequence[UnitSteps], came: Sequence[str]) -> dict[str, Any]:
@@ -346,10 +371,10 @@ def _attendance(desk: Desk, table: Sequence[UnitSteps], came: Sequence[str]) -> 
         both("chỉ ghi một đơn vị chủ trì", "Name only one chairing unit."),
         field="table",
     )
-    assumed = [] if chairs else ["chair"]
-    supposed = {row.unit for row in table if row.attendance_assumed}
-    if supposed and supposed <= {*came} and (cluster := desk.scope.cluster_state):
+    assumed_fields = [] if chairs else ["chair"]
+    assumed_units = {row.unit for row in table if row.attendance_assumed}
+    if assumed_units and assumed_units <= {*came} and (cluster := desk.scope.cluster_state):
         came = cluster.roster(desk.mandate.on)
-        assumed.append("present")
+        assumed_fields.append("present")
     chair = (*chairs, *([head] if head in came else came), head)[0]
-    return {"chair": chair, "present": came, "assumed": assumed}
+    return {"chair": chair, "present": came, "assumed": assumed_fields}

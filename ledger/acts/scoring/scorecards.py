@@ -139,11 +139,11 @@ def _first_points(
     unsent, rescaling = bool(entered_by) and desk.scope.rules.scoring.self, criteria.rescaling(unit)
     if unsent and is_total_only([line.criterion for line in lines]):
         leaves, rescaling = total_leaves(criteria.scale()), None  # a total is on the scale already
-    compared = any(leaf.compares for leaf in leaves.values())
-    others, versions = others_of(desk, season, unit, criteria.stream) if compared else ({}, {})
+    is_compared = any(leaf.compares for leaf in leaves.values())
+    others, versions = others_of(desk, season, unit, criteria.stream) if is_compared else ({}, {})
 
     def decision(card: Scorecard) -> Event | Sequence[Event]:
-        sent = card.submit(
+        submission = card.submit(
             lines,
             leaves,
             criteria=criteria.stream,
@@ -157,8 +157,8 @@ def _first_points(
             unsent=unsent,
             by_meeting=desk.by_meeting,
         )
-        opened = ReviewOpened(submission=sent.submission, implied=True)
-        return (sent, opened) if entered_by else with_noted_papers(sent)
+        opening = ReviewOpened(submission=submission.submission, implied=True)
+        return (submission, opening) if entered_by else with_noted_papers(submission)
 
     return desk.on(Scorecard, season, unit).decide(
         decision, relies_on={criteria.stream: criteria.version, **versions}
@@ -180,10 +180,10 @@ def _first_points(
 def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
     """Record that the unit submitted no self-score; allowed only after the deadline."""
     year = desk.ledger.state(ClusterYear, season, desk.scope.cluster)
-    due, of = year.self_score_due, desk.scope.season_state
+    due, season_state = year.self_score_due, desk.scope.season_state
     last, set_by = None, "quy chế của cụm, khối"
-    if of and of.starts_on and of.ends_on:
-        days, school = (of.starts_on, of.ends_on), of.kind == "SCHOOL"
+    if season_state and season_state.starts_on and season_state.ends_on:
+        days, school = (season_state.starts_on, season_state.ends_on), season_state.kind == "SCHOOL"
         if by_rules := due_in_season(
             "SELF_SCORE", *days, school=school, regulation=desk.scope.rules
         ):
@@ -340,11 +340,11 @@ def close(
     relies_on: dict[str, int] = {}
     if successor is not None:
         registered_units(desk, [successor], "successor")
-        ended = desk.ledger.state(Unit, unit)
-        relies_on[ended.stream] = ended.version
+        predecessor = desk.ledger.state(Unit, unit)
+        relies_on[predecessor.stream] = predecessor.version
         if outcome == "CARRIED":
             with desk.faults.at():
-                ended.must_be_succeeded_by(successor)
+                predecessor.must_be_succeeded_by(successor)
     return desk.on(Scorecard, season, unit).decide(
         lambda card: card.close(outcome, reason=reason, successor=successor, document=document),
         relies_on=relies_on,

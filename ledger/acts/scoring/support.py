@@ -65,7 +65,7 @@ def provide(
     )
     source = desk.mandate.on_behalf_of or desk.mandate.by.body
     return desk.on(Evidence, season, unit).decide(
-        lambda e: e.provide(
+        lambda evidence: evidence.provide(
             source, subject, document=document, criterion=criterion, content=content
         )
     )
@@ -102,7 +102,7 @@ def report_results(
     registered(desk, [to], "to", "body")
     desk.faults.once(clusters, field="clusters")
     units = units_by_cluster(desk)
-    for n, code in enumerate(clusters):
+    for index, code in enumerate(clusters):
         desk.faults.check(
             code in units,
             both(
@@ -110,13 +110,13 @@ def report_results(
                 f"{code} is not a cluster of the council in this season.",
             ),
             under=clause_about("cluster.members"),
-            path=("clusters", n),
+            path=("clusters", index),
         )
-    of = clusters or tuple(units)
+    cluster_codes = clusters or tuple(units)
     return desk.on(Season, season).decide(
-        lambda s: s.report_results(
-            of,
-            tuple(dict.fromkeys(u for c in of for u in units.get(c, ()))),
+        lambda state: state.report_results(
+            cluster_codes,
+            tuple(dict.fromkeys(u for c in cluster_codes for u in units.get(c, ()))),
             to=to,
             sent_on=sent_on or desk.mandate.on,
             document=document,
@@ -130,9 +130,9 @@ def units_by_cluster(desk: Desk) -> dict[str, list[str]]:
     season = desk.scope.season_state
     if season is None or season.starts_on is None:
         return {}
-    found = {}
+    by_cluster = {}
     for cluster in desk.states_below(Cluster, Cluster.stream_prefix()):
         members = [b.what for b in cluster.members if b.overlaps(season.starts_on, season.ends_on)]
         if cluster.council == season.council and members:
-            found[cluster.code(1)] = members
-    return found
+            by_cluster[cluster.code(1)] = members
+    return by_cluster

@@ -1,4 +1,4 @@
-"""The verification (thẩm định) of many cards by one paper, with the lines that it changes."""
+"""The command that verifies (thẩm định) many scorecards at once, and may change their points."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -109,42 +109,42 @@ def verify_scores(
     faults, rules = desk.faults, desk.scope.rules
     others = units_in_season(desk.ledger, season) if all_clusters or lines else ()
     scopes = _scopes(desk, season, (cluster, *others))
-    within = [u for u, scope in scopes.items() if all_clusters or scope.cluster == cluster]
+    units_in_scope = [u for u, scope in scopes.items() if all_clusters or scope.cluster == cluster]
     faults.once(units, field="units")
-    if not {*units} <= {*within}:
+    if not {*units} <= {*units_in_scope}:
         with_cards_here(desk, units, "units")
     _check_lines(desk, season, lines, scopes, document, other_matter=other_matter)
 
-    cards = desk.states(Scorecard, [Scorecard.stream_id(season, unit) for unit in within])
+    cards = desk.states(Scorecard, [Scorecard.stream_id(season, unit) for unit in units_in_scope])
     waiting = [card.code(2) for card in cards if card.waits_for_council(rules)]
-    changed = [line.unit for line in lines]
-    named = dict.fromkeys((*(units or waiting), *changed))
-    if not named:
+    changed_units = [line.unit for line in lines]
+    units_to_verify = dict.fromkeys((*(units or waiting), *changed_units))
+    if not units_to_verify:
         raise none_waits(cards)
-    whole = Combined(desk)
-    for n, line, alongside in _in_order(desk, season, lines):
-        with whole.part("lines", n) as part:
-            _set(replace(part, scope=scopes[line.unit]), season, line, document, alongside)
+    transaction = Combined(desk)
+    for index, line, alongside in _in_order(desk, season, lines):
+        with transaction.part("lines", index) as part:
+            _record_line(replace(part, scope=scopes[line.unit]), season, line, document, alongside)
     for scope in {scope.cluster: scope for scope in scopes.values()}.values():
-        with whole.part() as part:
+        with transaction.part() as part:
             acts = []
-            for n, unit in enumerate(named):
-                allowed_units = within if unit in units else scopes
+            for index, unit in enumerate(units_to_verify):
+                allowed_units = units_in_scope if unit in units else scopes
                 if unit not in allowed_units or scopes[unit] is not scope:
                     continue
                 # Where nothing was agreed, a changed line has settled the whole card.
-                if unit in changed:
+                if unit in changed_units:
                     changed_card = part.ledger.state(Scorecard, season, unit)
                     if not changed_card.waits_for_council(rules):
                         continue
-                path = ("units", n) if unit in units else ()
+                path = ("units", index) if unit in units else ()
                 decision = of_part(lambda card: card.verify(document=document, rules=rules), *path)
                 acts.append(Act(Scorecard, Scorecard.stream_id(season, unit), decision))
             if acts:
                 replace(part, scope=scope).record(acts)
-    receipt = whole.record()
-    left = (card for card in cards if not units and card.code(2) not in named)
-    notices = map(names_now(desk.ledger).within, _passed_over(left))
+    receipt = transaction.record()
+    left = (card for card in cards if not units and card.code(2) not in units_to_verify)
+    notices = map(names_now(desk.ledger).within, _skipped_notices(left))
     return receipt._replace(notices=(*receipt.notices, *notices))
 
 
@@ -205,11 +205,11 @@ def _in_order(desk: Desk, season: str, lines: Sequence[VerifiedLine]) -> list[_S
         if card.groups:
             steps |= {n: [] for n in places}
             with desk.faults.at(), placed_at("lines", [("lines", n) for n in places]):
-                steps[places[0]] = [*_planned(card, lines, places)]
-    return [step for own in steps.values() for step in own]
+                steps[places[0]] = [*_plan_steps(card, lines, places)]
+    return [step for line_steps in steps.values() for step in line_steps]
 
 
-def _planned(
+def _plan_steps(
     card: Scorecard, lines: Sequence[VerifiedLine], places: Sequence[int]
 ) -> Iterator[_Step]:
     """Yield the steps for the lines of one card, which are at `places`.
@@ -217,26 +217,26 @@ def _planned(
     A group comes after the lines below it, so its `seen` becomes the points that those leave.
     Restatements are not yielded: each is recorded with the line that causes it.
     """
-    stated = [StatedFigure(lines[n].criterion, lines[n].points, lines[n].itemises) for n in places]
-    plan = card.planned(stated, Layer.COUNCIL)
-    known = card.figures(Layer.COUNCIL)
-    named = {f.criterion for f in stated} | {f.criterion for f in plan if not f.restates}
+    figures = [StatedFigure(lines[n].criterion, lines[n].points, lines[n].itemises) for n in places]
+    plan = card.planned(figures, Layer.COUNCIL)
+    line_points = card.figures(Layer.COUNCIL)
+    stated_codes = {f.criterion for f in figures} | {f.criterion for f in plan if not f.restates}
     for source, code, points, restates, itemises in plan:
-        line, was = lines[places[source]], card.figure(code, Layer.COUNCIL)
+        line, current = lines[places[source]], card.figure(code, Layer.COUNCIL)
         if code != line.criterion:
             line = VerifiedLine(
-                unit=line.unit, criterion=code, points=points, seen=was, reason=line.reason
+                unit=line.unit, criterion=code, points=points, seen=current, reason=line.reason
             )
-        seen = line.seen
-        if code in card.groups and seen == was:
-            seen = card.group_figure(code, known)
+        seen_points = line.seen
+        if code in card.groups and seen_points == current:
+            seen_points = card.group_figure(code, line_points)
         if not restates:
-            line = line.model_copy(update={"seen": seen, "itemises": bool(itemises)})
-            yield _Step(places[source], line, named & card.groups.keys())
-        known |= card.as_line(code, points, known)
+            line = line.model_copy(update={"seen": seen_points, "itemises": bool(itemises)})
+            yield _Step(places[source], line, stated_codes & card.groups.keys())
+        line_points |= card.as_line(code, points, line_points)
 
 
-def _set(
+def _record_line(
     desk: Desk,
     season: str,
     line: VerifiedLine,
@@ -256,13 +256,13 @@ def _set(
     )
 
 
-def _passed_over(cards: Iterable[Scorecard]) -> Iterator[str]:
+def _skipped_notices(cards: Iterable[Scorecard]) -> Iterator[str]:
     """Yield the units that are not verified, by the reason."""
     units = defaultdict(list)
     for card in cards:
         units[card.why_not_waiting].append(card.code(2))
-    for why, codes in units.items():
+    for reason, codes in units.items():
         yield both(
-            f"lần này không thẩm định {', '.join(codes)}: {why}",
+            f"lần này không thẩm định {', '.join(codes)}: {reason}",
             f"Not verified this time: {', '.join(codes)}.",
         )

@@ -88,7 +88,7 @@ def open_reviews(
     """Begin the review of several cards."""
     del cluster  # it is the scope
     opening = partial(Scorecard.open_review, implied=desk.implies_opening)
-    return _each(desk, season, units, "cluster.open-reviews", opening)
+    return _record_on_each(desk, season, units, "cluster.open-reviews", opening)
 
 
 @act(
@@ -116,20 +116,20 @@ def complete_reviews(
 ) -> Receipt:
     """Close the reviews of several cards, each with its total; with `opening`, begin them first."""
     if opening:
-        whole = Combined(replace(desk, implies_opening=True))
-        with whole.part() as part:
+        transaction = Combined(replace(desk, implies_opening=True))
+        with transaction.part() as part:
             open_reviews(part, season, cluster, units=units)
         desk.faults.refuse()
-        with whole.part() as part:
+        with transaction.part() as part:
             complete_reviews(part, season, cluster, units=units, with_deputy=with_deputy)
-        return whole.record()
+        return transaction.record()
 
     def closing(card: Scorecard) -> Event:
         if desk.by_meeting:
             return card.complete_review(with_deputy=with_deputy, implied=True)
         return card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, card.code(2)))
 
-    return _each(desk, season, units, "cluster.complete-reviews", closing)
+    return _record_on_each(desk, season, units, "cluster.complete-reviews", closing)
 
 
 class ScoredLine(Value):
@@ -204,8 +204,8 @@ class SentLine(SelfScored):
     @property
     def scored(self) -> SelfScored:
         """Return the line as the unit itself would send it."""
-        given = {name: getattr(self, name) for name in SelfScored.model_fields}
-        return SelfScored(**{name: value for name, value in given.items() if value is not None})
+        fields = {name: getattr(self, name) for name in SelfScored.model_fields}
+        return SelfScored(**{name: value for name, value in fields.items() if value is not None})
 
 
 class SentPaper(Value):
@@ -262,41 +262,49 @@ def submit_scores(
             f"quy định áp dụng ngày {viet_day(on)} không có bước đơn vị tự chấm điểm",
             f"The regulation in force on {on} has no self-scoring.",
         )
-        at = "papers", papers.index(paper), "sent_on"
-        desk.faults.check(scope.rules.scoring.self, says, path=at)
+        path = "papers", papers.index(paper), "sent_on"
+        desk.faults.check(scope.rules.scoring.self, says, path=path)
         mandate = replace(
             desk.mandate, on=on, dated=True if paper.sent_on else desk.mandate.dated,
             regulation=scope.regulation, rules=scope.rules,
         )  # fmt: skip
         desks[paper.unit] = replace(desk, scope=scope, mandate=mandate)
-    sets = {unit: criteria_for(there, season, unit)[0].stream for unit, there in desks.items()}
-    undated = {p.unit for p in papers if "on" in (p.assumed or ()) and not p.sent_on}
-    placed = {unit for unit, there in desks.items() if there is not desk}
+    sets = {
+        unit: criteria_for(unit_desk, season, unit)[0].stream for unit, unit_desk in desks.items()
+    }
+    undated_units = {p.unit for p in papers if "on" in (p.assumed or ()) and not p.sent_on}
+    units_with_paper = {unit for unit, unit_desk in desks.items() if unit_desk is not desk}
 
     def sending(others: Callable[[str], Mapping[str, Others]]) -> list[Act[Scorecard]]:
         def decision(card: Scorecard) -> Event:
             unit = card.code(2)
-            own = [line for line in lines if line.unit == unit]
+            unit_lines = [line for line in lines if line.unit == unit]
             criteria, leaves = criteria_for(desks[unit], season, unit)
             with _naming(unit):
-                sent = card.submit(
-                    [line.scored for line in own],
+                submission = card.submit(
+                    [line.scored for line in unit_lines],
                     leaves,
                     criteria=criteria.stream,
                     criteria_version=criteria.latest,
                     rescaling=criteria.rescaling(unit),
                     scale=criteria.scale(),
                     others=others(unit),
-                    notes=[LineNote(criterion=n.criterion, note=n.note) for n in own if n.note],
+                    notes=[
+                        LineNote(criterion=line.criterion, note=line.note)
+                        for line in unit_lines
+                        if line.note
+                    ],
                     document=documents.get(unit) or document,
-                    assumed=("on",) if unit in undated else None,
+                    assumed=("on",) if unit in undated_units else None,
                 )
-            return with_noted_papers(sent)
+            return with_noted_papers(submission)
 
         return [
-            replace(act, mandate=act.under(desks[unit].mandate)) if unit in placed else act
+            replace(act, mandate=act.under(desks[unit].mandate))
+            if unit in units_with_paper
+            else act
             for act in acts_on_lines(
-                desk, season, units, decision, in_their_stead=True, also=placed
+                desk, season, units, decision, in_their_stead=True, also=units_with_paper
             )
             for unit in [act.on_behalf_of or ""]
         ]
@@ -304,9 +312,11 @@ def submit_scores(
     acts = sending(lambda _: {})
     comparing = {s.stream for s in desk.states(CriteriaSet, sorted({*sets.values()})) if s.compares}
     if comparing:
-        known = {of: others_together(desk, season, of, acts) for of in comparing}
+        comparisons = {stream: others_together(desk, season, stream, acts) for stream in comparing}
         acts = sending(
-            lambda unit: known[sets[unit]].others_of(unit) if sets[unit] in known else {}
+            lambda unit: (
+                comparisons[sets[unit]].others_of(unit) if sets[unit] in comparisons else {}
+            )
         )
     return desk.record(acts)
 
@@ -332,7 +342,7 @@ def _cards(desk: Desk, season: str) -> Sequence[Scorecard]:
     return desk.states(Scorecard, [CARD.format(season=season, unit=u) for u in cards_here(desk)])
 
 
-def _each(
+def _record_on_each(
     desk: Desk,
     season: str,
     units: Sequence[str],
@@ -341,14 +351,18 @@ def _each(
 ) -> Receipt:
     """Record one decision on each card; without units, on all that wait for it."""
     desk.faults.once(units, field="units")
-    ours = with_cards_here(desk, units, "units")
-    named = [(unit, of_part(decision, "units", n)) for n, unit in enumerate(units) if unit in ours]
+    cluster_units = with_cards_here(desk, units, "units")
+    decisions = [
+        (unit, of_part(decision, "units", index))
+        for index, unit in enumerate(units)
+        if unit in cluster_units
+    ]
     if not units:
         cards = _cards(desk, season)
-        named = [(c.code(2), decision) for c in cards if card_takes(name, c, desk.scope.rules)]
-        if not named:
+        decisions = [(c.code(2), decision) for c in cards if card_takes(name, c, desk.scope.rules)]
+        if not decisions:
             raise none_waits(cards)
-    acts = [Act(Scorecard, CARD.format(season=season, unit=u), decide) for u, decide in named]
+    acts = [Act(Scorecard, CARD.format(season=season, unit=u), decide) for u, decide in decisions]
     return desk.record(acts)
 
 
@@ -356,10 +370,10 @@ def none_waits(cards: Sequence[Scorecard]) -> WrongStage:
     """Return the refusal of an act for which no card waits; it counts the cards by stage."""
     names = {CardStage.AGREED: "đã thống nhất điểm"}  # true of any meeting, and of none
     stages = Counter(names.get(card.stage, card.stage.viet) for card in cards)
-    where = "; ".join(f"{n} phiếu ở bước «{stage}»" for stage, n in stages.items())
+    summary = "; ".join(f"{n} phiếu ở bước «{stage}»" for stage, n in stages.items())
     return WrongStage(
         both(
-            f"chưa có phiếu nào để làm việc này: {where or 'cụm, khối chưa có đơn vị'}",
+            f"chưa có phiếu nào để làm việc này: {summary or 'cụm, khối chưa có đơn vị'}",
             "No scorecard is at the stage for this act.",
         ),
         under=clause_about("score.review"),

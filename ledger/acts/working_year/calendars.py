@@ -64,7 +64,7 @@ def revoke_address(
             "Hội đồng TĐKT được thu hồi"
         )
     return desk.on(CalendarFeed, season, cluster).decide(
-        lambda known: known.revoke(secret_sha256), relies_on={feed.stream: feed.version}
+        lambda state: state.revoke(secret_sha256), relies_on={feed.stream: feed.version}
     )
 
 

@@ -1,7 +1,7 @@
-"""Meetings with what they decided (kỳ họp và kết quả), each recorded as one act.
+"""Commands that record a meeting together with what it decided (kỳ họp và kết quả), atomically.
 
 The preparatory meeting agrees the scores; the year-end conference votes, nominates units for awards
-and introduces next year's leadership. What each of them does is done by the acts that exist for it.
+and introduces next year's leadership. Each of these steps is run as its own command.
 """
 
 from collections.abc import Sequence
@@ -178,17 +178,17 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     Lines that are `unsettled` stay open for the council. Figures changed at the meeting rest on its
     minutes if they name no document of their own.
     """
-    whole = Combined(desk)
-    _meet(
-        whole, desk, season, cluster, MeetingKind.PREPARATORY, meeting, attendance,
+    transaction = Combined(desk)
+    _add_meeting(
+        transaction, desk, season, cluster, MeetingKind.PREPARATORY, meeting, attendance,
         chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
         items=items, content=content,
     )  # fmt: skip
-    _agree(
-        whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards,
+    _add_agreement(
+        transaction, desk, season, cluster, meeting, minutes, lines, reason, settled, cards,
         other_matter=other_matter,
     )  # fmt: skip
-    return whole.record()
+    return transaction.record()
 
 
 @act(
@@ -245,55 +245,65 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     on the minutes of the conference if there is no paper of their own. If the conference agrees
     open cards, `lines`, `settled` and `cards` are as at a preparatory meeting, and come first.
     """
-    whole = Combined(desk)
+    transaction = Combined(desk)
     if items and introduced:
         items = tuple(dict.fromkeys((*items, "LEADERSHIP_INTRODUCED")))
-    _meet(
-        whole, desk, season, cluster, MeetingKind.YEAREND, meeting, attendance,
+    _add_meeting(
+        transaction, desk, season, cluster, MeetingKind.YEAREND, meeting, attendance,
         chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
         items=items, content=content, observer=council_observer,
     )  # fmt: skip
-    paper, in_writing = document or minutes, sum(one.in_writing for one in attendance)
-    desk.faults.once((one.unit for one in elected), field="elected")
+    paper, in_writing = document or minutes, sum(member.in_writing for member in attendance)
+    desk.faults.once((nominee.unit for nominee in elected), field="elected")
     rules = desk.scope.rules
     if rules.scoring.agreed:
-        _agree(
-            whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards,
+        _add_agreement(
+            transaction, desk, season, cluster, meeting, minutes, lines, reason, settled, cards,
             other_matter=other_matter,
         )  # fmt: skip
     else:
         says = "quy định không có bước thống nhất điểm"
         desk.faults.check(not (lines or settled or cards), says, field="cards")
-    for n, one in enumerate(elected):
-        if one.in_favour is not None:
+    for index, nominee in enumerate(elected):
+        if nominee.in_favour is not None:
             votes = CountedVotes(
-                unit=one.unit, in_favour=one.in_favour, against=one.against, blank=one.blank
+                unit=nominee.unit,
+                in_favour=nominee.in_favour,
+                against=nominee.against,
+                blank=nominee.blank,
             )
-            with whole.part("elected", n) as part:
+            with transaction.part("elected", index) as part:
                 record_cluster_ballot(
-                    part, season, cluster, level=one.level, meeting=meeting,
+                    part, season, cluster, level=nominee.level, meeting=meeting,
                     in_writing=in_writing, results=(votes,), document=paper,
                 )  # fmt: skip
-        if one.nominated:
-            with whole.part("elected", n) as part:
-                nominate(part, season, one.unit, level=one.level, meeting=meeting, document=minutes)
-        for title in dict.fromkeys(title for title in one.titles if title != one.level):
-            with whole.part("elected", n) as part:
+        if nominee.nominated:
+            with transaction.part("elected", index) as part:
+                nominate(
+                    part,
+                    season,
+                    nominee.unit,
+                    level=nominee.level,
+                    meeting=meeting,
+                    document=minutes,
+                )
+        for title in dict.fromkeys(title for title in nominee.titles if title != nominee.level):
+            with transaction.part("elected", index) as part:
                 must_be_award(part, title, [c for c in rules.requestable if c in rules.titles])
-                nominate(part, season, one.unit, level=title, meeting=meeting, document=minutes)
+                nominate(part, season, nominee.unit, level=title, meeting=meeting, document=minutes)
     says = "phải ghi năm thi đua mà đơn vị được giới thiệu làm trưởng, phó"
     if introduced and desk.faults.check(for_season, says, field="for_season"):
-        for n, leader in enumerate(introduced):
-            with whole.part("introduced", n) as part:
+        for index, leader in enumerate(introduced):
+            with transaction.part("introduced", index) as part:
                 introduce(
                     part, season, cluster, unit=leader.unit, role=leader.role,
                     for_season=for_season or "", meeting=meeting, document=minutes,
                 )  # fmt: skip
-    return whole.record()
+    return transaction.record()
 
 
-def _agree(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
-    whole: Combined,
+def _add_agreement(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
+    transaction: Combined,
     desk: Desk,
     season: str,
     cluster: str,
@@ -301,34 +311,41 @@ def _agree(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
     minutes: DocumentRef | None,
     lines: tuple[Adjusted, ...],
     reason: str | None,
-    settled: Sequence[SettledHere],
+    settlements: Sequence[SettledHere],
     cards: tuple[AgreedAsSeen, ...],
     *,
     other_matter: bool,
 ) -> None:
     """Add the figures changed at a meeting, the disagreements settled, and the cards agreed."""
-    _as_seen(desk, season, cards)
+    _check_seen_totals(desk, season, cards)
     if lines:
-        with whole.part() as part:
+        with transaction.part() as part:
             adjust_all(
                 part, season, cluster, lines=lines, reason=reason, meeting=meeting,
                 documents=(minutes,) if minutes else (), other_matter=other_matter,
             )  # fmt: skip
-    for n, one in enumerate(settled):
-        at = resolve(
-            desk.ledger, {"season": season, "dispute": one.dispute}, desk.mandate.on, strict=False
+    for index, settlement in enumerate(settlements):
+        scope = resolve(
+            desk.ledger,
+            {"season": season, "dispute": settlement.dispute},
+            desk.mandate.on,
+            strict=False,
         )
-        says = f"ý kiến {one.dispute} không thuộc cụm, khối {cluster}"
-        if desk.faults.check(at.cluster == cluster, says, under=MEMBERS, path=("settled", n)):
-            with whole.part("settled", n) as part:
-                settle(part, season, one.dispute, outcome=one.outcome, meeting=meeting)
+        says = f"ý kiến {settlement.dispute} không thuộc cụm, khối {cluster}"
+        if desk.faults.check(
+            scope.cluster == cluster, says, under=MEMBERS, path=("settled", index)
+        ):
+            with transaction.part("settled", index) as part:
+                settle(
+                    part, season, settlement.dispute, outcome=settlement.outcome, meeting=meeting
+                )
     if cards:
-        with whole.part() as part:
+        with transaction.part() as part:
             agree(part, season, cluster, meeting=meeting, cards=cards, document=minutes)
 
 
-def _meet(  # noqa: PLR0913 — each is a fact of the meeting
-    whole: Combined,
+def _add_meeting(  # noqa: PLR0913 — each is a fact of the meeting
+    transaction: Combined,
     desk: Desk,
     season: str,
     cluster: str,
@@ -351,33 +368,33 @@ def _meet(  # noqa: PLR0913 — each is a fact of the meeting
     """
     state, day = desk.scope.cluster_state, desk.mandate.on
     members = state.roster(day) if state else ()
-    _are_members(desk, members, attendance)
+    _check_attendance(desk, members, attendance)
     registered(desk, guests, "guests")
     desk.faults.check(chair, _NO_CHAIR, under=kind.clause, field="chair")
-    present = [one.unit for one in attendance if one.came and one.unit in members]
-    held = False
-    with whole.part() as part:
+    present = [member.unit for member in attendance if member.came and member.unit in members]
+    is_recorded = False
+    with transaction.part() as part:
         hold(
             part, season, meeting, kind=kind, cluster=cluster,
             chair=chair or next(iter(present), ""),
             present=(*present, *(g for g in guests if g not in members)),
             absent_in_writing=tuple(
-                one.unit
-                for one in attendance
-                if one.in_writing and not one.came and one.unit in members
+                member.unit
+                for member in attendance
+                if member.in_writing and not member.came and member.unit in members
             ),
             standing_body_present=standing_body, minutes=minutes,
         )  # fmt: skip
-        held = True
-    if members and not held:
-        with whole.supposed() as part:
+        is_recorded = True
+    if members and not is_recorded:
+        with transaction.supposed() as part:
             hold(
                 part, season, meeting, kind=kind, cluster=cluster, chair=members[0], present=members
             )
         present = [*members]
     head = state.holder("HEAD", day, season) if state else None
     host = desk.ledger.state(Meeting, season, meeting).host
-    parts = {one.unit: one.came for one in attendance}
+    parts = {member.unit: member.came for member in attendance}
 
     def delegation(unit: str) -> UnitCame:
         came = (parts.get(unit) or ("OTHER",)) if unit in present else ()
@@ -386,48 +403,48 @@ def _meet(  # noqa: PLR0913 — each is a fact of the meeting
         missing = lacking(kind.value, unit, came, head=head, host=host, rules=desk.scope.rules)
         return UnitCame(unit=unit, came=came, right=not missing)
 
-    with whole.part() as part:
+    with transaction.part() as part:
         delegates = tuple(map(delegation, members))
         detail(part, season, meeting, council_observer=observer, delegates=delegates)
     if items or content:
-        with whole.part() as part:
+        with transaction.part() as part:
             record_content(
                 part, season, meeting, items=tuple(items) or ("OTHER",), content=content,
                 document=minutes,
             )  # fmt: skip
 
 
-def _are_members(desk: Desk, members: Sequence[str], attendance: Sequence[Attended]) -> None:
+def _check_attendance(desk: Desk, members: Sequence[str], attendance: Sequence[Attended]) -> None:
     """Refuse units that are no members on that day, twice there, or both present and absent."""
-    desk.faults.once((one.unit for one in attendance), field="attendance")
-    for n, one in enumerate(attendance):
+    desk.faults.once((member.unit for member in attendance), field="attendance")
+    for index, member in enumerate(attendance):
         desk.faults.check(
-            one.unit in members,
-            f"{one.unit} không phải thành viên cụm, khối ngày họp; cơ quan, đơn vị khác ghi ở "
+            member.unit in members,
+            f"{member.unit} không phải thành viên cụm, khối ngày họp; cơ quan, đơn vị khác ghi ở "
             "khách mời",
             under=MEMBERS,
-            path=("attendance", n, "unit"),
+            path=("attendance", index, "unit"),
         )
         desk.faults.check(
-            not (one.came and one.in_writing),
-            f"{one.unit} vừa dự họp vừa ghi vắng",
+            not (member.came and member.in_writing),
+            f"{member.unit} vừa dự họp vừa ghi vắng",
             under=clause_about("cluster.quorum"),
-            path=("attendance", n, "in_writing"),
+            path=("attendance", index, "in_writing"),
         )
 
 
-def _as_seen(desk: Desk, season: str, cards: Sequence[AgreedAsSeen]) -> None:
+def _check_seen_totals(desk: Desk, season: str, cards: Sequence[AgreedAsSeen]) -> None:
     """Refuse cards whose total is no longer the one that the meeting saw."""
-    known = desk.states(Scorecard, [Scorecard.stream_id(season, card.unit) for card in cards])
-    totals = {card.code(2): card.sum(Layer.AGREED)[0] for card in known}
-    for n, card in enumerate(cards):
+    states = desk.states(Scorecard, [Scorecard.stream_id(season, card.unit) for card in cards])
+    totals = {card.code(2): card.sum(Layer.AGREED)[0] for card in states}
+    for index, card in enumerate(cards):
         total = totals[card.unit]
         if card.seen is not None and card.seen != total:
-            moved = Conflict(
+            conflict = Conflict(
                 f"tổng điểm của phiếu nay là {viet(total)}, không còn là {viet(card.seen)} như "
                 "cuộc họp đã xem",
                 under=clause_about("score.agree"),
                 field="seen",
                 standing="" if total is None else str(total),
             )
-            desk.faults.add(moved, "cards", n)
+            desk.faults.add(conflict, "cards", index)

@@ -87,7 +87,7 @@ def arrange(
     document: Document | None = None,
 ) -> Receipt:
     """Name the member that hosts a meeting, and the bodies or units invited in addition."""
-    stream = _of_whom(desk, season, meeting)
+    stream = _authorised_stream(desk, season, meeting)
     of_cluster(desk, [host] if host else [], "host")
     desk.faults.once(guests, field="guests")
     registered(desk, guests, "guests")
@@ -120,19 +120,19 @@ def detail(
     document: Document | None = None,
 ) -> Receipt:
     """Record who came from each unit; who else should have come is computed from the guidance."""
-    of = desk.scope.cluster_state
+    cluster = desk.scope.cluster_state
     held_on = desk.ledger.state(Meeting, season, meeting).held_on
-    head = of.holder("HEAD", held_on, season) if of and held_on else None
+    head = cluster.holder("HEAD", held_on, season) if cluster and held_on else None
     came = [Delegates(d.unit, d.came, d.right) for d in delegates]
     return desk.on(Meeting, season, meeting).decide(
-        lambda m: m.detail(
+        lambda state: state.detail(
             came,
             head=head,
             council_observer=council_observer,
             document=document,
             rules=desk.scope.rules,
         ),
-        relies_on={of.stream: of.version} if of else {},
+        relies_on={cluster.stream: cluster.version} if cluster else {},
     )
 
 
@@ -159,14 +159,14 @@ def explain_absence(
     document: Document | None = None,
 ) -> Receipt:
     """Record why a member did not come; the member itself or the Head may do so."""
-    by = desk.mandate.by
-    if by.role is Role.MEMBER and unit not in {None, by.body}:
+    actor = desk.mandate.by
+    if actor.role is Role.MEMBER and unit not in {None, actor.body}:
         raise NotAllowed(
             f"lý do vắng của {unit} do chính đơn vị hoặc cụm, khối trưởng ghi",
             under=clause_about("meeting.attendance"),
         )
     return desk.on(Meeting, season, meeting).decide(
-        lambda m: m.explain_absence(unit or by.body, reason=reason, document=document)
+        lambda m: m.explain_absence(unit or actor.body, reason=reason, document=document)
     )
 
 
@@ -192,13 +192,13 @@ def record_content(
     document: Annotated[Document | None, NeededWhen("khi không ghi kết quả")] = None,
 ) -> Receipt:
     """Record the items and the results of a meeting."""
-    stream = _of_whom(desk, season, meeting)
+    stream = _authorised_stream(desk, season, meeting)
     return desk.decide(
         Meeting, stream, lambda m: m.treat(items, content=content, document=document)
     )
 
 
-def _of_whom(desk: Desk, season: str, meeting: str) -> str:
+def _authorised_stream(desk: Desk, season: str, meeting: str) -> str:
     """Return the meeting's stream. NotAllowed: the author may not act on this kind of meeting."""
     stream = MEETING.format(season=season, meeting=meeting)
     if (kind := desk.state(Meeting, stream).kind) is not None:

@@ -52,7 +52,10 @@ _STANDING = Role.STANDING_BODY
 
 
 def _recorder(kind: MeetingKind, rules: Regulation) -> Role:
-    """Return whose a meeting is: the Head's, if there is one and it is no council's session."""
+    """Return the role that records a kind of meeting.
+
+    That is the head, unless it is a council session or the regulation has no review by heads.
+    """
     return Role.HEAD if kind is not MeetingKind.COUNCIL and rules.scoring.review else _STANDING
 
 
@@ -87,7 +90,7 @@ def propose(
     """Report to the council what a meeting is to be about, and on which day."""
     whose(desk, kind)
     return desk.on(Meeting, season, meeting).decide(
-        lambda m: m.propose(
+        lambda state: state.propose(
             kind, cluster=cluster, on_day=on_day, content=content, document=document
         )
     )
@@ -182,15 +185,18 @@ def hold(  # noqa: PLR0913 — each is a field of the body
             field="members",
         )
         desk.faults.check(not appointment, "chỉ ghi với phiên họp Hội đồng", field="appointment")
-        if of := desk.scope.cluster_state:
-            members, relies_on = of.roster(day), {of.stream: of.version}
+        if cluster_state := desk.scope.cluster_state:
+            members, relies_on = (
+                cluster_state.roster(day),
+                {cluster_state.stream: cluster_state.version},
+            )
     strangers = [None if code in members else code for code in present]
     quorum = clause_about("cluster.quorum")
-    for n, code in enumerate(strangers):
+    for index, code in enumerate(strangers):
         if code and any(roles_of(desk.ledger, code).bindings):
             says = "người có mặt phải có trong danh sách thành viên"
-            desk.faults.check(code in members, says, under=quorum, path=("present", n))
-            strangers[n] = None
+            desk.faults.check(code in members, says, under=quorum, path=("present", index))
+            strangers[index] = None
     registered(desk, strangers, "present", under=quorum)
     share = share_needed(rules(desk), council=kind is MeetingKind.COUNCIL)
     attendance = Attendance(
@@ -201,7 +207,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     holding = Act(
         Meeting,
         Meeting.stream_id(season, meeting),
-        lambda m: m.hold(
+        lambda state: state.hold(
             kind,
             cluster=cluster,
             held_on=day,
@@ -228,16 +234,16 @@ def _check_persons(
         desk.faults.check(not secretary, "chỉ ghi với phiên họp Hội đồng", field="secretary")
         desk.faults.check(not places, "chỉ ghi với phiên họp Hội đồng", field="workplaces")
         return
-    registered_units(desk, [one.unit for one in places], "workplaces")
-    for n, place in enumerate(places):
+    registered_units(desk, [entry.unit for entry in places], "workplaces")
+    for index, place in enumerate(places):
         says = f"{place.member} không là thành viên"
-        desk.faults.check(place.member in members, says, path=("workplaces", n))
-    for n, one in enumerate(persons):
-        says = f"{one.member} không là thành viên, cũng không là thư ký"
-        desk.faults.check(one.member in {*members, secretary}, says, path=("persons", n))
-    if secretary and secretary not in {*members, *(one.member for one in persons)}:
-        known = desk.ledger.names(desk.scope.council or "", [secretary])
-        desk.faults.check(known, "thư ký chưa có tên trong kho tên", field="secretary")
+        desk.faults.check(place.member in members, says, path=("workplaces", index))
+    for index, entry in enumerate(persons):
+        says = f"{entry.member} không là thành viên, cũng không là thư ký"
+        desk.faults.check(entry.member in {*members, secretary}, says, path=("persons", index))
+    if secretary and secretary not in {*members, *(entry.member for entry in persons)}:
+        names = desk.ledger.names(desk.scope.council or "", [secretary])
+        desk.faults.check(names, "thư ký chưa có tên trong kho tên", field="secretary")
 
 
 def whose(desk: Desk, kind: MeetingKind) -> None:

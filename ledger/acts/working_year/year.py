@@ -67,14 +67,19 @@ def adopt(  # noqa: PLR0913 — each is a field of the body
 
     The day is that of the meeting if one is named, else the act's. Members are those of that day.
     """
-    held = meeting_named(desk, season, meeting)
+    meeting_state = meeting_named(desk, season, meeting)
     session = None
-    if held and held.held_on:
-        session = ClusterSession(held.stream, held.held_on, held.ended_on, held.quorate)
+    if meeting_state and meeting_state.held_on:
+        session = ClusterSession(
+            meeting_state.stream,
+            meeting_state.held_on,
+            meeting_state.ended_on,
+            meeting_state.quorate,
+        )
     day = adopted_on or (session.held_on if session else desk.mandate.on)
-    of = desk.scope.cluster_state
-    members = of.roster(day) if of else ()
-    if of is None or not members:
+    cluster_state = desk.scope.cluster_state
+    members = cluster_state.roster(day) if cluster_state else ()
+    if cluster_state is None or not members:
         raise Refused(
             f"ngày {viet_day(day)} cụm, khối {cluster} không có thành viên nào",
             under=clause_about("cluster.members"),
@@ -83,7 +88,10 @@ def adopt(  # noqa: PLR0913 — each is a field of the body
     draft = PaperDraft(document, day, signers, replaces, self_score_due, content)
     return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.adopt(kind, draft, members=members, session=session),
-        relies_on={of.stream: of.version, **({held.stream: held.version} if held else {})},
+        relies_on={
+            cluster_state.stream: cluster_state.version,
+            **({meeting_state.stream: meeting_state.version} if meeting_state else {}),
+        },
     )
 
 
@@ -114,7 +122,7 @@ def register(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Register, as a member, a model or topic with the council and the Head."""
     return desk.on(ClusterYear, season, cluster).decide(
-        lambda y: y.register(
+        lambda year: year.register(
             desk.mandate.by.body,
             kind,
             title,
@@ -150,18 +158,18 @@ def introduce(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Introduce a model of the unit itself or of another member."""
     of_cluster(desk, [unit] if unit else [], "unit")
-    held = meeting_named(desk, season, meeting)
+    meeting_state = meeting_named(desk, season, meeting)
     return desk.on(ClusterYear, season, cluster).decide(
-        lambda y: y.introduce(
+        lambda year: year.introduce(
             title,
             by_unit=acting(desk),
             unit=unit,
             model=model,
-            meeting=held.stream if held else None,
+            meeting=meeting_state.stream if meeting_state else None,
             document=document,
             content=content,
         ),
-        relies_on={held.stream: held.version} if held else {},
+        relies_on={meeting_state.stream: meeting_state.version} if meeting_state else {},
     )
 
 

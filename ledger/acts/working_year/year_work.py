@@ -58,7 +58,7 @@ def report(
 ) -> Receipt:
     """Send the cluster's report of six months or a year to the council, by its standing body."""
     return desk.on(ClusterYear, season, cluster).decide(
-        lambda y: y.report(
+        lambda year: year.report(
             period,
             unit=acting(desk),
             of_cluster=True,
@@ -91,7 +91,7 @@ def report_unit(
 ) -> Receipt:
     """Send, as a member, the unit's own report of six months or a year to the Head."""
     return desk.on(ClusterYear, season, cluster).decide(
-        lambda y: y.report(
+        lambda year: year.report(
             period,
             unit=desk.mandate.by.body,
             of_cluster=False,
@@ -125,7 +125,7 @@ def appraise(
     of_cluster(desk, units, "units")
     registered(desk, bodies, "bodies")
     return desk.on(ClusterYear, season, cluster).decide(
-        lambda y: y.appraise(
+        lambda year: year.appraise(
             units,
             council=desk.scope.council or "",
             bodies=bodies,
@@ -159,19 +159,19 @@ def report_agreed(
     document: Document | None = None,
 ) -> Receipt:
     """Report the scores that a meeting agreed; that is due before the year-end conference."""
-    at = Meeting.stream_id(season, meeting)
+    stream = Meeting.stream_id(season, meeting)
     kind = MeetingKind(scoring_kind(desk, season, meeting))
-    held = held_meeting(desk, at, kind, own=sent_on, field="sent_on")
-    units = _agreed_at(desk, season, held.stream)
+    meeting_state = held_meeting(desk, stream, kind, own=sent_on, field="sent_on")
+    units = _units_agreed_at(desk, season, meeting_state.stream)
     return desk.on(ClusterYear, season, cluster).decide(
-        lambda y: y.report_agreed(
-            held.stream,
+        lambda year: year.report_agreed(
+            meeting_state.stream,
             units,
             sent_on=sent_on or desk.mandate.on,
             through=_channel(desk),
             document=document,
         ),
-        relies_on={held.stream: held.version},
+        relies_on={meeting_state.stream: meeting_state.version},
     )
 
 
@@ -201,7 +201,7 @@ def hold_activity(  # noqa: PLR0913 — each is a field of the body
     of_cluster(desk, took_part, "took_part")
     of_cluster(desk, stayed_away, "stayed_away")
     return desk.on(ClusterYear, season, cluster).decide(
-        lambda y: y.hold_activity(
+        lambda year: year.hold_activity(
             title,
             held_on=held_on or desk.mandate.on,
             took_part=took_part,
@@ -236,8 +236,8 @@ def urge(
 ) -> Receipt:
     """Remind members of a duty, as the Head's helper section."""
     of_cluster(desk, units, "units")
-    owed = OwedDuty(duty=duty, units=units)
-    return _remind(desk, season, cluster, [owed], sent_on, document, content)
+    owed_duty = OwedDuty(duty=duty, units=units)
+    return _remind(desk, season, cluster, [owed_duty], sent_on, document, content)
 
 
 @act(
@@ -262,8 +262,8 @@ def remind(
 ) -> Receipt:
     """Remind units of a duty, or the whole cluster through its Head, as the standing body."""
     of_cluster(desk, units, "units")
-    owed = OwedDuty(duty=duty, units=units)
-    return _remind(desk, season, cluster, [owed], sent_on, document, content)
+    owed_duty = OwedDuty(duty=duty, units=units)
+    return _remind(desk, season, cluster, [owed_duty], sent_on, document, content)
 
 
 class OwedDuty(Value):
@@ -296,59 +296,62 @@ def remind_all(
     content: Content | None = None,
 ) -> Receipt:
     """Remind a cluster of several duties by one letter, as the standing body."""
-    desk.faults.once((owed.duty for owed in duties), field="duties")
-    units = [(n, unit) for n, owed in enumerate(duties) for unit in owed.units]
+    desk.faults.once((entry.duty for entry in duties), field="duties")
+    units = [(n, unit) for n, entry in enumerate(duties) for unit in entry.units]
     of_cluster(desk, [unit for _, unit in units], "duties", [n for n, _ in units])
-    return _remind(desk, season, cluster, duties, sent_on, document, content, within="duties")
+    return _remind(desk, season, cluster, duties, sent_on, document, content, list_field="duties")
 
 
 def _remind(
     desk: Desk,
     season: str,
     cluster: str,
-    owed: Sequence[OwedDuty],
+    owed_duties: Sequence[OwedDuty],
     sent_on: PastDay | None,
     document: DocumentRef | None,
     content: str | None,
     *,
-    within: str = "",
+    list_field: str = "",
 ) -> Receipt:
     """Remind units, or the cluster through its Head, of duties that its calendar has.
 
-    `within` is the field that lists the duties; empty if the act is about one.
+    `list_field` is the field that lists the duties; empty if the act is about one.
     """
-    of, on = desk.scope.cluster_state, desk.mandate.on
+    cluster_state, on = desk.scope.cluster_state, desk.mandate.on
     by_helper = desk.mandate.by.role is not Role.STANDING_BODY
     now, _ = desk.ledger.cut(None)
-    read = Upto(desk.ledger.journal, now)
-    asked = duties_of(dossier(read, season, cluster, on, regulations=desk.ledger.regulations))
-    places = [(within, n) if within else () for n in range(len(owed))]
-    for one, place in zip(owed, places, strict=True):
+    snapshot = Upto(desk.ledger.journal, now)
+    calendar_duties = duties_of(
+        dossier(snapshot, season, cluster, on, regulations=desk.ledger.regulations)
+    )
+    places = [(list_field, n) if list_field else () for n in range(len(owed_duties))]
+    for entry, place in zip(owed_duties, places, strict=True):
         with desk.faults.at(*place):
-            must_be_named(one.duty, asked, under=FOLLOWING if by_helper else URGING)
-    head = of.holder("HEAD", on, season) if of else None
+            must_be_named(entry.duty, calendar_duties, under=FOLLOWING if by_helper else URGING)
+    head = cluster_state.holder("HEAD", on, season) if cluster_state else None
 
     def decision(year: ClusterYear) -> Sequence[Event]:
-        faults, found = Faults(), []
-        for one, place in zip(owed, places, strict=True):
+        faults, reminders = Faults(), []
+        for entry, place in zip(owed_duties, places, strict=True):
             with faults.at(*place):
-                found.append(
+                reminders.append(
                     year.remind(
-                        one.duty,
-                        one.units or ((head,) if head else ()),
+                        entry.duty,
+                        entry.units or ((head,) if head else ()),
                         by_helper=by_helper,
-                        whole_cluster=not one.units,
+                        whole_cluster=not entry.units,
                         sent_on=sent_on or on,
                         document=document,
                         content=content,
                     )
                 )
         faults.refuse()
-        return found
+        return reminders
 
-    to_all = any(not one.units for one in owed)
+    to_all = any(not entry.units for entry in owed_duties)
     return desk.on(ClusterYear, season, cluster).decide(
-        decision, relies_on={of.stream: of.version} if of and to_all else {}
+        decision,
+        relies_on={cluster_state.stream: cluster_state.version} if cluster_state and to_all else {},
     )
 
 
@@ -357,7 +360,7 @@ def _channel(desk: Desk) -> str | None:
     return standing_bodies(desk.ledger, desk.mandate.on).get(desk.scope.council or "")
 
 
-def _agreed_at(desk: Desk, season: str, meeting: str) -> tuple[str, ...]:
+def _units_agreed_at(desk: Desk, season: str, meeting: str) -> tuple[str, ...]:
     """Return the units whose scores were agreed at a meeting."""
     cards = {Scorecard.stream_id(season, unit): unit for unit in roster(desk)}
     histories = desk.ledger.journal.histories(list(cards))
@@ -365,7 +368,7 @@ def _agreed_at(desk: Desk, season: str, meeting: str) -> tuple[str, ...]:
         unit
         for stream, unit in cards.items()
         if any(
-            isinstance(r.facts, ScoresAgreed) and r.facts.meeting == meeting
-            for r in standing(histories[stream])
+            isinstance(event.facts, ScoresAgreed) and event.facts.meeting == meeting
+            for event in standing(histories[stream])
         )
     )
