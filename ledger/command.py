@@ -33,7 +33,7 @@ def main() -> None:
     if words in (["--version"], ["-V"]):
         sys.stdout.write(f"thidua {version(DISTRIBUTION)}\n")
     elif {*words} - {"--all"} in ({"--help"}, {"-h"}):
-        sys.stdout.write(_help_page(language, whole="--all" in words))
+        sys.stdout.write(_help_page(language, all_commands="--all" in words))
     elif not words:
         sys.stderr.write(_help_page(language))
         sys.exit(_WRONG_USAGE)
@@ -56,5 +56,5 @@ def help_file(language: str | None, *, whole: bool) -> str:
     return f"help{'-all' * whole}{'.en' * (language == 'en')}.txt"
 
 
-def _help_page(language: str | None, *, whole: bool = False) -> str:
-    return files("ledger").joinpath(help_file(language, whole=whole)).read_text("utf-8")
+def _help_page(language: str | None, *, all_commands: bool = False) -> str:
+    return files("ledger").joinpath(help_file(language, whole=all_commands)).read_text("utf-8")

@@ -60,13 +60,15 @@ def rulebook_page(id: str = DEFAULT) -> str:  # noqa: A002 — the word that fit
     """Return a regulation's page, without the clauses that it keeps from its predecessor."""
     rules = regulation(id)
     earlier = regulation(rules.construction.follows) if rules.construction else None
-    unchanged = [[*_clause(clause, earlier)] for clause in earlier.clauses] if earlier else []
+    earlier_sections = (
+        [[*_clause(clause, earlier)] for clause in earlier.clauses] if earlier else []
+    )
     lines = [*_front(rules)]
     for clause in rules.clauses:
-        described = [*_clause(clause, rules)]
+        section = [*_clause(clause, rules)]
         sources = "; ".join(_where_from(clause, rules))
-        if described not in unchanged or sources != KEPT:
-            lines += [*described, f"- Nguồn: {sources}"] if clause.source else described
+        if section not in earlier_sections or sources != KEPT:
+            lines += [*section, f"- Nguồn: {sources}"] if clause.source else section
     return "\n".join(lines).rstrip() + "\n"
 
 
@@ -109,9 +111,9 @@ def settings_page(language: Callable[[str], str]) -> str:
     ]
     for field in Settings.model_fields.values():
         default = int(field.default) if isinstance(field.default, bool) else field.default
-        shown = f"`{default}`" if isinstance(default, str | int) else ""
+        default_cell = f"`{default}`" if isinstance(default, str | int) else ""
         meaning = language(field.description or "")
-        lines.append(f"| `{field.validation_alias}` | {shown} | {meaning} |")
+        lines.append(f"| `{field.validation_alias}` | {default_cell} | {meaning} |")
     return "\n".join(map(language, lines)) + "\n"
 
 
@@ -160,7 +162,7 @@ def limits_page() -> str:
         "",
         "| What | At most |",
         "|---|---|",
-        *(f"| {what} | {limit} |" for what, limit in rows.items()),
+        *(f"| {subject} | {limit} |" for subject, limit in rows.items()),
     ]
     return "\n".join(lines) + "\n"
 
@@ -206,15 +208,15 @@ def _front(rules: Regulation) -> Iterator[str]:
     yield ""
     if rules.paper:
         yield from _of_paper(rules.paper)
-    if built := rules.construction:
-        yield f"- **Đây là {built.says}**; tiếp nối `{built.follows}`"
-        yield f"- Trang này chỉ ghi các mục khác với [`{built.follows}`](rulebook.md)."
+    if construction := rules.construction:
+        yield f"- **Đây là {construction.says}**; tiếp nối `{construction.follows}`"
+        yield f"- Trang này chỉ ghi các mục khác với [`{construction.follows}`](rulebook.md)."
         yield f"  Các mục còn lại giữ nguyên, theo nguồn {KEPT}, trừ điều khoản không tiếp nối."
     until = f" đến hết ngày {viet_day(rules.valid_to)}" if rules.valid_to else ""
     yield f"- Áp dụng từ ngày {viet_day(rules.valid_from)}{until}"
     if rules.checked_on:
-        compared = "văn bản" if rules.paper else "các nguồn"
-        yield f"- Đối chiếu với {compared} lần cuối ngày {viet_day(rules.checked_on)}"
+        reference = "văn bản" if rules.paper else "các nguồn"
+        yield f"- Đối chiếu với {reference} lần cuối ngày {viet_day(rules.checked_on)}"
     yield f"- SHA-256 của tệp dữ liệu: `{rules.digest}`"
     if rules.paper:
         yield from (f"- {base}" for base in rules.paper.legal_bases)
@@ -239,27 +241,33 @@ def _of_paper(paper: SourcePaper) -> Iterator[str]:
     yield f"- {paper.subject}; ký: {paper.signer}"
 
 
-def _sources(built: Construction) -> Iterator[str]:
+def _sources(construction: Construction) -> Iterator[str]:
     yield "Căn cứ:"
     yield ""
-    yield from (f"- {base}" for base in built.legal_bases)
+    yield from (f"- {base}" for base in construction.legal_bases)
     yield ""
     yield "Không tìm được, nên để trống:"
     yield ""
-    yield from (f"- {missing}" for missing in built.not_found)
+    yield from (f"- {missing}" for missing in construction.not_found)
     yield ""
-    yield f"Chữ trong khung trích là của sổ cái, dưới cùng mã điều khoản với `{built.follows}`."
+    yield (
+        "Chữ trong khung trích là của sổ cái, dưới cùng mã điều khoản với "
+        f"`{construction.follows}`."
+    )
     yield "Mỗi mục nêu nguồn:"
     yield ""
-    yield from (f"- `{name}`: {says}" for name, says in built.sources.items())
+    yield from (f"- `{name}`: {says}" for name, says in construction.sources.items())
     yield ""
     yield "Vai trò của các cơ quan không còn:"
     yield ""
-    yield from (f"- {r.was} → {r.now or '**chưa xác định**'}. {r.source}" for r in built.roles)
+    yield from (
+        f"- {role.was} → {role.now or '**chưa xác định**'}. {role.source}"
+        for role in construction.roles
+    )
     yield ""
     yield "Điều khoản không tiếp nối:"
     yield ""
-    yield from (f"- {clause}: {why}" for clause, why in built.left_out.items())
+    yield from (f"- {clause}: {reason}" for clause, reason in construction.left_out.items())
 
 
 def _clause(clause: ClauseText, rules: Regulation) -> Iterator[str]:
@@ -268,15 +276,15 @@ def _clause(clause: ClauseText, rules: Regulation) -> Iterator[str]:
     yield ""
     yield "\n>\n".join(f"> {paragraph}" for paragraph in clause.verbatim.split("\n"))
     yield ""
-    covered = coverage(rules.id)
-    carried_out = covered.carried_out.get(clause.id)
+    program_coverage = coverage(rules.id)
+    carried_out = program_coverage.carried_out.get(clause.id)
     if carried_out:
         yield f"- **Sổ cái làm gì:** {carried_out.does}"
         yield f"- **Ví dụ:** {carried_out.example}"
-    if clause.id in covered.needs_no_code:
-        yield f"- Sổ cái không làm gì riêng: {covered.needs_no_code[clause.id]}"
-    if clause.id in covered.not_yet:
-        yield f"- **Chưa thực hiện hết:** {covered.not_yet[clause.id]}"
+    if clause.id in program_coverage.needs_no_code:
+        yield f"- Sổ cái không làm gì riêng: {program_coverage.needs_no_code[clause.id]}"
+    if clause.id in program_coverage.not_yet:
+        yield f"- **Chưa thực hiện hết:** {program_coverage.not_yet[clause.id]}"
     yield from (f"- Cách hiểu {r.rule}: {r.says}" for r in readings_of(rules, clause.id))
     if carried_out:
         yield f"- Mã thực hiện: [{Path(carried_out.code).name}](../../{carried_out.code})"

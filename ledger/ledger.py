@@ -44,7 +44,7 @@ ISSUED_KEPT = 1_024
 """How many criteria sets are cached, with all their versions."""
 
 
-class _Read(NamedTuple):
+class _CachedEvents(NamedTuple):
     """All events of some streams up to a position."""
 
     upto: int
@@ -87,7 +87,7 @@ class Ledger:
         self.log = log
         self._recorder, self._named = recorder, named
         self._expected: frozenset[str] = frozenset()
-        self._read = OfThisHistory[_Read](recorder.history)
+        self._read = OfThisHistory[_CachedEvents](recorder.history)
 
     @cached_property
     def certificates(self) -> Certificates:
@@ -166,12 +166,12 @@ class Ledger:
         as_of = _moment(as_of)
         if isinstance(as_of, int):
             return self._cut_at(as_of, valid_on)
-        head, at = self._recorder.moment(None)
+        head, recorded_at = self._recorder.moment(None)
         if as_of is None:
-            return Cut(head, valid_on), AsOf(head, at)
-        if as_of > at and as_of > (now := self._recorder.now([ANY])):
+            return Cut(head, valid_on), AsOf(head, recorded_at)
+        if as_of > recorded_at and as_of > (now := self._recorder.now([ANY])):
             if as_of == end_of_day(now.astimezone(VIETNAM).date()):
-                return Cut(head, valid_on), AsOf(head, at)  # today, up to now
+                return Cut(head, valid_on), AsOf(head, recorded_at)  # today, up to now
             raise Refused(
                 both(
                     "mốc thời gian được hỏi còn ở tương lai", "This point in time is in the future."
@@ -182,8 +182,8 @@ class Ledger:
 
     def day_asked(self, as_of: int | date | None, valid_on: date | None) -> date:
         """Return the day up to which days are counted. A position names none, so it is today."""
-        if valid_on is None and isinstance(at := _moment(as_of), datetime):
-            return min(at.astimezone(VIETNAM).date(), self.today())
+        if valid_on is None and isinstance(instant := _moment(as_of), datetime):
+            return min(instant.astimezone(VIETNAM).date(), self.today())
         return valid_on or self.today()
 
     def reckoning(self, cut: Cut | None = None) -> Reckoning:
@@ -204,15 +204,15 @@ class Ledger:
     ) -> tuple[dict[str, tuple[AnyRecorded, ...]], Cut, AsOf]:
         """Return the events of streams up to a point in time, and it. Refused like `cut`."""
         position = self.cut(as_of)[0].position if isinstance(as_of, date) else as_of
-        head, at, found = self._recorder.select_at(streams, position, whole=whole)
+        head, recorded_at, events = self._recorder.select_at(streams, position, whole=whole)
         if position is not None and not 0 <= position <= head:
             raise _beyond_end(position, head)
         cut = Cut(head if position is None else position, valid_on)
         histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
-        for recorded in found:
+        for recorded in events:
             if valid_on is None or cut.keeps(recorded):
                 histories[recorded.stream].append(recorded)
-        return {s: tuple(h) for s, h in histories.items()}, cut, AsOf(cut.position, at)
+        return {s: tuple(h) for s, h in histories.items()}, cut, AsOf(cut.position, recorded_at)
 
     def remembered[T](self, key: Hashable, ask: Callable[[], T], at: int | None = None) -> T:
         """Return `Kept.cached`, but ask anew in a rehearsal or a correction."""
@@ -243,21 +243,18 @@ class Ledger:
 
         Events up to a position never change within one history, so this is cached.
         """
-        known = self._read.now()
-        kept = known.get(stream)
-        if kept is None or kept.upto < before:
+        read_cache = self._read.now()
+        entry = read_cache.get(stream)
+        if entry is None or entry.upto < before:
             head, _, history = self._recorder.select_at([stream], None, whole=False)
-            kept = _Read(head, history)
-            if len(known) >= ISSUED_KEPT:
-                known.clear()
-            known[stream] = kept
-        earlier = [r for r in kept.history if r.position < before]
+            entry = _CachedEvents(head, history)
+            if len(read_cache) >= ISSUED_KEPT:
+                read_cache.clear()
+            read_cache[stream] = entry
+        earlier = [r for r in entry.history if r.position < before]
         for recorded in reversed((*earlier, *standing(earlier))):  # a valid one comes first
-            if (
-                isinstance(issued := recorded.facts, CriteriaSetIssued)
-                and issued.version == version
-            ):
-                return issued
+            if isinstance(facts := recorded.facts, CriteriaSetIssued) and facts.version == version:
+                return facts
         return None
 
     def of_kinds(self, cut: Cut, *kinds: type[State]) -> list[AnyRecorded]:
@@ -268,20 +265,22 @@ class Ledger:
         """
         prefixes = [kind.stream_prefix() for kind in kinds]
         note(map(all_under, prefixes))
-        known = self._read.now() if type(self.journal) is Journal else {}
+        read_cache = self._read.now() if type(self.journal) is Journal else {}
         key = " ".join(prefixes)
-        kept = known.get(key)
-        if kept is None or kept.upto < cut.position:
-            read = partial(self.journal.below, *prefixes, until=Cut(cut.position))
-            histories = self.remembered(key, read, cut.position).values()
-            kept = known[key] = _Read(cut.position, [r for some in histories for r in some])
-        return [*filter(cut.keeps, kept.history)]
+        entry = read_cache.get(key)
+        if entry is None or entry.upto < cut.position:
+            load = partial(self.journal.below, *prefixes, until=Cut(cut.position))
+            histories = self.remembered(key, load, cut.position).values()
+            entry = read_cache[key] = _CachedEvents(
+                cut.position, [r for history in histories for r in history]
+            )
+        return [*filter(cut.keeps, entry.history)]
 
     def _cut_at(self, position: int, valid_on: date | None) -> tuple[Cut, AsOf]:
-        head, known = self._recorder.moment(position)
+        head, recorded_at = self._recorder.moment(position)
         if not 0 <= position <= head:
             raise _beyond_end(position, head)
-        return Cut(position, valid_on), AsOf(position, known)
+        return Cut(position, valid_on), AsOf(position, recorded_at)
 
     def keep_file(
         self, body: bytes, media_type: str, *, by: Actor, command: str, content: bytes = b""
@@ -292,15 +291,15 @@ class Ledger:
         content; nothing was stored. `content` replaces the file in the command's fingerprint.
         """
         address = sha256(body).hexdigest()
-        given = {"file": address, "media_type": media_type, "by": by.model_dump(mode="json")}
-        content = content or canonical(given)
+        request = {"file": address, "media_type": media_type, "by": by.model_dump(mode="json")}
+        content = content or canonical(request)
         mandate = Mandate(by=by, on=self.today(), command=command)
-        keyed = Command(by.person, command, fingerprint(content))
+        command_record = Command(by.person, command, fingerprint(content))
         while self.journal.first_answer(mandate, content) is None:
             try:
                 with self._recorder.writing() as connection, connection.transaction():
                     connection.execute(f"select {LIMIT_LOCK_WAIT}")
-                    return document_files.store_file(connection, body, media_type, keyed)
+                    return document_files.store_file(connection, body, media_type, command_record)
             except CommandTaken:
                 continue  # the same command was sent twice at once, and the other one was first
         with self._recorder.connection() as connection:
@@ -309,11 +308,11 @@ class Ledger:
     def file(self, address: str) -> tuple[str, bytes]:
         """Return a stored file's media type and content. Unknown: none has this SHA-256."""
         with self._recorder.connection(["ledger.files"]) as connection:
-            found = document_files.file_content(connection, address)
-        if found is None:
+            stored_file = document_files.file_content(connection, address)
+        if stored_file is None:
             raise Unknown(f"không có tệp {address}")
-        self.checked.expect_file(address, found[1])
-        return found
+        self.checked.expect_file(address, stored_file[1])
+        return stored_file
 
     def expecting(self, files: Iterable[str]) -> Self:
         """Return the ledger for an act that stores these files itself, so that it may name them."""

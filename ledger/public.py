@@ -190,8 +190,10 @@ def put(
         raise Unknown(f"không có việc {act}; có: {', '.join(sorted(acts.ACTIONS))}")
     action = acts.ACTIONS[act]
     if {*path} != {*action.parameters}:
-        wanted = ", ".join(action.parameters) or "không có"
-        raise Invalid(f"tham số đường dẫn của việc {act}: {wanted}; đã nhận: {', '.join(path)}")
+        expected_names = ", ".join(action.parameters) or "không có"
+        raise Invalid(
+            f"tham số đường dẫn của việc {act}: {expected_names}; đã nhận: {', '.join(path)}"
+        )
     fields = judged(action.body, json.dumps(dict(body), default=_as_text, ensure_ascii=False))
     codes = {name: str(value) for name, value in path.items()}
     receipt = submitting.put(ledger, act, codes, fields, by=by, command=key, version=version)
@@ -216,8 +218,8 @@ def application_of(ledger: Ledger, *, whole: bool = False) -> type[LedgerApplica
 def rebuild(settings: Settings | None = None) -> int:
     """Rebuild the read models, as `thidua rebuild` does, and return the event position reached."""
     settings = settings or Settings()
-    with addresses(settings, there=True) as where:
-        return bootstrap.rebuild(where.owner, [], checked=configured_read_check(settings))
+    with addresses(settings, there=True) as urls:
+        return bootstrap.rebuild(urls.owner, [], checked=configured_read_check(settings))
 
 
 def sign_log(settings: Settings | None = None) -> bool:
@@ -227,8 +229,8 @@ def sign_log(settings: Settings | None = None) -> bool:
     `thidua log status`).
     """
     settings = settings or Settings()
-    with addresses(settings, there=True) as where:
-        log = bootstrap.open_log(settings, where.service, bootstrap.keyring(settings))
+    with addresses(settings, there=True) as urls:
+        log = bootstrap.open_log(settings, urls.service, bootstrap.keyring(settings))
         return log is not None and log.catch_up()
 
 
@@ -238,6 +240,6 @@ def verify(settings: Settings | None = None, *, policy: Path | None = None) -> V
     `policy` is a file that lists whose signatures to trust. The default is the log's own policy.
     """
     settings = settings or Settings()
-    with addresses(settings, there=True, despite_damage=True) as where:
-        request = verification_request(settings, where.owner, policy)
+    with addresses(settings, there=True, despite_damage=True) as urls:
+        request = verification_request(settings, urls.owner, policy)
         return verify_ledger(request) if policy else verify_and_note(settings, request).result

@@ -37,12 +37,12 @@ def default_data_directory() -> Path:
     if os.geteuid() != 0:
         return _CLONE / ".data" if in_clone else Path.home() / ".local" / "share" / "thidua"
     mark = hashlib.sha256(os.fsencode(_CLONE)).hexdigest()[:8]
-    named = _ROOTS_PLACE / f"{_CLONE.name}-{mark}"
-    if in_clone or named.exists():
-        return named
-    lasting = _ROOTS_PLACE / "so"
-    earlier = [] if lasting.exists() else ledgers_in(_ROOTS_PLACE, f"{_CLONE.name}-*")
-    return earlier[0] if len(earlier) == 1 else lasting
+    clone_directory = _ROOTS_PLACE / f"{_CLONE.name}-{mark}"
+    if in_clone or clone_directory.exists():
+        return clone_directory
+    fixed_directory = _ROOTS_PLACE / "so"
+    earlier = [] if fixed_directory.exists() else ledgers_in(_ROOTS_PLACE, f"{_CLONE.name}-*")
+    return earlier[0] if len(earlier) == 1 else fixed_directory
 
 
 def office_data_directory() -> Path:
@@ -56,7 +56,7 @@ def office_data_directory() -> Path:
 def ledgers_in(place: Path, pattern: str = "*") -> list[Path]:
     """Return the data directories below a directory that have an embedded database, in order."""
     try:
-        return sorted(found.parent for found in place.glob(f"{pattern}/postgres"))
+        return sorted(database.parent for database in place.glob(f"{pattern}/postgres"))
     except OSError:
         return []
 
@@ -65,7 +65,7 @@ def other_ledgers(data: Path) -> list[Path]:
     """Return root's other data directories, to be listed when a new ledger begins in `data`."""
     if os.geteuid() != 0:
         return []
-    return [found for found in ledgers_in(_ROOTS_PLACE) if found != data]
+    return [directory for directory in ledgers_in(_ROOTS_PLACE) if directory != data]
 
 
 _EVERYWHERE = frozenset({"0.0.0.0", "::"})  # noqa: S104 — a service may listen so; no browser opens it
@@ -323,8 +323,8 @@ class Settings(BaseSettings):
         Pydantic's `validate_by_name` would also read variables such as `DEMO` and `KEYS`.
         """
         variables = {name: str(field.validation_alias) for name, field in cls.model_fields.items()}
-        given = {variables.get(name, name): value for name, value in init_settings().items()}
-        arguments = InitSettingsSource(settings_cls, given)
+        by_variable = {variables.get(name, name): value for name, value in init_settings().items()}
+        arguments = InitSettingsSource(settings_cls, by_variable)
         return arguments, env_settings, dotenv_settings, file_secret_settings
 
     @property
@@ -341,7 +341,7 @@ class Settings(BaseSettings):
 
     @property
     def shares_at_first(self) -> bool | None:
-        """Say whether rows go to a shared database before any act on that; None: there is none."""
+        """Whether rows go to the shared database before any act on that; None: there is none."""
         return not self.reports_consent if self.reports and self.reports_url else None
 
     def without_secrets(self, text: str) -> str:
@@ -350,16 +350,16 @@ class Settings(BaseSettings):
         PostgreSQL's client quotes the part of an address that it could not read, and that is often
         part of a password with an `@` or a `%` in it.
         """
-        found = {part for secret in self._secrets() for part in _parts(secret)}
-        for part in sorted(found, key=len, reverse=True):
+        secret_parts = {part for secret in self._secrets() for part in _parts(secret)}
+        for part in sorted(secret_parts, key=len, reverse=True):
             text = re.sub(rf"(?<=[\"'«]){re.escape(part)}(?=[\"'»@])", MASK, text)
             if len(part) >= _TELLING:
                 text = text.replace(part, MASK)
         return text
 
     def _secrets(self) -> Iterator[str]:
-        given = (self.app_key, self.log_key, self.witness_key, self.signer_secret)
-        yield from filter(None, (*given, self.monitor_secret, self.client_secret))
+        keys = (self.app_key, self.log_key, self.witness_key, self.signer_secret)
+        yield from filter(None, (*keys, self.monitor_secret, self.client_secret))
         yield from filter(None, (self.smtp_password,))
         reports = (self.reports_url, self.reports_owner_url)
         for address in filter(None, (self.database_url, self.app_url, *reports)):
@@ -379,7 +379,7 @@ class Settings(BaseSettings):
 
     @field_validator("database_url", "app_url", "reports_url", "reports_owner_url")
     @classmethod
-    def _encoded(cls, address: str | None) -> str | None:
+    def _require_encoded_password(cls, address: str | None) -> str | None:
         """Refuse an address that would lead to a machine named by a part of the password."""
         if address and _MISREAD.match(address):
             raise PydanticCustomError(
@@ -401,5 +401,5 @@ class Settings(BaseSettings):
         if parts.scheme not in usual or not parts.hostname or rest:
             raise PydanticCustomError("invalid", "cần dạng https://tên-miền, không có đường dẫn")
         host = f"[{parts.hostname}]" if ":" in parts.hostname else parts.hostname
-        at = "" if parts.port in {None, usual[parts.scheme]} else f":{parts.port}"
-        return f"{parts.scheme}://{host}{at}"
+        port_suffix = "" if parts.port in {None, usual[parts.scheme]} else f":{parts.port}"
+        return f"{parts.scheme}://{host}{port_suffix}"

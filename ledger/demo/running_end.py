@@ -68,7 +68,7 @@ def reviews(t: DemoSeeder) -> None:
 def adjustments(t: DemoSeeder) -> None:
     """Lower one line of three wards."""
     for unit, (criterion, less, reason) in LOWERED.items():
-        before = _own(unit, criterion)
+        before = _self_score(unit, criterion)
         t.put(
             "scorecard.adjust", f"{RUNNING}/{unit}", HEAD, criterion=criterion, seen=before,
             points=before - less, reason=reason, with_deputy=unit != B,
@@ -79,14 +79,14 @@ def adjustments(t: DemoSeeder) -> None:
 @ago(15)
 def notices(t: DemoSeeder) -> None:
     """Complete the reviews and announce their results."""
-    for cluster, whole in zip(REVIEWED, (AHEAD, OFFICES, DISPUTING), strict=True):
+    for cluster, full_cluster in zip(REVIEWED, (AHEAD, OFFICES, DISPUTING), strict=True):
         on_cards(t, "scorecard.complete-review", cluster, lead(cluster.head), completed)
         t.put(
             "cluster.notify-results",
             f"{RUNNING}/{cluster.code}",
             lead(cluster.head),
             units=[m.code for m in cluster.members],
-            addressees=addressees(whole),
+            addressees=addressees(full_cluster),
             document=of_today(t, f"Thông báo kết quả rà soát của {cluster.name}"),
         )
 
@@ -116,8 +116,8 @@ def verification(t: DemoSeeder) -> None:
     """Verify the first cluster's figures; those of the offices wait."""
     document = of_today(t, "Biên bản thẩm định mẫu số 14/BB-HĐTĐKT")
     decisions: list[Decision] = [
-        (Scorecard, card_of(m.code, RUNNING), lambda card: card.verify(document=document))
-        for m in AHEAD.members
+        (Scorecard, card_of(unit.code, RUNNING), lambda card: card.verify(document=document))
+        for unit in AHEAD.members
     ]
     t.together("scorecard.verify", CLERK.actor(), decisions, season=RUNNING, cluster=AHEAD.code)
 
@@ -163,10 +163,12 @@ def standards(t: DemoSeeder) -> None:
     met = [StandardFound(standard="Tiêu chuẩn theo Luật Thi đua, khen thưởng", met=True)]
     for unit, level in NOMINATED.items():
         if level != LOCAL:
-            of, clerk = f"{RUNNING}/{unit}", CLERK.actor()
-            t.put("award.find-standards", of, clerk, level=level, standards=met, document=document)
+            path, clerk = f"{RUNNING}/{unit}", CLERK.actor()
             t.put(
-                "award.publish", of, clerk, level=level, first_day=t.on, document=document,
+                "award.find-standards", path, clerk, level=level, standards=met, document=document
+            )
+            t.put(
+                "award.publish", path, clerk, level=level, first_day=t.on, document=document,
                 last_day=t.on + timedelta(1), place="Cổng thông tin điện tử quận Mẫu",
             )  # fmt: skip
 
@@ -175,7 +177,7 @@ def standards(t: DemoSeeder) -> None:
 def proposals(t: DemoSeeder) -> None:
     """Propose one award for the City to decide, and one for the district."""
     for level in (MERIT, LOCAL):
-        unit = next(unit for unit, of in NOMINATED.items() if of == level)
+        unit = next(unit for unit, unit_level in NOMINATED.items() if unit_level == level)
         document = of_today(t, "Tờ trình mẫu số 35/TTr-HĐTĐKT")
         t.put(
             "award.propose", f"{RUNNING}/{unit}", SECRETARY.actor(), level=level, document=document
@@ -214,8 +216,8 @@ def one_flag(t: DemoSeeder) -> None:
 def session(t: DemoSeeder) -> None:
     """Open the council's session, with nothing decided yet: the demo's last act."""
     persons = [
-        NamedMember(member=member_code(n), name=name, title=title)
-        for n, (name, title) in enumerate(COUNCILLORS.items(), start=1)
+        NamedMember(member=member_code(number), name=name, title=title)
+        for number, (name, title) in enumerate(COUNCILLORS.items(), start=1)
     ]
     members = [person.member for person in persons]
     t.put(
@@ -234,11 +236,11 @@ def _claim(seeder: DemoSeeder, unit: str, code: str, reason: str) -> None:
     criterion = LOWERED[unit][0]
     seeder.put(
         "dispute.raise", f"{RUNNING}/{DISPUTING.code}", member(unit), code=code, kind="SCORE",
-        unit=unit, criterion=criterion, claimed=_own(unit, criterion), reason=reason,
+        unit=unit, criterion=criterion, claimed=_self_score(unit, criterion), reason=reason,
         documents=(of_today(seeder, "Báo cáo giải trình mẫu"),),
     )  # fmt: skip
 
 
-def _own(unit: str, criterion: str) -> Decimal:
+def _self_score(unit: str, criterion: str) -> Decimal:
     (of_unit,) = only(DISPUTING, unit).members
     return self_scored(DISPUTING, of_unit)[criterion].quantize(Decimal("0.01"))

@@ -40,8 +40,8 @@ def years(loaded_on: date) -> str:
 def regulation_text(loaded_on: date) -> str:
     """Return a copy of the example with the demo's bodies, and with deadlines in the season."""
     text = examples()[EXAMPLE].replace("năm 2026", f"năm {years(loaded_on)}")
-    for theirs, ours in _NAMES.items():
-        text = text.replace(theirs, ours)
+    for example_name, demo_name in _NAMES.items():
+        text = text.replace(example_name, demo_name)
     first, _ = span(loaded_on)
     tables = tomllib.loads(text)
     tables.update(id=REGULATION, valid_from=first)

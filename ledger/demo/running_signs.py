@@ -27,23 +27,23 @@ def _month(seeder: DemoSeeder) -> str:
 
 def _reprimand(seeder: DemoSeeder) -> DocumentRef:
     day = seeder.loaded_on - timedelta(_ISSUED_AGO)
-    named = paper(
+    document = paper(
         f"Văn bản mẫu số {_NUMBER}/UBND-VP ngày {viet_day(day)} về việc chậm báo cáo",
         number=_NUMBER, symbol="UBND-VP", issuer="UBND quận Mẫu", date=day,
     )  # fmt: skip
     says = "Phê bình bốn phòng, ban chậm gửi báo cáo."
-    return with_signed_file(seeder, named, OFFICER.actor(), "UBND quận Mẫu", says)
+    return with_signed_file(seeder, document, OFFICER.actor(), "UBND quận Mẫu", says)
 
 
 @ago(_ISSUED_AGO)
 def reprimand(t: DemoSeeder) -> None:
     """Forward one paper that reprimands four offices."""
-    named = ReprimandDocument(
+    document = ReprimandDocument(
         code=_NUMBER, document=_reprimand(t), kind="PHE_BINH", units=(*CHARGED, SPARED)
     )
     t.put(
         "reprimand.forward", f"{RUNNING}/{_month(t)}", OFFICER.actor(), month=_month(t),
-        documents=(named,),
+        documents=(document,),
     )  # fmt: skip
 
 
@@ -81,14 +81,14 @@ def _move(
     seeder: DemoSeeder,
     unit: str,
     line: str,
-    by: int,
+    delta: int,
     reason: str,
-    cited: DocumentRef,
-    **more: object,
+    document: DocumentRef,
+    **fields: object,
 ) -> None:
     (member,) = only(OFFICES, unit).members
     before = self_scored(OFFICES, member)[line].quantize(Decimal("0.01"))
     seeder.put(
         "scorecard.adjust", f"{RUNNING}/{unit}", HEAD, criterion=line, seen=before,
-        points=before + by, reason=reason, documents=(cited,), with_deputy=True, **more,
+        points=before + delta, reason=reason, documents=(document,), with_deputy=True, **fields,
     )  # fmt: skip

@@ -96,8 +96,8 @@ def demo_only(ledger: Ledger) -> bool:
     if not season_events or not (season_events[0].command or "").startswith(f"{PREFIX}."):
         return False
     rows = ledger.rows("select season, council from reading.season where starts_on is not null")
-    own = (SEASON, RUNNING) if _loaded_on(ledger) else (SEASON,)
-    others = {*rows} - {(season, COUNCIL) for season in own}
+    demo_seasons = (SEASON, RUNNING) if _loaded_on(ledger) else (SEASON,)
+    others = {*rows} - {(season, COUNCIL) for season in demo_seasons}
     return not others or {season for season, _ in others} <= kept_on_trial(ledger)
 
 
@@ -142,7 +142,7 @@ def seed(
 def share_loaded(ledger: Ledger, day: date) -> float:
     """Return which share of the demo's days lies before one."""
     days = _days(_loaded_on(ledger) or ledger.latest_day())
-    return sum(one < day for one in days) / len(days)
+    return sum(demo_day < day for demo_day in days) / len(days)
 
 
 def _days(loaded_on: date) -> dict[date, list[Step]]:
@@ -153,10 +153,10 @@ def _days(loaded_on: date) -> dict[date, list[Step]]:
 
 def _loaded_on(ledger: Ledger) -> date | None:
     """Return the day from which the running season counts; None if the demo has not begun it."""
-    issued = ledger.journal.history(IssuedRegulation.stream_id(REGULATION))
-    if not issued or not (issued[0].command or "").startswith(f"{PREFIX}."):
+    history = ledger.journal.history(IssuedRegulation.stream_id(REGULATION))
+    if not history or not (history[0].command or "").startswith(f"{PREFIX}."):
         return None
-    return issued[0].on + timedelta(FIRST_DAY_AGO)
+    return history[0].on + timedelta(FIRST_DAY_AGO)
 
 
 def _is_unsigned(ledger: Ledger) -> bool:
@@ -170,10 +170,10 @@ def _at_story_times(ledger: Ledger) -> bool:
 
 
 def _has_only_the_story(ledger: Ledger) -> bool:
-    """Tell whether the loading began at the story's times, and nothing else was recorded since."""
+    """Return whether loading began at the story's times, and nothing else was recorded."""
     return _at_story_times(ledger) and all(
-        r.command == LEDGER_INIT.act or (r.command or "").startswith(f"{PREFIX}.")
-        for r in ledger.journal.all()
+        event.command == LEDGER_INIT.act or (event.command or "").startswith(f"{PREFIX}.")
+        for event in ledger.journal.all()
     )
 
 

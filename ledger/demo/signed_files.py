@@ -22,9 +22,14 @@ _SENT = "select file from ledger.commands where person = %s and id = %s"
 
 
 def with_signed_file(
-    seeder: DemoSeeder, paper: DocumentRef, actor: Actor, office: str, says: str, altered: str = ""
+    seeder: DemoSeeder,
+    paper: DocumentRef,
+    actor: Actor,
+    office: str,
+    says: str,
+    altered_text: str = "",
 ) -> DocumentRef:
-    """Return a paper with a file that is signed today; `altered` replaces its text afterwards."""
+    """Return a paper with a file that is signed today; `altered_text` then covers its text."""
     warnings.filterwarnings("ignore", "DSA is deprecated")  # pyHanko imports it
     from ledger.demo import authority  # noqa: PLC0415 — a service that only serves needs no pyHanko
 
@@ -44,9 +49,9 @@ def with_signed_file(
     root, clock, signer = _holders()
     seeder.ledger.certificates.add([TrustItem("ROOT", root.der, confirmed=True)], ADMIN.id)
     body = authority.signed_pdf(pdf(says), signer, (clock, office_time(seeder.on, 0)))
-    body = authority.painted_over(body, pdf(altered)) if altered else body
-    stored = seeder.ledger.keep_file(body, PDF, by=actor, command=command)
-    return paper.model_copy(update={"file": stored.sha256})
+    body = authority.painted_over(body, pdf(altered_text)) if altered_text else body
+    stored_file = seeder.ledger.keep_file(body, PDF, by=actor, command=command)
+    return paper.model_copy(update={"file": stored_file.sha256})
 
 
 @cache

@@ -83,22 +83,22 @@ class DemoSeeder:
         self._acts += 1
         return f"{PREFIX}.{self.on.isoformat()}.{self._acts:03d}"
 
-    def put(self, name: str, where: str, actor: Actor, /, **body: object) -> Receipt:
-        """Execute an act; `where` fills its path: `2024/PA` for season and unit."""
+    def put(self, name: str, codes: str, actor: Actor, /, **body: object) -> Receipt:
+        """Execute an act; `codes` fills its path: `2024/PA` for season and unit."""
         action = ACTIONS[name]
-        path = dict(zip(action.parameters, filter(None, where.split("/")), strict=True))
+        path = dict(zip(action.parameters, filter(None, codes.split("/")), strict=True))
         request = action.body(**{"on": self.on, **body})
         return put(self.ledger, name, path, request, by=actor, command=self.command())
 
     def together(
-        self, name: str, actor: Actor, decisions: Sequence[Decision], **of: str
+        self, name: str, actor: Actor, decisions: Sequence[Decision], **scope_codes: str
     ) -> Receipt:
         """Make many decisions of one kind of act in one transaction, with that act's rights.
 
-        `of` are the season and the cluster concerned. Decisions on one stream are applied in order.
+        `scope_codes` name the season and the cluster. Decisions on one stream are applied in order.
         """
         action, journal = ACTIONS[name], self.ledger.journal
-        scope = resolve(self.ledger, of, self.on)
+        scope = resolve(self.ledger, scope_codes, self.on)
         mandate = Mandate(
             by=actor,
             on=self.on,

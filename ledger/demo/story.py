@@ -91,11 +91,11 @@ def provisional_ratings(t: DemoSeeder) -> None:
 @on("2024-12-20")
 def official_rating(t: DemoSeeder) -> None:
     """Record A's official rating, which differs from the provisional one."""
-    _rate(t, A, "GOOD", "OFFICIAL", seen="EXCELLENT")
+    _rate(t, A, "GOOD", "OFFICIAL", seen_level="EXCELLENT")
 
 
 def _rate(
-    seeder: DemoSeeder, unit: str, level: str, status: str | None, seen: str | None = None
+    seeder: DemoSeeder, unit: str, level: str, status: str | None, seen_level: str | None = None
 ) -> None:
     seeder.put(
         "party-rating.record",
@@ -106,7 +106,7 @@ def _rate(
         rated_by="Quận ủy Mẫu",
         rated_by_body="QU",
         as_of="2024-11-30",
-        seen=seen,
+        seen=seen_level,
         document=paper(f"Thông báo mẫu về xếp loại tổ chức đảng, ngày {seeder.on:%d/%m/%Y}"),
     )
 
@@ -126,8 +126,8 @@ def self_scores(t: DemoSeeder) -> None:
             card(unit),
             member(unit),
             lines=[
-                SelfScored(criterion=c, points=p, evidence=evidence if p else ())
-                for c, p in lines.items()
+                SelfScored(criterion=code, points=points, evidence=evidence if points else ())
+                for code, points in lines.items()
             ],
             notes=[LineNote(criterion="III.1", note=note)] if unit == A else (),
         )
@@ -171,17 +171,17 @@ def standing_body_scores(t: DemoSeeder) -> None:
 
 
 def _score(seeder: DemoSeeder, unit: str, body: str) -> None:
-    given = {**own(unit), **(GRADED.get(unit, {}) if body == "HEAD" else {})}
+    scores = {**own(unit), **(GRADED.get(unit, {}) if body == "HEAD" else {})}
     for leaf in STORY.leaves:
         if leaf.scored_by == body:
-            lowered = given[leaf.code] != own(unit)[leaf.code]
+            is_lowered = scores[leaf.code] != own(unit)[leaf.code]
             seeder.put(
                 "scorecard.score",
                 card(unit),
                 HEAD if body == "HEAD" else CLERK.actor(),
                 criterion=leaf.code,
-                points=given[leaf.code],
-                reason="Hai báo cáo gửi chậm" if lowered else None,
+                points=scores[leaf.code],
+                reason="Hai báo cáo gửi chậm" if is_lowered else None,
             )
 
 

@@ -64,18 +64,18 @@ def reminded_of_models(t: DemoSeeder) -> None:
 @on("2024-02-20")
 def opinions(t: DemoSeeder) -> None:
     """Take part in drafting: A on the rules, D on the scale (A.II.2.3.b)."""
-    for unit, about, content in (
+    for unit, topic, content in (
         (A, "REGULATION", "Đề nghị ghi rõ hạn gửi điểm tự chấm trong quy chế"),
         (D, "SCALE", "Đề nghị tăng điểm giải phóng mặt bằng"),
     ):
-        t.put("year.give-opinion", OF_CLUSTER, member(unit), about=about, content=content)
+        t.put("year.give-opinion", OF_CLUSTER, member(unit), about=topic, content=content)
 
 
 @on("2024-03-15")
 def papers(t: DemoSeeder) -> None:
     """Adopt rules and programme and sign the pledge at the conference (A.II.1.1, A.II.1.2)."""
     units = tuple(m.code for m in STORY.members)
-    for kind, printed in (
+    for kind, citation in (
         ("REGULATION", "Quy chế mẫu số 01/QC-CTĐ ngày 15/03/2024"),
         ("PROGRAMME", "Chương trình mẫu số 02/CTr-CTĐ ngày 15/03/2024"),
         ("PLEDGE", "Bản giao ước thi đua mẫu năm 2024"),
@@ -85,13 +85,15 @@ def papers(t: DemoSeeder) -> None:
             OF_CLUSTER,
             HEAD,
             kind=kind,
-            document=paper(printed),
+            document=paper(citation),
             meeting=SIGNING,
             signers=units if kind == "PLEDGE" else (),
             self_score_due="2024-12-06" if kind == "REGULATION" else None,
         )
-    _came(t, SIGNING, {unit: BOTH for unit in units if unit != F} | {F: ("SECTION",)}, wrong=(F,))
-    _treated(
+    _record_attendance(
+        t, SIGNING, {unit: BOTH for unit in units if unit != F} | {F: ("SECTION",)}, wrong=(F,)
+    )
+    _record_agenda(
         t,
         SIGNING,
         (
@@ -195,15 +197,15 @@ def midyear_agreed(t: DemoSeeder) -> None:
 @on("2024-07-18")
 def midyear_details(t: DemoSeeder) -> None:
     """Record attendance and agenda; the host sends no leader (A.II.3.2.b, A.II.3.2.c-2)."""
-    sent: dict[str, tuple[Part, ...]] = dict.fromkeys((A, B, D, E, F), ("SECTION",))
-    _came(t, MIDYEAR, {**sent, C: BOTH, G: ()}, wrong=(D,))
+    delegates: dict[str, tuple[Part, ...]] = dict.fromkeys((A, B, D, E, F), ("SECTION",))
+    _record_attendance(t, MIDYEAR, {**delegates, C: BOTH, G: ()}, wrong=(D,))
     t.put(
         "meeting.explain-absence",
         f"{SEASON}/{MIDYEAR}",
         member(G),
         reason="Lãnh đạo và cán bộ phụ trách cùng trực phòng, chống bão",
     )
-    _treated(
+    _record_agenda(
         t,
         MIDYEAR,
         ("HALF_YEAR_REVIEWED", "PLEDGE_REVIEWED", "EXPERIENCE_SHARED", "MODELS_PRAISED"),
@@ -213,7 +215,7 @@ def midyear_details(t: DemoSeeder) -> None:
         "year.introduce-model",
         OF_CLUSTER,
         member(B),
-        model=_registered(t, A),
+        model=_model_position(t, A),
         meeting=MIDYEAR,
     )
 
@@ -230,7 +232,7 @@ def half_year_reports(t: DemoSeeder) -> None:
 @on("2024-09-10")
 def spread(t: DemoSeeder) -> None:
     """Spread A's model to B and E (A.II.1.3)."""
-    t.put("year.spread-model", OF_CLUSTER, HEAD, model=_registered(t, A), units=(B, E))
+    t.put("year.spread-model", OF_CLUSTER, HEAD, model=_model_position(t, A), units=(B, E))
 
 
 @on("2024-12-02")
@@ -243,7 +245,7 @@ def urged_to_score(t: DemoSeeder) -> None:
 @on("2024-12-04")
 def evidence(t: DemoSeeder) -> None:
     """Submit results of units, as three offices (C.3-1)."""
-    for who, unit, criterion, subject, printed in (
+    for person, unit, criterion, subject, citation in (
         (FINANCE, A, "I.2", "Giải ngân đầu tư công đạt 96%", "Báo cáo mẫu số 88/BC-TCKH"),
         (OFFICER, A, "II.3", "Hai nhiệm vụ quận giao chậm hạn", "Báo cáo mẫu số 310/BC-VP"),
         (INSPECTORATE, E, None, "Kết quả giải quyết đơn thư năm 2024", "Báo cáo mẫu số 41/BC-TTQ"),
@@ -251,10 +253,10 @@ def evidence(t: DemoSeeder) -> None:
         t.put(
             "evidence.provide",
             card(unit),
-            who.actor(),
+            person.actor(),
             subject=subject,
             criterion=criterion,
-            document=paper(printed),
+            document=paper(citation),
         )
 
 
@@ -292,8 +294,8 @@ def agreed_scores_reported(t: DemoSeeder) -> None:
 @on("2024-12-24")
 def yearend_details(t: DemoSeeder) -> None:
     """Record attendance and agenda of the year-end conference (A.II.3.3.b, A.II.3.3.c-2)."""
-    _came(t, YEAREND, dict.fromkeys((A, B, C, D, E, F), BOTH) | {G: ()})
-    _treated(
+    _record_attendance(t, YEAREND, dict.fromkeys((A, B, C, D, E, F), BOTH) | {G: ()})
+    _record_agenda(
         t,
         YEAREND,
         ("YEAR_ASSESSED", "AWARDS_DELIBERATED"),
@@ -331,7 +333,7 @@ def _propose(seeder: DemoSeeder, day: str) -> None:
     )
 
 
-def _came(
+def _record_attendance(
     seeder: DemoSeeder, meeting: str, came: dict[str, tuple[Part, ...]], wrong: tuple[str, ...] = ()
 ) -> None:
     """Record who attended: units without delegates were absent, `wrong` sent the wrong ones."""
@@ -347,19 +349,21 @@ def _came(
     )
 
 
-def _treated(seeder: DemoSeeder, meeting: str, items: Iterable[AgendaItem], content: str) -> None:
+def _record_agenda(
+    seeder: DemoSeeder, meeting: str, items: Iterable[AgendaItem], content: str
+) -> None:
     seeder.put(
         "meeting.record-content", f"{SEASON}/{meeting}", HEAD, items=tuple(items), content=content
     )
 
 
-def _registered(seeder: DemoSeeder, unit: str) -> int:
-    """Return the stream in which a unit's model was registered."""
+def _model_position(seeder: DemoSeeder, unit: str) -> int:
+    """Return the position of the event that registered a unit's model."""
     history = seeder.ledger.journal.history(ClusterYear.stream_id(SEASON, STORY.code))
     return next(
-        r.position
-        for r in history
-        if r.topic == "year.model-registered.v1" and r.facts.unit == unit
+        event.position
+        for event in history
+        if event.topic == "year.model-registered.v1" and event.facts.unit == unit
     )
 
 

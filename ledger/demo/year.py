@@ -57,7 +57,7 @@ def organisations(t: DemoSeeder) -> None:
     for member in (m for cluster in ALL for m in cluster.members):
         stream = PartyOrganisation.stream_id(organisation(member.code))
         decisions += [
-            (PartyOrganisation, stream, _registered(t, member)),
+            (PartyOrganisation, stream, _registration(t, member)),
             (PartyOrganisation, stream, _covering(t, member)),
         ]
     t.together("party-organisation.register", PARTY.actor(), decisions)
@@ -68,7 +68,7 @@ def organisation(unit: str) -> str:
     return f"TCD-{unit}"
 
 
-def _registered(seeder: DemoSeeder, member: Member) -> Callable[[PartyOrganisation], Any]:
+def _registration(seeder: DemoSeeder, member: Member) -> Callable[[PartyOrganisation], Any]:
     return lambda o: o.register(f"Tổ chức đảng {member.name}", managed_by="QU", from_day=seeder.on)
 
 
@@ -107,10 +107,12 @@ def _batch(month: int) -> Callable[[DemoSeeder], None]:
 
 
 def _reprimand(code: str, kind: str, day: str, *units: str) -> ReprimandDocument:
-    what = {"PHE_BINH": "phê bình", "NHAC_NHO": "nhắc nhở"}[kind]
-    printed = f"Văn bản số {code}/UBND-VP {what} {', '.join(UNIT_NAMES[unit] for unit in units)}"
+    subject = {"PHE_BINH": "phê bình", "NHAC_NHO": "nhắc nhở"}[kind]
+    citation = (
+        f"Văn bản số {code}/UBND-VP {subject} {', '.join(UNIT_NAMES[unit] for unit in units)}"
+    )
     document = paper(
-        printed, number=code, symbol="UBND-VP", issuer="UBND quận Mẫu", date=day, subject=what
+        citation, number=code, symbol="UBND-VP", issuer="UBND quận Mẫu", date=day, subject=subject
     )
     return ReprimandDocument(code=code, document=document, kind=kind, units=units)  # type: ignore[arg-type]
 
