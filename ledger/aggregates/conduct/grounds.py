@@ -316,7 +316,7 @@ class Grounds(State):
         self,
         code: str,
         position: int,
-        **changes: Any,  # noqa: ANN401 — as in `moved`
+        **changes: Any,  # noqa: ANN401 — the fields of an inspection
     ) -> Self:
         """Return a copy in which the event at `position` has updated one inspection's fields."""
         return replace(self, inspections=update_case(self.inspections, code, position, **changes))
