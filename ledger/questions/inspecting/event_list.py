@@ -228,11 +228,11 @@ def event_list(
             lookups=lookups,
             size=size,
         )
-        total, positions = find_page(skipped=(page - 1) * size)
+        total, positions = find_page(offset=(page - 1) * size)
         pages = max(-(-total // size), 1)
         if page > pages:
             page = pages
-            _, positions = find_page(skipped=(page - 1) * size)
+            _, positions = find_page(offset=(page - 1) * size)
     return EventList(
         as_of=cut_view(moment),
         valid_on=valid_on,

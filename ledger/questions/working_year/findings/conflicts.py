@@ -1,6 +1,6 @@
-"""Findings on conflicting grounds for an award (ADR 66). No hearing file freezes them.
+"""Findings on grounds that conflict (ADR 66). No hearing file freezes them.
 
-An inversion is one such conflict: an older fact has overwritten a newer one.
+One such conflict is an inversion: an event overwrote a value that later-dated events had set.
 """
 
 from collections.abc import Iterator

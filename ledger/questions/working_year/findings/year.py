@@ -261,8 +261,8 @@ def moved_after_notice(dossier: Dossier) -> Iterator[Finding]:
         yield Finding(
             code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13",
             says=phrase("Điểm của {unit} thay đổi sau khi đã thông báo kết quả", unit=unit.unit),
-            unit=unit.unit, positions=tuple(event.position for event in after), arose_on=after[0].on,
-            **cured([*anew, *agreements]),
+            unit=unit.unit, positions=tuple(event.position for event in after),
+            arose_on=after[0].on, **cured([*anew, *agreements]),
         )  # fmt: skip
 
 
