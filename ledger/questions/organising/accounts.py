@@ -25,24 +25,25 @@ def opens_by_code(ledger: Ledger, person: str) -> bool:
 def account_of(ledger: Ledger, issuer: str, subject: str) -> IssuerAccount | None:
     """Return the linked account of a subject at an issuer."""
     with ledger.glancing() as connection:
-        found = accounts_about(connection, issuer, subject)
+        accounts = accounts_about(connection, issuer, subject)
     return next(
-        (a for a in _linked(ledger, found) if (a.issuer, a.subject) == (issuer, subject)), None
+        (a for a in _only_linked(ledger, accounts) if (a.issuer, a.subject) == (issuer, subject)),
+        None,
     )
 
 
 def accounts_of(ledger: Ledger, person: str) -> list[IssuerAccount]:
     """Return the accounts that are linked to a person."""
     with ledger.glancing() as connection:
-        found = accounts_about(connection, "", person)
-    return _linked(ledger, found)
+        accounts = accounts_about(connection, "", person)
+    return _only_linked(ledger, accounts)
 
 
 def linked_accounts(ledger: Ledger) -> list[IssuerAccount]:
     """Return every linked account, by person, issuer and subject."""
     with ledger.glancing() as connection:
-        found = all_accounts(connection)
-    return _linked(ledger, found)
+        accounts = all_accounts(connection)
+    return _only_linked(ledger, accounts)
 
 
 def ever_linked(ledger: Ledger) -> bool:
@@ -58,21 +59,21 @@ def started_by_page(ledger: Ledger) -> bool:
 def is_known(ledger: Ledger, person: str) -> bool:
     """Return whether a text is the code of a person who ever had a role."""
     try:
-        known = code(person)
+        person_code = code(person)
     except Invalid:
         return False
-    return roles_of(ledger, known).version > 0
+    return roles_of(ledger, person_code).version > 0
 
 
-def _linked(ledger: Ledger, found: Sequence[IssuerAccount]) -> list[IssuerAccount]:
+def _only_linked(ledger: Ledger, accounts: Sequence[IssuerAccount]) -> list[IssuerAccount]:
     """Return the accounts whose mark is linked in the journal; any other row proves nothing."""
-    streams = {account.person: STREAM.format(person=account.person) for account in found}
+    streams = {account.person: STREAM.format(person=account.person) for account in accounts}
     histories = ledger.journal.histories(sorted(streams.values())) if streams else {}
     marks = {p: set(Accounts.folded(s, histories[s]).linked) for p, s in streams.items()}
-    return [account for account in found if account.mark in marks[account.person]]
+    return [account for account in accounts if account.mark in marks[account.person]]
 
 
 def administers(ledger: Ledger, person: str) -> bool:
     """Return whether a person is an administrator today."""
     roles = ledger.state(RoleBinding, person)
-    return any(held.role is Role.ADMIN for held in roles.held(ledger.today()))
+    return any(binding.role is Role.ADMIN for binding in roles.held(ledger.today()))

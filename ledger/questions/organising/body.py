@@ -85,58 +85,65 @@ class BodyView(Answer):
 
 def body(ledger: Ledger, code: str) -> BodyView:
     """Return what is recorded of a body up to now. Unknown: there is none with this code."""
-    _, at = ledger.cut(None)
+    _, moment = ledger.cut(None)
     with ledger.reading() as connection:
-        named = connection.execute(_NAMED, (code,)).fetchall()
-        if not named:
+        name_rows = connection.execute(_NAMED, (code,)).fetchall()
+        if not name_rows:
             raise Unknown(phrase("sổ cái không có đơn vị, cơ quan mang mã {code}", code=code))
-        worked = [
+        role_streams = [
             RoleBinding.stream_id(person) for (person,) in connection.execute(_WORKED, (code,))
         ]
         clusters = memberships(connection, code)
         seasons = [season for (season,) in connection.execute(_CARDS, (code,))]
-    own = ledger.journal.history(f"{named[0][0]}/{code}")
-    given = spellings(own)
-    ends = (r for r in standing(own) if isinstance(r.facts, Dissolved | ClusterDissolved))
+    history = ledger.journal.history(f"{name_rows[0][0]}/{code}")
+    given_names = spellings(history)
+    ends = (r for r in standing(history) if isinstance(r.facts, Dissolved | ClusterDissolved))
     # What was registered in error bears no name, and is shown under the last one recorded.
-    borne = [(one.name, one.position) for one in given] or [named[-1][1:]]
-    rosters = ledger.journal.histories([Cluster.stream_id(m.cluster) for m in clusters])
+    names = [(spelling.name, spelling.position) for spelling in given_names] or [name_rows[-1][1:]]
+    rosters = ledger.journal.histories([Cluster.stream_id(member.cluster) for member in clusters])
     return BodyView(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         code=code,
-        kind=named[0][0],
-        names=tuple(NameGiven(name=name, position=position) for name, position in borne),
+        kind=name_rows[0][0],
+        names=tuple(NameGiven(name=name, position=position) for name, position in names),
         people=tuple(
             WorkedThere(
                 person=roles.code(1),
-                role=RoleListed(body=code, role=b.what.role, from_day=b.from_day, to_day=b.to_day),
+                role=RoleListed(
+                    body=code,
+                    role=binding.what.role,
+                    from_day=binding.from_day,
+                    to_day=binding.to_day,
+                ),
             )
-            for roles in ledger.states_of(RoleBinding, worked)
-            for b in roles.bindings
-            if b.what.body == code
+            for roles in ledger.states_of(RoleBinding, role_streams)
+            for binding in roles.bindings
+            if binding.what.body == code
         ),
         member_of=tuple(
             MemberOf(
-                cluster=m.cluster,
-                from_day=m.from_day,
-                to_day=m.to_day,
-                position=_begun(
-                    standing(rosters[Cluster.stream_id(m.cluster)]),
+                cluster=member.cluster,
+                from_day=member.from_day,
+                to_day=member.to_day,
+                position=_start_position(
+                    standing(rosters[Cluster.stream_id(member.cluster)]),
                     MemberAdmitted,
                     code,
-                    m.from_day,
+                    member.from_day,
                 ),
             )
-            for m in clusters
+            for member in clusters
         ),
-        led=_terms(ledger, {code}) if named[0][0] == "cluster" else terms_led(ledger, code),
+        led=_terms(ledger, {code}) if name_rows[0][0] == "cluster" else terms_led(ledger, code),
         seasons=tuple(seasons),
-        is_void=not given,
+        is_void=not given_names,
         ended=next(map(event_view, ends), None),
     )
 
 
-def _begun(events: Sequence[AnyRecorded], kind: type, unit: str, first: date) -> int | None:
+def _start_position(
+    events: Sequence[AnyRecorded], kind: type, unit: str, first: date
+) -> int | None:
     """Return the position of the event by which a unit's membership or term began on a day."""
     of_kind = (r for r in reversed(events) if isinstance(r.facts, kind))
     return next(
@@ -154,10 +161,10 @@ def terms_led(ledger: Ledger, unit: str) -> tuple[TermLed, ...]:
 def _terms(ledger: Ledger, clusters: Collection[str]) -> tuple[TermLed, ...]:
     """Return the terms of heads and deputies of some clusters, the latest first."""
     states = ledger.states_of(Cluster, [Cluster.stream_id(code) for code in sorted(clusters)])
-    found = [
+    terms = [
         TermLed(
             cluster=state.code(1),
-            position=_begun(state.past, LeadershipAssigned, term.what.unit, term.from_day),
+            position=_start_position(state.past, LeadershipAssigned, term.what.unit, term.from_day),
             unit=term.what.unit,
             title=leader_title(state, term.what.role),
             from_day=term.from_day,
@@ -166,4 +173,4 @@ def _terms(ledger: Ledger, clusters: Collection[str]) -> tuple[TermLed, ...]:
         for state in states
         for term in state.leadership.terms
     ]
-    return tuple(sorted(found, key=lambda term: term.from_day, reverse=True))
+    return tuple(sorted(terms, key=lambda term: term.from_day, reverse=True))

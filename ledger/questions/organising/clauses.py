@@ -30,15 +30,15 @@ class ClauseTold(Value):
 def clause(id: str, under: str | Regulation = DEFAULT) -> ClauseTold:  # noqa: A002 — the word that fits
     """Return a clause of a regulation, or of a shipped one by its id. Unknown: there is none."""
     rules = regulation(under) if isinstance(under, str) else under
-    found = rules.clause(id)
-    built = rules.construction
+    entry = rules.clause(id)
+    construction = rules.construction
     return ClauseTold(
-        id=found.id,
-        label=found.label,
-        text=found.text,
+        id=entry.id,
+        label=entry.label,
+        text=entry.text,
         regulation=rules.id,
         status=rules.status,
-        source=built.sources[found.source] if built and found.source else None,
+        source=construction.sources[entry.source] if construction and entry.source else None,
         cited=rules.cited(id),
     )
 
@@ -80,8 +80,8 @@ def event_clauses(ledger: Ledger, events: Collection[EventTold]) -> dict[int, st
     """Return what people call the clauses of events, by position; only those that are shown."""
     keys = {e.position: (e.clause, e.regulation or e.on) for e in events if e.clause}
     one_of_each = {keys[e.position]: e for e in events if e.clause}
-    said = {key: event_clause(ledger, event) for key, event in one_of_each.items()}
-    return {position: says for position, key in keys.items() if (says := said[key])}
+    citations = {key: event_clause(ledger, event) for key, event in one_of_each.items()}
+    return {position: says for position, key in keys.items() if (says := citations[key])}
 
 
 def cite_refusal(ledger: Ledger, answer: LedgerError, season: str | None = None) -> None:

@@ -65,23 +65,25 @@ def opened_after(ledger: Ledger, season: str) -> Season | None:
     seasons = _kept_seasons(ledger)
     if (this := seasons.get(season)) is None or this.ends_on is None:
         return None
-    same = (s for s in seasons.values() if (s.council, s.kind) == (this.council, this.kind))
-    later = [s for s in same if s.starts_on and s.starts_on > this.ends_on]
+    peers = (s for s in seasons.values() if (s.council, s.kind) == (this.council, this.kind))
+    later = [s for s in peers if s.starts_on and s.starts_on > this.ends_on]
     return min(later, key=lambda s: s.starts_on or date.max, default=None)
 
 
 def awaits_next(ledger: Ledger, season: str) -> bool:
     """Return whether a season has begun, and none is opened after it."""
     this = _kept_seasons(ledger).get(season)
-    begun = this is not None and this.starts_on is not None and this.starts_on <= ledger.today()
-    return begun and opened_after(ledger, season) is None
+    has_begun = this is not None and this.starts_on is not None and this.starts_on <= ledger.today()
+    return has_begun and opened_after(ledger, season) is None
 
 
 def days_after(this: Season) -> tuple[date, date]:
     """Return the usual first and last day of the season after one."""
     after = (this.ends_on or date.min) + ONE_DAY
-    again = years_later(this.starts_on or date.min, 1)
-    return max(after, again) if this.kind == "SCHOOL" else after, years_later(after, 1) - ONE_DAY
+    anniversary = years_later(this.starts_on or date.min, 1)
+    return max(after, anniversary) if this.kind == "SCHOOL" else after, years_later(
+        after, 1
+    ) - ONE_DAY
 
 
 def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) -> ComingSeason:
@@ -95,24 +97,28 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
     school = this.kind == "SCHOOL"
     likely = a_year_later(season) or str(first.year)
     codes = chain([likely], (f"{likely}-{n}" for n in count(2)))
-    code = next(one for one in codes if one not in seasons or not seasons[one].starts_on)
+    code = next(
+        candidate
+        for candidate in codes
+        if candidate not in seasons or not seasons[candidate].starts_on
+    )
     plain = f"Năm học {first.year}-{last.year}" if school else f"Năm thi đua {last.year}"
 
     clusters = [*ledger.states(Cluster).values()]
-    ours = {c.code(1): c for c in clusters if c.council == this.council and c.stood(first)}
+    own_clusters = {c.code(1): c for c in clusters if c.council == this.council and c.stood(first)}
     cluster_of = {unit: c.code(1) for c in clusters for unit in c.roster(first)}
     units = ledger.states(Unit).values()
     existing = sorted(unit.code(1) for unit in units if unit.exists(first))
     members = {
         unit: cluster_of.get(unit)
         for unit in existing
-        if unit not in cluster_of or cluster_of[unit] in ours
+        if unit not in cluster_of or cluster_of[unit] in own_clusters
     }
     sets = [*ledger.states(CriteriaSet, season).values()]
     coming = {}
-    for cluster, state in sorted(ours.items()):
+    for cluster, state in sorted(own_clusters.items()):
         leaders, staying = _leaders(state, this, code, first)
-        criteria = tuple(one for one in sets if one.latest and one.code(2) == cluster)
+        criteria = tuple(table for table in sets if table.latest and table.code(2) == cluster)
         coming[cluster] = ComingCluster(state, leaders, staying, criteria)
     regulation = _regulation(ledger, this, first)
     name = a_year_later(this.name) or plain
@@ -134,17 +140,17 @@ def _leaders(
     """Return who is assigned already, or was introduced, or else leads now; and the last roles."""
     members = cluster.roster(first)
     season = this.code(1)
-    introduced: dict[Leads, str] = {}
+    nominees: dict[Leads, str] = {}
     for facts in (event.facts for event in cluster.past):
         if isinstance(facts, LeadershipIntroduced) and (
             facts.season == code or (facts.meeting or "").startswith(Meeting.stream_prefix(season))
         ):
-            introduced[facts.role] = facts.unit
-    assigned = {role: cluster.holder(role, first, code) for role in VIET_LEADS}
+            nominees[facts.role] = facts.unit
+    holders = {role: cluster.holder(role, first, code) for role in VIET_LEADS}
     leaders: dict[Leads, str] = {}
-    for role, holder in assigned.items():
-        unit = holder or introduced.get(role)
-        if unit and unit in members and (holder or unit not in assigned.values()):
+    for role, holder in holders.items():
+        unit = holder or nominees.get(role)
+        if unit and unit in members and (holder or unit not in holders.values()):
             leaders[role] = unit
     staying: list[Leads] = []
     for role in VIET_LEADS:
@@ -160,9 +166,9 @@ def _regulation(ledger: Ledger, this: Season, first: date) -> str | None:
     if not this.regulations:
         return None
     rules = ledger.regulations.by_id(this.regulations[-1].regulation)
-    seen: set[str] = set()
-    while rules.id not in seen:
-        seen.add(rules.id)
+    visited_ids: set[str] = set()
+    while rules.id not in visited_ids:
+        visited_ids.add(rules.id)
         successor = _successor(ledger, rules, this.council)
         if successor and successor.valid_from <= first:
             rules = successor
@@ -174,8 +180,8 @@ def _successor(ledger: Ledger, rules: Regulation, council: str) -> Regulation | 
     for state in reversed(ledger.regulations.issued()):
         if state.issued and state.issued.replaces == rules.id and state.council in {None, council}:
             return ledger.regulations.by_id(state.code(1))
-    ended = ending(rules)
-    return ledger.regulations.by_id(ended.instead) if ended and ended.instead else None
+    expiry = ending(rules)
+    return ledger.regulations.by_id(expiry.instead) if expiry and expiry.instead else None
 
 
 def regulation_remarks(
@@ -206,8 +212,8 @@ def first_year(first: date) -> dict[str, str]:
 
 def free_season_code(ledger: Ledger, starts_on: str) -> str:
     """Return the year of a typed day, numbered if a season has that code already."""
-    typed = re.search(r"[0-9]{4}", starts_on)
-    year = typed[0] if typed else str(ledger.today().year)
-    taken = ledger.journal.streams(Season.stream_prefix())
-    codes = (year, *(f"{year}-{n + 2}" for n in range(len(taken))))
-    return next(code for code in codes if Season.stream_id(code) not in taken)
+    match = re.search(r"[0-9]{4}", starts_on)
+    year = match[0] if match else str(ledger.today().year)
+    streams = ledger.journal.streams(Season.stream_prefix())
+    codes = (year, *(f"{year}-{n + 2}" for n in range(len(streams))))
+    return next(code for code in codes if Season.stream_id(code) not in streams)

@@ -61,13 +61,13 @@ class Directory(Answer):
 
 def directory(ledger: Ledger) -> Directory:
     """Return every season with its present clusters."""
-    _, at = ledger.cut(None)
-    ask = partial(_listed, ledger)
-    seasons = ledger.kept.cached("directory", ask, at=at.position)
-    return Directory(as_of=cut_view(at), seasons=seasons)
+    _, moment = ledger.cut(None)
+    ask = partial(_list_seasons, ledger)
+    seasons = ledger.kept.cached("directory", ask, at=moment.position)
+    return Directory(as_of=cut_view(moment), seasons=seasons)
 
 
-def _listed(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed, ...]:
+def _list_seasons(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed, ...]:
     """Return all seasons, the latest first, or only the one of a code."""
     with ledger.reading() as connection:
         seasons = connection.execute(
@@ -87,10 +87,10 @@ def _listed(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed, ...]
         ).fetchall()
     ends = {row[0]: row[4] for row in seasons}
     states = _clusters(ledger, {row[1] for row in clusters})
-    of: dict[str, list[ClusterListed]] = {}
+    by_season: dict[str, list[ClusterListed]] = {}
     for season, cluster, name, kind, members in clusters:
         state = states[cluster]
-        listed = ClusterListed(
+        listing = ClusterListed(
             cluster=cluster,
             name=name,
             kind=kind,
@@ -98,14 +98,14 @@ def _listed(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed, ...]
             head=state.holder("HEAD", ends[season], season),
             deputy=state.holder("DEPUTY", ends[season], season),
         )
-        of.setdefault(season, []).append(listed)
+        by_season.setdefault(season, []).append(listing)
     fields = ("season", "name", "kind", "starts_on", "ends_on", "council", "regulation", "closed")
     return tuple(
         SeasonListed.model_validate(
             {
                 **dict(zip(fields, row, strict=True)),
                 "regulation_status": _status(ledger, row[6], row[5], row[4]) if row[6] else None,
-                "clusters": of.get(row[0], ()),
+                "clusters": by_season.get(row[0], ()),
             }
         )
         for row in seasons
@@ -114,10 +114,10 @@ def _listed(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed, ...]
 
 def season_listed(ledger: Ledger, season: str) -> SeasonListed:
     """Return one season with its present clusters. Unknown: there is none of this code."""
-    found = _listed(ledger, season)
-    if not found:
+    seasons = _list_seasons(ledger, season)
+    if not seasons:
         raise no_season(ledger, season)
-    return found[0]
+    return seasons[0]
 
 
 def season_called(ledger: Ledger, season: str) -> str:
@@ -138,8 +138,8 @@ def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
         )
         return {
             code: (school, f"{first.year}-{last.year}" if school else _years(first, last))
-            for code, under, school, first, last in rows
-            if not ledger.regulations.by_id(under).is_shipped
+            for code, regulation_id, school, first, last in rows
+            if not ledger.regulations.by_id(regulation_id).is_shipped
         }
 
     school, years = ledger.kept.cached("years", by_years).get(season, (False, season))
@@ -162,10 +162,10 @@ def units_in_season(ledger: Ledger, season: str) -> dict[str, tuple[str, ...]]:
             " order by 1, 2",
             (season,),
         ).fetchall()
-    found: dict[str, tuple[str, ...]] = {}
+    by_cluster: dict[str, tuple[str, ...]] = {}
     for cluster, unit in rows:
-        found[cluster] = (*found.get(cluster, ()), unit)
-    return found
+        by_cluster[cluster] = (*by_cluster.get(cluster, ()), unit)
+    return by_cluster
 
 
 def names_now(ledger: Ledger) -> NamesView:
@@ -202,19 +202,19 @@ class MeetingNames:
         if code not in self._held:
             states = self.ledger.states_of(Meeting, self._streams[code], self._until)
             self._held[code] = sorted(
-                (m.held_on, f"{m.kind.gathering} ngày {viet_day(m.held_on)}")
-                for m in states
-                if m.held_on and m.kind
+                (meeting.held_on, f"{meeting.kind.gathering} ngày {viet_day(meeting.held_on)}")
+                for meeting in states
+                if meeting.held_on and meeting.kind
             )
-        held = self._held[code]
-        return next((name for on, name in reversed(held) if day is None or on <= day), None)
+        meetings = self._held[code]
+        return next((name for on, name in reversed(meetings) if day is None or on <= day), None)
 
     @cached_property
     def _streams(self) -> Mapping[str, list[str]]:
-        found = defaultdict(list)
+        by_code = defaultdict(list)
         for stream in self.ledger.journal.streams(Meeting.stream_prefix(), self._until):
-            found[stream.rpartition("/")[2]].append(stream)
-        return found
+            by_code[stream.rpartition("/")[2]].append(stream)
+        return by_code
 
 
 def short_name(cluster: str) -> str:
@@ -225,8 +225,8 @@ def short_name(cluster: str) -> str:
     >>> short_name("Khối thi đua các phòng, ban Mẫu")
     'Khối thi đua các phòng, ban Mẫu'
     """
-    numbered = re.match(r".*?\bsố \d+\b", cluster)
-    return numbered[0] if numbered else cluster
+    match = re.match(r".*?\bsố \d+\b", cluster)
+    return match[0] if match else cluster
 
 
 class NamesView(dict[str, str]):
@@ -262,22 +262,22 @@ class NamesView(dict[str, str]):
         >>> NamesView({"HD": "Hội đồng TĐKT xã Mẫu"}, {}).within("thuộc Hội đồng HD")
         'thuộc Hội đồng TĐKT xã Mẫu'
         """
-        kept = [part for part in keep if part]
-        parts = re.split(f"({'|'.join(map(re.escape, kept))})", text) if kept else [text]
-        return "".join(part if part in kept else self._all_named(part, day) for part in parts)
+        verbatim = [part for part in keep if part]
+        parts = re.split(f"({'|'.join(map(re.escape, verbatim))})", text) if verbatim else [text]
+        return "".join(part if part in verbatim else self._all_named(part, day) for part in parts)
 
     def _all_named(self, text: str, day: date | None) -> str:
         if TOTAL_LINE in text:
             text = _TOTAL.sub("tổng điểm", text)
-        pieces = _CODE.split(_MEETING.sub(lambda found: self._gathered(found, day), text))
+        pieces = _CODE.split(_MEETING.sub(lambda match: self._gathered(match, day), text))
         pieces[1::2] = [
             self._named(word, day) if word in self else member_called(word) or word
             for word in pieces[1::2]
         ]
         return "".join(pieces).replace("Hội đồng Hội đồng", "Hội đồng")
 
-    def _gathered(self, found: re.Match[str], day: date | None) -> str:
-        return (self.meetings and self.meetings.on(found[1], day)) or found[0]
+    def _gathered(self, match: re.Match[str], day: date | None) -> str:
+        return (self.meetings and self.meetings.on(match[1], day)) or match[0]
 
     def _named(self, code: str, day: date | None) -> str:
         if code in self._words:
@@ -297,15 +297,15 @@ def names_over_time(ledger: Ledger, as_of: Moment, valid_on: date | None) -> Nam
             return NamesView(*all_names(connection), MeetingNames(ledger, None))
     cut, _ = ledger.cut(as_of, valid_on)
     streams = [s for kind in _NAMED for s in ledger.journal.streams(f"{kind}/", cut)]
-    found = NamesView({}, {}, MeetingNames(ledger, cut))
+    view = NamesView({}, {}, MeetingNames(ledger, cut))
     for stream, history in ledger.journal.each(streams, cut):
         kind, _, code = stream.partition("/")
         state = _NAMED[kind].folded(stream, history)
         if isinstance(state, Council):
-            found[code] = state.name
+            view[code] = state.name
         else:
-            found[code], found.borne[code] = state.names.last, state.names
-    return found
+            view[code], view.borne[code] = state.names.last, state.names
+    return view
 
 
 def names_in_season(
@@ -329,15 +329,15 @@ def names_in_season(
 
 
 def _in_season(
-    ledger: Ledger, season: str, as_of: Moment, valid_on: date | None, known: Season | None
+    ledger: Ledger, season: str, as_of: Moment, valid_on: date | None, season_state: Season | None
 ) -> NamesView:
-    found = names_over_time(ledger, as_of, valid_on)
-    of = known or _season(ledger, season, as_of)
-    note([of.stream])  # the caller may have read it
-    if of.ends_on is None:
-        return found
-    day = min(of.ends_on, valid_on or of.ends_on)
-    return NamesView({code: found.on(code, day) for code in found}, found.borne, found.meetings)
+    view = names_over_time(ledger, as_of, valid_on)
+    year = season_state or _season(ledger, season, as_of)
+    note([year.stream])  # the caller may have read it
+    if year.ends_on is None:
+        return view
+    day = min(year.ends_on, valid_on or year.ends_on)
+    return NamesView({code: view.on(code, day) for code in view}, view.borne, view.meetings)
 
 
 def _season(ledger: Ledger, season: str, as_of: Moment) -> Season:
@@ -372,8 +372,13 @@ def people(ledger: Ledger) -> tuple[PersonListed, ...]:
         PersonListed(
             person=person,
             roles=tuple(
-                RoleListed(body=b.what.body, role=b.what.role, from_day=b.from_day, to_day=b.to_day)
-                for b in roles.bindings
+                RoleListed(
+                    body=binding.what.body,
+                    role=binding.what.role,
+                    from_day=binding.from_day,
+                    to_day=binding.to_day,
+                )
+                for binding in roles.bindings
             ),
         )
         for person, roles in ledger.states(RoleBinding).items()
@@ -415,7 +420,7 @@ def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, s
     """Return the names of the units at which somebody was given the role of such an office."""
     roles = {role for role in ALSO_OF_UNITS if role.value in kinds}
     persons = ledger.remembered("people", lambda: people(ledger)) if roles else ()
-    places = {r.body for one in persons for r in one.roles if r.role in roles}
+    places = {r.body for person in persons for r in person.roles if r.role in roles}
     if not places:
         return {}
     with ledger.reading() as connection:
@@ -434,10 +439,13 @@ def roles_of(ledger: Ledger, person: str) -> RoleBinding:
 def usable_roles(ledger: Ledger, person: str, on: date) -> tuple[Held, ...]:
     """Return the roles that count for the caller: with an acting pass, only the pass's own."""
     roles = roles_of(ledger, person).held(on)
-    if (used := PASS_IN_USE.get()) is None:
+    if (acting_pass := PASS_IN_USE.get()) is None:
         return roles
-    own = Held(used.actor.body, Role.MEMBER if used.actor.role in LEADS else used.actor.role)
-    return (own,) if own in roles else ()
+    pass_role = Held(
+        acting_pass.actor.body,
+        Role.MEMBER if acting_pass.actor.role in LEADS else acting_pass.actor.role,
+    )
+    return (pass_role,) if pass_role in roles else ()
 
 
 def councils_served(
@@ -462,9 +470,9 @@ def is_former_standing_body(ledger: Ledger, actor: Actor, season: str) -> bool:
 
 def standing_bodies(ledger: Ledger, on: date, until: Cut | None = None) -> dict[str, str]:
     """Return the standing body of each council on a day, as known now or at a point in time."""
-    read = partial(ledger.states, Council, until=until)
-    councils = read() if until else ledger.remembered("councils", read)
-    return {code: body for code, one in councils.items() if (body := one.standing_body(on))}
+    load = partial(ledger.states, Council, until=until)
+    councils = load() if until else ledger.remembered("councils", load)
+    return {code: body for code, council in councils.items() if (body := council.standing_body(on))}
 
 
 def first_council(ledger: Ledger) -> Council:

@@ -30,10 +30,10 @@ def out_of_date_in(
         return
     regulations = season.regulations or (Adopted(season.starts_on, DEFAULT, ""),)
     ends = [later.from_day - timedelta(days=1) for later in regulations[1:]]
-    for adopted, to_day in zip(regulations, [*ends, season.ends_on], strict=True):
-        from_day = max(adopted.from_day, season.starts_on)
+    for adoption, to_day in zip(regulations, [*ends, season.ends_on], strict=True):
+        from_day = max(adoption.from_day, season.starts_on)
         if from_day > to_day:
             continue
-        successor = successors.get(adopted.regulation) if successors else None
-        if late := out_of_date(by_id(adopted.regulation), to_day, successor):
-            yield Stretch(adopted.from_day, max(late.since, from_day), late)
+        successor = successors.get(adoption.regulation) if successors else None
+        if late := out_of_date(by_id(adoption.regulation), to_day, successor):
+            yield Stretch(adoption.from_day, max(late.since, from_day), late)

@@ -1,6 +1,6 @@
-"""Whose paper is it (cơ quan ban hành)? Read from its symbol and its letterhead.
+"""Guess which body issued a document (cơ quan ban hành), from its symbol and its letterhead.
 
-This is a reading, not a fact: whoever records by it must show it and let it be changed.
+The result is a guess, not a fact: callers that record it must show it and let the user change it.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -28,10 +28,12 @@ def issuer_name(issuer: str, names: Iterable[str], letterhead: Sequence[str] = (
     >>> [issuer_name("HỘI ĐỒNG TĐKT", names, [head]) for head in heads]
     ['Hội đồng Thi đua - Khen thưởng xã Mẫu Thành', 'HỘI ĐỒNG TĐKT']
     """
-    own = _spelling(issuer)
+    issuer_words = _spelling(issuer)
     above = (_spelling(line.removesuffix(issuer)) for line in letterhead[:_LINES])
     places = (words[n:] for words in above for n in range(len(words)))
-    spellings = {own, *(own + place for place in places)} if own else set()
+    spellings = (
+        {issuer_words, *(issuer_words + place for place in places)} if issuer_words else set()
+    )
     fitting = {name for name in names if _spelling(name) in spellings}
     return fitting.pop() if len(fitting) == 1 else issuer
 
@@ -42,15 +44,15 @@ def is_namesake(issuer: str, name: str) -> bool:
     >>> [is_namesake(one, "UBND quận Mẫu") for one in ("UBND QUẬN MINH", "UBND QUẬN MẪU", "UBND")]
     [True, False, False]
     """
-    own, other = (fold_marks(" ".join(_spelling(one))).split() for one in (issuer, name))
-    return own != other and [word[0] for word in own] == [word[0] for word in other]
+    words, other = (fold_marks(" ".join(_spelling(text))).split() for text in (issuer, name))
+    return words != other and [word[0] for word in words] == [word[0] for word in other]
 
 
 def _spelling(name: str) -> tuple[str, ...]:
     """Return the words of a name in full, each with its marks last, as «ủy» is also «uỷ»."""
     words = re.findall(r"\w+", normalize("NFC", name).casefold())
-    whole = normalize("NFD", " ".join(_SHORT.get(word, word) for word in words))
-    return tuple("".join(sorted(word, key=combining)) for word in whole.split())
+    full_name = normalize("NFD", " ".join(_SHORT.get(word, word) for word in words))
+    return tuple("".join(sorted(word, key=combining)) for word in full_name.split())
 
 
 def issuer_initials(line: str, letterhead: str | None = None) -> str:
@@ -67,11 +69,11 @@ def issuer_initials(line: str, letterhead: str | None = None) -> str:
     """
     symbol = printed_number(line).get("symbol", "")
     short = next((part for n, part in enumerate(_words(symbol)) if n or len(part) > _KIND), "")
-    whole = _initials(letterhead or "")
-    return whole if whole.startswith(short) else short
+    from_letterhead = _initials(letterhead or "")
+    return from_letterhead if from_letterhead.startswith(short) else short
 
 
-def issuer_among(read: str, names: Mapping[str, str]) -> str | None:
+def issuer_among(initials: str, names: Mapping[str, str]) -> str | None:
     """Return the code of the only one among some bodies that fits the initials which were read.
 
     >>> names = {"HD": "Hội đồng Thi đua - Khen thưởng", "UB": "Ủy ban nhân dân xã Mẫu"}
@@ -81,7 +83,9 @@ def issuer_among(read: str, names: Mapping[str, str]) -> str | None:
     fitting = [
         code
         for code, name in names.items()
-        if read[1:] and (own := _initials(name))[1:] and own[: len(read)] == read[: len(own)]
+        if initials[1:]
+        and (letters := _initials(name))[1:]
+        and letters[: len(initials)] == initials[: len(letters)]
     ]
     return fitting[0] if len(fitting) == 1 else None
 

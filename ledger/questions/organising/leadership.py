@@ -103,51 +103,58 @@ def leadership(
 
     Vacancies are told up to the day asked for with `valid_on`, else up to the day of the cut.
     """
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     stream = Cluster.stream_id(cluster)
     history = ledger.journal.history(stream, cut)
     state = Cluster.folded(stream, history)
     if state.from_day is None:
         raise not_found(ledger, stream, cut, f"không có cụm, khối {cluster}", f"cluster {cluster}")
-    counting = standing(history)
+    events = standing(history)
     names = _names(ledger, state, cut)
-    last = valid_on or at.recorded_at.astimezone(VIETNAM).date()
+    last = valid_on or moment.recorded_at.astimezone(VIETNAM).date()
     return ClusterLeadership(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         cluster=cluster,
         name=state.names.on(last),
-        terms=tuple(_terms(state, counting, names)),
+        terms=tuple(_terms(state, events, names)),
         vacancies=tuple(_vacancies(state, _seasons(ledger, state, cut), last)),
-        delegations=tuple(_acting(state, counting, names)),
+        delegations=tuple(_delegations(state, events, names)),
     )
 
 
-def _terms(state: Cluster, counting: Sequence[AnyRecorded], names: dict[str, Names]) -> list[Term]:
+def _terms(state: Cluster, events: Sequence[AnyRecorded], names: dict[str, Names]) -> list[Term]:
     """Return the terms, Heads first, each role by first day."""
-    assigned = [r for r in counting if isinstance(r.facts, LeadershipAssigned)]
-    rows = list(zip(state.leadership.terms, assigned, strict=True))
+    assignments = [r for r in events if isinstance(r.facts, LeadershipAssigned)]
+    rows = list(zip(state.leadership.terms, assignments, strict=True))
     rows.sort(key=lambda row: (ROLES.index(row[0].what.role), row[0].from_day, row[1].position))
     return [
-        _term(state, term, by, counting, names[term.what.unit], again=_again(term, rows))
-        for term, by in rows
+        _term(
+            state,
+            term,
+            assignment,
+            events,
+            names[term.what.unit],
+            is_repeat=_leads_again(term, rows),
+        )
+        for term, assignment in rows
     ]
 
 
 def _term(
     state: Cluster,
     term: Binding[Leader],
-    assigned: AnyRecorded,
-    counting: Sequence[AnyRecorded],
+    assignment: AnyRecorded,
+    events: Sequence[AnyRecorded],
     names: Names,
     *,
-    again: bool,
+    is_repeat: bool,
 ) -> Term:
     unit, role, season = term.what
     first, last = term.from_day, term.to_day or term.from_day
 
     def events_on_term(kind: type[LeadershipEnded | LeadershipIntroduced]) -> Iterator[AnyRecorded]:
-        for event in counting:
+        for event in events:
             facts = event.facts
             if (
                 isinstance(facts, kind)
@@ -155,13 +162,15 @@ def _term(
             ):
                 yield event
 
-    ended = _last(
-        r
-        for r in events_on_term(LeadershipEnded)
-        if r.position > assigned.position and r.facts.to_day == term.to_day
+    ending = _last(
+        event
+        for event in events_on_term(LeadershipEnded)
+        if event.position > assignment.position and event.facts.to_day == term.to_day
     )
-    introduced = _last(
-        r for r in events_on_term(LeadershipIntroduced) if r.position < assigned.position
+    introduction = _last(
+        event
+        for event in events_on_term(LeadershipIntroduced)
+        if event.position < assignment.position
     )
     left = [b.to_day for b in state.members if b.what == unit and b.to_day and first <= b.to_day]
     return Term(
@@ -171,19 +180,21 @@ def _term(
         season=season,
         from_day=first,
         to_day=last,
-        assigned=assigned.position,
-        document=assigned.facts.document,
-        introduced=introduced.position if introduced else None,
-        meeting=introduced.facts.meeting if introduced else None,
+        assigned=assignment.position,
+        document=assignment.facts.document,
+        introduced=introduction.position if introduction else None,
+        meeting=introduction.facts.meeting if introduction else None,
         ended_early=term.ended,
-        ended=ended.position if ended else None,
-        reason=ended.facts.reason if ended else None,
+        ended=ending.position if ending else None,
+        reason=ending.facts.reason if ending else None,
         left_on=min((day for day in left if day <= last), default=None),
-        again=again,
+        again=is_repeat,
     )
 
 
-def _again(term: Binding[Leader], rows: Sequence[tuple[Binding[Leader], AnyRecorded]]) -> bool:
+def _leads_again(
+    term: Binding[Leader], rows: Sequence[tuple[Binding[Leader], AnyRecorded]]
+) -> bool:
     """Return whether the unit also held the role last before this term's season."""
     before = []
     for other, _ in rows:
@@ -202,21 +213,21 @@ def _vacancies(state: Cluster, seasons: Sequence[Season], last: date) -> Iterato
             continue
         code = season.code(1)
         for role in ROLES:
-            for from_day, to_day in _without(state, role, code, first, end):
+            for from_day, to_day in _vacant_periods(state, role, code, first, end):
                 yield Vacancy(role=role, season=code, from_day=from_day, to_day=to_day)
 
 
-def _without(
+def _vacant_periods(
     state: Cluster, role: Leads, season: str, first: date, end: date
 ) -> list[tuple[date, date]]:
     """Return the periods of a season in which a role was vacant."""
-    found: list[tuple[date, date]] = []
+    periods: list[tuple[date, date]] = []
     for from_day, to_day in _stretches(state, first, end):
         if state.holder(role, from_day, season) is not None:
             continue
-        adjoins = found and found[-1][1] + ONE_DAY == from_day
-        found.append((found.pop()[0] if adjoins else from_day, to_day))
-    return found
+        adjoins = periods and periods[-1][1] + ONE_DAY == from_day
+        periods.append((periods.pop()[0] if adjoins else from_day, to_day))
+    return periods
 
 
 def _days_in(state: Cluster, season: Season, last: date) -> tuple[date | None, date | None]:
@@ -231,24 +242,26 @@ def _stretches(state: Cluster, first: date, end: date) -> list[tuple[date, date]
     """Return the days divided where a term or membership begins or ends; no part has a change."""
     bound = [*state.leadership.terms, *state.members]
     cuts = {first, end + ONE_DAY}
-    for b in bound:
-        cuts.update(day for day in (b.from_day, b.to_day and b.to_day + ONE_DAY) if day)
+    for binding in bound:
+        cuts.update(
+            day for day in (binding.from_day, binding.to_day and binding.to_day + ONE_DAY) if day
+        )
     days = sorted(day for day in cuts if first <= day <= end + ONE_DAY)
-    return [(a, b - ONE_DAY) for a, b in pairwise(days)]
+    return [(start, next_start - ONE_DAY) for start, next_start in pairwise(days)]
 
 
-def _acting(
+def _delegations(
     state: Cluster, counting: Sequence[AnyRecorded], names: dict[str, Names]
 ) -> Iterator[ActingTold]:
     """Return the delegations in the order in which they were granted."""
-    granted = [r for r in counting if isinstance(r.facts, DelegationGranted)]
-    for row, by in zip(state.delegations.rows, granted, strict=True):
-        ended = _last(
-            r
-            for r in counting
-            if isinstance(r.facts, DelegationEnded) and r.facts.delegation == by.position
+    grants = [event for event in counting if isinstance(event.facts, DelegationGranted)]
+    for row, grant in zip(state.delegations.rows, grants, strict=True):
+        ending = _last(
+            event
+            for event in counting
+            if isinstance(event.facts, DelegationEnded) and event.facts.delegation == grant.position
         )
-        facts: DelegationGranted = by.facts
+        facts: DelegationGranted = grant.facts
         yield ActingTold(
             head=facts.head,
             head_name=names[facts.head].on(facts.from_day),
@@ -259,22 +272,22 @@ def _acting(
             season=facts.season,
             from_day=facts.from_day,
             to_day=row.to_day or facts.to_day,
-            granted=by.position,
+            granted=grant.position,
             document=facts.document,
             ended_early=row.ended,
-            ended=ended.position if ended else None,
-            reason=ended.facts.reason if ended else None,
+            ended=ending.position if ending else None,
+            reason=ending.facts.reason if ending else None,
         )
 
 
-def _last(found: Iterator[AnyRecorded]) -> AnyRecorded | None:
-    return max(found, key=lambda r: r.position, default=None)
+def _last(events: Iterator[AnyRecorded]) -> AnyRecorded | None:
+    return max(events, key=lambda r: r.position, default=None)
 
 
 def _seasons(ledger: Ledger, state: Cluster, cut: Cut) -> list[Season]:
     """Return the seasons of the cluster's council, earliest first."""
-    found = ledger.states(Season, until=cut).values()
-    of_council = [s for s in found if s.council == state.council and s.starts_on is not None]
+    seasons = ledger.states(Season, until=cut).values()
+    of_council = [s for s in seasons if s.council == state.council and s.starts_on is not None]
     return sorted(of_council, key=lambda s: (s.starts_on or date.min, s.stream))
 
 
@@ -282,13 +295,17 @@ def _names(ledger: Ledger, state: Cluster, cut: Cut) -> dict[str, Names]:
     """Return the names of all units that ever led the cluster or had a delegation, by code."""
     units = {t.what.unit for t in state.leadership.terms}
     units |= {u for d in state.delegations.rows for u in (d.what.head, d.what.deputy)}
-    known = ledger.states_of(Unit, [Unit.stream_id(u) for u in sorted(units)], cut)
-    return {u.code(1): u.names or Names().borne(u.code(1), date.min) for u in known}
+    states = ledger.states_of(Unit, [Unit.stream_id(u) for u in sorted(units)], cut)
+    return {u.code(1): u.names or Names().borne(u.code(1), date.min) for u in states}
 
 
 def term_ahead(ledger: Ledger, actor: Actor, place: Mapping[str, str]) -> str:
     """Return in Vietnamese when a leader's term at a place begins, if it has not begun yet."""
     terms = ledger.state(Cluster, place.get("cluster")).leadership.terms
-    own = {(actor.body, actor.role.value, season) for season in (place.get("season"), None)}
-    ahead = [term.from_day for term in terms if term.what in own and term.from_day > ledger.today()]
+    leader_keys = {(actor.body, actor.role.value, season) for season in (place.get("season"), None)}
+    ahead = [
+        term.from_day
+        for term in terms
+        if term.what in leader_keys and term.from_day > ledger.today()
+    ]
     return f": nhiệm kỳ của đơn vị bắt đầu từ ngày {viet_day(min(ahead))}" if ahead else ""

@@ -106,22 +106,22 @@ def body_lineage(
 def _lineage(
     ledger: Ledger, kind: type[Unit | Body], code: str, as_of: Moment, valid_on: date | None
 ) -> Lineage:
-    cut, at = ledger.cut(as_of, valid_on)
-    states, arrows = _folded(ledger, kind, cut)
+    cut, moment = ledger.cut(as_of, valid_on)
+    states, arrows = _succession_graph(ledger, kind, cut)
     if code not in states:
         says = f"không có {'đơn vị' if kind is Unit else 'cơ quan'} {code}"
         raise not_found(ledger, kind.stream_id(code), cut, says, f"{kind.stream_kind} {code}")
     before = tuple(_walk(states, arrows, code, back=True))
     after = tuple(_walk(states, arrows, code, back=False))
     steps = (*before, *after)
-    named = dict.fromkeys([code, *(c for s in steps for c in (s.predecessor, s.successor))])
-    organisations = [states[c] for c in named]
-    ended = {o.code(1): o.to_day for o in organisations if o.to_day is not None}
+    codes = dict.fromkeys([code, *(c for s in steps for c in (s.predecessor, s.successor))])
+    organisations = [states[c] for c in codes]
+    last_days = {o.code(1): o.to_day for o in organisations if o.to_day is not None}
     still: dict[str, list[StillOpen]] = {}
-    for whose, found in standing_open(ledger, organisations, ended, cut):
-        still.setdefault(whose, []).append(found)
+    for owner, open_matter in standing_open(ledger, organisations, last_days, cut):
+        still.setdefault(owner, []).append(open_matter)
     return Lineage(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         kind="unit" if kind is Unit else "body",
         code=code,
@@ -134,7 +134,7 @@ def _lineage(
 # Successions
 
 
-def _folded(
+def _succession_graph(
     ledger: Ledger, kind: type[Unit | Body], cut: Cut
 ) -> tuple[Mapping[str, Organisation], Arrows]:
     """Return all units and bodies known by then, and all successions between them."""
@@ -145,51 +145,55 @@ def _folded(
     )
     for stream, history in ledger.journal.each(streams, cut):
         state = kind.folded(stream, history)
-        own = state.code(1)
+        code = state.code(1)
         if state.from_day is None:
             continue
-        states[own] = state
+        states[code] = state
         for recorded in standing(history):
-            for (old, heir, last), part, paper in _arrows_of(own, recorded.facts):
+            for (old, heir, last), part, paper in _arrows_of(code, recorded.facts):
                 arrow = arrows.setdefault((old, heir, last), _Arrow(part, paper))
                 arrow.positions.append(recorded.position)
                 arrow.part = arrow.part or part
-    known = {k: a for k, a in arrows.items() if k[0] in states and k[1] in states}
-    return states, known
+    known_arrows = {k: a for k, a in arrows.items() if k[0] in states and k[1] in states}
+    return states, known_arrows
 
 
 def _arrows_of(
-    own: str, facts: object
+    own_code: str, facts: object
 ) -> Iterator[tuple[tuple[str, str, date], str | None, DocumentRef]]:
     """Return the successions that one event of an organisation's own stream records."""
     match facts:
         case Inherited():
-            for s in facts.shares:
-                yield (s.code, own, facts.from_day - ONE_DAY), s.part, facts.document
+            for share in facts.shares:
+                yield (share.code, own_code, facts.from_day - ONE_DAY), share.part, facts.document
         case Divided():
-            for s in facts.shares:
-                yield (own, s.code, facts.to_day), s.part, facts.document
+            for share in facts.shares:
+                yield (own_code, share.code, facts.to_day), share.part, facts.document
         case Dissolved():
-            parts = {s.code: s.part for s in facts.shares or ()}
+            parts = {share.code: share.part for share in facts.shares or ()}
             for code in facts.successors:
-                yield (own, code, facts.to_day), parts.get(code), facts.document
+                yield (own_code, code, facts.to_day), parts.get(code), facts.document
         case _:
             pass
 
 
 def _walk(
-    states: Mapping[str, Organisation], arrows: Arrows, asked: str, *, back: bool
+    states: Mapping[str, Organisation], arrows: Arrows, start: str, *, back: bool
 ) -> Iterator[LineageStep]:
     """Return steps by distance; each succession once, so that circular ones end."""
-    reached = {asked}
-    seen: set[tuple[str, str, date]] = set()
+    frontier = {start}
+    visited_keys: set[tuple[str, str, date]] = set()
     distance = 0
-    while reached:
+    while frontier:
         distance += 1
-        here = [k for k in sorted(arrows) if k not in seen and (k[1] if back else k[0]) in reached]
-        seen.update(here)
-        reached = {k[0] if back else k[1] for k in here}
-        for old, heir, last in here:
+        keys = [
+            key
+            for key in sorted(arrows)
+            if key not in visited_keys and (key[1] if back else key[0]) in frontier
+        ]
+        visited_keys.update(keys)
+        frontier = {key[0] if back else key[1] for key in keys}
+        for old, heir, last in keys:
             arrow = arrows[old, heir, last]
             yield LineageStep(
                 predecessor=old,

@@ -85,29 +85,29 @@ def cluster_list(
     ledger: Ledger, season: str | None = None, *, as_of: Moment = None, valid_on: date | None = None
 ) -> ClusterList:
     """Return all clusters, or those with members in a season. Unknown: no such season."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     clusters, _ = _clusters(ledger, season, cut, ledger.day_asked(as_of, valid_on))
-    return ClusterList(as_of=cut_view(at), valid_on=valid_on, clusters=clusters)
+    return ClusterList(as_of=cut_view(moment), valid_on=valid_on, clusters=clusters)
 
 
 def unit_list(
     ledger: Ledger, season: str | None = None, *, as_of: Moment = None, valid_on: date | None = None
 ) -> UnitList:
     """Return all units, or the members of clusters in a season. Unknown: no such season."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     clusters, day = _clusters(ledger, season, cut, ledger.day_asked(as_of, valid_on))
-    joined: dict[str, list[MembershipListed]] = {}
+    by_unit: dict[str, list[MembershipListed]] = {}
     for member in sorted((m for c in clusters for m in c.members), key=lambda m: m.from_day):
-        joined.setdefault(member.unit, []).append(member)
+        by_unit.setdefault(member.unit, []).append(member)
     units = tuple(
         UnitDescribed(
             unit=code, name=unit.names.on(day), kind=unit.kind, from_day=unit.from_day,
-            to_day=unit.to_day, clusters=tuple(joined.get(code, ())),
+            to_day=unit.to_day, clusters=tuple(by_unit.get(code, ())),
         )
         for code, unit in ledger.states(Unit, until=cut).items()
-        if unit.from_day and (season is None or code in joined)
+        if unit.from_day and (season is None or code in by_unit)
     )  # fmt: skip
-    return UnitList(as_of=cut_view(at), valid_on=valid_on, units=units)
+    return UnitList(as_of=cut_view(moment), valid_on=valid_on, units=units)
 
 
 def _clusters(
@@ -116,19 +116,21 @@ def _clusters(
     """Return the clusters, and the day whose names and leaders they have."""
     first, last, council = date.min, date.max, None
     if season is not None:
-        of = season_at(ledger, season, Cut(cut.position))
-        if of.starts_on is None or of.ends_on is None:
+        year = season_at(ledger, season, Cut(cut.position))
+        if year.starts_on is None or year.ends_on is None:
             raise unknown_season(ledger, season, "season")
-        first, last, council, day = of.starts_on, of.ends_on, of.council, of.within(day)
-    found = []
+        first, last, council, day = year.starts_on, year.ends_on, year.council, year.within(day)
+    clusters = []
     for code, cluster in ledger.states(Cluster, until=cut).items():
         members = tuple(
-            MembershipListed(cluster=code, unit=m.what, from_day=m.from_day, to_day=m.to_day)
-            for m in cluster.memberships
-            if m.overlaps(first, last)
+            MembershipListed(
+                cluster=code, unit=term.what, from_day=term.from_day, to_day=term.to_day
+            )
+            for term in cluster.memberships
+            if term.overlaps(first, last)
         )
         if cluster.from_day and (season is None or (members and cluster.council == council)):
-            found.append(
+            clusters.append(
                 ClusterDescribed(
                     cluster=code, name=cluster.names.on(day), kind=cluster.kind,
                     council=cluster.council, from_day=cluster.from_day, to_day=cluster.to_day,
@@ -136,27 +138,27 @@ def _clusters(
                     deputy=cluster.holder("DEPUTY", day, season), members=members,
                 )
             )  # fmt: skip
-    return tuple(found), day
+    return tuple(clusters), day
 
 
 def criteria_list(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> CriteriaList:
     """Return a cluster's criteria sets in a season. Unknown: no such season or cluster."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     if ledger.state(Cluster, cluster, until=Cut(cut.position)).from_day is None:
         raise no_cluster(cluster)
     sets = tuple(
         CriteriaSetListed(
-            group=group, version=issued.version, units=issued.units, criteria=issued.criteria,
-            base_total=issued.base_total, bonus_total=issued.bonus_total,
-            bonus_inside=issued.bonus_inside,
+            group=group, version=issue.version, units=issue.units, criteria=issue.criteria,
+            base_total=issue.base_total, bonus_total=issue.bonus_total,
+            bonus_inside=issue.bonus_inside,
             exempt={u: (*codes,) for (v, u), codes in table.spared.items() if v == table.latest},
         )
         for group, table in ledger.states(CriteriaSet, season, cluster, until=cut).items()
-        if (issued := table.sets.get(table.latest))
+        if (issue := table.sets.get(table.latest))
     )  # fmt: skip
     return CriteriaList(
-        as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, sets=sets
+        as_of=cut_view(moment), valid_on=valid_on, season=season, cluster=cluster, sets=sets
     )

@@ -36,7 +36,9 @@ def namesakes_made(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
 
     The events may be recorded or only rehearsed. A unit that the act ends is no duplicate.
     """
-    new = [e for e in events if isinstance(e.facts, UnitRegistered | ClusterEstablished)]
+    new = [
+        event for event in events if isinstance(event.facts, UnitRegistered | ClusterEstablished)
+    ]
     if not new:
         return []
     first, kind = new[0], new[0].stream.partition("/")[0]
@@ -45,13 +47,18 @@ def namesakes_made(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
         if kind == "cluster"
         else councils_served(ledger, first.by.body, first.on, standing_bodies(ledger, first.on))
     )
-    own = {e.stream for e in (*new, *(e for e in events if isinstance(e.facts, UnitDissolved)))}
+    own_streams = {
+        event.stream
+        for event in (*new, *(event for event in events if isinstance(event.facts, UnitDissolved)))
+    }
     in_use = names_in_use(ledger, kind, first.facts.from_day, councils)
-    known = Namesakes({code: name for code, name in in_use.items() if f"{kind}/{code}" not in own})
+    namesakes = Namesakes(
+        {code: name for code, name in in_use.items() if f"{kind}/{code}" not in own_streams}
+    )
     notices = []
     for event in new:
-        if alike := known.of(event.facts.name):
-            others = ", ".join(f"«{name}»" for name in alike.values())
+        if matches := namesakes.of(event.facts.name):
+            others = ", ".join(f"«{name}»" for name in matches.values())
             notices.append(f"«{event.facts.name}» có thể trùng với {others}")
-        known.add(event.stream, event.facts.name)
+        namesakes.add(event.stream, event.facts.name)
     return notices

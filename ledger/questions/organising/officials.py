@@ -52,16 +52,16 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
     Everybody reads the code in a discipline or a criminal case. So a name that belongs to one is
     shown only to its bearer and to those who see the council's names.
     """
-    stored = official_names(ledger).get(person)
-    if stored is None:
+    official = official_names(ledger).get(person)
+    if official is None:
         return _by_role(ledger).get(person, "")
     today = ledger.today()
-    own = usable_roles(ledger, reader, today)
+    reader_roles = usable_roles(ledger, reader, today)
     places = [binding.what.body for binding in roles_of(ledger, person).bindings]
-    near = any(held.role is Role.ADMIN or held.body in places for held in own)
+    near = any(grant.role is Role.ADMIN or grant.body in places for grant in reader_roles)
     near = person == reader or (near and person not in _in_conduct(ledger))
-    if near or seer(ledger, reader, today).sees(stored.council):
-        return stored.name
+    if near or seer(ledger, reader, today).sees(official.council):
+        return official.name
     names = ledger.kept.cached("places", lambda: {**names_now(ledger)})
     return " ".join(["Cán bộ", *(names.get(place, place) for place in places[-1:])])
 
@@ -79,36 +79,40 @@ def _by_role(ledger: Ledger) -> Mapping[str, str]:
 
     def ask() -> dict[str, str]:
         names = names_now(ledger)
-        named = official_names(ledger)
-        alike = defaultdict(list)
-        for one in people(ledger):
-            if one.roles and one.person not in named:
-                held = max(one.roles, key=lambda role: (role.to_day or date.max, role.from_day))
-                place = names.get(held.body, held.body)
-                is_member = held.role is Role.MEMBER
-                said = f"Cán bộ {place}" if is_member else role_at(held.role.viet, place)
-                alike[said].append((min(role.from_day for role in one.roles), one.person))
+        named_officials = official_names(ledger)
+        by_label = defaultdict(list)
+        for official in people(ledger):
+            if official.roles and official.person not in named_officials:
+                latest = max(
+                    official.roles, key=lambda role: (role.to_day or date.max, role.from_day)
+                )
+                place = names.get(latest.body, latest.body)
+                is_member = latest.role is Role.MEMBER
+                label = f"Cán bộ {place}" if is_member else role_at(latest.role.viet, place)
+                by_label[label].append(
+                    (min(role.from_day for role in official.roles), official.person)
+                )
         return {
-            person: f"{said} ({_NUMBERED} {n})" if len(persons) > 1 else said
-            for said, persons in alike.items()
-            for n, (_, person) in enumerate(sorted(persons), start=1)
+            person: f"{label} ({_NUMBERED} {number})" if len(persons) > 1 else label
+            for label, persons in by_label.items()
+            for number, (_, person) in enumerate(sorted(persons), start=1)
         }
 
     return ledger.kept.cached("officials by role", ask)
 
 
 def official_apart(ledger: Ledger, person: str, reader: str) -> str:
-    """Return what tells an official from their colleagues, where role and place are said already.
+    """Return what distinguishes an official from colleagues, once role and workplace are shown.
 
     It is empty for somebody without a stored name who has no such colleague.
     """
     if person in official_names(ledger):
         return official_called(ledger, person, reader)
-    numbered = re.search(rf"\(({_NUMBERED} \d+)\)$", _by_role(ledger).get(person, ""))
-    return numbered[1] if numbered else ""
+    match = re.search(rf"\(({_NUMBERED} \d+)\)$", _by_role(ledger).get(person, ""))
+    return match[1] if match else ""
 
 
 def with_official(ledger: Ledger, roles: str, person: str, reader: str) -> str:
-    """Return the words for a person's roles with what tells the person from their colleagues."""
+    """Return the text `roles`, followed by what distinguishes the person from colleagues."""
     apart = official_apart(ledger, person, reader)
     return f"{roles} ({apart})" if apart else roles

@@ -31,29 +31,38 @@ class PersonView(Answer):
     named_in: tuple[EventTold, ...]
 
 
-def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY) -> PersonView:
+def person(
+    ledger: Ledger, person_code: str, *, as_of: Moment = None, to: Seer = NOBODY
+) -> PersonView:
     """Return what is recorded of a person. Unknown: nothing was by the point in time."""
-    cut, at = ledger.cut(as_of)
-    stream = RoleBinding.stream_id(code(who))
+    cut, moment = ledger.cut(as_of)
+    stream = RoleBinding.stream_id(code(person_code))
     history = ledger.journal.history(stream, Cut(cut.position))
     with ledger.glancing() as connection:
         naming = [
-            position for position in events_naming(connection, who) if position <= cut.position
+            position
+            for position in events_naming(connection, person_code)
+            if position <= cut.position
         ]
     if not history and not naming:
-        raise Unknown(f"sổ cái không có người mang mã {who}")
+        raise Unknown(f"sổ cái không có người mang mã {person_code}")
     events = ledger.journal.chosen(naming)
     names = names_of(ledger, events, to).values()
     versions = FactVersions.around(ledger.journal, events, cut)
     hidden = versions.hidden()
     events = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
     return PersonView(
-        as_of=cut_view(at),
-        person=who,
+        as_of=cut_view(moment),
+        person=person_code,
         name=next((name for name in names if name != ERASED), next(iter(names), None)),
         roles=tuple(
-            RoleListed(body=b.what.body, role=b.what.role, from_day=b.from_day, to_day=b.to_day)
-            for b in RoleBinding.folded(stream, history).bindings
+            RoleListed(
+                body=binding.what.body,
+                role=binding.what.role,
+                from_day=binding.from_day,
+                to_day=binding.to_day,
+            )
+            for binding in RoleBinding.folded(stream, history).bindings
         ),
         named_in=tuple(version_view(event, versions) for event in events),
     )

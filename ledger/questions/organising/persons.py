@@ -36,47 +36,55 @@ NOBODY = Seer()
 def seer(ledger: Ledger, person: str, on: date) -> Seer:
     """Return what a person may see by the roles bound to them that day."""
     roles = usable_roles(ledger, person, on)
-    councils = {held.body for held in roles if held.role is Role.COUNCIL}
-    if any(held.role is Role.STANDING_BODY for held in roles):
+    councils = {grant.body for grant in roles if grant.role is Role.COUNCIL}
+    if any(grant.role is Role.STANDING_BODY for grant in roles):
         standing = standing_bodies(ledger, on).items()
         councils |= {c for c, body in standing if Held(body, Role.STANDING_BODY) in roles}
-    return Seer(frozenset(councils), any(held.role is Role.INSPECTOR for held in roles))
+    return Seer(frozenset(councils), any(grant.role is Role.INSPECTOR for grant in roles))
 
 
 def reference(recorded: AnyRecorded) -> str | None:
     """Return the opaque reference to a person that an event's facts hold, if they hold one."""
     if recorded.stream.partition("/")[0] not in {"conduct", "name-register"}:
         return None
-    found: str | None = getattr(recorded.facts, "person", None)
-    return found
+    person: str | None = getattr(recorded.facts, "person", None)
+    return person
 
 
-def names_of(ledger: Ledger, events: Iterable[AnyRecorded], to: Seer) -> dict[int, str]:
+def names_of(ledger: Ledger, events: Iterable[AnyRecorded], viewer: Seer) -> dict[int, str]:
     """Return the name behind each event's reference that may be seen, by the event's position.
 
     `ERASED` where it was erased. Events without a reference, references without a name, and all
     that may not be seen are left out.
     """
-    if to == NOBODY:
+    if viewer == NOBODY:
         return {}
-    referring = [(r, person) for r in events if (person := reference(r)) is not None]
-    councils = _councils(ledger, {r.stream for r, _ in referring})
-    found: dict[int, str] = {}
-    for council in sorted({c for c in councils.values() if c and to.sees(c)}):
-        its = [(r.position, person) for r, person in referring if councils[r.stream] == council]
-        names = ledger.names(council, [person for _, person in its])
-        found |= {at: names[p].name or ERASED for at, p in its if p in names}
-    return found
+    referring = [(event, person) for event in events if (person := reference(event)) is not None]
+    councils = _councils(ledger, {event.stream for event, _ in referring})
+    by_position: dict[int, str] = {}
+    for council in sorted({c for c in councils.values() if c and viewer.sees(c)}):
+        references = [
+            (event.position, person)
+            for event, person in referring
+            if councils[event.stream] == council
+        ]
+        names = ledger.names(council, [person for _, person in references])
+        by_position |= {
+            position: names[person].name or ERASED
+            for position, person in references
+            if person in names
+        }
+    return by_position
 
 
-def stored_names(ledger: Ledger, council: str, to: Seer) -> dict[str, str]:
+def stored_names(ledger: Ledger, council: str, viewer: Seer) -> dict[str, str]:
     """Return the names that a council's register holds, by reference, if they may be seen."""
-    if not to.sees(council):
+    if not viewer.sees(council):
         return {}
     history = ledger.journal.history(NameRegister.stream_id(council))
     persons = {person for recorded in history if (person := reference(recorded))}
-    held = ledger.names(council, [*persons])
-    return {person: one.name for person, one in sorted(held.items()) if one.name}
+    entries = ledger.names(council, [*persons])
+    return {person: entry.name for person, entry in sorted(entries.items()) if entry.name}
 
 
 def _councils(ledger: Ledger, streams: Iterable[str]) -> dict[str, str | None]:

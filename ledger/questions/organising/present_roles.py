@@ -57,8 +57,8 @@ class PresentRole(NamedTuple):
     @property
     def viet(self) -> str:
         """Return the role as people say it, with the body, whose name may say it already."""
-        said = self.role is Role.COUNCIL or self.title in self.name
-        return self.name if said else f"{self.title}, {self.name}"
+        is_in_name = self.role is Role.COUNCIL or self.title in self.name
+        return self.name if is_in_name else f"{self.title}, {self.name}"
 
     def actor(self, person: str) -> Actor:
         """Return a person as acting in this role."""
@@ -102,45 +102,49 @@ def bygone_seasons(ledger: Ledger, on: date) -> frozenset[str]:
 
 def seasons_of(roles: Sequence[PresentRole], body: str, role: Role) -> tuple[str, ...]:
     """Return the seasons in which one of a person's roles works, in any cluster."""
-    same = (one for one in roles if (one.body, one.role) == (body, role))
-    return tuple(dict.fromkeys(season for one in same for season in one.seasons))
+    matches = (present for present in roles if (present.body, present.role) == (body, role))
+    return tuple(dict.fromkeys(season for present in matches for season in present.seasons))
 
 
-def _at_work(ledger: Ledger, person: str, on: date, asked: str | None) -> AtWork:
-    held = roles_of(ledger, person).held(on)
-    if not held:
+def _at_work(ledger: Ledger, person: str, on: date, only_season: str | None) -> AtWork:
+    held_roles = roles_of(ledger, person).held(on)
+    if not held_roles:
         return NOWHERE
     with ledger.glancing() as connection:
-        names = dict(connection.execute(_PLACES, ([one.body for one in held],)).fetchall())
-        known = [
+        names = dict(
+            connection.execute(_PLACES, ([entry.body for entry in held_roles],)).fetchall()
+        )
+        all_seasons = [
             Season(
                 stream=Season.stream_id(code),
-                council=of,
+                council=council,
                 starts_on=first,
                 ends_on=last,
                 closed=over,
             )
-            for code, of, first, last, over in connection.execute(_SEASONS, (on,))
+            for code, council, first, last, over in connection.execute(_SEASONS, (on,))
         ]
-    seasons = [s for s in known if s.code(1) == asked] or _in_work(known)
+    seasons = [s for s in all_seasons if s.code(1) == only_season] or _in_work(all_seasons)
     roles: list[PresentRole] = []
-    for body, role in held:
+    for body, role in held_roles:
         if role is Role.COUNCIL and not names.get(body) and ledger.state(Council, body).version:
             continue  # the council was established in error, so all its acts are refused
-        granted = PresentRole(body, role, role.viet, names.get(body, body))
+        present = PresentRole(body, role, role.viet, names.get(body, body))
         if role is Role.MEMBER:
-            roles += _of_unit(ledger, granted, seasons, on)
+            roles += _of_unit(ledger, present, seasons, on)
             continue
         councils: Collection[str] = (body,)
         if role is not Role.COUNCIL:
             councils = councils_served(ledger, body, on, standing_bodies(ledger, on))
-        its = _of_councils(seasons, councils)
+        role_seasons = _of_councils(seasons, councils)
         if role.value in BODIES and role not in {Role.COUNCIL, Role.STANDING_BODY}:
-            rules = rules_at_hand(ledger, next(iter(its), None), on)
-            granted = granted._replace(title=role.called(rules.names))
-        roles.append(granted._replace(seasons=its))
-    own = {season for one in roles for season in one.seasons}
-    return AtWork(tuple(roles), next((s.code(1) for s in seasons if s.code(1) in own), None))
+            rules = rules_at_hand(ledger, next(iter(role_seasons), None), on)
+            present = present._replace(title=role.called(rules.names))
+        roles.append(present._replace(seasons=role_seasons))
+    own_seasons = {season for entry in roles for season in entry.seasons}
+    return AtWork(
+        tuple(roles), next((s.code(1) for s in seasons if s.code(1) in own_seasons), None)
+    )
 
 
 def _in_work(seasons: Sequence[Season]) -> list[Season]:
@@ -159,18 +163,20 @@ def _of_unit(
 ) -> Iterator[PresentRole]:
     """Yield the roles of a unit's member: those in which the unit leads, then its own."""
     with ledger.glancing() as connection:
-        joined = memberships(connection, member.body)
-        councils = dict(connection.execute(_COUNCILS, ([m.cluster for m in joined],)).fetchall())
+        unit_memberships = memberships(connection, member.body)
+        councils = dict(
+            connection.execute(_COUNCILS, ([m.cluster for m in unit_memberships],)).fetchall()
+        )
     clusters: dict[str, str] = {}
     for season in seasons:
-        own = [m for m in joined if councils.get(m.cluster) == season.council]
-        if cluster := belongs_to(own, on, season):
+        in_council = [m for m in unit_memberships if councils.get(m.cluster) == season.council]
+        if cluster := belongs_to(in_council, on, season):
             clusters[season.code(1)] = cluster
     for cluster in dict.fromkeys(clusters.values()):
         state = ledger.state(Cluster, cluster)
-        there = [season for season, of in clusters.items() if of == cluster]
+        its_seasons = [season for season, code in clusters.items() if code == cluster]
         for role, leads in _LEADS.items():
-            if led := tuple(s for s in there if state.holder(leads, on, s) == member.body):
+            if led := tuple(s for s in its_seasons if state.holder(leads, on, s) == member.body):
                 title = leader_title(state, leads)
                 yield member._replace(role=role, title=title, cluster=cluster, seasons=led)
     yield member._replace(

@@ -18,7 +18,7 @@ from ledger.rulebook.deadlines import due_in_season
 from ledger.rulebook.regulation import SILENT, Regulation
 from ledger.rulebook.scale import Scale
 
-_Said = Mapping[str, Sequence[str]]
+_SentencesByTitle = Mapping[str, Sequence[str]]
 _Sentence = tuple[tuple[str, bool], ...]
 """The parts of a sentence between its semicolons, each with whether the other side lacks it."""
 
@@ -38,38 +38,47 @@ class SubjectCompared(NamedTuple):
 
 def rules_compared(first: Regulation, second: Regulation) -> list[SubjectCompared]:
     """Return the summaries of two regulations, subject by subject."""
-    one, other = (
+    left, right = (
         {part.title: [line.says for line in part.lines] for part in summary(rules)}
         for rules in (first, second)
     )
-    return _compared(one, other, SILENT)
+    return _compare_subjects(left, right, SILENT)
 
 
 def wording_compared(first: Regulation, second: Regulation) -> list[SubjectCompared]:
     """Return the clauses of the same citation whose wording differs, or that one of them lacks."""
-    one, other = (
+    left, right = (
         {rules.cited(clause.id): clause.text.splitlines() for clause in rules.clauses}
         for rules in (first, second)
     )
-    return [clause for clause in _compared(one, other, "Không có lời văn") if clause.differs]
+    return [
+        clause for clause in _compare_subjects(left, right, "Không có lời văn") if clause.differs
+    ]
 
 
-def _compared(first: _Said, second: _Said, nothing: str) -> list[SubjectCompared]:
+def _compare_subjects(
+    first: _SentencesByTitle, second: _SentencesByTitle, nothing: str
+) -> list[SubjectCompared]:
     subjects = []
     for title in {**first, **second}:
-        one, other = first.get(title) or [nothing], second.get(title) or [nothing]
-        subjects.append(SubjectCompared(title, _marked(one, other), _marked(other, one)))
+        left, right = first.get(title) or [nothing], second.get(title) or [nothing]
+        subjects.append(
+            SubjectCompared(title, _mark_differences(left, right), _mark_differences(right, left))
+        )
     return subjects
 
 
-def _marked(lines: Sequence[str], others: Sequence[str]) -> tuple[_Sentence, ...]:
-    """Hold each sentence against the other side's that is about the same, such as one award."""
+def _mark_differences(lines: Sequence[str], others: Sequence[str]) -> tuple[_Sentence, ...]:
+    """Split each sentence at semicolons, and mark the parts that its counterpart lacks.
+
+    The counterpart is the sentence of `others` on the same subject, such as one award.
+    """
     by_subject = {says.partition(":")[0]: says for says in others}
-    marked = []
+    sentences = []
     for says in lines:
         other = says if says in others else by_subject.get(says.partition(":")[0], "")
-        marked.append(tuple((part, part not in other.split("; ")) for part in says.split("; ")))
-    return tuple(marked)
+        sentences.append(tuple((part, part not in other.split("; ")) for part in says.split("; ")))
+    return tuple(sentences)
 
 
 class RegulationChange(NamedTuple):
@@ -94,13 +103,13 @@ def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> Regulati
 
     None: the events are no adoption, or the season has neither a regulation nor a scorecard yet.
     """
-    if not events or not isinstance(adopted := events[0].facts, RegulationAdopted):
+    if not events or not isinstance(adoption := events[0].facts, RegulationAdopted):
         return None
     (season,) = ledger.states_of(Season, [events[0].stream])
     code = season.code(1)
     cards = [*ledger.states(Scorecard, code).values()]
-    before = ledger.regulations.of(season, adopted.from_day)
-    after = ledger.regulations.by_id(adopted.regulation)
+    before = ledger.regulations.of(season, adoption.from_day)
+    after = ledger.regulations.by_id(adoption.regulation)
     if not (season.regulations or cards) or before.id == after.id:
         return None
     awards = ledger.journal.below(Award.stream_prefix(code))
@@ -108,19 +117,25 @@ def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> Regulati
     for card in cards:
         if card.scale != Scale.under(after.scale, card.scale.total, card.scale.caps):
             other_scale.setdefault(viet(card.scale.total), []).append(card.code(2))
-    days = _compared(_last_days(season, before, after), _last_days(season, after, before), SILENT)
+    days = _compare_subjects(
+        _last_days(season, before, after), _last_days(season, after, before), SILENT
+    )
     return RegulationChange(
         before,
         after,
         [subject for subject in rules_compared(before, after) if subject.differs],
         [duty for duty in days if duty.differs],
-        [*_verdicts_moved(ledger, season, adopted)] if cards else [],
+        [*_verdicts_moved(ledger, season, adoption)] if cards else [],
         other_scale,
         [
-            (stream.rpartition("/")[2], before.award_name(r.facts.level), r.facts.received_on)
+            (
+                stream.rpartition("/")[2],
+                before.award_name(event.facts.level),
+                event.facts.received_on,
+            )
             for stream, history in awards.items()
-            for r in standing(history)
-            if isinstance(r.facts, FileReceived)
+            for event in standing(history)
+            if isinstance(event.facts, FileReceived)
         ],
         [
             (stream.rpartition("/")[2], before.award_name(level))
@@ -131,11 +146,11 @@ def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> Regulati
     )
 
 
-def _last_days(season: Season, rules: Regulation, other: Regulation) -> _Said:
+def _last_days(season: Season, rules: Regulation, other: Regulation) -> _SentencesByTitle:
     """Return the last day of each duty in a season, under a name that both regulations share."""
     first, last, school = season.starts_on, season.ends_on, season.kind == "SCHOOL"
-    in_order = sorted((rules, other), key=lambda one: one.id)
-    names = {deadline.code: deadline.name for one in in_order for deadline in one.deadlines}
+    in_order = sorted((rules, other), key=lambda version: version.id)
+    names = {deadline.code: deadline.name for version in in_order for deadline in version.deadlines}
     days = {
         name: due_in_season(duty, first, last, school=school, regulation=rules)
         for duty, name in names.items()
@@ -145,15 +160,19 @@ def _last_days(season: Season, rules: Regulation, other: Regulation) -> _Said:
 
 
 def _verdicts_moved(
-    ledger: Ledger, season: Season, adopted: RegulationAdopted
+    ledger: Ledger, season: Season, adoption: RegulationAdopted
 ) -> Iterator[SubjectCompared]:
-    """Yield the units of which something else would be said, on the last day that it serves."""
-    later = [one.from_day for one in season.regulations if one.from_day > adopted.from_day]
+    """Yield the units whose outcome would differ on the adopted regulation's last day."""
+    later = [
+        period.from_day for period in season.regulations if period.from_day > adoption.from_day
+    ]
     last = date.fromordinal(min(later).toordinal() - 1) if later else None
-    scenario = Scenario(season=season.code(1), regulation=adopted.regulation, valid_on=last)
+    scenario = Scenario(season=season.code(1), regulation=adoption.regulation, valid_on=last)
     for unit in what_if(ledger, scenario).units:
-        was, would = (
+        before, after = (
             {unit.unit: [f"{name}: {says}" for name, says in outcome.in_words().items()]}
             for outcome in (unit.before, unit.after)
         )
-        yield from (one for one in _compared(was, would, SILENT) if one.differs)
+        yield from (
+            subject for subject in _compare_subjects(before, after, SILENT) if subject.differs
+        )

@@ -104,18 +104,18 @@ class FileChecked(Value):
 
 def regulation_list(ledger: Ledger) -> RegulationList:
     """Return every regulation that was not declared an error."""
-    _, at = ledger.cut(None)
-    listed = tuple(_listed(ledger, rules) for rules in ledger.regulations.offered())
-    return RegulationList(as_of=cut_view(at), regulations=listed)
+    _, moment = ledger.cut(None)
+    listings = tuple(_listing(ledger, rules) for rules in ledger.regulations.offered())
+    return RegulationList(as_of=cut_view(moment), regulations=listings)
 
 
 def regulation_view(ledger: Ledger, id: str) -> RegulationView:  # noqa: A002 — the word that fits
     """Return one regulation, also one that was declared an error. Unknown: there is none."""
-    _, at = ledger.cut(None)
+    _, moment = ledger.cut(None)
     rules = ledger.regulations.by_id(id)
     return RegulationView(
-        as_of=cut_view(at),
-        regulation=_listed(ledger, rules),
+        as_of=cut_view(moment),
+        regulation=_listing(ledger, rules),
         summary=in_words(rules),
         cases=_cases(check(ledger.regulations.text(id))) if rules.cases else (),
     )
@@ -123,13 +123,13 @@ def regulation_view(ledger: Ledger, id: str) -> RegulationView:  # noqa: A002 �
 
 def file_checked(raw: bytes | str) -> FileChecked:
     """Return the check of a file; it needs no ledger."""
-    checked = check(raw)
+    report = check(raw)
     return FileChecked(
-        sound=checked.sound,
-        faults=tuple(FaultInFile(**fault._asdict()) for fault in checked.faults),
-        notes=checked.notes,
-        summary=in_words(checked.rules) if checked.rules else (),
-        cases=_cases(checked),
+        sound=report.sound,
+        faults=tuple(FaultInFile(**fault._asdict()) for fault in report.faults),
+        notes=report.notes,
+        summary=in_words(report.rules) if report.rules else (),
+        cases=_cases(report),
     )
 
 
@@ -138,25 +138,25 @@ def in_words(rules: Regulation) -> tuple[SubjectInWords, ...]:
     return tuple(SubjectInWords.model_validate(s, from_attributes=True) for s in summary(rules))
 
 
-def _cases(checked: CheckedRegulation) -> tuple[CaseInWords, ...]:
-    return tuple(CaseInWords(**case._asdict()) for case in checked.cases)
+def _cases(report: CheckedRegulation) -> tuple[CaseInWords, ...]:
+    return tuple(CaseInWords(**case._asdict()) for case in report.cases)
 
 
-def _listed(ledger: Ledger, rules: Regulation) -> RegulationListed:
+def _listing(ledger: Ledger, rules: Regulation) -> RegulationListed:
     stream = IssuedRegulation.stream_id(rules.id)
     history = ledger.journal.histories([stream])[stream]
-    issued, council = None, None
+    issuance, council = None, None
     if history:
         first = history[0]
         errors = (r.position for r in reversed(history) if _declares(r.facts, first.position))
-        issued = event_view(first, None if first in standing(history) else next(errors))
+        issuance = event_view(first, None if first in standing(history) else next(errors))
         council = getattr(first.facts, "council", None)
     successor = ledger.regulations.successor(rules, council)
     status = status_on(rules, ledger.today(), successor)
     return RegulationListed(
         id=rules.id,
         title=rules.title,
-        status="đã tuyên bố ghi nhầm" if issued and issued.voided_by else status,
+        status="đã tuyên bố ghi nhầm" if issuance and issuance.voided_by else status,
         valid_from=rules.valid_from,
         valid_to=rules.valid_to,
         digest=rules.digest,
@@ -164,7 +164,7 @@ def _listed(ledger: Ledger, rules: Regulation) -> RegulationListed:
         replaced_by=successor.id if successor else None,
         council=council,
         seasons=tuple(season.code(1) for season in ledger.regulations.adopting(rules.id)),
-        issued=issued,
+        issued=issuance,
         taken_from=getattr(history[0].facts, "taken_from", None) if history else None,
     )
 

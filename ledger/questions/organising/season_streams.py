@@ -30,43 +30,47 @@ def parts_of(
     reckoning: Reckoning, season: str, streams: Collection[str] | None = None
 ) -> list[str]:
     """Return the season's clusters and `ELSEWHERE`, or those of them that have some streams."""
-    divided = _divided(reckoning, season)
+    by_cluster = _streams_by_cluster(reckoning, season)
     if streams is None:
-        return [*divided, ELSEWHERE]
-    having = [cluster for cluster, own in divided.items() if not own.isdisjoint(streams)]
-    return [*having, ELSEWHERE] if {*streams}.difference(*divided.values()) else having
+        return [*by_cluster, ELSEWHERE]
+    having = [
+        cluster
+        for cluster, own_streams in by_cluster.items()
+        if not own_streams.isdisjoint(streams)
+    ]
+    return [*having, ELSEWHERE] if {*streams}.difference(*by_cluster.values()) else having
 
 
 @reckoned
 def streams_of(reckoning: Reckoning, season: str, cluster: str) -> tuple[str, ...]:
     """Return the streams that bear on a cluster; some may have no events."""
-    divided = _divided(reckoning, season)
+    by_cluster = _streams_by_cluster(reckoning, season)
     if cluster != ELSEWHERE:
-        return tuple(sorted(divided.get(cluster, ())))
-    every: set[str] = set()
+        return tuple(sorted(by_cluster.get(cluster, ())))
+    all_streams: set[str] = set()
     for kind in (kind for kind in STREAMS.values() if not kind.final):
         if kind.stream_key == ("season",):
-            every.add(kind.stream_id(season))
+            all_streams.add(kind.stream_id(season))
         else:
             codes = [season] if "season" in kind.stream_key else []
-            every.update(reckoning.streams(kind.stream_prefix(*codes)))
-    return tuple(sorted(every.difference(*divided.values())))
+            all_streams.update(reckoning.streams(kind.stream_prefix(*codes)))
+    return tuple(sorted(all_streams.difference(*by_cluster.values())))
 
 
 @reckoned
-def _divided(reckoning: Reckoning, season: str) -> Mapping[str, set[str]]:
+def _streams_by_cluster(reckoning: Reckoning, season: str) -> Mapping[str, set[str]]:
     naming: dict[str | None, set[str]] = defaultdict(set)
     for kind in _NAMING_UNITS:
         for stream, history in reckoning.below(STREAMS[kind].stream_prefix(season)).items():
-            named: set[str | None] = {*filter(None, map(cluster_of, history))}
-            named.update(*(() if Meeting.owns(stream) else map(units_of, history)))
-            for code in named or [None]:
+            codes_named: set[str | None] = {*filter(None, map(cluster_of, history))}
+            codes_named.update(*(() if Meeting.owns(stream) else map(units_of, history)))
+            for code in codes_named or [None]:
                 naming[code].add(stream)
     for stream in reckoning.streams(CriteriaSet.stream_prefix(season)):
         naming[CriteriaSet.part(stream, "cluster")].add(stream)
 
     year = reckoning.state(Season, season, undated=True)
-    divided = {}
+    by_cluster = {}
     council = [Council.stream_id(year.council)] if year.council else []  # none in a void season
     kinds = [k for k in STREAMS.values() if {*k.stream_key} <= {"season", "cluster", "unit"}]
     for stream, history in reckoning.below(Cluster.stream_prefix(), undated=True).items():
@@ -75,11 +79,11 @@ def _divided(reckoning: Reckoning, season: str) -> Mapping[str, set[str]]:
         units = {u for r in history if type(r.facts) is EnteredInError for u in r.facts.units}
         units.update(unit for unit, _ in places(state, year))
         if units and (not (state.council and year.council) or state.council == year.council):
-            own = {
+            own_streams = {
                 kind.stream_template.format(season=season, cluster=cluster, unit=unit)
                 for kind in kinds
                 for unit in units
             }
-            shared = (naming[code] for code in (None, cluster, *units))
-            divided[cluster] = own.union(council, *shared)
-    return divided
+            shared_streams = (naming[code] for code in (None, cluster, *units))
+            by_cluster[cluster] = own_streams.union(council, *shared_streams)
+    return by_cluster

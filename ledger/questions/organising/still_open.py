@@ -43,57 +43,57 @@ class StillOpen(Value):
 
 
 def standing_open(
-    ledger: Ledger, organisations: Sequence[Organisation], ended: Mapping[str, date], cut: Cut
+    ledger: Ledger, organisations: Sequence[Organisation], last_days: Mapping[str, date], cut: Cut
 ) -> Iterator[tuple[str, StillOpen]]:
     """Return what is still open of units and bodies that ended, each with its owner."""
-    if not ended:
+    if not last_days:
         return
     for cluster in _states(ledger, Cluster, Cluster.stream_prefix(), cut):
-        yield from _open_in_cluster(cluster, ended)
+        yield from _open_in_cluster(cluster, last_days)
     for body in organisations:
-        yield from _open_to_councils(body, ended)
+        yield from _open_to_councils(body, last_days)
     for council in _states(ledger, Council, Council.stream_prefix(), cut):
-        for b in _beyond(council.bodies, ended, str):
+        for binding in _beyond(council.bodies, last_days, str):
             says = phrase(
-                "còn làm Thường trực {council} {days}", council=council.name, days=b.days()
+                "còn làm Thường trực {council} {days}", council=council.name, days=binding.days()
             )
-            yield b.what, _open("COUNCIL", council.stream, says, b)
+            yield binding.what, _open("COUNCIL", council.stream, says, binding)
     for organisation in _states(ledger, PartyOrganisation, PartyOrganisation.stream_prefix(), cut):
-        yield from _open_in_party(organisation, ended)
+        yield from _open_in_party(organisation, last_days)
     for person in _states(ledger, RoleBinding, RoleBinding.stream_prefix(), cut):
-        for held in _beyond(person.bindings, ended, lambda held: held.body):
-            role = phrase(held.what.role.viet)
+        for grant in _beyond(person.bindings, last_days, lambda grant: grant.body):
+            role = phrase(grant.what.role.viet)
             says = phrase(
                 "người {person} còn giữ vai trò {role} {days}",
                 person=person.code(1),
                 role=role,
-                days=held.days(),
+                days=grant.days(),
             )
-            yield held.what.body, _open("ROLE", person.stream, says, held)
-    yield from _open_cards(ledger, ended, cut)
+            yield grant.what.body, _open("ROLE", person.stream, says, grant)
+    yield from _open_cards(ledger, last_days, cut)
 
 
 def _open_to_councils(
-    body: Organisation, ended: Mapping[str, date]
+    body: Organisation, last_days: Mapping[str, date]
 ) -> Iterator[tuple[str, StillOpen]]:
     if isinstance(body, Body):
-        own = body.code(1)
-        for served in _beyond(body.councils, ended, lambda _: own):
+        code = body.code(1)
+        for binding in _beyond(body.councils, last_days, lambda _: code):
             says = phrase(
-                "còn phục vụ Hội đồng {council} {days}", council=served.what, days=served.days()
+                "còn phục vụ Hội đồng {council} {days}", council=binding.what, days=binding.days()
             )
-            yield own, _open("COUNCIL", body.stream, says, served)
+            yield code, _open("COUNCIL", body.stream, says, binding)
 
 
 def _open_in_party(
-    organisation: PartyOrganisation, ended: Mapping[str, date]
+    organisation: PartyOrganisation, last_days: Mapping[str, date]
 ) -> Iterator[tuple[str, StillOpen]]:
-    for b in _beyond(organisation.coverages, ended, str):
+    for binding in _beyond(organisation.coverages, last_days, str):
         says = phrase(
-            "còn do tổ chức đảng {name} bao gồm {days}", name=organisation.name, days=b.days()
+            "còn do tổ chức đảng {name} bao gồm {days}", name=organisation.name, days=binding.days()
         )
-        yield b.what, _open("COVERAGE", organisation.stream, says, b)
-    if organisation.managed_by in ended:
+        yield binding.what, _open("COVERAGE", organisation.stream, says, binding)
+    if organisation.managed_by in last_days:
         says = phrase(
             "tổ chức đảng {name} còn ghi do cơ quan này quản lý, xếp loại", name=organisation.name
         )
@@ -102,15 +102,15 @@ def _open_in_party(
 
 
 def _open_cards(
-    ledger: Ledger, ended: Mapping[str, date], cut: Cut
+    ledger: Ledger, last_days: Mapping[str, date], cut: Cut
 ) -> Iterator[tuple[str, StillOpen]]:
     """Return the cards of units that ended, in seasons that are not closed."""
     seasons = [
-        s
-        for s in _states(ledger, Season, Season.stream_prefix(), cut)
-        if s.starts_on and not s.closed
+        season
+        for season in _states(ledger, Season, Season.stream_prefix(), cut)
+        if season.starts_on and not season.closed
     ]
-    cards = [Scorecard.stream_id(s.code(1), unit) for s in seasons for unit in ended]
+    cards = [Scorecard.stream_id(season.code(1), unit) for season in seasons for unit in last_days]
     for stream, history in ledger.journal.histories(cards, cut).items():
         card = Scorecard.folded(stream, history)
         if history and card.stage is not CardStage.CLOSED:
@@ -122,13 +122,13 @@ def _open_cards(
 
 
 def _open_in_cluster(
-    cluster: Cluster, ended: Mapping[str, date]
+    cluster: Cluster, last_days: Mapping[str, date]
 ) -> Iterator[tuple[str, StillOpen]]:
     name = cluster.names.last
-    for member in _beyond(cluster.memberships, ended, str):
+    for member in _beyond(cluster.memberships, last_days, str):
         says = phrase("còn là thành viên của {cluster} {days}", cluster=name, days=member.days())
         yield member.what, _open("MEMBERSHIP", cluster.stream, says, member)
-    for term in _beyond(cluster.leadership.terms, ended, lambda leader: leader.unit):
+    for term in _beyond(cluster.leadership.terms, last_days, lambda leader: leader.unit):
         unit, role, season = term.what
         says = phrase(
             "còn nhiệm kỳ {role} của {cluster}, năm thi đua {season}, {days}" if season
@@ -137,23 +137,26 @@ def _open_in_cluster(
         )  # fmt: skip
         yield unit, _open("LEADERSHIP", cluster.stream, says, term)
     for side in ("head", "deputy"):
-        for granted in _beyond(cluster.delegations.rows, ended, attrgetter(side)):
+        for delegation in _beyond(cluster.delegations.rows, last_days, attrgetter(side)):
             says = phrase(
                 "còn ủy quyền ghi tại sự kiện số {event} {days}",
-                event=granted.what.position,
-                days=granted.days(),
+                event=delegation.what.position,
+                days=delegation.days(),
             )
-            yield getattr(granted.what, side), _open("DELEGATION", cluster.stream, says, granted)
+            yield (
+                getattr(delegation.what, side),
+                _open("DELEGATION", cluster.stream, says, delegation),
+            )
 
 
 def _beyond[W: Hashable](
-    bindings: Iterable[Binding[W]], ended: Mapping[str, date], whose: Callable[[W], str]
+    bindings: Iterable[Binding[W]], last_days: Mapping[str, date], owner_of: Callable[[W], str]
 ) -> Iterator[Binding[W]]:
     """Return the bindings that continue after the last day of their unit or body."""
-    for b in bindings:
-        last = ended.get(whose(b.what))
-        if last is not None and (b.to_day is None or b.to_day > last):
-            yield b
+    for binding in bindings:
+        last = last_days.get(owner_of(binding.what))
+        if last is not None and (binding.to_day is None or binding.to_day > last):
+            yield binding
 
 
 def _open[W: Hashable](kind: OpenKind, stream: str, says: str, binding: Binding[W]) -> StillOpen:

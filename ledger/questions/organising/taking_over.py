@@ -34,39 +34,39 @@ class OfferedRegulations(NamedTuple):
 
 def offered_regulations(ledger: Ledger, directory: Path | None) -> OfferedRegulations:
     """Return the next correction of each regulation taken over, and the latest of the others."""
-    if not (published := publications(directory)):
+    if not (catalogue := publications(directory)):
         return OfferedRegulations([], [])
-    used = regulation_ids(ledger)
-    taken = ledger.regulations.taken_over()
-    lacking = {id_: one for id_, one in published.items() if id_ not in used}
-    earlier = {id_: one.rules.replaces for id_, one in published.items() if one}
+    used_ids = regulation_ids(ledger)
+    taken_ids = ledger.regulations.taken_over()
+    lacking = {id_: entry for id_, entry in catalogue.items() if id_ not in used_ids}
+    earlier = {id_: entry.rules.replaces for id_, entry in catalogue.items() if entry}
 
     def is_next(id_: str) -> bool:
-        if earlier[id_] in taken:
+        if earlier[id_] in taken_ids:
             return True
-        first, seen = earlier[id_], {id_}
-        while first in earlier and first not in seen | taken:
-            seen.add(first)
+        first, visited_ids = earlier[id_], {id_}
+        while first in earlier and first not in visited_ids | taken_ids:
+            visited_ids.add(first)
             first = earlier[first]
-        return first not in taken and id_ not in earlier.values()
+        return first not in taken_ids and id_ not in earlier.values()
 
     return OfferedRegulations(
         [
-            OfferedRegulation(one, earlier[id_] if earlier[id_] in taken else None)
-            for id_, one in lacking.items()
-            if one and is_next(id_)
+            OfferedRegulation(entry, earlier[id_] if earlier[id_] in taken_ids else None)
+            for id_, entry in lacking.items()
+            if entry and is_next(id_)
         ],
-        [id_ for id_, one in lacking.items() if one is None],
+        [id_ for id_, entry in lacking.items() if entry is None],
     )
 
 
 def publication_of(directory: Path | None, id: str) -> Publication:  # noqa: A002 — the word that fits
     """Return a published regulation. Unknown: there is none. Refused: it is damaged."""
-    published = publications(directory)
-    if id not in published:
-        ids = ", ".join(published) or "chưa có"
+    catalogue = publications(directory)
+    if id not in catalogue:
+        ids = ", ".join(catalogue) or "chưa có"
         raise Unknown(f"không có quy định «{id[:40]}» đã công bố; hiện có: {ids}")
-    if (publication := published[id]) is None:
+    if (publication := catalogue[id]) is None:
         raise Refused(
             "bản công bố đã hỏng hoặc bị sửa, không còn khớp mã kiểm; hãy đề nghị người vận hành "
             "công bố lại"
@@ -91,14 +91,16 @@ def proposed_names(ledger: Ledger, rules: Regulation, council: str | None) -> Ow
     Of the file's own names only that of the body above is kept, if the ledger knows none.
     """
     councils = [*ledger.states(Council).values()]
-    meant = [one for one in councils if council in {None, one.code(1)}]
+    matches = [candidate for candidate in councils if council in {None, candidate.code(1)}]
     names: dict[NamedBody, str] = {"CITY": rules.names["CITY"]} if "CITY" in rules.names else {}
-    names |= registered_names(ledger, meant[0] if len(meant) == 1 else None)
+    names |= registered_names(ledger, matches[0] if len(matches) == 1 else None)
     for state in reversed(ledger.regulations.issued()):
         if council is None or state.council in {None, council}:
-            own = ledger.regulations.by_id(state.code(1))
+            own_rules = ledger.regulations.by_id(state.code(1))
             names = (
-                {**own.names} if state.issued and state.issued.taken_from else names | {**own.names}
+                {**own_rules.names}
+                if state.issued and state.issued.taken_from
+                else names | {**own_rules.names}
             )
             break
     return OwnNames(**{body.lower(): name for body, name in names.items()})

@@ -125,15 +125,15 @@ class ClusterReview(Answer):
         leaves = [row.criterion.code for row in self.rows if not row.heading]
         if self.criterion is None or self.criterion.code not in leaves:
             return None
-        at = leaves.index(self.criterion.code) + step
-        return leaves[at] if 0 <= at < len(leaves) else None
+        index = leaves.index(self.criterion.code) + step
+        return leaves[index] if 0 <= index < len(leaves) else None
 
 
 def cluster_review(
     ledger: Ledger, season: str, cluster: str, criterion: str | None = None
 ) -> ClusterReview:
     """Return a cluster's review as it stands now. Unknown: there is no such thing."""
-    cut, at = ledger.cut(None)
+    cut, moment = ledger.cut(None)
     year = season_at(ledger, season, cut)
     state = ledger.state(Cluster, cluster, until=cut)
     if not state.version:
@@ -141,10 +141,10 @@ def cluster_review(
     members = [m.unit for m in places(state, year) if m.left_on is None]
     cards = _cards(ledger, season, members, cut)
     table, on_cards = _tables(ledger, season, cluster, cards, cut)
-    chosen = table.get(criterion or "")
-    if criterion == TOTAL_LINE and chosen is None:
-        chosen = Criterion(code=TOTAL_LINE, name="Tổng điểm")
-    if criterion and chosen is None:
+    open_criterion = table.get(criterion or "")
+    if criterion == TOTAL_LINE and open_criterion is None:
+        open_criterion = Criterion(code=TOTAL_LINE, name="Tổng điểm")
+    if criterion and open_criterion is None:
         raise Unknown(
             phrase(
                 "bộ tiêu chí của cụm, khối {cluster} không có tiêu chí {criterion}",
@@ -156,12 +156,13 @@ def cluster_review(
     for unit, card in cards.items():
         for group in card.groups:
             rests[rest_name(group)][unit] = card.figures(Layer.COUNCIL).get(rest_of(group), NOTHING)
-    if chosen and chosen.type is None:
+    if open_criterion and open_criterion.type is None:
         cards = {
-            u: _with_group(card, chosen.code, on_cards.get(u, {})) for u, card in cards.items()
+            unit: _with_group(card, open_criterion.code, on_cards.get(unit, {}))
+            for unit, card in cards.items()
         }
     return ClusterReview(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         season=season,
         cluster=cluster,
         units=tuple(
@@ -174,12 +175,14 @@ def cluster_review(
             )
             for unit, card in cards.items()
         ),
-        rows=tuple(_row(one, cards, on_cards) for one in table.values()),
-        awaited=tuple(_awaited(ledger, season, cluster, cards)),
-        criterion=chosen,
+        rows=tuple(_row(row, cards, on_cards) for row in table.values()),
+        awaited=tuple(_open_tasks(ledger, season, cluster, cards)),
+        criterion=open_criterion,
         rests=dict(sorted(rests.items())),
-        open=tuple(_opened(ledger, season, cards, _row(chosen, cards, on_cards), cut))
-        if chosen
+        open=tuple(
+            _units_on_criterion(ledger, season, cards, _row(open_criterion, cards, on_cards), cut)
+        )
+        if open_criterion
         else (),
     )
 
@@ -200,23 +203,28 @@ def _tables(
     sets = [*ledger.states(CriteriaSet, season, cluster, until=cut).values()]
     elsewhere = {c.criteria for c in cards.values() if c.criteria} - {s.stream for s in sets}
     sets += ledger.states_of(CriteriaSet, sorted(elsewhere), cut)
-    found: dict[str, Criterion] = {}
+    by_code: dict[str, Criterion] = {}
     on_cards: dict[str, _Table] = {}
-    for one in sets:
-        sent = {
-            u: card.criteria_version for u, card in cards.items() if card.criteria == one.stream
+    for criteria_set in sets:
+        versions = {
+            unit: card.criteria_version
+            for unit, card in cards.items()
+            if card.criteria == criteria_set.stream
         }
-        tables = {n: {c.code: c for c in issued.criteria} for n, issued in one.sets.items()}
-        on_cards |= {unit: tables.get(n, {}) for unit, n in sent.items()}
-        for n in sorted({*sent.values()}, reverse=True) or [one.latest]:
-            for code, row in tables.get(n, {}).items():
-                if code not in found or (found[code].type is None and row.type is not None):
-                    found[code] = row
+        tables = {
+            number: {c.code: c for c in issue.criteria}
+            for number, issue in criteria_set.sets.items()
+        }
+        on_cards |= {unit: tables.get(number, {}) for unit, number in versions.items()}
+        for number in sorted({*versions.values()}, reverse=True) or [criteria_set.latest]:
+            for code, row in tables.get(number, {}).items():
+                if code not in by_code or (by_code[code].type is None and row.type is not None):
+                    by_code[code] = row
     for card in (card for card in cards.values() if card.is_total_only):
-        found[TOTAL_LINE] = Criterion(
+        by_code[TOTAL_LINE] = Criterion(
             code=TOTAL_LINE, name=TOTAL_NAME, max=card.scale.top, type="graded", scored_by="HEAD"
         )
-    return found, on_cards
+    return by_code, on_cards
 
 
 def _with_group(card: Scorecard, group: str, table: _Table) -> Scorecard:
@@ -239,9 +247,10 @@ def _row(
 ) -> ReviewedRow:
     code = criterion.code
     others = {
-        unit: own
+        unit: on_card
         for unit, table in on_cards.items()
-        if (own := table.get(code)) and (own.name, own.max) != (criterion.name, criterion.max)
+        if (on_card := table.get(code))
+        and (on_card.name, on_card.max) != (criterion.name, criterion.max)
     }
     figures = {
         unit: ReviewedFigure(
@@ -253,7 +262,7 @@ def _row(
     return ReviewedRow(criterion=criterion, figures=figures)
 
 
-def _awaited(
+def _open_tasks(
     ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
 ) -> Iterator[Awaited]:
     """Yield what has to be looked at first, in the order in which a review goes."""
@@ -261,32 +270,36 @@ def _awaited(
     if scoring.self:
         yield from _not_sent(ledger, season, cluster, cards)
     else:
-        unscored = (unit for unit, card in cards.items() if card.stage in _NOT_SENT)
-        yield from (Awaited(says="chưa chấm", unit=u, act="scorecard.enter") for u in unscored)
-    if sent := [card for card in cards.values() if card.stage is CardStage.SUBMITTED]:
-        says = f"{len(sent)} phiếu đã gửi, chưa mở rà soát"
+        unscored_units = (unit for unit, card in cards.items() if card.stage in _NOT_SENT)
+        yield from (
+            Awaited(says="chưa chấm", unit=unit, act="scorecard.enter") for unit in unscored_units
+        )
+    if submitted_cards := [card for card in cards.values() if card.stage is CardStage.SUBMITTED]:
+        says = f"{len(submitted_cards)} phiếu đã gửi, chưa mở rà soát"
         yield Awaited(says=says, act="cluster.open-reviews")
     yield from _reprimands(ledger, season, cluster)
     for unit, card in cards.items() if rules_at_hand(ledger, season).tariffs else ():
-        charged = charges_of(ledger, season, unit) if card.stage in _OPEN else None
-        if charged and charged.to_apply:
-            says = f"còn {viet(charged.to_apply)} điểm chưa trừ theo mức quy định"
+        charges = charges_of(ledger, season, unit) if card.stage in _OPEN else None
+        if charges and charges.to_apply:
+            says = f"còn {viet(charges.to_apply)} điểm chưa trừ theo mức quy định"
             yield Awaited(says=says, unit=unit, act="scorecard.adjust")
     for unit, card in cards.items():
-        for position, criterion in _unanswered(card).items():
+        for position, criterion in _open_explanations(card).items():
             yield Awaited(
                 says="đơn vị đã giải trình, chưa trả lời", unit=unit, criterion=criterion,
                 act="scorecard.answer-explanation", asked={"explanation": position},
             )  # fmt: skip
-    yield from _unconfirmed(cards)
-    yield from _lacking(cards, "HEAD" if scoring.review else "STANDING_BODY")
-    yield from _ready(cards)
+    yield from _unconfirmed_changes(cards)
+    yield from _missing_points(cards, "HEAD" if scoring.review else "STANDING_BODY")
+    yield from _next_steps(cards)
 
 
 def days_to_send(ledger: Ledger, season: str, cluster: str) -> dict[str | None, date]:
     """Return by unit the last day for its self-score, if that has not passed."""
     duties = (
-        d for d in duties_of_cluster(ledger, season, cluster) if d.duty.startswith("SELF_SCORE")
+        duty
+        for duty in duties_of_cluster(ledger, season, cluster)
+        if duty.duty.startswith("SELF_SCORE")
     )
     return {duty.unit: duty.due for duty in duties if duty.due and duty.due >= ledger.today()}
 
@@ -305,7 +318,7 @@ def _not_sent(
                 yield Awaited(says=says, unit=unit, act="scorecard.miss")
 
 
-def _unconfirmed(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
+def _unconfirmed_changes(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
     """Yield the units whose points the head changed without the deputy."""
     for unit, card in cards.items():
         if waiting := head_alone(card.past).waiting:
@@ -328,70 +341,75 @@ def _reprimands(ledger: Ledger, season: str, cluster: str) -> Iterator[Awaited]:
         if paper.turn != "HEAD":
             continue
         act, says = _REPRIMANDS[paper.state]
-        asked = {"batch": paper.batch, "document": paper.code}
+        arguments = {"batch": paper.batch, "document": paper.code}
         if paper.unpaid:
-            asked |= {"criterion": paper.lines[-1].criterion, "amount": viet_whole(paper.unpaid)}
+            arguments |= {
+                "criterion": paper.lines[-1].criterion,
+                "amount": viet_whole(paper.unpaid),
+            }
         if paper.season != season:
-            asked["batch_season"] = paper.season
-        asked = {"withdrawal": str(paper.withdrawal)} if paper.withdrawal else asked
+            arguments["batch_season"] = paper.season
+        arguments = {"withdrawal": str(paper.withdrawal)} if paper.withdrawal else arguments
         yield Awaited(
-            says=f"{paper.document.printed} {says}", unit=paper.unit, act=act, asked=asked
+            says=f"{paper.document.printed} {says}", unit=paper.unit, act=act, asked=arguments
         )
 
 
-def _unanswered(card: Scorecard) -> dict[int, str]:
+def _open_explanations(card: Scorecard) -> dict[int, str]:
     """Return the explanations that nobody has answered: the criterion of each, by position."""
     return card.open_explanations if card.stage in _OPEN else {}
 
 
-def _lacking(cards: Mapping[str, Scorecard], reviewer: str) -> Iterator[Awaited]:
+def _missing_points(cards: Mapping[str, Scorecard], reviewer: str) -> Iterator[Awaited]:
     """Yield the criteria without points, with who scores them and for how many units."""
     units: dict[str, dict[str, int]] = defaultdict(lambda: defaultdict(int))
     for card in cards.values():
         if card.stage in _OPEN:
             for criterion in card.sum(Layer.REVIEW)[1]:
-                named = card.leaves[criterion].scored_by
-                units[reviewer if named == "HEAD" else named][criterion] += 1
+                role = card.leaves[criterion].scored_by
+                units[reviewer if role == "HEAD" else role][criterion] += 1
     for scorer, criteria in units.items():
         says = f"chưa chấm cho {max(criteria.values())} đơn vị"
         act = "cluster.score" if scorer == reviewer else None
-        who = _SCORERS.get(scorer, scorer)
-        yield Awaited(says=f"{', '.join(criteria)}: {who} {says}", act=act)
+        scorer_name = _SCORERS.get(scorer, scorer)
+        yield Awaited(says=f"{', '.join(criteria)}: {scorer_name} {says}", act=act)
 
 
 _SCORERS = {"HEAD": "cụm, khối trưởng", "STANDING_BODY": "Thường trực Hội đồng", "SELF": "đơn vị"}
 
 
-def _ready(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
+def _next_steps(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
     """Yield the steps that can be taken for the whole cluster now."""
     at_work = [card for card in cards.values() if card.stage is CardStage.REVIEW]
-    if whole := [card for card in at_work if not card.sum(Layer.REVIEW)[1]]:
-        says = f"{len(whole)} phiếu đã đủ điểm, có thể hoàn thành rà soát"
+    if complete_cards := [card for card in at_work if not card.sum(Layer.REVIEW)[1]]:
+        says = f"{len(complete_cards)} phiếu đã đủ điểm, có thể hoàn thành rà soát"
         yield Awaited(says=says, act="cluster.complete-reviews")
-    done = [card for card in cards.values() if card.stage is CardStage.REVIEWED]
-    if unknown := [card for card in done if card.notified_at != card.figures_at]:
-        says = f"{len(unknown)} phiếu đã rà soát xong, chưa thông báo kết quả"
+    reviewed_cards = [card for card in cards.values() if card.stage is CardStage.REVIEWED]
+    if unnotified_cards := [card for card in reviewed_cards if card.notified_at != card.figures_at]:
+        says = f"{len(unnotified_cards)} phiếu đã rà soát xong, chưa thông báo kết quả"
         yield Awaited(says=says, act="cluster.notify-results")
 
 
-def _opened(
+def _units_on_criterion(
     ledger: Ledger, season: str, cards: Mapping[str, Scorecard], row: ReviewedRow, cut: Cut
 ) -> Iterator[UnitOnCriterion]:
     """Yield what every unit says about a criterion, with its notes, which may have been erased."""
     criterion = row.criterion.code
-    handed = ledger.journal.histories([Evidence.stream_id(season, unit) for unit in cards], cut)
-    sent = {unit: _submission(card) for unit, card in cards.items()}
-    whole = ledger.journal.chosen([r.position for r in sent.values() if r is not None])
-    notes = {r.stream.rpartition("/")[2]: r.facts.notes for r in whole}
+    evidence = ledger.journal.histories([Evidence.stream_id(season, unit) for unit in cards], cut)
+    submissions = {unit: _submission(card) for unit, card in cards.items()}
+    full_events = ledger.journal.chosen([r.position for r in submissions.values() if r is not None])
+    notes = {r.stream.rpartition("/")[2]: r.facts.notes for r in full_events}
     for unit, card in cards.items():
-        submission = sent[unit]
+        submission = submissions[unit]
         leaf = card.leaves.get(criterion)
         leaf = card.leaf_or_group(criterion) if criterion in card.groups else leaf
-        stated = card.unitemised(criterion, Layer.COUNCIL)[:1] if leaf else ()
-        rests = ((g, signed(card.figures(Layer.COUNCIL)[rest_of(g)])) for g in stated)
+        stated_groups = card.unitemised(criterion, Layer.COUNCIL)[:1] if leaf else ()
+        rests = ((g, signed(card.figures(Layer.COUNCIL)[rest_of(g)])) for g in stated_groups)
         lines = submission.facts.lines if submission else ()
-        line = next((one for one in lines if one.criterion == criterion), None)
-        explained = [at for at, c in _unanswered(card).items() if c == criterion]
+        line = next((row for row in lines if row.criterion == criterion), None)
+        explanations = [
+            position for position, code in _open_explanations(card).items() if code == criterion
+        ]
         yield UnitOnCriterion(
             unit=unit,
             stage=card.stage,
@@ -400,19 +418,21 @@ def _opened(
             measured=card.entered.get(criterion) or (line.measured if line else None),
             note=next((n.note for n in notes.get(unit, ()) if n.criterion == criterion), None),
             evidence=line.evidence if line else (),
-            handed=tuple(_handed(handed[Evidence.stream_id(season, unit)], criterion)),
+            handed=tuple(
+                _provided_documents(evidence[Evidence.stream_id(season, unit)], criterion)
+            ),
             itemising="".join(itemises_question(*rest) for rest in rests),
-            explained=max(explained, default=None),
+            explained=max(explanations, default=None),
         )
 
 
 def _submission(card: Scorecard) -> AnyRecorded | None:
     """Return the self-score that counts."""
-    sent = (r for r in reversed(card.past) if isinstance(r.facts, SelfScoreSubmitted))
-    return next(sent, None)
+    submissions = (r for r in reversed(card.past) if isinstance(r.facts, SelfScoreSubmitted))
+    return next(submissions, None)
 
 
-def _handed(history: Sequence[AnyRecorded], criterion: str) -> Iterator[DocumentRef]:
+def _provided_documents(history: Sequence[AnyRecorded], criterion: str) -> Iterator[DocumentRef]:
     for recorded in standing(history):
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion == criterion:

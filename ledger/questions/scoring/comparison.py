@@ -49,7 +49,7 @@ OF_SET = {
     "not_applicable": phrase("tiêu chí không áp dụng"),
     "scale": phrase("thang điểm"),
 }
-"""What is said of a version as a whole."""
+"""The fields of a criteria set as a whole, with their names for readers."""
 
 
 class FieldCompared(Value):
@@ -84,7 +84,7 @@ class Comparison(Answer):
 
 def comparison(
     ledger: Ledger,
-    of: tuple[str, str, str],
+    key: tuple[str, str, str],
     earlier: int,
     later: int,
     *,
@@ -96,17 +96,19 @@ def comparison(
 
     The earlier may be of another season. Unknown: one of them was not issued by then.
     """
-    season, cluster, group = of
-    was, now = (CriteriaSet.stream_id(s, cluster, group) for s in (from_season or season, season))
-    histories, _, at = ledger.histories([was, now], as_of, valid_on)
-    found = []
-    for stream, version in ((was, earlier), (now, later)):
-        issued = [
-            r.facts
-            for r in standing(histories[stream])
-            if isinstance(r.facts, CriteriaSetIssued) and r.facts.version == version
+    season, cluster, group = key
+    old_stream, new_stream = (
+        CriteriaSet.stream_id(year, cluster, group) for year in (from_season or season, season)
+    )
+    histories, _, moment = ledger.histories([old_stream, new_stream], as_of, valid_on)
+    sets = []
+    for stream, version in ((old_stream, earlier), (new_stream, later)):
+        issues = [
+            event.facts
+            for event in standing(histories[stream])
+            if isinstance(event.facts, CriteriaSetIssued) and event.facts.version == version
         ]
-        if not issued:
+        if not issues:
             raise Unknown(
                 phrase(
                     "chưa ban hành bộ tiêu chí {stream} lần {version}",
@@ -114,51 +116,55 @@ def comparison(
                     version=version,
                 )
             )
-        found.append(issued[-1])
-    rows = tuple(_compared(found[0].criteria, found[1].criteria))
-    fields = tuple(_of_sets(*found))
+        sets.append(issues[-1])
+    rows = tuple(_compare_criteria(sets[0].criteria, sets[1].criteria))
+    fields = tuple(_compare_sets(*sets))
     return Comparison(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
-        before=Origin(criteria=was, version=earlier),
-        after=Origin(criteria=now, version=later),
+        before=Origin(criteria=old_stream, version=earlier),
+        after=Origin(criteria=new_stream, version=later),
         same=not rows and not fields,
         fields=fields,
         rows=rows,
     )
 
 
-def _of_sets(was: CriteriaSetIssued, now: CriteriaSetIssued) -> Iterator[FieldCompared]:
+def _compare_sets(old: CriteriaSetIssued, new: CriteriaSetIssued) -> Iterator[FieldCompared]:
     """Yield the differences between two sets as a whole."""
-    versions = [issued.model_dump(mode="json") for issued in (was, now)]
+    versions = [issue.model_dump(mode="json") for issue in (old, new)]
     for name, viet_name in OF_SET.items():
-        before, after = (of[name] for of in versions)
+        before, after = (fields[name] for fields in versions)
         if before != after:
             says = joined(
-                ": ", [viet_name, joined(" → ", [_said_of_set(was, name), _said_of_set(now, name)])]
+                ": ",
+                [
+                    viet_name,
+                    joined(" → ", [_set_field_text(old, name), _set_field_text(new, name)]),
+                ],
             )
             yield FieldCompared(field=name, before=before, after=after, says=says)
 
 
-def _said_of_set(of: CriteriaSetIssued, name: str) -> str:
+def _set_field_text(issue: CriteriaSetIssued, name: str) -> str:
     if name == "units":
-        return ", ".join(of.units) or phrase("mọi đơn vị")
+        return ", ".join(issue.units) or phrase("mọi đơn vị")
     if name == "scale":
-        return (of.scale or SHIPPED_SCALE).says
+        return (issue.scale or SHIPPED_SCALE).says
     if name == "bonus_inside":
-        return phrase("trong thang điểm" if of.bonus_inside else "ngoài thang điểm")
-    return phrase(VIET_TREATMENT[of.not_applicable] if of.not_applicable else "không miễn")
+        return phrase("trong thang điểm" if issue.bonus_inside else "ngoài thang điểm")
+    return phrase(VIET_TREATMENT[issue.not_applicable] if issue.not_applicable else "không miễn")
 
 
-def _compared(
+def _compare_criteria(
     before: tuple[Criterion, ...], after: tuple[Criterion, ...]
 ) -> list[CriterionCompared]:
-    was = {c.code: c for c in before}
-    now = {c.code: c for c in after}
-    moved = _displaced([c for c in was if c in now], [c for c in now if c in was])
+    old = {c.code: c for c in before}
+    new = {c.code: c for c in after}
+    moved_codes = _reordered_codes([c for c in old if c in new], [c for c in new if c in old])
     rows = []
-    for code, criterion in now.items():
-        if code not in was:
+    for code, criterion in new.items():
+        if code not in old:
             rows.append(
                 _row(
                     criterion,
@@ -167,48 +173,51 @@ def _compared(
                     phrase("thêm: {criterion}", criterion=_in_words(criterion)),
                 )
             )
-        elif row := _differing(was[code], criterion, displaced=code in moved):
+        elif row := _compare_criterion(old[code], criterion, is_reordered=code in moved_codes):
             rows.append(row)
     rows += [
         _row(criterion, ("REMOVED",), (), phrase("bỏ: {criterion}", criterion=_in_words(criterion)))
-        for code, criterion in was.items()
-        if code not in now
+        for code, criterion in old.items()
+        if code not in new
     ]
     return rows
 
 
-def _differing(was: Criterion, now: Criterion, *, displaced: bool) -> CriterionCompared | None:
-    differing = [name for name in FIELDS if getattr(was, name) != getattr(now, name)]
+def _compare_criterion(
+    old: Criterion, new: Criterion, *, is_reordered: bool
+) -> CriterionCompared | None:
+    differing = [name for name in FIELDS if getattr(old, name) != getattr(new, name)]
     fields = tuple(
-        FieldCompared(field=name, before=_plain(was, name), after=_plain(now, name))
+        FieldCompared(field=name, before=_plain(old, name), after=_plain(new, name))
         for name in differing
     )
     kinds: list[Literal["ADDED", "REMOVED", "CHANGED", "MOVED"]] = []
     if set(differing) - {"parent"}:
         kinds.append("CHANGED")
-    if displaced or "parent" in differing:
+    if is_reordered or "parent" in differing:
         kinds.append("MOVED")
     if not kinds:
         return None
     says = [
-        joined(" ", [FIELDS[name], _said(was, name), "→", _said(now, name)]) for name in differing
+        joined(" ", [FIELDS[name], _field_text(old, name), "→", _field_text(new, name)])
+        for name in differing
     ]
-    if displaced:
+    if is_reordered:
         says.append(phrase("chuyển thứ tự"))
-    return _row(now, tuple(kinds), fields, joined("; ", says))
+    return _row(new, tuple(kinds), fields, joined("; ", says))
 
 
-def _displaced(before: list[str], after: list[str]) -> set[str]:
+def _reordered_codes(before: list[str], after: list[str]) -> set[str]:
     """Return the fewest codes whose change of place explains the new order."""
-    place = {code: n for n, code in enumerate(before)}
+    old_index = {code: n for n, code in enumerate(before)}
     best: list[list[str]] = []
     none: list[str] = []
     for code in after:
-        shorter = [run for run in best if place[run[-1]] < place[code]]
+        shorter = [run for run in best if old_index[run[-1]] < old_index[code]]
         longest: list[str] = max(shorter, key=len, default=none)
         best.append([*longest, code])
-    kept: list[str] = max(best, key=len, default=none)
-    return set(after) - set(kept)
+    stable_run: list[str] = max(best, key=len, default=none)
+    return set(after) - set(stable_run)
 
 
 def _row(
@@ -235,7 +244,7 @@ def _plain(criterion: Criterion, name: str) -> object:
     return criterion.model_dump(mode="json", exclude_none=True).get(name)
 
 
-def _said(criterion: Criterion, name: str) -> str:
+def _field_text(criterion: Criterion, name: str) -> str:
     value = getattr(criterion, name)
     if name in {"max", "cap"}:
         return phrase("{figure}", figure=value)

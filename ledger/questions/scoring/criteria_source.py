@@ -24,12 +24,12 @@ def criteria_source(ledger: Ledger, season: str, cluster: str, group: str) -> Cr
         " (select starts_on from reading.season where season = %s) order by starts_on desc",
         (season,),
     )
-    for one in (season, *before):
-        sets = ledger.states(CriteriaSet, one, cluster).values()
-        issued = {s.code(3): s.sets[s.latest] for s in sets if s.latest}
-        if one == season:
-            issued = {code: table for code, table in issued.items() if code == group}
-        if issued:
-            code = group if group in issued else next(iter(issued))
-            return CriteriaSource(one, code, issued[code])
+    for candidate in (season, *before):
+        sets = ledger.states(CriteriaSet, candidate, cluster).values()
+        tables = {s.code(3): s.sets[s.latest] for s in sets if s.latest}
+        if candidate == season:
+            tables = {code: table for code, table in tables.items() if code == group}
+        if tables:
+            code = group if group in tables else next(iter(tables))
+            return CriteriaSource(candidate, code, tables[code])
     return None

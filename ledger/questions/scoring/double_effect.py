@@ -62,40 +62,42 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
 
     Unknown: there is no such season or unit, or no such document that names it.
     """
-    listed = reprimands(ledger, season, unit=unit, as_of=as_of, valid_on=valid_on)
-    asked = (batch_season or season, batch, document)
-    paper = next((p for p in listed.papers if (p.season, p.batch, p.code) == asked), None)
+    listing = reprimands(ledger, season, unit=unit, as_of=as_of, valid_on=valid_on)
+    key = (batch_season or season, batch, document)
+    paper = next((p for p in listing.papers if (p.season, p.batch, p.code) == key), None)
     if paper is None:
         raise Unknown(both(
             f"đợt {batch} không có văn bản mang mã {document} nêu đơn vị {unit}",
             f"The batch {batch} has no paper with the code {document} that names the unit {unit}.",
         ))  # fmt: skip
-    supposed = what_if(
+    outcome = what_if(
         ledger,
         Scenario(
             season=season,
             decisions=(
                 FindShortcoming(kind="FIND_SHORTCOMING", unit=unit, shortcoming=shortcoming),
             ),
-            as_of=listed.as_of.position,
+            as_of=listing.as_of.position,
             valid_on=valid_on,
         ),
     )
-    (case,) = [u for u in supposed.units if u.unit == unit]
-    applied = paper.application if paper.points_most else None
-    lost = paper.points_lost
-    found = double_effects(ledger, season, unit, Cut(listed.as_of.position, valid_on))
-    drawn = [at for at, cost in found.items() if applied and applied.position in cost]
+    (case,) = [u for u in outcome.units if u.unit == unit]
+    application = paper.application if paper.points_most else None
+    points_lost = paper.points_lost
+    costs = double_effects(ledger, season, unit, Cut(listing.as_of.position, valid_on))
+    findings = [
+        position for position, cost in costs.items() if application and application.position in cost
+    ]
     return DoubleEffect(
-        as_of=listed.as_of,
+        as_of=listing.as_of,
         valid_on=valid_on,
         season=season,
         unit=unit,
         paper=paper,
         shortcoming=shortcoming,
-        lost=lost,
-        applications=(applied.position,) if applied else (),
-        findings=tuple(drawn),
+        lost=points_lost,
+        applications=(application.position,) if application else (),
+        findings=tuple(findings),
         before=case.before,
         after=case.after,
         says=_says(paper, shortcoming, case.before, case.after),
@@ -109,27 +111,27 @@ def _says(
     after: Case,
 ) -> str:
     """Return the double effect in one sentence."""
-    least, lost = paper.points_least, paper.points_most
+    least, most = paper.points_least, paper.points_most
     cost = phrase(
-        "{paper} chưa trừ điểm" if not lost
-        else "{paper} đã trừ {most} điểm của đơn vị" if least == lost
+        "{paper} chưa trừ điểm" if not most
+        else "{paper} đã trừ {most} điểm của đơn vị" if least == most
         else "{paper} đã trừ từ {least} đến {most} điểm của đơn vị",
-        paper=paper.document.printed, least=least, most=lost,
+        paper=paper.document.printed, least=least, most=most,
     )  # fmt: skip
-    moved = [
-        was.requested
-        for was, would in zip(before.verdicts, after.verdicts, strict=True)
-        if was.award != would.award
+    changed_awards = [
+        old.requested
+        for old, new in zip(before.verdicts, after.verdicts, strict=True)
+        if old.award != new.award
     ]
-    far = (
+    award_name = (
         phrase("một mức khen thưởng")
         if after.regulation in SHIPPED
         else both("mức khen thưởng", "the award")
     )
-    lowers = phrase("hạ thêm {award}" if lost else "hạ {award}", award=far)
+    lowers = phrase("hạ thêm {award}" if most else "hạ {award}", award=award_name)
     return phrase(
         "{cost}; kết luận {shortcoming} sẽ {effect}",
         cost=cost,
         shortcoming=phrase(SHORTCOMINGS[shortcoming]),
-        effect=lowers if moved else phrase("không hạ thêm mức nào so với hiện nay"),
+        effect=lowers if changed_awards else phrase("không hạ thêm mức nào so với hiện nay"),
     )

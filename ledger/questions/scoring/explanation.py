@@ -121,13 +121,13 @@ class FigureStep(EventTold):
         """Return the reprimands that this change deducts for, other than those in `documents`."""
         if not (self.causes or self.cited_numbers):
             return ()
-        named = [*dict.fromkeys(paper for cause in self.causes for paper in cause.reprimands)]
+        papers = [*dict.fromkeys(paper for cause in self.causes for paper in cause.reprimands)]
         others = (
-            n
-            for n in self.cited_numbers
-            if not any(re.search(rf"\b{re.escape(n)}\b", paper) for paper in named)
+            number
+            for number in self.cited_numbers
+            if not any(re.search(rf"\b{re.escape(number)}\b", paper) for paper in papers)
         )
-        return (*named, *(f"văn bản số {number}" for number in others))
+        return (*papers, *(f"văn bản số {number}" for number in others))
 
     @property
     def is_first(self) -> bool:
@@ -256,8 +256,8 @@ def explanation(
 
     Raises `Unknown` if there is no such scorecard or criterion.
     """
-    of = card(ledger, season, unit, as_of, valid_on, whole=True)
-    return explained(ledger, of, season, unit, criterion, valid_on=valid_on)
+    card_history = card(ledger, season, unit, as_of, valid_on, whole=True)
+    return explained(ledger, card_history, season, unit, criterion, valid_on=valid_on)
 
 
 def explained(
@@ -280,7 +280,7 @@ def explained(
     versions = FactVersions(card_history.history, ledger.journal)
     card_history = card_history._replace(history=(*versions.listed(),))
     causes = _causes(ledger, card_history, around or {})
-    handed = _evidence(FactVersions(card_history.evidence, ledger.journal))
+    evidence = _evidence(FactVersions(card_history.evidence, ledger.journal))
     papers, notes = _named_by_unit(card_history.history)
     moves = movements(Scorecard.stream_id(season, unit), card_history.history)
     steps, views, other = _trace_steps(moves, versions, causes, criterion)
@@ -290,7 +290,7 @@ def explained(
             steps=() if line.heading else tuple(steps.get(line.stated_as, ())),
             papers=papers.get(line.criterion, ()),
             note=notes.get(line.criterion),
-            evidence=tuple(handed.get(line.criterion, ())),
+            evidence=tuple(evidence.get(line.criterion, ())),
         )
         for line in plain.lines
         if criterion is None or line.stated_as == criterion
@@ -314,7 +314,7 @@ def explained(
         **{name: getattr(plain, name) for name in _SHARED},
         lines=lines,
         way=tuple(_way(postings, lambda r: views[r.position].says)),
-        postings=tuple(_posted(p, views[p.event.position], names, fates) for p in postings),
+        postings=tuple(_posting_view(p, views[p.event.position], names, fates) for p in postings),
         off_the_card=tuple(step for step in views.values() if step.criterion not in on_card),
         other=tuple(other),
         proof=proof_view(ledger, card_history.cut.position),
@@ -382,9 +382,9 @@ def in_its_cluster(reckoning: Reckoning, card: Explanation) -> Explanation:
 
 def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
     """Return the documents that the unit cited for over half of the criteria, to show them once."""
-    named = Counter(document for line in lines for document in line.papers)
+    counts = Counter(document for line in lines for document in line.papers)
     most = sum(not line.heading for line in lines) / 2
-    return tuple(document for document, times in named.items() if times > most)
+    return tuple(document for document, times in counts.items() if times > most)
 
 
 def entered_late(event: EventTold) -> date | None:
@@ -392,11 +392,11 @@ def entered_late(event: EventTold) -> date | None:
 
     Returns None if that was no more than `GRACE` (two weeks) after its effective date.
     """
-    entered = event.first_recorded_at.astimezone(VIETNAM).date()
-    return entered if entered - event.on > GRACE else None
+    entry_day = event.first_recorded_at.astimezone(VIETNAM).date()
+    return entry_day if entry_day - event.on > GRACE else None
 
 
-def _posted(
+def _posting_view(
     posting: Posting, step: FigureStep, names: Mapping[str, str], fates: Sequence[AnyRecorded]
 ) -> PostingView:
     """Build a statement row for display, with any later changes (`fates`) to its documents."""
@@ -414,22 +414,24 @@ def _posted(
     row.entered_on = entered_late(step)
     if not fates:
         return row
-    named = [DocumentRef(printed=printed) for printed in row.reprimands]
+    reprimand_papers = [DocumentRef(printed=title) for title in row.reprimands]
 
     def is_withdrawal_of_its_paper(fate: AnyRecorded) -> bool:
         facts = fate.facts
         if type(facts) is not ReprimandDocumentWithdrawn or (kind == "CHANGE" and after > before):
             return False
         return rests_on(event, facts.withdrawn) or any(
-            same_paper(paper, facts.withdrawn) for paper in named
+            same_paper(paper, facts.withdrawn) for paper in reprimand_papers
         )
 
     row.withdrawals = tuple(event_view(fate) for fate in fates if is_withdrawal_of_its_paper(fate))
     row.amendments = tuple(
-        event_view(r)
-        for r in fates
-        if isinstance(r.facts, DocumentRecalled | DocumentReplaced | DocumentCorrected)
-        if any(same_paper(paper, r.facts.document) for paper in (*row.documents, *named))
+        event_view(fate)
+        for fate in fates
+        if isinstance(fate.facts, DocumentRecalled | DocumentReplaced | DocumentCorrected)
+        if any(
+            same_paper(paper, fate.facts.document) for paper in (*row.documents, *reprimand_papers)
+        )
     )
     return row
 
@@ -444,20 +446,20 @@ def _fates(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
     except Damaged:  # these only annotate points, and every result carries the ledger's warning
         reckoning = ledger.reckoning(cut)
         streams = [
-            s
-            for of in (ReprimandBatch, PaperRegister)
-            for s in reckoning.streams(of.stream_prefix())
+            stream
+            for kind in (ReprimandBatch, PaperRegister)
+            for stream in reckoning.streams(kind.stream_prefix())
         ]
         events = [
-            r
+            event
             for history in sound_histories(reckoning.histories, streams)[0].values()
-            for r in history
+            for event in history
         ]
     return [
-        r
-        for r in standing(events)
-        if PaperRegister.owns(r.stream)
-        or (type(r.facts) is ReprimandDocumentWithdrawn and unit in r.facts.units)
+        event
+        for event in standing(events)
+        if PaperRegister.owns(event.stream)
+        or (type(event.facts) is ReprimandDocumentWithdrawn and unit in event.facts.units)
     ]
 
 
@@ -484,43 +486,45 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     of a voided self-score remains until the next one is submitted.
     """
     history = FactVersions(history).listed(with_undone=False)
-    recorded = {r.position: r for r in history}
+    by_position = {r.position: r for r in history}
     steps: list[TotalStep] = []
-    declared = [n for n, r in enumerate(history) if isinstance(r.facts, EnteredInError)]
-    for begin, end in pairwise([-1, *declared, len(history)]):
+    declarations = [n for n, r in enumerate(history) if isinstance(r.facts, EnteredInError)]
+    for begin, end in pairwise([-1, *declarations, len(history)]):
         way = [*_way(statement(history[:end]), lambda r: r.facts.words())]
         since = history[begin].position if begin >= 0 else 0
-        meant = recorded[since].facts if since else None
-        while isinstance(meant, EnteredInError):
-            meant = recorded[meant.position].facts
-        lines = lines_set(meant) if meant else ()
-        left = [step.total for step in way if recorded[step.position].stands_at < since]
-        if steps and (lines or (left and left[-1] != steps[-1].total)):
-            of_one = len(lines) == 1 and not isinstance(meant, SelfScoreSubmitted)
-            was = steps[-1].total
+        target = by_position[since].facts if since else None
+        while isinstance(target, EnteredInError):
+            target = by_position[target.position].facts
+        lines = lines_set(target) if target else ()
+        remaining_totals = [
+            step.total for step in way if by_position[step.position].stands_at < since
+        ]
+        if steps and (lines or (remaining_totals and remaining_totals[-1] != steps[-1].total)):
+            of_one = len(lines) == 1 and not isinstance(target, SelfScoreSubmitted)
+            old_total = steps[-1].total
             layer = lines[0].layer if lines else steps[-1].layer
             criterion = lines[0].criterion if of_one else None
-            now = left[-1] if left else was
-            says = recorded[since].facts.words()
+            new_total = remaining_totals[-1] if remaining_totals else old_total
+            says = by_position[since].facts.words()
             declaration = TotalStep(
-                position=since, criterion=criterion, layer=layer, says=says, delta=now - was,
-                total=now,
+                position=since, criterion=criterion, layer=layer, says=says,
+                delta=new_total - old_total, total=new_total,
             )  # fmt: skip
             steps.append(declaration)
         for step in way:
-            if recorded[step.position].stands_at > since:
+            if by_position[step.position].stands_at > since:
                 steps.append(replace(step, delta=step.total - steps[-1].total) if steps else step)
     return steps
 
 
 def _evidence(versions: FactVersions) -> dict[str, list[EventTold]]:
     """Return the evidence that other offices provided, by criterion. It changes no points."""
-    found: dict[str, list[EventTold]] = {}
+    by_criterion: dict[str, list[EventTold]] = {}
     for recorded in versions.listed():
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion:
-            found.setdefault(facts.criterion, []).append(version_view(recorded, versions))
-    return found
+            by_criterion.setdefault(facts.criterion, []).append(version_view(recorded, versions))
+    return by_criterion
 
 
 def _named_by_unit(
@@ -541,74 +545,91 @@ def _causes(
 
     A cause is, for example, a council decision, a batch of reprimands or another unit's result.
     """
-    moved = [r for r in card_history.history if _goes_back(r.facts)]
-    if not moved:
+    changes = [event for event in card_history.history if _can_have_cause(event.facts)]
+    if not changes:
         return {}
-    determined = [r.facts for r in moved if isinstance(r.facts, CouncilScoreDetermined)]
-    disputes = {facts.dispute for facts in determined if facts.dispute}
-    batches = {r.facts.reprimand for r in moved if isinstance(r.facts, ReprimandApplied)}
-    batches |= {cited.batch for facts in determined for cited in facts.reprimands}
+    determinations = [
+        event.facts for event in changes if isinstance(event.facts, CouncilScoreDetermined)
+    ]
+    disputes = {facts.dispute for facts in determinations if facts.dispute}
+    batches = {
+        event.facts.reprimand for event in changes if isinstance(event.facts, ReprimandApplied)
+    }
+    batches |= {citation.batch for facts in determinations for citation in facts.reprimands}
     streams = sorted(disputes | batches)
     unread = [stream for stream in streams if stream not in around]
-    read = ledger.journal.histories(unread, Cut(card_history.cut.position)) if unread else {}
-    elsewhere = {s: as_corrected(read[s] if s in read else around[s]) for s in streams}
-    here = {r.position: r for r in card_history.history}
-    movers = [r.facts.because_of for r in moved if isinstance(r.facts, MOVED_BY_OTHERS)]
-    moving = {r.position: r for r in ledger.journal.chosen(movers)} if movers else {}
-    answered = {p for facts in determined for p in facts.relies_on}
-    answered |= {r.facts.withdrawal for r in moved if isinstance(r.facts, ReprimandReversed)}
-    withdrawn = {
-        r.position: r
-        for r in (ledger.journal.chosen(sorted(answered)) if answered else ())
-        if isinstance(r.facts, ReprimandDocumentWithdrawn)
-        and r.position <= card_history.cut.position
+    fetched_histories = (
+        ledger.journal.histories(unread, Cut(card_history.cut.position)) if unread else {}
+    )
+    elsewhere = {
+        stream: as_corrected(
+            fetched_histories[stream] if stream in fetched_histories else around[stream]
+        )
+        for stream in streams
     }
-    found: dict[int, tuple[Cause, ...]] = {}
-    for recorded in moved:
-        caused: list[AnyRecorded] = []
+    on_card = {event.position: event for event in card_history.history}
+    movers = [
+        event.facts.because_of for event in changes if isinstance(event.facts, MOVED_BY_OTHERS)
+    ]
+    moving = {event.position: event for event in ledger.journal.chosen(movers)} if movers else {}
+    withdrawal_positions = {p for facts in determinations for p in facts.relies_on}
+    withdrawal_positions |= {
+        event.facts.withdrawal for event in changes if isinstance(event.facts, ReprimandReversed)
+    }
+    withdrawals = {
+        event.position: event
+        for event in (
+            ledger.journal.chosen(sorted(withdrawal_positions)) if withdrawal_positions else ()
+        )
+        if isinstance(event.facts, ReprimandDocumentWithdrawn)
+        and event.position <= card_history.cut.position
+    }
+    causes: dict[int, tuple[Cause, ...]] = {}
+    for recorded in changes:
+        sources: list[AnyRecorded] = []
         facts = recorded.facts
         if isinstance(facts, CouncilScoreDetermined) and facts.dispute:
-            decided = [
-                r
-                for r in elsewhere[facts.dispute]
-                if isinstance(r.facts, CouncilDecisionIssued) and r.order < recorded.order
+            decisions = [
+                event
+                for event in elsewhere[facts.dispute]
+                if isinstance(event.facts, CouncilDecisionIssued) and event.order < recorded.order
             ]
-            caused += decided[-1:]
+            sources += decisions[-1:]
         if isinstance(facts, ReprimandApplied):
-            caused += [
-                r
-                for r in elsewhere[facts.reprimand]
-                if isinstance(r.facts, ReprimandBatchForwarded)
+            sources += [
+                event
+                for event in elsewhere[facts.reprimand]
+                if isinstance(event.facts, ReprimandBatchForwarded)
             ]
         if isinstance(facts, MOVED_BY_OTHERS) and facts.because_of in moving:
-            caused.append(moving[facts.because_of])
+            sources.append(moving[facts.because_of])
         if isinstance(facts, CouncilScoreDetermined):
-            cited = dict.fromkeys(c.batch for c in facts.reprimands)
-            caused += [
-                r
-                for batch in cited
-                for r in elsewhere[batch]
-                if isinstance(r.facts, ReprimandBatchForwarded)
+            cited_batches = dict.fromkeys(c.batch for c in facts.reprimands)
+            sources += [
+                event
+                for batch in cited_batches
+                for event in elsewhere[batch]
+                if isinstance(event.facts, ReprimandBatchForwarded)
             ]
-            caused += [withdrawn[p] for p in facts.relies_on if p in withdrawn]
-        if isinstance(facts, ReprimandReversed) and facts.withdrawal in withdrawn:
-            caused.append(withdrawn[facts.withdrawal])
-        if isinstance(facts, CriterionAdjusted) and facts.explanation in here:
-            caused.append(here[facts.explanation])
-        if caused:
-            found[recorded.position] = tuple(
+            sources += [withdrawals[p] for p in facts.relies_on if p in withdrawals]
+        if isinstance(facts, ReprimandReversed) and facts.withdrawal in withdrawals:
+            sources.append(withdrawals[facts.withdrawal])
+        if isinstance(facts, CriterionAdjusted) and facts.explanation in on_card:
+            sources.append(on_card[facts.explanation])
+        if sources:
+            causes[recorded.position] = tuple(
                 Cause(
-                    position=r.position,
-                    stream=r.stream,
-                    says=r.facts.words(),
-                    reprimands=_deducted(facts, r),
+                    position=event.position,
+                    stream=event.stream,
+                    says=event.facts.words(),
+                    reprimands=_deducted_reprimands(facts, event),
                 )
-                for r in caused
+                for event in sources
             )
-    return found
+    return causes
 
 
-def _deducted(facts: Event, cause: AnyRecorded) -> tuple[str, ...]:
+def _deducted_reprimands(facts: Event, cause: AnyRecorded) -> tuple[str, ...]:
     """Return the reprimands in the batch `cause` that a council-layer score deducts points for.
 
     The result is empty for any other type of event or cause.
@@ -618,11 +639,11 @@ def _deducted(facts: Event, cause: AnyRecorded) -> tuple[str, ...]:
         or type(cause.facts) is not ReprimandBatchForwarded
     ):
         return ()
-    codes = {cited.code for cited in facts.reprimands if cited.batch == cause.stream}
-    return tuple(one.document.printed for one in cause.facts.documents if one.code in codes)
+    codes = {citation.code for citation in facts.reprimands if citation.batch == cause.stream}
+    return tuple(paper.document.printed for paper in cause.facts.documents if paper.code in codes)
 
 
-def _goes_back(facts: Event) -> bool:
+def _can_have_cause(facts: Event) -> bool:
     """Return whether a scorecard event can have been caused by another event."""
     if isinstance(facts, CriterionAdjusted):
         return facts.explanation is not None

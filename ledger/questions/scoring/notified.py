@@ -1,4 +1,4 @@
-"""What a unit was told of its total (điểm đã thông báo), and what has changed it since."""
+"""The total that a unit was notified of (điểm đã thông báo), and what has changed it since."""
 
 from collections.abc import Sequence
 from decimal import Decimal
@@ -27,28 +27,30 @@ def outdated_notice(reckoning: Reckoning, season: str, unit: str) -> ToldTotal |
     """Return what a unit was told last, if its total is another now."""
     stream = Scorecard.stream_id(season, unit)
     card = reckoning.histories([stream])[stream]
-    told = [r for r in standing(card) if type(r.facts) in {ResultNotified, ScoresAgreed}]
-    if not told:
+    notices = [r for r in standing(card) if type(r.facts) in {ResultNotified, ScoresAgreed}]
+    if not notices:
         return None
-    total = (FactVersions(card).first_told(told[-1]) or told[-1]).facts.total
+    total = (FactVersions(card).first_told(notices[-1]) or notices[-1]).facts.total
     now = next((score.figure for score in scores_of([(stream, card)]).values()), None)
-    return None if total in {None, now} else ToldTotal(told[-1], total, now)
+    return None if total in {None, now} else ToldTotal(notices[-1], total, now)
 
 
-def changed_after_notice(card: Sequence[AnyRecorded], dated: Sequence[AnyRecorded]) -> list[int]:
+def changed_after_notice(
+    card: Sequence[AnyRecorded], effective_events: Sequence[AnyRecorded]
+) -> list[int]:
     """Return the steps that changed points after a card's first notice, by correction too.
 
-    `dated` are those of its events that had taken effect by the day asked for.
+    `effective_events` are those of its events that had taken effect by the day asked for.
     """
     notice = next((r.stands_at for r in standing(card) if type(r.facts) is ResultNotified), None)
     if notice is None:
         return []
-    versions = FactVersions(dated)
+    versions = FactVersions(effective_events)
 
     def is_late(event: AnyRecorded) -> bool:
         if event.stands_at > notice:
             return any(line.before not in {None, line.after} for line in lines_set(event.facts))
-        return any(one.position > notice for one in _corrections(event, versions))
+        return any(version.position > notice for version in _corrections(event, versions))
 
     return [r.position for r in versions.listed() if is_late(r)]
 
@@ -56,7 +58,8 @@ def changed_after_notice(card: Sequence[AnyRecorded], dated: Sequence[AnyRecorde
 def corrected_after(notice: AnyRecorded, card: Sequence[AnyRecorded]) -> list[AnyRecorded]:
     """Return the corrections that changed the total of a notice.
 
-    Left out is a slip in copying, mended in time, if the notice was given on paper before it.
+    A typo that was corrected soon is left out if the notice relied on the paper documents rather
+    than on the mistyped entry.
     """
     versions = FactVersions(card)
     if versions.first_told(notice) is None:
@@ -64,13 +67,13 @@ def corrected_after(notice: AnyRecorded, card: Sequence[AnyRecorded]) -> list[An
     copies = pairwise(versions.of(notice))
     entry_of = entry_keys(card)
     acts = {entry_of(new) for old, new in copies if old.facts.total != new.facts.total}
-    found = []
-    for act in ([r for r in card if entry_of(r) == one] for one in acts):
-        changed = next(versions.done_in(act), act[0])
-        slip = versions.fact(changed)
-        if not (slip.source and went_by_paper(notice, slip) and is_soon(changed, slip)):
-            found.append(changed)
-    return sorted(found, key=lambda r: r.position)
+    corrections = []
+    for act in ([r for r in card if entry_of(r) == key] for key in acts):
+        correction = next(versions.done_in(act), act[0])
+        slip = versions.fact(correction)
+        if not (slip.source and went_by_paper(notice, slip) and is_soon(correction, slip)):
+            corrections.append(correction)
+    return sorted(corrections, key=lambda r: r.position)
 
 
 def _corrections(step: AnyRecorded, versions: FactVersions) -> list[AnyRecorded]:
@@ -79,8 +82,8 @@ def _corrections(step: AnyRecorded, versions: FactVersions) -> list[AnyRecorded]
     def points(event: AnyRecorded | None) -> dict[str, Decimal]:
         return {line.criterion: line.after for line in lines_set(event.facts)} if event else {}
 
-    own = versions.of(step)
-    pairs = [*zip((None, *own), own, strict=False)][0 if own[0].corrects else 1 :]
+    copies = versions.of(step)
+    pairs = [*zip((None, *copies), copies, strict=False)][0 if copies[0].corrects else 1 :]
     voider = versions.events.get(versions.voiders.get(step.position, 0))
     pairs += [(step, voider)] if voider and voider.corrects else []
     return [new for old, new in pairs if points(old) != points(new)]

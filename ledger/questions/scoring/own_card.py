@@ -104,31 +104,34 @@ def own_disagreements(
     """Return the disagreements that a unit raised or that are about it, those that wait first."""
     reckoning = ledger.reckoning(ledger.cut(as_of, valid_on)[0])
     waits = {
-        d.dispute: f"; còn {d.waits}" for d in debts_around(reckoning, season, ledger.today(), unit)
+        debt.dispute: f"; còn {debt.waits}"
+        for debt in debts_around(reckoning, season, ledger.today(), unit)
     }
     return tuple(
         OwnDisagreement(
-            row=row, about=_about(row, unit), became=_became(row, waits.get(row.dispute, ""))
+            row=row,
+            about=_describe_matter(row, unit),
+            became=_describe_outcome(row, waits.get(row.dispute, "")),
         )
         for row in dispute_rows(ledger, reckoning, season)
         if unit in {row.raised_by, row.unit}
     )
 
 
-def _about(row: DisputeRow, unit: str) -> str:
+def _describe_matter(row: DisputeRow, unit: str) -> str:
     if not row.criterion:
         return row.says[:1].upper() + row.says[1:]
     claim = f": đề nghị {viet(row.claimed)} điểm" if row.claimed is not None else ""
     instead = f" thay cho {viet(row.figure)}" if claim and row.figure is not None else ""
     is_changed = row.changed_to is not None and row.unit == unit
-    to = ", nay là" if row.is_unresolved else " thành"
-    since = f"; điểm này đã đổi{to} {viet(row.changed_to)}" if is_changed else ""
-    whose = f"{row.raised_by} nêu ý kiến về tiêu chí" if row.raised_by != unit else "Tiêu chí"
+    link = ", nay là" if row.is_unresolved else " thành"
+    since = f"; điểm này đã đổi{link} {viet(row.changed_to)}" if is_changed else ""
+    opening = f"{row.raised_by} nêu ý kiến về tiêu chí" if row.raised_by != unit else "Tiêu chí"
     of_other = f" của {row.unit}" if row.unit not in {None, unit} else ""
-    return f"{whose} {row.criterion}{of_other}{claim}{instead}{since}"
+    return f"{opening} {row.criterion}{of_other}{claim}{instead}{since}"
 
 
-def _became(row: DisputeRow, waits: str) -> str:
+def _describe_outcome(row: DisputeRow, waits: str) -> str:
     if row.decided_on:
         outcome = row.outcome_says if row.decided is None else f"{viet(row.decided)} điểm"
         day = viet_day(row.decided_on)
@@ -142,16 +145,16 @@ def _became(row: DisputeRow, waits: str) -> str:
 
 def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     """Return a unit's own card as it is now. Unknown: there is no such season."""
-    cut, at = ledger.cut(None)
+    cut, moment = ledger.cut(None)
     season_at(ledger, season, cut)
-    own = Scorecard.stream_id(season, unit)
-    histories = ledger.journal.histories([own], cut, whole=True)
-    card = Scorecard.folded(own, histories[own])
-    about = [one.row for one in own_disagreements(ledger, season, unit)]
+    stream = Scorecard.stream_id(season, unit)
+    histories = ledger.journal.histories([stream], cut, whole=True)
+    card = Scorecard.folded(stream, histories[stream])
+    disputes = [disagreement.row for disagreement in own_disagreements(ledger, season, unit)]
     cluster = next(reversed(clusters_of(ledger, season, unit)), None)
-    lines = own_lines(card, about, _names(ledger, card))
+    lines = own_lines(card, disputes, _names(ledger, card))
     return OwnCard(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         season=season,
         unit=unit,
         cluster=cluster,
@@ -165,7 +168,7 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
         same=tuple(line for line in lines if line.now is not None and line.now == line.own),
         unscored=tuple(line for line in lines if line.now is None),
         asked=tuple(asked_to_explain(card)),
-        disputes=tuple(about),
+        disputes=tuple(disputes),
         latest=_latest(ledger, season, unit),
     )
 
@@ -174,48 +177,56 @@ def _names(ledger: Ledger, card: Scorecard) -> Mapping[str, str]:
     """Return the names of the criteria, in the issue under which a card was sent."""
     if not card.criteria:
         return {}
-    (issued,) = ledger.states_of(CriteriaSet, [card.criteria])
-    return line_names(issued.sets.get(card.criteria_version))
+    (criteria_set,) = ledger.states_of(CriteriaSet, [card.criteria])
+    return line_names(criteria_set.sets.get(card.criteria_version))
 
 
 def own_lines(
-    card: Scorecard, about: Sequence[DisputeRow], names: Mapping[str, str]
+    card: Scorecard, disputes: Sequence[DisputeRow], names: Mapping[str, str]
 ) -> list[OwnLine]:
-    """Return a card's lines as its unit reads them; `about` are the unit's disagreements."""
+    """Return a card's lines as its unit reads them; `disputes` are the unit's disagreements."""
     unit = card.code(2)
-    open_now = {row.criterion: row.dispute for row in about if row.turn and row.raised_by == unit}
+    open_now = {
+        row.criterion: row.dispute for row in disputes if row.turn and row.raised_by == unit
+    }
     figures = card.figures(Layer.COUNCIL)
     setting = card.past if figures != card.own else ()
     last = {move.criterion: r for r in setting for move in lines_set(r.facts)}
-    found = []
+    lines = []
     for criterion in (*card.leaves, *card.groups):
-        own = card.own.get(criterion)
+        self_score = card.own.get(criterion)
         now = figures.get(criterion)
         name = names.get(criterion, "")
         if criterion in card.groups:
-            own = card.figure(criterion, Layer.SELF)
+            self_score = card.figure(criterion, Layer.SELF)
             now = card.figure(criterion, Layer.COUNCIL)
             name = stated_name(criterion, names)
-        found.append(
+        lines.append(
             OwnLine(
                 criterion=criterion,
                 name=name,
-                own=own,
+                own=self_score,
                 now=now,
-                changed=event_view(last[criterion]) if now != own and criterion in last else None,
+                changed=event_view(last[criterion])
+                if now != self_score and criterion in last
+                else None,
                 dispute=open_now.get(criterion),
             )
         )
-    return found
+    return lines
 
 
 def asked_to_explain(card: Scorecard) -> list[AskedToExplain]:
     """Return the explanations that a unit still owes."""
-    owed = card.open_requests if card.stage in OPEN_FOR_HEAD else {}
+    requests = card.open_requests if card.stage in OPEN_FOR_HEAD else {}
     return [
-        AskedToExplain(criterion=owed[r.position], position=r.position, reason=event_view(r).reason)
-        for r in card.past
-        if r.position in owed
+        AskedToExplain(
+            criterion=requests[event.position],
+            position=event.position,
+            reason=event_view(event).reason,
+        )
+        for event in card.past
+        if event.position in requests
     ]
 
 

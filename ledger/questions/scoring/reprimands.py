@@ -53,19 +53,19 @@ def reprimands(
 
     Unknown: there is no such season, cluster or unit by that cut.
     """
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     # Cards of all seasons are read, which would crowd the present one out of the shared memory.
-    read = Reckoning(ledger.journal, ledger.regulations, cut)
-    year = read.states(Season, undated=True).get(season)
+    reckoning = Reckoning(ledger.journal, ledger.regulations, cut)
+    year = reckoning.states(Season, undated=True).get(season)
     if year is None or year.starts_on is None:
         raise unknown_season(ledger, season, "season")
     return Reprimands(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         cluster=cluster,
         unit=unit,
-        papers=reprimands_in(read, season, _among(ledger, year, cluster, unit, cut)),
+        papers=reprimands_in(reckoning, season, _requested_units(ledger, year, cluster, unit, cut)),
     )
 
 
@@ -79,18 +79,24 @@ def unapplied_reprimands(
 
 
 def reprimands_in(
-    reckoning: Reckoning, season: str, among: Collection[str] | None = None
+    reckoning: Reckoning, season: str, only_units: Collection[str] | None = None
 ) -> tuple[ReprimandTold, ...]:
     """Return the documents of a season that exists, on some units or on all."""
     seasons = reckoning.states(Season, undated=True)
-    here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
-    every = reckoning.below(ReprimandBatch.stream_prefix())
-    batches = {s: h for s, h in every.items() if ReprimandBatch.part(s, "season") in here}
-    named = {u for h in batches.values() for r in h for u in r.facts.concerns()}
-    units = named if among is None else named.intersection(among)
-    streams = [Scorecard.stream_id(c, u) for c in here for u in sorted(units)]
+    council_seasons = {
+        code: state for code, state in seasons.items() if state.council == seasons[season].council
+    }
+    all_batches = reckoning.below(ReprimandBatch.stream_prefix())
+    batches = {
+        stream: history
+        for stream, history in all_batches.items()
+        if ReprimandBatch.part(stream, "season") in council_seasons
+    }
+    named_units = {u for history in batches.values() for r in history for u in r.facts.concerns()}
+    units = named_units if only_units is None else named_units.intersection(only_units)
+    streams = [Scorecard.stream_id(code, u) for code in council_seasons for u in sorted(units)]
     cards, damages = sound_histories(reckoning.histories, streams)
-    return _of_season(season, reprimand_states(batches, cards, here, units), damages)
+    return _of_season(season, reprimand_states(batches, cards, council_seasons, units), damages)
 
 
 def _of_season(
@@ -102,8 +108,8 @@ def _of_season(
     """
     documents = tuple(r for r in states if season in {r.belongs_to, r.season})
     for document in documents if damages else ():
-        for of in filter(None, (season, document.belongs_to, document.season)):
-            if damage := damages.get(Scorecard.stream_id(of, document.unit)):
+        for code in filter(None, (season, document.belongs_to, document.season)):
+            if damage := damages.get(Scorecard.stream_id(code, document.unit)):
                 raise damage
     return documents
 
@@ -123,16 +129,22 @@ def reprimands_of_card(
     seasons, because a document may come in a batch of the next one.
     """
     seasons = {
-        s.partition("/")[2]: Season.folded(s, h) for s, h in around.items() if _is(s, "season")
+        stream.partition("/")[2]: Season.folded(stream, history)
+        for stream, history in around.items()
+        if _is_of_kind(stream, "season")
     }
-    here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
+    council_seasons = {
+        code: state for code, state in seasons.items() if state.council == seasons[season].council
+    }
     batches: dict[str, Sequence[AnyRecorded]] = {
-        s: [r for r in h if cut.keeps(r)] for s, h in around.items() if _is(s, "reprimand")
+        stream: [r for r in history if cut.keeps(r)]
+        for stream, history in around.items()
+        if _is_of_kind(stream, "reprimand")
     }
-    others = sorted(here.keys() - {season})
+    others = sorted(council_seasons.keys() - {season})
     if others:
         batches |= ledger.journal.below(
-            *(ReprimandBatch.stream_prefix(c) for c in others), until=cut
+            *(ReprimandBatch.stream_prefix(code) for code in others), until=cut
         )
     if not any(unit in r.facts.concerns() for history in batches.values() for r in history):
         return ()
@@ -140,72 +152,80 @@ def reprimands_of_card(
     damages: dict[str, Damaged] = {}
     if others:
         load = partial(ledger.journal.histories, until=cut)
-        other_cards, damages = sound_histories(load, [Scorecard.stream_id(c, unit) for c in others])
+        other_cards, damages = sound_histories(
+            load, [Scorecard.stream_id(code, unit) for code in others]
+        )
         cards |= other_cards
-    states = reprimand_states(batches, cards, here)
+    states = reprimand_states(batches, cards, council_seasons)
     return _of_season(season, (r for r in states if r.unit == unit), damages)
 
 
-def _is(stream: str, kind: str) -> bool:
+def _is_of_kind(stream: str, kind: str) -> bool:
     return stream.startswith(f"{kind}/")
 
 
-def _among(
+def _requested_units(
     ledger: Ledger, season: Season, cluster: str | None, unit: str | None, cut: Cut
 ) -> set[str] | None:
     """Return the units that are asked for; None: all."""
-    known = Cut(cut.position)
-    among: set[str] | None = None
+    undated_cut = Cut(cut.position)
+    units: set[str] | None = None
     if cluster is not None:
-        state = ledger.state(Cluster, cluster, until=known)
+        state = ledger.state(Cluster, cluster, until=undated_cut)
         if state.from_day is None:
             raise no_cluster(cluster, "cluster")
-        among = {p.unit for p in places(state, season, cut.valid_on)}
+        units = {p.unit for p in places(state, season, cut.valid_on)}
     if unit is not None:
-        if not ledger.journal.histories([Unit.stream_id(unit)], known)[Unit.stream_id(unit)]:
+        if not ledger.journal.histories([Unit.stream_id(unit)], undated_cut)[Unit.stream_id(unit)]:
             raise no_unit(unit, "unit")
-        among = {unit} if among is None else among & {unit}
-    return among
+        units = {unit} if units is None else units & {unit}
+    return units
 
 
 def double_effects(
-    ledger: Ledger, season: str, unit: str, cut: Cut, among: Collection[int] | None = None
+    ledger: Ledger, season: str, unit: str, cut: Cut, only_findings: Collection[int] | None = None
 ) -> Mapping[int, tuple[int, ...]]:
     """Return, by the position of each finding, where its reprimands had cost the unit points.
 
-    `among`: of these findings only.
+    `only_findings`: of these findings only.
     """
     journal = ledger.journal
-    known = Cut(cut.position)
+    undated_cut = Cut(cut.position)
     conduct = Conduct.stream_id(season, unit)
-    at = Scorecard.stream_id(season, unit)
-    own = journal.histories([conduct, at], cut)
+    card_stream = Scorecard.stream_id(season, unit)
+    unit_histories = journal.histories([conduct, card_stream], cut)
     findings = [
-        r
-        for r in own[conduct]
-        if isinstance(r.facts, ShortcomingFound) and (among is None or r.position in among)
+        event
+        for event in unit_histories[conduct]
+        if isinstance(event.facts, ShortcomingFound)
+        and (only_findings is None or event.position in only_findings)
     ]
     if not findings:
         return {}
-    card = Scorecard.folded(at, own[at])
-    seasons = journal.below(Season.stream_prefix(), until=known)
-    states = {Season.part(s, "season"): Season.folded(s, h) for s, h in seasons.items()}
-    here = {
-        c: s for c, s in states.items() if season in states and s.council == states[season].council
+    card = Scorecard.folded(card_stream, unit_histories[card_stream])
+    seasons = journal.below(Season.stream_prefix(), until=undated_cut)
+    states = {
+        Season.part(stream, "season"): Season.folded(stream, history)
+        for stream, history in seasons.items()
     }
-    histories = journal.below(*map(ReprimandBatch.stream_prefix, here), until=cut)
+    council_seasons = {
+        code: state
+        for code, state in states.items()
+        if season in states and state.council == states[season].council
+    }
+    histories = journal.below(*map(ReprimandBatch.stream_prefix, council_seasons), until=cut)
     batches = [batch_known(stream, history) for stream, history in histories.items()]
-    named = sorted({p for r in findings for p in r.facts.relies_on})
-    grounds = {r.position: r for r in journal.chosen(named)}
+    ground_positions = sorted({p for event in findings for p in event.facts.relies_on})
+    grounds = {event.position: event for event in journal.chosen(ground_positions)}
     return {
-        r.position: already_cost(
-            [grounds[p] for p in r.facts.relies_on if p in grounds],
-            r.facts.document,
+        event.position: already_cost(
+            [grounds[p] for p in event.facts.relies_on if p in grounds],
+            event.facts.document,
             batches,
             card,
-            here,
+            council_seasons,
         )
-        for r in findings
+        for event in findings
     }
 
 
@@ -224,21 +244,24 @@ def already_cost(
     unit = card.code(2)
     histories = {batch.stream: batch.past for batch in batches}
     books = accounts_on(card, listed(histories, seasons or {}, {unit}).get(unit, ()))
-    named = {g for g in books if document and g.document and cites(document, g.document)}
+    cited_grounds = {g for g in books if document and g.document and cites(document, g.document)}
     for recorded in grounds:
         if isinstance(facts := recorded.facts, ReprimandBatchForwarded):
             places = {(recorded.stream, paper.code) for paper in facts.documents}
-            named |= {ground for ground in books if not places.isdisjoint(ground.places)}
+            cited_grounds |= {ground for ground in books if not places.isdisjoint(ground.places)}
         elif recorded.stream == card.stream:
-            named |= {one.ground for one in citations(facts, books)}
-    held = (books[ground] for ground in named if books[ground].most)
-    return tuple(sorted({d.event.position for one in held for d in one.deductions if d.most}))
+            cited_grounds |= {citation.ground for citation in citations(facts, books)}
+    costly = (books[ground] for ground in cited_grounds if books[ground].most)
+    return tuple(sorted({d.event.position for book in costly for d in book.deductions if d.most}))
 
 
 def forwarded_at(ledger: Ledger, facts: Event) -> int | None:
     """Return the position of the entry of the reprimand for which an event takes points."""
     if isinstance(facts, ReprimandApplied):
-        for r in standing(ledger.journal.history(facts.reprimand)):
-            if any(one.code == facts.reprimand_code for one in getattr(r.facts, "documents", ())):
-                return r.position
+        for event in standing(ledger.journal.history(facts.reprimand)):
+            if any(
+                paper.code == facts.reprimand_code
+                for paper in getattr(event.facts, "documents", ())
+            ):
+                return event.position
     return None

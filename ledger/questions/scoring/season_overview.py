@@ -41,11 +41,14 @@ class ClusterOverview:
     @cached_property
     def progress(self) -> Mapping[str, tuple[int, int]]:
         """By layer, how many units have it behind them, and of how many it is awaited."""
-        awaited = [row for row in self.rows if not is_left_out(row)]
-        counts = {at: (sum(is_past(row, at) for row in awaited), len(awaited)) for at in _PAST}
-        verified, of = counts["COUNCIL"]
+        rows = [row for row in self.rows if not is_left_out(row)]
+        counts = {layer: (sum(is_past(row, layer) for row in rows), len(rows)) for layer in _PAST}
+        verified_count, expected_count = counts["COUNCIL"]
         return counts | {
-            "COUNCIL": (verified, of - sum(r.unit in self.unverified for r in awaited))
+            "COUNCIL": (
+                verified_count,
+                expected_count - sum(r.unit in self.unverified for r in rows),
+            )
         }
 
 
@@ -72,7 +75,7 @@ def season_overview(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> SeasonOverview:
     """Return the standings of every cluster. Unknown: there was no such season by then."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
     year = reckoning.state(Season, season, undated=True)
     if year.starts_on is None or year.ends_on is None:
@@ -80,7 +83,7 @@ def season_overview(
     day = year.within(valid_on or date.max)
     rules = ledger.regulations.of(year, day)
     return SeasonOverview(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         name=year.name,
@@ -106,16 +109,16 @@ def cluster_overview(reckoning: Reckoning, season: str, code: str) -> ClusterOve
     day = year.within(reckoning.valid_on or date.max)
     rules = reckoning.regulations.of(year, day)
     result = cluster_result(reckoning, season, code, rules)
-    by_place = result.has_places and any(one.score is not NO_SCORE for one in result.staying)
+    by_place = result.has_places and any(member.score is not NO_SCORE for member in result.staying)
     return ClusterOverview(
         cluster=code,
         kind=str(cluster.kind),
         head=cluster.holder("HEAD", day, season),
         deputy=cluster.holder("DEPUTY", day, season),
         unverified=frozenset(
-            one.unit
-            for one in result.staying
-            if result.went_unverified and one.card.waits_for_council(rules)
+            member.unit
+            for member in result.staying
+            if result.went_unverified and member.card.waits_for_council(rules)
         ),
         rows=ranked(
             result.members,
@@ -123,7 +126,7 @@ def cluster_overview(reckoning: Reckoning, season: str, code: str) -> ClusterOve
             {},
             rules,
             result.as_asked.placing if by_place else None,
-            grants_of(one.award for one in result.units.values()),
+            grants_of(member.award for member in result.units.values()),
         ),
     )
 
@@ -138,7 +141,11 @@ def changes_after_notice(reckoning: Reckoning, season: str) -> int:
 
 @reckoned
 def _cards_by_cluster(reckoning: Reckoning, season: str) -> Mapping[str | None, list[str]]:
-    homes = {unit: code for code, of in rosters(reckoning, season, None).items() for unit, _ in of}
+    homes = {
+        unit: code
+        for code, roster in rosters(reckoning, season, None).items()
+        for unit, _ in roster
+    }
     cards: dict[str | None, list[str]] = {}
     for stream in reckoning.streams(Scorecard.stream_prefix(season)):
         cards.setdefault(homes.get(Scorecard.part(stream, "unit")), []).append(stream)
@@ -148,8 +155,8 @@ def _cards_by_cluster(reckoning: Reckoning, season: str) -> Mapping[str | None, 
 @reckoned
 def _after_notice(reckoning: Reckoning, season: str, cluster: str | None) -> int:
     cards = _cards_by_cluster(reckoning, season)[cluster]
-    dated, whole = reckoning.histories(cards), reckoning.histories(cards, undated=True)
-    return sum(len(changed_after_notice(whole[stream], dated[stream])) for stream in cards)
+    effective, complete = reckoning.histories(cards), reckoning.histories(cards, undated=True)
+    return sum(len(changed_after_notice(complete[stream], effective[stream])) for stream in cards)
 
 
 def is_past(row: Standing, layer: str) -> bool:
@@ -159,12 +166,12 @@ def is_past(row: Standing, layer: str) -> bool:
 
 
 def is_left_out(row: Standing) -> bool:
-    """Tell whether a unit gets no rank: it left its cluster, or was found to have sent nothing."""
-    ended = row.stage == "MISSING" or row.stage in _PAST["COUNCIL"]
-    return row.left_on is not None or (ended and row.figure is None)
+    """Return whether a unit gets no rank: it left its cluster, or was found to send nothing."""
+    is_over = row.stage == "MISSING" or row.stage in _PAST["COUNCIL"]
+    return row.left_on is not None or (is_over and row.figure is None)
 
 
 def progress(clusters: Sequence[ClusterOverview], layer: str) -> tuple[int, int]:
     """Return the `progress` of some clusters together."""
     each = [cluster.progress[layer] for cluster in clusters]
-    return sum(done for done, _ in each), sum(of for _, of in each)
+    return sum(count for count, _ in each), sum(total for _, total in each)

@@ -61,28 +61,30 @@ class SelfScoring(Answer):
 
 def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
     """Return what is known for a unit's self-score now. Unknown: there is no such season."""
-    cut, at = ledger.cut(None)
+    cut, moment = ledger.cut(None)
     seasons = ledger.states(Season, until=cut)
     if season not in seasons or seasons[season].starts_on is None:
         raise unknown_season(ledger, season, "season")
     before = season_before(seasons, season, timedelta(days=366))
     cluster, duties = _duties(ledger, season, unit)
-    own = next((d for d in duties if d.duty.startswith(_OWN_DUTY)), None)
-    others = [d for d in duties if d is not own]
+    own_duty = next((d for d in duties if d.duty.startswith(_OWN_DUTY)), None)
+    others = [d for d in duties if d is not own_duty]
     evidence = Evidence.stream_id(season, unit)
     return SelfScoring(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         season=season,
         unit=unit,
         cluster=cluster,
-        due=own.due if own else None,
-        days=own.days if own and own.done_on is None and not own.before_ledger else 0,
-        sent_on=own.done_on if own else None,
-        day_assumed=bool(own and own.day_assumed),
+        due=own_duty.due if own_duty else None,
+        days=own_duty.days
+        if own_duty and own_duty.done_on is None and not own_duty.before_ledger
+        else 0,
+        sent_on=own_duty.done_on if own_duty else None,
+        day_assumed=bool(own_duty and own_duty.day_assumed),
         taken=_card(ledger, season, unit, cut).stage not in OPEN_FOR_UNIT,
         before=before,
         last=_card(ledger, before, unit, cut).figures(Layer.COUNCIL) if before else {},
-        handed=_handed(ledger.journal.histories([evidence], cut)[evidence]),
+        handed=_evidence_by_criterion(ledger.journal.histories([evidence], cut)[evidence]),
         met=tuple(d for d in others if d.done_on is not None),
         owed=tuple(d for d in others if d.done_on is None and d.state == "MISSING"),
         reprimands=reprimands(ledger, season, unit=unit).papers,
@@ -110,8 +112,8 @@ def season_before(
 def _duties(ledger: Ledger, season: str, unit: str) -> tuple[str | None, list[DutyTold]]:
     """Return the unit's cluster, and its own duties of the season."""
     for cluster in clusters_of(ledger, season, unit)[-1:]:
-        of = calendar(ledger, season, cluster)
-        return cluster, [duty for duty in of.duties if duty.unit == unit]
+        schedule = calendar(ledger, season, cluster)
+        return cluster, [duty for duty in schedule.duties if duty.unit == unit]
     return None, []
 
 
@@ -119,14 +121,14 @@ def _card(ledger: Ledger, season: str, unit: str, cut: Cut) -> Scorecard:
     return ledger.state(Scorecard, season, unit, until=cut)
 
 
-def _handed(history: tuple[AnyRecorded, ...]) -> dict[str, tuple[Handed, ...]]:
-    found: dict[str, tuple[Handed, ...]] = {}
+def _evidence_by_criterion(history: tuple[AnyRecorded, ...]) -> dict[str, tuple[Handed, ...]]:
+    by_criterion: dict[str, tuple[Handed, ...]] = {}
     for recorded in standing(history):
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion:
-            one = Handed(
+            evidence = Handed(
                 source=facts.source, subject=facts.subject, document=facts.document,
                 position=recorded.position,
             )  # fmt: skip
-            found[facts.criterion] = (*found.get(facts.criterion, ()), one)
-    return found
+            by_criterion[facts.criterion] = (*by_criterion.get(facts.criterion, ()), evidence)
+    return by_criterion

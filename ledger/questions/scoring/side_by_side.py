@@ -62,21 +62,21 @@ def side_by_side(
     valid_on: date | None = None,
 ) -> SideBySide:
     """Return two cards side by side. Unknown: one of them does not exist at the point in time."""
-    one = explanation(ledger, *first, as_of=as_of, valid_on=valid_on)
-    other = explanation(ledger, *second, as_of=one.as_of.position, valid_on=valid_on)
-    mine, theirs = _figures(one), _figures(other)
-    for own, others in ((mine, theirs), (theirs, mine)):  # a card without a derived line has 0
-        rests = (code for code in others if group_of_rest(code) and code not in own)
-        own |= {code: replace(others[code], points=NOTHING, steps=()) for code in rests}
+    first_card = explanation(ledger, *first, as_of=as_of, valid_on=valid_on)
+    second_card = explanation(ledger, *second, as_of=first_card.as_of.position, valid_on=valid_on)
+    left, right = _figures(first_card), _figures(second_card)
+    for figures, others in ((left, right), (right, left)):  # a card without a derived line has 0
+        rests = (code for code in others if group_of_rest(code) and code not in figures)
+        figures |= {code: replace(others[code], points=NOTHING, steps=()) for code in rests}
     return SideBySide(
-        as_of=one.as_of,
+        as_of=first_card.as_of,
         valid_on=valid_on,
         first=first,
         second=second,
-        totals=(one.figure, other.figure),
+        totals=(first_card.figure, second_card.figure),
         rows=tuple(
-            _beside(code, mine.get(code, _ABSENT), theirs.get(code, _ABSENT))
-            for code in dict.fromkeys([*mine, *theirs])
+            _beside(code, left.get(code, _ABSENT), right.get(code, _ABSENT))
+            for code in dict.fromkeys([*left, *right])
         ),
     )
 
@@ -85,13 +85,13 @@ _ABSENT = FigureBeside()
 
 
 def _beside(code: str, first: FigureBeside, second: FigureBeside) -> CriterionBeside:
-    known = first.points is not None and second.points is not None
+    has_both = first.points is not None and second.points is not None
     return CriterionBeside(
         criterion=code,
         name=first.name or second.name,
         first=first,
         second=second,
-        difference=second.points - first.points if known else None,  # type: ignore[operator]
+        difference=second.points - first.points if has_both else None,  # type: ignore[operator]
     )
 
 

@@ -108,8 +108,8 @@ def standings(
 
     Raises `Unknown` if the season or cluster did not exist at the requested point in time.
     """
-    cut, at = ledger.cut(as_of, valid_on)
-    return standings_in(ledger, ledger.reckoning(cut), at, season, cluster)
+    cut, moment = ledger.cut(as_of, valid_on)
+    return standings_in(ledger, ledger.reckoning(cut), moment, season, cluster)
 
 
 def rankings(
@@ -118,22 +118,22 @@ def rankings(
     """Return the ranking of one cluster, or of each that has units. Unknown: as `standings`."""
     if cluster:
         return [standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)]
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     reckoning = ledger.reckoning(cut)
     clusters = sorted(
-        Cluster.part(s, "cluster") for s in reckoning.streams(Cluster.stream_prefix())
+        Cluster.part(stream, "cluster") for stream in reckoning.streams(Cluster.stream_prefix())
     )
-    every = (standings_in(ledger, reckoning, at, season, code) for code in clusters)
-    return [ranking for ranking in every if ranking.rows]
+    all_rankings = (standings_in(ledger, reckoning, moment, season, code) for code in clusters)
+    return [ranking for ranking in all_rankings if ranking.rows]
 
 
 def standings_in(
-    ledger: Ledger, reckoning: Reckoning, at: AsOf, season: str, cluster: str
+    ledger: Ledger, reckoning: Reckoning, moment: AsOf, season: str, cluster: str
 ) -> Standings:
     """Return the ranking of a cluster's units, computed from the journal view `reckoning`.
 
-    `reckoning` may include hypothetical events after `at`. Raises `Unknown` if there is no
+    `reckoning` may include hypothetical events after `moment`. Raises `Unknown` if there is no
     such season or cluster.
     """
     reckoning.expect_complete()
@@ -155,14 +155,18 @@ def standings_in(
         result = cluster_result(reckoning, season, cluster, rules)
         placing = result.as_asked.placing if result.is_placed else None
     units = tuple(unit for unit, _ in members)
-    own = reckoning.histories(
+    unit_histories = reckoning.histories(
         [k.stream_id(season, unit) for unit in units for k in (Scorecard, Award)]
     )
-    grants = grants_of(Award.folded(s, past) for s, past in own.items() if past and Award.owns(s))
+    grants = grants_of(
+        Award.folded(stream, past)
+        for stream, past in unit_histories.items()
+        if past and Award.owns(stream)
+    )
     scores = unit_scores(reckoning, season, units)
     rows = ranked(members, scores, member_names(reckoning, members, day), rules, placing, grants)
     return Standings(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         cluster=cluster,
@@ -194,7 +198,7 @@ def ranked(
     place = places_of_units(placing, rules) if placing else {}
     grades = grades_of_units(placing, rules) if placing else {}
     ranks = ranks_of(figures)
-    found: list[tuple[Decimal | None, Standing]] = []
+    rows: list[tuple[Decimal | None, Standing]] = []
     for unit, left_on in members:
         score = scores.get(unit, NO_SCORE)
         row = Standing(
@@ -209,11 +213,11 @@ def ranked(
         points = score.ranks_by(rules)
         if in_per_cent and points is not None and score.scale:
             row = replace(row, percent=per_cent(points, score.scale))
-        found.append((figures.get(unit, points), row))
+        rows.append((figures.get(unit, points), row))
     order = {unit: n for n, unit in enumerate(in_order(placing) if placing else ())}
-    found.sort(key=lambda f: (order.get(f[1].unit, 0), f[1].unit))
-    found.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0)))
-    return tuple(row for _, row in found)
+    rows.sort(key=lambda f: (order.get(f[1].unit, 0), f[1].unit))
+    rows.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0)))
+    return tuple(row for _, row in rows)
 
 
 def in_order(placing: Placing) -> list[str]:
@@ -226,7 +230,11 @@ def in_order(placing: Placing) -> list[str]:
 
 def grants_of(awards: Iterable[Award]) -> dict[str, tuple[str, ...]]:
     """Return, by unit, the codes of the awards that were granted and not cancelled."""
-    return {one.code(2): (*filter(one.granted, one.decisions),) for one in awards if one.decisions}
+    return {
+        award.code(2): (*filter(award.granted, award.decisions),)
+        for award in awards
+        if award.decisions
+    }
 
 
 def member_names(reckoning: Reckoning, members: Sequence[MemberPlace], day: date) -> dict[str, str]:

@@ -30,11 +30,11 @@ class UnitCriteria(NamedTuple):
 
 def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
     """Return a unit's criteria. Unknown: no such season or unit, or no criteria issued for it."""
-    cut, at = ledger.cut(None)
+    cut, moment = ledger.cut(None)
     season_at(ledger, season, cut)
     with ledger.reading() as connection:
-        found = connection.execute(_LAST_CLUSTER, (season, unit)).fetchone()
-    if found is None:
+        row = connection.execute(_LAST_CLUSTER, (season, unit)).fetchone()
+    if row is None:
         raise Unknown(
             phrase(
                 "đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}",
@@ -42,9 +42,9 @@ def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
                 season=season,
             )
         )
-    (cluster,) = found
+    (cluster,) = row
     sets = [*ledger.states(CriteriaSet, season, cluster, until=cut).values()]
     covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)
     if not covering:
         raise Unknown(f"cụm, khối {cluster} chưa ban hành tiêu chí cho đơn vị {unit}")
-    return UnitCriteria(season, unit, cluster, covering[0], cut_view(at))
+    return UnitCriteria(season, unit, cluster, covering[0], cut_view(moment))
