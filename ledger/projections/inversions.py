@@ -102,19 +102,15 @@ def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
             entered_day = stated_day(recorded)
             for thing, value in rule.values(recorded.facts):
                 on_paper = day_on_paper(recorded) if rule.by_paper else entered_day
-                new, earlier = (
-                    _Setting(recorded, rule, value, entered_day, on_paper),
-                    settings[thing],
-                )
+                new = _Setting(recorded, rule, value, entered_day, on_paper)
+                earlier = settings[thing]
                 later, is_stated = _overridden_events(new, earlier)
                 if later and value != earlier[-1].value:
                     is_impossible = is_stated and not rule.is_line
                     conflicts.append(Inversion(recorded, later, thing, rule.is_line, is_impossible))
                 # An event that confirms a criterion's points may cite the older document again.
                 elif not rule.adds and (not later or (rule.is_line and not is_stated)):
-                    for inversion in (
-                        conflict for conflict in conflicts if conflict.thing == thing
-                    ):
+                    for inversion in (c for c in conflicts if c.thing == thing):
                         inversion.ended_by = inversion.ended_by or recorded
                 earlier.append(new)
     return conflicts

@@ -172,10 +172,8 @@ def cites(reference: DocumentRef, paper: DocumentRef) -> bool:
     """
     if (reference.file and reference.file == paper.file) or same_numbered(reference, paper):
         return True
-    own_number, ref_numbers = (
-        _numbers(paper)[:1],
-        _numbers(reference) + _NUMBERED.findall(_plain(reference.subject or "")),
-    )
+    own_number = _numbers(paper)[:1]
+    ref_numbers = _numbers(reference) + _NUMBERED.findall(_plain(reference.subject or ""))
     if own_number and own_number[0] in ref_numbers:
         return own_number[0] != ref_numbers[0] or not _year_or_issuer_differs(reference, paper)
     ref_title, title = _plain(reference.printed), _plain(paper.printed)
