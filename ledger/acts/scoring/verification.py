@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Annotated, NamedTuple
 
 from pydantic import Field
@@ -125,6 +126,7 @@ def verify_scores(
     for index, line, alongside in _in_order(desk, season, lines):
         with transaction.part("lines", index) as part:
             _record_line(replace(part, scope=scopes[line.unit]), season, line, document, alongside)
+    verify = partial(Scorecard.verify, document=document, rules=rules)
     for scope in {scope.cluster: scope for scope in scopes.values()}.values():
         with transaction.part() as part:
             acts = []
@@ -138,8 +140,9 @@ def verify_scores(
                     if not changed_card.waits_for_council(rules):
                         continue
                 path = ("units", index) if unit in units else ()
-                decision = of_part(lambda card: card.verify(document=document, rules=rules), *path)
-                acts.append(Act(Scorecard, Scorecard.stream_id(season, unit), decision))
+                acts.append(
+                    Act(Scorecard, Scorecard.stream_id(season, unit), of_part(verify, *path))
+                )
             if acts:
                 replace(part, scope=scope).record(acts)
     receipt = transaction.record()

@@ -253,10 +253,9 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
         chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
         items=items, content=content, observer=council_observer,
     )  # fmt: skip
-    paper, in_writing = document or minutes, sum(member.in_writing for member in attendance)
+    in_writing = sum(member.in_writing for member in attendance)
     desk.faults.once((nominee.unit for nominee in elected), field="elected")
-    rules = desk.scope.rules
-    if rules.scoring.agreed:
+    if desk.scope.rules.scoring.agreed:
         _add_agreement(
             transaction, desk, season, cluster, meeting, minutes, lines, reason, settled, cards,
             other_matter=other_matter,
@@ -264,33 +263,10 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     else:
         says = "quy định không có bước thống nhất điểm"
         desk.faults.check(not (lines or settled or cards), says, field="cards")
-    for index, nominee in enumerate(elected):
-        if nominee.in_favour is not None:
-            votes = CountedVotes(
-                unit=nominee.unit,
-                in_favour=nominee.in_favour,
-                against=nominee.against,
-                blank=nominee.blank,
-            )
-            with transaction.part("elected", index) as part:
-                record_cluster_ballot(
-                    part, season, cluster, level=nominee.level, meeting=meeting,
-                    in_writing=in_writing, results=(votes,), document=paper,
-                )  # fmt: skip
-        if nominee.nominated:
-            with transaction.part("elected", index) as part:
-                nominate(
-                    part,
-                    season,
-                    nominee.unit,
-                    level=nominee.level,
-                    meeting=meeting,
-                    document=minutes,
-                )
-        for title in dict.fromkeys(title for title in nominee.titles if title != nominee.level):
-            with transaction.part("elected", index) as part:
-                must_be_award(part, title, [c for c in rules.requestable if c in rules.titles])
-                nominate(part, season, nominee.unit, level=title, meeting=meeting, document=minutes)
+    _add_elections(
+        transaction, desk, season, cluster, meeting, elected,
+        in_writing=in_writing, minutes=minutes, ballot_paper=document or minutes,
+    )  # fmt: skip
     says = "phải ghi năm thi đua mà đơn vị được giới thiệu làm trưởng, phó"
     if introduced and desk.faults.check(for_season, says, field="for_season"):
         for index, leader in enumerate(introduced):
@@ -300,6 +276,40 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
                     for_season=for_season or "", meeting=meeting, document=minutes,
                 )  # fmt: skip
     return transaction.record()
+
+
+def _add_elections(
+    transaction: Combined,
+    desk: Desk,
+    season: str,
+    cluster: str,
+    meeting: str,
+    elected: Sequence[Elected],
+    *,
+    in_writing: int,
+    minutes: DocumentRef | None,
+    ballot_paper: DocumentRef | None,
+) -> None:
+    """Add each unit's ballot, its nomination, and its nominations for further titles."""
+    rules = desk.scope.rules
+    for index, nominee in enumerate(elected):
+        unit, level = nominee.unit, nominee.level
+        if nominee.in_favour is not None:
+            votes = CountedVotes(
+                unit=unit, in_favour=nominee.in_favour, against=nominee.against, blank=nominee.blank
+            )
+            with transaction.part("elected", index) as part:
+                record_cluster_ballot(
+                    part, season, cluster, level=level, meeting=meeting,
+                    in_writing=in_writing, results=(votes,), document=ballot_paper,
+                )  # fmt: skip
+        if nominee.nominated:
+            with transaction.part("elected", index) as part:
+                nominate(part, season, unit, level=level, meeting=meeting, document=minutes)
+        for title in dict.fromkeys(title for title in nominee.titles if title != level):
+            with transaction.part("elected", index) as part:
+                must_be_award(part, title, [c for c in rules.requestable if c in rules.titles])
+                nominate(part, season, unit, level=title, meeting=meeting, document=minutes)
 
 
 def _add_agreement(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
