@@ -54,15 +54,9 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
     An event of a card belongs into its unit's bundle, where the verifier adds up the totals. Any
     other event of the season goes with a unit of its matter.
     """
-    made = sorted(
-        (r.position, {head.stream for head in r.facts.streams})
-        for history in ledger.journal.below(EvidenceBundles.stream_prefix(season)).values()
-        for r in standing(history)
-        if isinstance(r.facts, EvidenceBundleMade) and not r.facts.without_reasons
-    )
-    cards = {
-        s: s.rpartition("/")[2] for s in ledger.journal.streams(Scorecard.stream_prefix(season))
-    }
+    bundles = _bundles_with_reasons(ledger, season)
+    card_streams = ledger.journal.streams(Scorecard.stream_prefix(season))
+    cards = {stream: stream.rpartition("/")[2] for stream in card_streams}
     shown: dict[int, int] = {}
     lacking: defaultdict[str, list[int]] = defaultdict(list)
     outside = set()
@@ -71,7 +65,7 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
         host = next(scored, next(iter(cards.values()), None))
         for event in ledger.journal.chosen(section.positions):
             showing = [
-                at for at, streams in made if at > event.position and event.stream in streams
+                at for at, streams in bundles if at > event.position and event.stream in streams
             ]
             if showing:
                 shown[event.position] = showing[-1]
@@ -81,6 +75,16 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
                 outside.add(event.position)
     why = "ở ngoài năm thi đua này" if cards else "năm thi đua này chưa có phiếu chấm điểm nào"
     return ProofPlan(shown, dict(lacking), outside, why)
+
+
+def _bundles_with_reasons(ledger: Ledger, season: str) -> list[tuple[int, set[str]]]:
+    """Return the position and the streams of each valid bundle that shows reasons, oldest first."""
+    bundles = []
+    for history in ledger.journal.below(EvidenceBundles.stream_prefix(season)).values():
+        for event in standing(history):
+            if isinstance(event.facts, EvidenceBundleMade) and not event.facts.without_reasons:
+                bundles.append((event.position, {head.stream for head in event.facts.streams}))
+    return sorted(bundles)
 
 
 def make_bundles(ledger: Ledger, season: str, plan: ProofPlan, actor: Actor) -> None:

@@ -55,9 +55,12 @@ def report_paper(
     ledger: Ledger, case: CaseFile, office: str, notes: Collection[str] = ()
 ) -> PrintedPaper:
     """Return the report that an inspecting body issues, with the notes that have these ids."""
-    rules, year = rules_at_hand(ledger, case.season), season_called(ledger, case.season)
-    words, sections = _Wording(ledger, case.season, notes), report_sections(ledger, case)
-    issuer, at = words.names.get(office, office), case.as_of
+    rules = rules_at_hand(ledger, case.season)
+    year = season_called(ledger, case.season)
+    words = _Wording(ledger, case.season, notes)
+    sections = report_sections(ledger, case)
+    issuer = words.names.get(office, office)
+    at = case.as_of
     above = _body_above(ledger, rules)
     settings = OfficeSettings(
         over=None if above == issuer else above,

@@ -84,7 +84,8 @@ def _figures(matter: PinnedMatter) -> Iterator[SignalFigure]:
 
 def _reported(ledger: Ledger, figure: SignalFigure, names: NamesView) -> ReportedFigure:
     """Return a figure, as recorded only if that very number stands in its event."""
-    name, unit = names.within(figure.name), names.get(figure.unit or "", "")
+    name = names.within(figure.name)
+    unit = names.get(figure.unit or "", "")
     held = (
         _numbers(ledger.journal.at(figure.position).facts.model_dump()) if figure.position else ()
     )

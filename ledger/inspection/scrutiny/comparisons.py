@@ -59,19 +59,22 @@ class PaperCharged(NamedTuple):
 
 def clusters_compared(record: SeasonRecord) -> list[ClusterCompared]:
     """Return the clusters with self-scores, first those that lowered the smallest share."""
-    rows = [
-        ClusterCompared(
-            cluster.code,
-            len(cuts.reviewed),
-            cuts.cut,
-            sum(unit.net > 0 for unit in cuts.reviewed),
-            next((unit.net for unit in units if unit.code == cluster.head), None),
-            tuple(sorted(unit.net for unit in units if unit.code != cluster.head)),
-            sum(not change.explained for unit in units for change in unit.changes),
+    rows = []
+    for cuts in cluster_cuts(record):
+        cluster = cuts.cluster
+        units = cluster.units.values()
+        if not units:
+            continue
+        row = ClusterCompared(
+            code=cluster.code,
+            reviewed=len(cuts.reviewed),
+            lowered=cuts.cut,
+            raised=sum(unit.net > 0 for unit in cuts.reviewed),
+            head=next((unit.net for unit in units if unit.code == cluster.head), None),
+            others=tuple(sorted(unit.net for unit in units if unit.code != cluster.head)),
+            unexplained=sum(not change.explained for unit in units for change in unit.changes),
         )
-        for cuts in cluster_cuts(record)
-        if (units := (cluster := cuts.cluster).units.values())
-    ]
+        rows.append(row)
     return sorted(rows, key=lambda row: (not row.reviewed, row.lowered / (row.reviewed or 1)))
 
 

@@ -323,7 +323,8 @@ def _of_cluster(
         groups[next(same, alone)].append(remark)
     for award in [own.result.units[unit].award for unit in own.members] if own else ():
         groups |= {remark: [remark] for remark in _cancellations(award, rules)}
-    scored, place = {*own.units} if own else (), attrgetter("place")
+    scored = {*own.units} if own else ()
+    place = attrgetter("place")
     return [
         SeasonMatter(record.season, cluster, sorted(g, key=place), scored) for g in groups.values()
     ]
@@ -383,7 +384,8 @@ def _of_signal(signal: SignalView, events: _Events) -> CheckRemark:
 def _of_finding(
     finding: DutyFinding, events: _Events, raised: Iterable[SignalView], rules: Regulation
 ) -> CheckRemark:
-    kind, topic = kind_of(finding), topic_of(finding)
+    kind = kind_of(finding)
+    topic = topic_of(finding)
     fold = "late" if kind.code == "DEADLINES" else "minor"
     if (finding.serious or kind.code == "PAPERS") and not finding.cured_on and fold != "late":
         fold = ""
