@@ -278,13 +278,13 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     return transaction.record()
 
 
-def _add_elections(
+def _add_elections(  # noqa: PLR0913 — each is a fact of the meeting
     transaction: Combined,
     desk: Desk,
     season: str,
     cluster: str,
     meeting: str,
-    elected: Sequence[Elected],
+    nominees: Sequence[Elected],
     *,
     in_writing: int,
     minutes: DocumentRef | None,
@@ -292,7 +292,7 @@ def _add_elections(
 ) -> None:
     """Add each unit's ballot, its nomination, and its nominations for further titles."""
     rules = desk.scope.rules
-    for index, nominee in enumerate(elected):
+    for index, nominee in enumerate(nominees):
         unit, level = nominee.unit, nominee.level
         if nominee.in_favour is not None:
             votes = CountedVotes(
