@@ -548,42 +548,13 @@ def _causes(
     changes = [event for event in card_history.history if _can_have_cause(event.facts)]
     if not changes:
         return {}
-    determinations = [
-        event.facts for event in changes if isinstance(event.facts, CouncilScoreDetermined)
-    ]
-    disputes = {facts.dispute for facts in determinations if facts.dispute}
-    batches = {
-        event.facts.reprimand for event in changes if isinstance(event.facts, ReprimandApplied)
-    }
-    batches |= {citation.batch for facts in determinations for citation in facts.reprimands}
-    streams = sorted(disputes | batches)
-    unread = [stream for stream in streams if stream not in around]
-    fetched_histories = (
-        ledger.journal.histories(unread, Cut(card_history.cut.position)) if unread else {}
-    )
-    elsewhere = {
-        stream: as_corrected(
-            fetched_histories[stream] if stream in fetched_histories else around[stream]
-        )
-        for stream in streams
-    }
+    elsewhere = _cited_histories(ledger, changes, card_history.cut, around)
     on_card = {event.position: event for event in card_history.history}
     movers = [
         event.facts.because_of for event in changes if isinstance(event.facts, MOVED_BY_OTHERS)
     ]
     moving = {event.position: event for event in ledger.journal.chosen(movers)} if movers else {}
-    withdrawal_positions = {p for facts in determinations for p in facts.relies_on}
-    withdrawal_positions |= {
-        event.facts.withdrawal for event in changes if isinstance(event.facts, ReprimandReversed)
-    }
-    withdrawals = {
-        event.position: event
-        for event in (
-            ledger.journal.chosen(sorted(withdrawal_positions)) if withdrawal_positions else ()
-        )
-        if isinstance(event.facts, ReprimandDocumentWithdrawn)
-        and event.position <= card_history.cut.position
-    }
+    withdrawals = _cited_withdrawals(ledger, changes, card_history.cut)
     causes: dict[int, tuple[Cause, ...]] = {}
     for recorded in changes:
         sources: list[AnyRecorded] = []
@@ -627,6 +598,48 @@ def _causes(
                 for event in sources
             )
     return causes
+
+
+def _cited_histories(
+    ledger: Ledger,
+    changes: Sequence[AnyRecorded],
+    cut: Cut,
+    around: Mapping[str, Sequence[AnyRecorded]],
+) -> dict[str, Sequence[AnyRecorded]]:
+    """Return the corrected histories of the disagreements and batches that `changes` cite."""
+    cited_streams: set[str] = set()
+    for facts in (event.facts for event in changes):
+        if isinstance(facts, CouncilScoreDetermined):
+            if facts.dispute:
+                cited_streams.add(facts.dispute)
+            cited_streams.update(citation.batch for citation in facts.reprimands)
+        elif isinstance(facts, ReprimandApplied):
+            cited_streams.add(facts.reprimand)
+    streams = sorted(cited_streams)
+    unread = [stream for stream in streams if stream not in around]
+    histories = ledger.journal.histories(unread, Cut(cut.position)) if unread else {}
+    return {
+        stream: as_corrected(histories[stream] if stream in histories else around[stream])
+        for stream in streams
+    }
+
+
+def _cited_withdrawals(
+    ledger: Ledger, changes: Sequence[AnyRecorded], cut: Cut
+) -> dict[int, AnyRecorded]:
+    """Return by position the withdrawals of reprimands that `changes` answer, up to `cut`."""
+    positions: set[int] = set()
+    for facts in (event.facts for event in changes):
+        if isinstance(facts, CouncilScoreDetermined):
+            positions.update(facts.relies_on)
+        elif isinstance(facts, ReprimandReversed):
+            positions.add(facts.withdrawal)
+    events = ledger.journal.chosen(sorted(positions)) if positions else ()
+    return {
+        event.position: event
+        for event in events
+        if isinstance(event.facts, ReprimandDocumentWithdrawn) and event.position <= cut.position
+    }
 
 
 def _deducted_reprimands(facts: Event, cause: AnyRecorded) -> tuple[str, ...]:
