@@ -47,7 +47,8 @@ def author_read(issuer: str, document: str, choices: Choices, names: Mapping[str
 def is_of_another(row: RowReading, choices: Choices) -> bool:
     """Tell whether another body than the organiser issued a row's paper; ask if that is unclear."""
     issuer, rules = _body(row.said("issuer")), choices.rules
-    called, registered = rules.name_of("DISTRICT"), choices.bodies_of(BodyKind.DISTRICT)
+    called = rules.name_of("DISTRICT")
+    registered = choices.bodies_of(BodyKind.DISTRICT)
     own = [_body(name) for name in (called, *registered)]
     # A province's own paper may be «UBND tỉnh …» in a spelling that the ledger does not have.
     higher = [kind for kind in _HIGHER if not any(_begins(name, kind) for name in own)]

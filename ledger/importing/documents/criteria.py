@@ -100,7 +100,8 @@ def _ask_for_lacking(
             continue
         says = lack_said(codes, column)
         hint = f"{says[0].upper()}{says[1:]}. Chọn chung ở đây; ở phiếu còn sửa được từng dòng."
-        label, first = DEFAULTS[column][0].capitalize(), getattr(rows[codes[0]], column)
+        label = DEFAULTS[column][0].capitalize()
+        first = getattr(rows[codes[0]], column)
         taken = form.ask(table, column, label, offered, first=first, hint=hint)
         changed: dict[str, Any] = {column: taken}
         rows.update({code: rows[code]._replace(**changed) for code in codes})
@@ -127,7 +128,8 @@ def _differences(
     if not now:
         return
     for code in dict.fromkeys((*now, *rows)):
-        before, after = now.get(code), rows.get(code)
+        before = now.get(code)
+        after = rows.get(code)
         was = f"{before.name} ({viet(before.max)})" if before else "không có"
         most = typed_points(after.max) if after else ""
         value = Decimal(most) if re.fullmatch(r"[0-9]+(\.[0-9]+)?", most) else None

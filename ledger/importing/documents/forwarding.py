@@ -65,11 +65,13 @@ def titled(heads: Sequence[TableHead], last: date | None) -> str | None:
     """Return the one month that titles name; without a year, the last such up to a day."""
     text = "\n".join(_NO_TITLE.sub("", line) for head in heads for line in head.lines)
     named = set() if _SPAN.search(text) else {*_MONTH.findall(text)}
-    months = {
-        f"{year or (last.year - (int(month) > last.month + 1) if last else '')}-{int(month):02d}"
-        for month, year in named
-        if year or last
-    }
+    months = set[str]()
+    for month, year in named:
+        if year:
+            months.add(f"{year}-{int(month):02d}")
+        elif last:
+            is_of_year_before = int(month) > last.month + 1
+            months.add(f"{last.year - is_of_year_before}-{int(month):02d}")
     return months.pop() if len(months) == 1 else None
 
 

@@ -198,7 +198,8 @@ def needs_confirming(ledger: Ledger, actor: Actor, letter: DroppedFile) -> bool:
 
     It is if it may mean other units too, or if the ledger has a reprimand of its number.
     """
-    season, file = letter.place.get("season"), office_file(ledger, letter.id, actor)
+    season = letter.place.get("season")
+    file = office_file(ledger, letter.id, actor)
     if not (season and file):
         return False
     with READING_TURN.get()():
@@ -258,7 +259,8 @@ def placed_files(
     ledger: Ledger, actor: Actor, files: Iterable[DroppedFile]
 ) -> list[list[DroppedFile]]:
     """Return files with their seasons and owners, grouped and ordered as `waiting_files` does."""
-    choices, known = Choices(ledger, actor, ACTIONS[MANY], {}), cache(partial(_Known, ledger))
+    choices = Choices(ledger, actor, ACTIONS[MANY], {})
+    known = cache(partial(_Known, ledger))
     seasons = {code: ledger.state(Season, code) for code in choices.names("season")}
     years = {c: {day.year for day in (s.starts_on, s.ends_on) if day} for c, s in seasons.items()}
     bundles: dict[str, list[DroppedFile]] = {}
@@ -276,12 +278,10 @@ def placed_files(
             placed = placed._replace(is_early=file.glance.day < first)
         if season and file.glance.has_rulings:
             rows, day = disputes(ledger, season).disputes, file.glance.day or date.max
-            names, left = (
-                names_now(ledger),
-                (r for r in rows if r.is_unresolved and r.raised_on <= day),
-            )
+            names = names_now(ledger)
+            unresolved = (row for row in rows if row.is_unresolved and row.raised_on <= day)
             placed = placed._replace(
-                undecided=[(r, names.get(r.raised_by, r.raised_by)) for r in left]
+                undecided=[(row, names.get(row.raised_by, row.raised_by)) for row in unresolved]
             )
         if season and not (placed.is_recorded or placed.waits):
             placed = _before_awards(ledger, season, placed)
@@ -325,7 +325,8 @@ class _Known:
     """The names of a season, and its clusters that have no criteria."""
 
     def __init__(self, ledger: Ledger, season: str) -> None:
-        members, names = units_in_season(ledger, season), names_now(ledger)
+        members = units_in_season(ledger, season)
+        names = names_now(ledger)
         self.season, self.lacking = season, without_criteria(ledger, season, but="")
         self.cluster_of = {unit: cluster for cluster, units in members.items() for unit in units}
         self.units = season_names(ledger, season, self.cluster_of)

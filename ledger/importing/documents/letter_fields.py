@@ -50,12 +50,14 @@ def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[s
 
 def ruled_points(ruling: Sequence[str], unit: str, code: str, choices: Choices) -> dict[str, str]:
     """Return the fields that take a disputed line to the total that a ruling states."""
-    card, names = choices.card_with_groups(unit), choices.named_in_season(unit)
+    card = choices.card_with_groups(unit)
+    names = choices.named_in_season(unit)
     totals = {total for _, total in totals_in_prose(ruling, names)}
     now, was = card.sum(Layer.COUNCIL)[0], card.figure(code, Layer.COUNCIL)
     if len(totals) != 1 or now is None or was is None or (total := totals.pop()) == now:
         return {}
-    figures, (low, high) = card.figures(Layer.COUNCIL), card.span_of(code)
+    figures = card.figures(Layer.COUNCIL)
+    low, high = card.span_of(code)
     figures |= card.as_line(code, points := was + total - now, figures)
     fits = low <= points <= high and card.group_figure(TOTAL_LINE, figures) == total
     return {"criterion": code, "points": line_of(points).points} if fits else {}

@@ -45,14 +45,15 @@ def recorded_letters(ledger: Ledger, actor: Actor, files: Mapping[str, FileGlanc
     """
     letters = {id_: glance for id_, glance in files.items() if not (glance.kind or glance.fault)}
     alike = Counter((glance.by_hand, glance.day) for glance in letters.values())
-    recorded = {
-        id_
-        for id_, glance in files.items()
-        if glance.digest and not (glance.kind or glance.by_hand)
-        for form in forms_recorded_since(ledger, actor, [*ACTIONS], id_)
-        for event in ledger.journal.of_command(actor.person, form.command)
-        if any(paper.file == glance.digest for paper in every_paper(event.facts, event.source))
-    }
+    recorded = set[str]()
+    for id_, glance in files.items():
+        if not glance.digest or glance.kind or glance.by_hand:
+            continue
+        for form in forms_recorded_since(ledger, actor, [*ACTIONS], id_):
+            for event in ledger.journal.of_command(actor.person, form.command):
+                papers = every_paper(event.facts, event.source)
+                if any(paper.file == glance.digest for paper in papers):
+                    recorded.add(id_)
     for id_, letter in letters.items():
         number = printed_number(letter.head.paper or letter.head.document)
         if not (number or (letter.by_hand and alike[letter.by_hand, letter.day] == 1)):

@@ -161,7 +161,8 @@ def _nominated(
     """Return what the prose says of each member, and the awards of names that were asked."""
     preview = table.answers.preview
     paragraphs = paragraphs_of(preview.sheets.values() if preview else table.sheets.sheets)
-    told, explained = dict[str, list[Nominee]](), dict[str, list[str]]()
+    told: dict[str, list[Nominee]] = {}
+    explained: dict[str, list[str]] = {}
     for listed in nominees_in(paragraphs, names, awards):
         read = [*dict.fromkeys(one.name for one in listed.nominees)]
         if listed.count not in {None, len(read)}:
@@ -222,7 +223,9 @@ def meeting_rows(
     `attended` is the field that says that a unit came; empty if the paper records no meeting.
     None: the minutes speak of absent units or of awards that nobody has identified yet.
     """
-    rules, names, first = choices.rules, members_at(table, choices), len(form.defaults)
+    rules = choices.rules
+    names = members_at(table, choices)
+    first = len(form.defaults)
     confers = has_meeting(rules, "YEAREND")
     meets = confers or has_meeting(rules, "PREPARATORY")
     awards = choices.names("requestable-award") if confers or rules.scoring.agreed else {}

@@ -58,14 +58,16 @@ def day_held(head: TableHead) -> date | None:
 
     They are signed later.
     """
-    said = ((line, plain(line)) for line in (head.lines if is_minutes(head) else ()))
-    days = (
-        printed_day(line[:_OPENING] if opens else line)
-        for line, says in said
-        if (opens := _OPENS_WITH_DAY.match(says) and _SITS.search(says))
-        or says.startswith(_CONCLUSIONS)
-    )
-    return next((day for day in days if day and day <= (head.day or day)), None)
+    if not is_minutes(head):
+        return None
+    for line in head.lines:
+        text = plain(line)
+        opens_session = _OPENS_WITH_DAY.match(text) and _SITS.search(text)
+        if opens_session or text.startswith(_CONCLUSIONS):
+            day = printed_day(line[:_OPENING] if opens_session else line)
+            if day and day <= (head.day or day):
+                return day
+    return None
 
 
 def attendance_in(lines: Iterable[str]) -> dict[str, str]:
@@ -94,7 +96,8 @@ def vote_on_ruling(lines: Sequence[str], author: str) -> dict[str, str]:
     """
     said = " ".join(ruling_on(lines, author))
     members = attendance_in(lines).get("members")
-    votes_for, against = _FOR.findall(said), _AGAINST.findall(said)
+    votes_for = _FOR.findall(said)
+    against = _AGAINST.findall(said)
     if not members or len(votes_for) != 1 or against[1:] or _REJECTED.search(said):
         return {}
     sentences = re.split(r"(?<=[.;])\s+", said)
