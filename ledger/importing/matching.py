@@ -104,14 +104,16 @@ def pair[K: Hashable, F: Hashable](
 
 def differences(recorded: Values, row: Values) -> list[ValueMismatch]:
     """Return the values in which a row contradicts a fact. Case and spacing do not count."""
-    return [
-        value
-        for label, stated in row.items()
-        if stated is not None
-        for value in _parts(ValueMismatch(label, recorded.get(label), stated))
-        if value.recorded is not None
-        and as_text(value.recorded).casefold() != as_text(value.stated).casefold()
-    ]
+    mismatches = []
+    for label, row_value in row.items():
+        if row_value is None:
+            continue
+        for part in _parts(ValueMismatch(label, recorded.get(label), row_value)):
+            if part.recorded is None:
+                continue
+            if as_text(part.recorded).casefold() != as_text(part.stated).casefold():
+                mismatches.append(part)
+    return mismatches
 
 
 def _parts(value: ValueMismatch) -> Iterator[ValueMismatch]:

@@ -99,7 +99,8 @@ def without_remarks(written: str, ask: Ask, titles: Mapping[str, str]) -> tuple[
 
 def _names(text: str, ask: Ask) -> Sequence[str]:
     """Return the names in a cell; none while it is asked where one ends."""
-    opening, closing = _OPENING.match(text), _CLOSING.search(text)
+    opening = _OPENING.match(text)
+    closing = _CLOSING.search(text)
     count = int((opening and opening[1]) or (closing and closing[1]) or 0)
     listed = text[opening.end() if opening else 0 : closing.start() if closing else None]
     lines = _split(_LINES, [listed])
@@ -118,8 +119,7 @@ def _names(text: str, ask: Ask) -> Sequence[str]:
         for line in re.split(r"(?<!;)\n(?!\(\D)", listed)[1:]
     )
     has_no_more = all(
-        (kind in _OFFICES.split("|") and (" và " in name or "," not in name))
-        or not (_COMMAS.search(name) or (opening and " và " in name))
+        _is_one_name(name, kind, in_list=bool(opening))
         for kind, name in zip(kinds, by_kind, strict=True)
     )
     if not count and has_no_more and (are_set_apart or are_alike):
@@ -128,6 +128,17 @@ def _names(text: str, ask: Ask) -> Sequence[str]:
     candidates = {str(n): f"{len(way)} đơn vị: «{'», «'.join(way)}»" for n, way in enumerate(ways)}
     chosen = ask(f"Ô «{shown(' '.join(text.split()))}» ghi những đơn vị nào?", candidates)
     return ways[int(chosen)] if chosen else ()
+
+
+def _is_one_name(name: str, kind: str, *, in_list: bool) -> bool:
+    """Return whether no comma or «và» in a name is likely to begin another name.
+
+    `in_list` means that the cell opens by announcing a list, where «và» may separate names.
+    """
+    has_and = " và " in name
+    if kind in _OFFICES.split("|") and (has_and or "," not in name):
+        return True
+    return not (_COMMAS.search(name) or (in_list and has_and))
 
 
 def _kind(name: str) -> str:

@@ -158,13 +158,15 @@ class Enrolling:
         """
         if self._known(newcomer):
             return {}
-        name, email = _bare(newcomer.name), newcomer.email.casefold()
-        alike = {
-            person: held[0].body
-            for person, bare in self._bare.items()
-            if bare == name or (email and self._emails.get(person, "").casefold() == email)
-            if (held := self.roles(person).held(self._today))
-        }
+        name = _bare(newcomer.name)
+        email = newcomer.email.casefold()
+        alike: dict[str, str] = {}
+        for person, bare in self._bare.items():
+            is_similar = bare == name or (
+                email and self._emails.get(person, "").casefold() == email
+            )
+            if is_similar and (held := self.roles(person).held(self._today)):
+                alike[person] = held[0].body
         if not alike:
             return {}
         places = names_now(self._ledger)
@@ -293,7 +295,9 @@ def enrol(
     With `same`, each newcomer who resembles somebody needs an answer there.
     NotAllowed: only an administrator may. Refused: with every fault, at the row's index and field.
     """
-    enrolling, faults, places = Enrolling(ledger, by), Faults(), places_for(ledger)
+    enrolling = Enrolling(ledger, by)
+    faults = Faults()
+    places = places_for(ledger)
     placed = []
     for n, given in enumerate(newcomers):
         with faults.at(n):
@@ -360,7 +364,9 @@ def hand_over(
     Today belongs to both, since the predecessor may have recorded something today.
     NotAllowed: only an administrator may. Refused: nothing was changed.
     """
-    enrolling, today, faults = Enrolling(ledger, by), ledger.today(), Faults()
+    enrolling = Enrolling(ledger, by)
+    today = ledger.today()
+    faults = Faults()
     terms = [term for term in to_hand_over(ledger, person) if term.what in roles]
     faults.check(terms, "cần chọn ít nhất một vai trò mà người này còn giữ", field="roles")
     if successor:

@@ -237,12 +237,9 @@ class UnitChanges:
             if cluster.council != self._council
             for unit in cluster.roster(self._day)
         }
-        known = {
-            unit.code(1): unit.names.on(self._day)
-            for unit in self._all(Unit, Unit.stream_prefix())
-            if unit.from_day and (unit.to_day or date.max) >= self._day
-            if unit.code(1) not in abroad
-        }
+        units = self._all(Unit, Unit.stream_prefix())
+        active_units = [u for u in units if u.from_day and (u.to_day or date.max) >= self._day]
+        known = {u.code(1): u.names.on(self._day) for u in active_units if u.code(1) not in abroad}
         of_cluster = {cluster.code(1): cluster.names.on(self._day) for cluster in clusters}
         cluster_codes = self._codes_of(listed, "cluster", of_cluster, self._establish)
         listed = [row for row in listed if cluster_codes.get(spelling(row["cluster"])) != _LEFT_OUT]
@@ -368,11 +365,8 @@ class UnitChanges:
         every: Sequence[Unit | Cluster] = (
             self._all(Unit, Unit.stream_prefix()) if column == "unit" else clusters
         )
-        return {
-            one.code(1): one
-            for one in every
-            if one.from_day and one.to_day and one.to_day < self._day and one.code(1) not in abroad
-        }
+        past = [one for one in every if one.from_day and one.to_day and one.to_day < self._day]
+        return {one.code(1): one for one in past if one.code(1) not in abroad}
 
     def _end_of(self, ended: Unit | Cluster) -> str:
         successors = ended.successors if isinstance(ended, Unit) else ()
@@ -404,7 +398,8 @@ class UnitChanges:
 
     def _register(self, code: str, name: str) -> None:
         kinds = (kind for begins, kind in _KINDS.items() if name.casefold().startswith(begins))
-        kind, stream = next(kinds, UnitKind.OTHER), Unit.stream_id(code)
+        kind = next(kinds, UnitKind.OTHER)
+        stream = Unit.stream_id(code)
         self._put(Unit, stream, Unit(stream=stream).register(name, kind=kind, from_day=self._day))
         called = "Đơn vị mới" + ("" if kind is UnitKind.OTHER else f" ({kind.viet})")
         self.units[code] = ListedUnit(name, "", [called])
@@ -502,7 +497,8 @@ class UnitChanges:
             if not is_in_way or not term.covers(self._day):
                 continue
             cluster = self._cluster(code)
-            name, title = self._names().get(holder, holder), self._title(cluster, role)
+            name = self._names().get(holder, holder)
+            title = self._title(cluster, role)
             if term.from_day == self._day:
                 raise Refused(f"{name} làm {title} {term.days()}; {_LATER}")
             ended = cluster.end_leadership(
@@ -593,7 +589,9 @@ class UnitChanges:
             return
         administrator = Actor(person=self._by.person, body=place, role=Role.ADMIN)
         enrolling = self._enrolling = Enrolling(self._ledger, administrator, self._council)
-        before, meant, joined = enrolling.staying(), set[tuple[str, str]](), set[str]()
+        before = enrolling.staying()
+        meant: set[tuple[str, str]] = set()
+        joined: set[str] = set()
         for row, unit, _ in listed:
             name, email, shown = row["person"], row["email"] or "", self.units[unit]
             if enrolling.has_left(name, unit):
@@ -682,20 +680,16 @@ class _Row(NamedTuple):
 def units_listed(ledger: Ledger, season: str) -> list[tuple[str, str, str]]:
     """Return each unit of a season with its cluster and what it leads, as a list has them."""
     scope = resolve(ledger, {"season": season}, ledger.today())
-    day, plan = (
-        scope.day(ledger.today()),
-        Plan(ledger.journal.below(Unit.stream_prefix(), Cluster.stream_prefix())),
-    )
+    day = scope.day(ledger.today())
+    plan = Plan(ledger.journal.below(Unit.stream_prefix(), Cluster.stream_prefix()))
     clusters = [plan.state(Cluster, s) for s in plan.histories if Cluster.owns(s)]
-    return [
-        (
-            plan.state(Unit, Unit.stream_id(unit)).names.on(day),
-            cluster.names.on(day),
-            leads.get(unit, ""),
-        )
-        for cluster in clusters
-        if cluster.council == scope.council
-        for holders in [(cluster.holder(lead, day, season) for lead in _LEADS)]
-        for leads in [dict(zip(holders, ("Trưởng", "Phó"), strict=True))]
-        for unit in cluster.roster(day)
-    ]
+    rows = []
+    for cluster in clusters:
+        if cluster.council != scope.council:
+            continue
+        holders = [cluster.holder(lead, day, season) for lead in _LEADS]
+        titles = dict(zip(holders, ("Trưởng", "Phó"), strict=True))
+        for unit in cluster.roster(day):
+            name = plan.state(Unit, Unit.stream_id(unit)).names.on(day)
+            rows.append((name, cluster.names.on(day), titles.get(unit, "")))
+    return rows
