@@ -21,25 +21,33 @@ TITLE_LENGTH = 200
 NO_CASE = "không có hồ sơ kiểm tra này"
 """Said alike of a case that does not exist and of one that is somebody else's."""
 
-_OWN = """
+_CASES_OF_PERSON = """
     select id, title, season, scope, version, c.person, c.at,
            (select count(*) from desk.case_pins where case_id = c.id) as pinned
       from desk.cases c join desk.case_inspectors i on i.case_id = c.id
      where i.person = %s order by c.at desc
 """
-_JOIN = "insert into desk.case_inspectors (case_id, person) values (%s, %s) on conflict do nothing"
+_ADD_INSPECTOR = (
+    "insert into desk.case_inspectors (case_id, person) values (%s, %s) on conflict do nothing"
+)
 
 
 def inspecting_as(ledger: Ledger, person: str) -> tuple[Actor, ...]:
     """Return the roles in which a person inspects today; none for all others."""
-    held = roles_of(ledger, person).held(ledger.today())
-    return tuple(Actor(person=person, body=b, role=role) for b, role in held if role in INSPECTING)
+    roles = roles_of(ledger, person).held(ledger.today())
+    return tuple(
+        Actor(person=person, body=body, role=role) for body, role in roles if role in INSPECTING
+    )
 
 
 def all_inspectors(ledger: Ledger) -> list[str]:
     """Return everybody who inspects today."""
-    ever = (one.person for one in people(ledger) if any(r.role in INSPECTING for r in one.roles))
-    return [person for person in ever if inspecting_as(ledger, person)]
+    candidates = (
+        holder.person
+        for holder in people(ledger)
+        if any(r.role in INSPECTING for r in holder.roles)
+    )
+    return [person for person in candidates if inspecting_as(ledger, person)]
 
 
 def expect_inspector(ledger: Ledger, person: str) -> None:
@@ -54,15 +62,15 @@ def cases_of(ledger: Ledger, person: str) -> list[CaseHeading]:
         return []
     with ledger.glancing() as connection:
         cursor = connection.cursor(row_factory=class_row(CaseHeading))
-        return cursor.execute(_OWN, (person,)).fetchall()
+        return cursor.execute(_CASES_OF_PERSON, (person,)).fetchall()
 
 
 def case_heading(ledger: Ledger, case: str, person: str) -> CaseHeading:
     """Return a case that a person sees. Unknown: there is none, or it is not theirs."""
-    found = next((one for one in cases_of(ledger, person) if one.id == case), None)
-    if found is None:
+    heading = next((heading for heading in cases_of(ledger, person) if heading.id == case), None)
+    if heading is None:
         raise Unknown(NO_CASE)
-    return found
+    return heading
 
 
 @contextmanager
@@ -71,8 +79,8 @@ def writing_in(ledger: Ledger, case: str, person: str) -> Iterator[Connection[An
     case_heading(ledger, case, person)
     with ledger.glancing() as connection, connection.transaction():
         connection.execute("select from desk.cases where id = %s for update", (case,))
-        still = "select from desk.case_inspectors where case_id = %s and person = %s"
-        if not connection.execute(still, (case, person)).rowcount:
+        membership_query = "select from desk.case_inspectors where case_id = %s and person = %s"
+        if not connection.execute(membership_query, (case, person)).rowcount:
             raise Unknown(NO_CASE)
         yield connection
 
@@ -83,21 +91,24 @@ def random_id() -> str:
 
 
 def id_once(once: str, *parts: str) -> str:
-    """Return the same id for the same thing from one form, whose random token is `once`.
+    """Return an id derived from a form's random token `once`, so that resending is harmless.
 
     The token is not stored, so the id does not give away a text that is erased later.
     """
     return sha256("\0".join((once or random_id(), *parts)).encode()).hexdigest()[:16]
 
 
-def checked_text(faults: Faults, typed: str, *, field: str, missing: str = "") -> str:
-    """Return a typed text as it is stored; `missing` is the fault of an empty one, if it is one."""
-    if not typed.strip():
+def checked_text(faults: Faults, raw_text: str, *, field: str, missing: str = "") -> str:
+    """Return a user's text as it is stored; if it is invalid, add to `faults` and return "".
+
+    `missing` is the message for an empty text; without it, the text is optional.
+    """
+    if not raw_text.strip():
         if missing:
             faults.add(Refused(missing, field=field))
         return ""
     try:
-        return text(typed.replace("\r\n", "\n").strip())
+        return text(raw_text.replace("\r\n", "\n").strip())
     except Invalid as error:
         faults.add(Refused(error.says, field=field))
         return ""
@@ -112,7 +123,7 @@ def open_case(
     """
     expect_inspector(ledger, person)
     faults = Faults()
-    title, scope = _described(faults, title, scope)
+    title, scope = _check_title_and_scope(faults, title, scope)
     try:
         season_listed(ledger, season)
     except Unknown:
@@ -120,14 +131,14 @@ def open_case(
     faults.refuse()
     case = id_once(once, person, season, title, scope)
     with ledger.glancing() as connection, connection.transaction():
-        opened = connection.execute(
+        is_new = connection.execute(
             "insert into desk.cases (id, title, season, scope, person) values (%s, %s, %s, %s, %s)"
             " on conflict do nothing",
             (case, title, season, scope, person),
         ).rowcount
-        if opened:
-            connection.execute(_JOIN, (case, person))
-    if not opened:
+        if is_new:
+            connection.execute(_ADD_INSPECTOR, (case, person))
+    if not is_new:
         ledger.journal.wait_replicated()
     return case
 
@@ -138,16 +149,16 @@ def describe_case(
     """Change the title and the scope. Conflict: they were changed since that version."""
     with writing_in(ledger, case, person) as connection:
         faults = Faults()
-        title, scope = _described(faults, title, scope)
+        title, scope = _check_title_and_scope(faults, title, scope)
         faults.refuse()
-        changed = connection.execute(
+        update = connection.execute(
             "update desk.cases set title = %(title)s, scope = %(scope)s,"
             " version = version + ((title, scope) <> (%(title)s, %(scope)s))::int"
             " where id = %(case)s"
             " and (version = %(version)s or (title, scope) = (%(title)s, %(scope)s))",
             {"title": title, "scope": scope, "case": case, "version": version},
         )
-        if not changed.rowcount:
+        if not update.rowcount:
             says = "tên hoặc phạm vi vừa được người khác sửa; hãy so với bản mới rồi lưu lại"
             raise Conflict(says, field="version")
 
@@ -158,7 +169,7 @@ def add_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> None:
     with writing_in(ledger, case, person) as connection:
         if not inspects:
             raise Refused("hãy chọn một người đang được giao vai trò thanh tra", field="fellow")
-        connection.execute(_JOIN, (case, fellow))
+        connection.execute(_ADD_INSPECTOR, (case, fellow))
 
 
 def remove_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> None:
@@ -167,11 +178,11 @@ def remove_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> Non
     if fellow in {person, opener}:
         raise Refused("không bớt được chính mình hoặc người mở hồ sơ", field="fellow")
     with writing_in(ledger, case, person) as connection:
-        gone = "delete from desk.case_inspectors where case_id = %s and person = %s"
-        connection.execute(gone, (case, fellow))
+        delete_sql = "delete from desk.case_inspectors where case_id = %s and person = %s"
+        connection.execute(delete_sql, (case, fellow))
 
 
-def _described(faults: Faults, title: str, scope: str) -> tuple[str, str]:
+def _check_title_and_scope(faults: Faults, title: str, scope: str) -> tuple[str, str]:
     title = on_one_line(checked_text(faults, title, field="title", missing="hãy đặt tên cho hồ sơ"))
     if len(title) > TITLE_LENGTH:
         faults.add(Refused(f"tên dài nhất là {viet_count(TITLE_LENGTH)} ký tự", field="title"))

@@ -1,4 +1,7 @@
-"""Pinning (ghim): a snapshot is taken from the ledger, at the position that a page showed."""
+"""Pinning (ghim): adding to a case a snapshot of a signal, a figure or an event.
+
+The snapshot is computed from the ledger, at the position that the inspector's page showed.
+"""
 
 from datetime import date
 from typing import NamedTuple
@@ -24,7 +27,7 @@ from ledger.questions.working_year.finding_kinds import TITLES, basis_of, kind_b
 STORED_SIGNAL = TypeAdapter(PinnedSignal)
 """Pins are read for ever, so a new field of a signal needs a default."""
 
-_SAME = """
+_IDENTICAL_PIN = """
     select id from desk.case_pins
      where case_id = %s and kind = %s and subject = %s and snapshot = %s::jsonb
 """
@@ -51,44 +54,44 @@ class ToPin(NamedTuple):
     valid_on: date | None = None
 
 
-def pin(ledger: Ledger, case: str, person: str, what: ToPin) -> str:
+def pin(ledger: Ledger, case: str, person: str, target: ToPin) -> str:
     """Pin something of the case's season, and return the id of the matter.
 
     What is there already, and unchanged, is not pinned again. Unknown: it did not exist then.
     """
     season = case_heading(ledger, case, person).season
-    same = (case, what.kind, what.subject, snapshot_of(ledger, season, what))
+    identity = (case, target.kind, target.subject, snapshot_of(ledger, season, target))
     with writing_in(ledger, case, person) as connection:
-        if row := connection.execute(_SAME, same).fetchone():
+        if row := connection.execute(_IDENTICAL_PIN, identity).fetchone():
             return str(row[0])
         matter = random_id()
-        connection.execute(_PIN, (*same, matter, what.position, what.valid_on, person))
+        connection.execute(_PIN, (*identity, matter, target.position, target.valid_on, person))
     return matter
 
 
 def unpin(ledger: Ledger, case: str, person: str, matter: str) -> None:
     """Take a matter out. Refused: somebody has written or asked about it."""
     with writing_in(ledger, case, person) as connection:
-        gone = "delete from desk.case_pins where case_id = %s and id = %s"
+        delete_sql = "delete from desk.case_pins where case_id = %s and id = %s"
         worked_on = connection.execute(_WORKED_ON, {"pin": matter}).rowcount
-        if connection.execute(gone, (case, matter)).rowcount and worked_on:
+        if connection.execute(delete_sql, (case, matter)).rowcount and worked_on:
             raise Refused("nội dung này đã có ghi chú, câu hỏi hoặc kết luận, nên không gỡ được")
 
 
-def snapshot_of(ledger: Ledger, season: str, what: ToPin) -> str:
+def snapshot_of(ledger: Ledger, season: str, target: ToPin) -> str:
     """Return as JSON what a pin keeps; of an event nothing, since the journal has it. Unknown."""
-    at = (what.position, what.valid_on)
-    if what.kind == "FIGURE":
-        return figure_at(ledger, season, what.subject, *at).model_dump_json()
-    if what.kind == "SIGNAL":
-        signal = signals_at(ledger, season, *at).get(what.subject)
+    point_in_time = (target.position, target.valid_on)
+    if target.kind == "FIGURE":
+        return figure_at(ledger, season, target.subject, *point_in_time).model_dump_json()
+    if target.kind == "SIGNAL":
+        signal = signals_at(ledger, season, *point_in_time).get(target.subject)
         if signal is None:
             raise Unknown("ở mốc đã xem không có dấu hiệu này")
         return STORED_SIGNAL.dump_json(signal).decode()
-    position = position_written(what.subject)
-    if not position or str(position) != what.subject:
+    position = position_written(target.subject)
+    if not position or str(position) != target.subject:
         raise Unknown("không có sự kiện này")
-    event(ledger, position, as_of=what.position, valid_on=what.valid_on)
+    event(ledger, position, as_of=target.position, valid_on=target.valid_on)
     return "{}"
 
 
@@ -124,19 +127,19 @@ def signals_of(matter: SeasonMatter) -> list[SignalView]:
 def finding_as_signal(finding: DutyFinding) -> SignalView:
     """Return a finding in the form in which it is pinned, followed and concluded."""
     title = TITLES.get(finding.finding) or kind_by_code(finding.finding).name
-    cured = f"; đã khắc phục ngày {viet_day(finding.cured_on)}" if finding.cured_on else ""
+    cure_note = f"; đã khắc phục ngày {viet_day(finding.cured_on)}" if finding.cured_on else ""
     says = finding.says.removesuffix(finding.detail)
     wording = crc32(re.sub(r"[\d.]+ ngày", "", says).encode())  # days overdue grow
-    where = finding.unit or ("" if finding.positions else finding.cluster)
-    about = finding.finding, where, finding.arose_on, *finding.positions[:1], wording
+    subject = finding.unit or ("" if finding.positions else finding.cluster)
+    key_parts = finding.finding, subject, finding.arose_on, *finding.positions[:1], wording
     rule_out = "Việc đã làm trên giấy mà chưa ghi vào sổ."
     return SignalKind("FINDING", title, rule_out, basis_of(finding.finding)).seen(
-        f"{finding.says}{cured}.",
+        f"{finding.says}{cure_note}.",
         cluster=finding.cluster or "",
         units=[finding.unit] if finding.unit else [],
         positions=(*finding.positions, *finding.cured_by),
         strong=False,
-        about=[str(part) for part in about if part],
+        about=[str(part) for part in key_parts if part],
     )
 
 
@@ -147,10 +150,12 @@ def figure_at(
     unit, _, criterion = subject.partition("/")
     card = explanation(ledger, season, unit, criterion or None, as_of=position, valid_on=valid_on)
     layers = card.lines[0] if criterion else card.totals
-    reached = [layer for layer, name in LAYER_FIELDS.items() if getattr(layers, name) is not None]
-    if not reached:
+    scored_layers = [
+        layer for layer, name in LAYER_FIELDS.items() if getattr(layers, name) is not None
+    ]
+    if not scored_layers:
         raise Unknown("ở mốc đã xem chưa có số điểm này")
-    layer, points = reached[-1], getattr(layers, LAYER_FIELDS[reached[-1]])
+    layer, points = scored_layers[-1], getattr(layers, LAYER_FIELDS[scored_layers[-1]])
     if not criterion and card.layer and card.figure is not None:
         layer, points = card.layer, card.figure
     steps = (step for line in card.lines for step in line.steps if not step.voided_by)
@@ -167,8 +172,10 @@ def figure_at(
     )
 
 
-def season_of_event(ledger: Ledger, what: ToPin) -> str | None:
+def season_of_event(ledger: Ledger, target: ToPin) -> str | None:
     """Return the season in whose stream an event stands; None if it belongs to none."""
-    snapshot_of(ledger, "", what)
-    code = ledger.journal.at(int(what.subject)).stream.split("/")[1:2]
-    return next((one.season for one in directory(ledger).seasons if [one.season] == code), None)
+    snapshot_of(ledger, "", target)
+    code = ledger.journal.at(int(target.subject)).stream.split("/")[1:2]
+    return next(
+        (entry.season for entry in directory(ledger).seasons if [entry.season] == code), None
+    )

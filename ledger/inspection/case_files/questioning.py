@@ -37,48 +37,52 @@ class MatterQuestion(NamedTuple):
     """The day for the answer, as it was typed."""
 
 
-def rehearse_question(ledger: Ledger, case: str, person: str, asked: MatterQuestion) -> Rehearsal:
+def rehearse_question(
+    ledger: Ledger, case: str, person: str, question: MatterQuestion
+) -> Rehearsal:
     """Return the event that asking would record. Refused, as `put_question` would be."""
-    path, body, by = _act(ledger, case, person, asked)
-    return rehearse(ledger, _ASK, path, body, by=by)
+    path, body, actor = _build_command(ledger, case, person, question)
+    return rehearse(ledger, _ASK, path, body, by=actor)
 
 
 def put_question(
     ledger: Ledger,
     case: str,
     person: str,
-    asked: MatterQuestion,
+    question: MatterQuestion,
     *,
     command: str,
     marks: Sequence[str],
 ) -> int:
     """Record a rehearsed question and its link in one transaction; return its position."""
-    path, body, by = _act(ledger, case, person, asked)
-    link = [(_LINK, (case, asked.matter))]
+    path, body, actor = _build_command(ledger, case, person, question)
+    link = [(_LINK, (case, question.matter))]
     receipt = record_as_seen(
-        ledger, _ASK, path, body, by=by, command=command, marks=marks, beside=link
+        ledger, _ASK, path, body, by=actor, command=command, marks=marks, beside=link
     )
     return receipt.position
 
 
-def _act(
-    ledger: Ledger, case: str, person: str, asked: MatterQuestion
+def _build_command(
+    ledger: Ledger, case: str, person: str, question: MatterQuestion
 ) -> tuple[dict[str, str], BaseModel, Actor]:
     """Return the path, the body and the author of the act."""
-    whole = case_file(ledger, case, person)
-    matter = next((one for one in whole.matters if one.id == asked.matter), None)
+    inspection = case_file(ledger, case, person)
+    matter = next((matter for matter in inspection.matters if matter.id == question.matter), None)
     if matter is None:
         raise Refused(_GONE, field="question")
     faults = Faults()
-    faults.check(asked.unit in matter.units, "hãy chọn người cần giải trình", field="whom")
-    text = checked_text(faults, asked.text, field="question", missing="hãy nêu điều cần giải trình")
+    faults.check(question.unit in matter.units, "hãy chọn người cần giải trình", field="whom")
+    text = checked_text(
+        faults, question.text, field="question", missing="hãy nêu điều cần giải trình"
+    )
     due = None
-    if asked.due.strip():
+    if question.due.strip():
         with suppress(ValueError, Invalid):
-            due = (written := day_written(asked.due.strip())) and day(written)
+            due = (due_text := day_written(question.due.strip())) and day(due_text)
         faults.check(due, "hãy ghi hạn trả lời như 20/12/2024", field="due")
     faults.refuse()
     events = [event.position for event in matter.events]
-    body = {"question": text, "of_head": asked.of_head, "due": due, "events": events}
-    path = {"season": whole.season, "unit": asked.unit}
+    body = {"question": text, "of_head": question.of_head, "due": due, "events": events}
+    path = {"season": inspection.season, "unit": question.unit}
     return path, ACTIONS[_ASK].body.model_validate(body), inspecting_as(ledger, person)[0]

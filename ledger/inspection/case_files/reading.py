@@ -69,57 +69,69 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
     closings: defaultdict[str, list[SignalClosing]] = defaultdict(list)
     questions: defaultdict[str, list[int]] = defaultdict(list)
     with ledger.reading() as connection:
-        inspectors = [one for (one,) in connection.execute(_INSPECTORS, (case,))]
+        inspectors = [inspector for (inspector,) in connection.execute(_INSPECTORS, (case,))]
         pins = [_Pin(*row) for row in connection.execute(_PINS, (case,))]
-        for pin, note, text, by, at in connection.execute(_NOTES, (case,)):
-            notes[pin].append(CaseNote(id=note, text=text, person=by, at=at))
-        for pin, outcome, why, seen, positions, by, at in connection.execute(_CLOSINGS, (case,)):
+        for pin_id, note, text, author, written_at in connection.execute(_NOTES, (case,)):
+            notes[pin_id].append(CaseNote(id=note, text=text, person=author, at=written_at))
+        for (
+            pin_id,
+            outcome,
+            reason,
+            seen_position,
+            positions,
+            author,
+            written_at,
+        ) in connection.execute(_CLOSINGS, (case,)):
             closing = SignalClosing(
                 outcome=outcome,
-                reason=why,
-                position=seen,
+                reason=reason,
+                position=seen_position,
                 positions=(*positions,),
-                person=by,
-                at=at,
+                person=author,
+                at=written_at,
             )
-            closings[pin].append(closing)
-        for pin, position in connection.execute(_QUESTIONS, (case,)):
-            questions[pin].append(position)
+            closings[pin_id].append(closing)
+        for pin_id, position in connection.execute(_QUESTIONS, (case,)):
+            questions[pin_id].append(position)
 
     _, now = ledger.cut(None)
-    has_signal = any(one.kind == "SIGNAL" for one in pins)
+    has_signal = any(pin.kind == "SIGNAL" for pin in pins)
     present = signals_at(ledger, heading.season, now.position) if has_signal else {}
-    asked = inquiries(ledger, heading.season, as_of=now.position)
-    put = {inquiry.question.position: inquiry for inquiry in asked.inquiries}
+    inquiry_list = inquiries(ledger, heading.season, as_of=now.position)
+    inquiry_at = {inquiry.question.position: inquiry for inquiry in inquiry_list.inquiries}
     matters = []
-    for one in _in_list_order(pins, [*present]):
-        if one.kind == "EVENT" and int(one.subject) in put:
-            questions[one.id].insert(0, int(one.subject))
+    for pin in _in_list_order(pins, [*present]):
+        if pin.kind == "EVENT" and int(pin.subject) in inquiry_at:
+            questions[pin.id].insert(0, int(pin.subject))
         matter = replace(
-            _as_pinned(ledger, one),
-            signal_now=present.get(one.subject) if one.kind == "SIGNAL" else None,
-            notes=(*notes[one.id],),
-            closings=(*closings[one.id],),
-            questions=(*questions[one.id],),
-            inquiries=tuple(put[position] for position in questions[one.id] if position in put),
-            volunteered=tuple(v.event for v in asked.volunteered if v.signal == one.subject),
+            _as_pinned(ledger, pin),
+            signal_now=present.get(pin.subject) if pin.kind == "SIGNAL" else None,
+            notes=(*notes[pin.id],),
+            closings=(*closings[pin.id],),
+            questions=(*questions[pin.id],),
+            inquiries=tuple(
+                inquiry_at[position] for position in questions[pin.id] if position in inquiry_at
+            ),
+            volunteered=tuple(v.event for v in inquiry_list.volunteered if v.signal == pin.subject),
         )
         if matter.signal and matter.signal_now:
-            pinned = matter.signal
-            follow = partial(_followed, ledger, now=matter.signal_now.positions)
-            closed = (replace(c, positions=follow(c.positions)) for c in matter.closings)
-            matter = replace(matter, closings=(*closed,))
-            gained = {*present[one.subject].positions} - {*follow(pinned.positions)}
-            matter = replace(matter, added=_as_counted(ledger, gained, Cut(now.position, None)))
-        if one.kind == "FIGURE":
+            pinned_signal = matter.signal
+            follow = partial(_current_positions, ledger, now=matter.signal_now.positions)
+            updated_closings = (replace(c, positions=follow(c.positions)) for c in matter.closings)
+            matter = replace(matter, closings=(*updated_closings,))
+            new_positions = {*present[pin.subject].positions} - {*follow(pinned_signal.positions)}
+            matter = replace(
+                matter, added=_event_views(ledger, new_positions, Cut(now.position, None))
+            )
+        if pin.kind == "FIGURE":
             with suppress(Unknown):  # its self-score was entered in error
-                figure = figure_at(ledger, heading.season, one.subject, now.position)
+                figure = figure_at(ledger, heading.season, pin.subject, now.position)
                 matter = replace(matter, figure_now=figure)
         matters.append(matter)
     return CaseFile(
         **vars(heading),
         as_of=cut_view(now),
-        inspectors=tuple(one for one in inspectors if inspecting_as(ledger, one)),
+        inspectors=tuple(inspector for inspector in inspectors if inspecting_as(ledger, inspector)),
         matters=tuple(matters),
         notes=(*notes[None],),
     )
@@ -128,52 +140,62 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
 def _in_list_order(pins: Sequence[_Pin], keys: Sequence[str]) -> list[_Pin]:
     """Return pins with the signals in the order of their `keys`; all others keep their places."""
     ranks = {key: rank for rank, key in enumerate(keys)}
-    ranked = iter(sorted((p for p in pins if p.subject in ranks), key=lambda p: ranks[p.subject]))
-    return [next(ranked) if pin.subject in ranks else pin for pin in pins]
+    signal_pins = iter(
+        sorted((p for p in pins if p.subject in ranks), key=lambda p: ranks[p.subject])
+    )
+    return [next(signal_pins) if pin.subject in ranks else pin for pin in pins]
 
 
 def pinned_subjects(ledger: Ledger, person: str, season: str) -> set[str]:
     """Return what is pinned in the cases of a season which a person sees."""
-    own = [case.id for case in cases_of(ledger, person) if case.season == season]
-    if not own:
+    case_ids = [case.id for case in cases_of(ledger, person) if case.season == season]
+    if not case_ids:
         return set()
     query = "select subject from desk.case_pins where case_id = any(%s)"
-    return set(ledger.column(query, (own,)))
+    return set(ledger.column(query, (case_ids,)))
 
 
 def concluded_signals(
     ledger: Ledger, person: str, season: str, present: Iterable[SignalView]
 ) -> dict[str, ConcludedSignal]:
     """Return by key the signals that were closed in a case of the season which a person sees."""
-    own = [case.id for case in cases_of(ledger, person) if case.season == season]
-    if not own:
+    case_ids = [case.id for case in cases_of(ledger, person) if case.season == season]
+    if not case_ids:
         return {}
     now = {signal.key: signal.positions for signal in present}
-    rows = ledger.rows(_LAST_CLOSINGS, (own,))
+    rows = ledger.rows(_LAST_CLOSINGS, (case_ids,))
     return {
         key: ConcludedSignal(
             case=case,
             matter=pin,
-            outcome=outcome if _followed(ledger, then, now[key]) == now[key] else None,
-            position=seen,
+            outcome=outcome
+            if _current_positions(ledger, closed_positions, now[key]) == now[key]
+            else None,
+            position=seen_position,
         )
-        for key, case, pin, outcome, then, seen in rows
+        for key, case, pin, outcome, closed_positions, seen_position in rows
         if key in now
     }
 
 
-def _followed(ledger: Ledger, then: Collection[int], now: Collection[int]) -> tuple[int, ...]:
-    """Return a signal's earlier positions, those of carried events as they are numbered now."""
-    versions = FactVersions(ledger.journal.chosen([*then, *now]), ledger.journal)
-    typed = {at: versions.typed(r) for at, r in versions.events.items()}
-    copies = {entry.position: at for at, entry in typed.items() if at in now}
+def _current_positions(
+    ledger: Ledger, earlier: Collection[int], now: Collection[int]
+) -> tuple[int, ...]:
+    """Map a signal's `earlier` positions to those of their replayed copies in `now`, if any."""
+    versions = FactVersions(ledger.journal.chosen([*earlier, *now]), ledger.journal)
+    originals = {position: versions.typed(event) for position, event in versions.events.items()}
+    copies = {entry.position: position for position, entry in originals.items() if position in now}
     return tuple(
-        sorted(copies.get(entry.position, at) for at, entry in typed.items() if at in then)
+        sorted(
+            copies.get(entry.position, position)
+            for position, entry in originals.items()
+            if position in earlier
+        )
     )
 
 
-def _as_counted(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[EventTold, ...]:
-    """Return events as they counted at a cut."""
+def _event_views(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[EventTold, ...]:
+    """Return the views of some events, as they were at a point in time."""
     if not positions:
         return ()
     return views_at(ledger, ledger.journal.chosen(sorted(positions)), cut)
@@ -183,34 +205,34 @@ def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
     """Return a matter with its snapshot, and its events as they counted then."""
     signal = STORED_SIGNAL.validate_json(pin.snapshot) if pin.kind == "SIGNAL" else None
     figure = PinnedFigure.model_validate_json(pin.snapshot) if pin.kind == "FIGURE" else None
-    kept = signal or figure
-    positions = kept.positions if kept else [int(pin.subject)]
+    snapshot = signal or figure
+    positions = snapshot.positions if snapshot else [int(pin.subject)]
     others = signal.others if signal else ()
-    cited = {*positions, *(position for other in others for position in other.positions)}
-    events = _as_counted(ledger, cited, Cut(pin.position, pin.valid_on))
+    cited_positions = {*positions, *(position for other in others for position in other.positions)}
+    events = _event_views(ledger, cited_positions, Cut(pin.position, pin.valid_on))
     if signal:
         says = signal.says
         units = tuple(dict.fromkeys(unit for s in (signal, *others) for unit in s.units))
     elif figure:
-        what = f"Tiêu chí {figure.criterion}" if figure.criterion else "Tổng điểm"
+        label = f"Tiêu chí {figure.criterion}" if figure.criterion else "Tổng điểm"
         unit = names_now(ledger).get(figure.unit, figure.unit)
-        says, units = f"{what} của {unit}: {viet(figure.points)} điểm", (figure.unit,)
+        says, units = f"{label} của {unit}: {viet(figure.points)} điểm", (figure.unit,)
     else:
         recorded = ledger.journal.chosen(positions)
-        own = unit_of(recorded[0])
+        own_unit = unit_of(recorded[0])
         says = events[0].says
-        units = (own,) if own else tuple(recorded[0].facts.concerns())
+        units = (own_unit,) if own_unit else tuple(recorded[0].facts.concerns())
     return PinnedMatter(
         id=pin.id, kind=pin.kind, position=pin.position, valid_on=pin.valid_on, person=pin.person,
         at=pin.at, says=says, units=units, events=events, signal=signal, figure=figure,
     )  # fmt: skip
 
 
-def is_closed(signals: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]) -> bool:
+def is_closed(signals: Sequence[SignalView], conclusions: Mapping[str, ConcludedSignal]) -> bool:
     """Return whether the reader has closed the matter of some signals, and nothing came since."""
-    closings = [concluded[signal.key] for signal in signals if signal.key in concluded]
+    closings = [conclusions[signal.key] for signal in signals if signal.key in conclusions]
     if not closings or not all(closing.outcome for closing in closings):
         return False
-    seen = max(closing.position for closing in closings)
-    others = (signal for signal in signals if signal.key not in concluded)
-    return all(position <= seen for signal in others for position in signal.positions)
+    last_seen = max(closing.position for closing in closings)
+    others = (signal for signal in signals if signal.key not in conclusions)
+    return all(position <= last_seen for signal in others for position in signal.positions)

@@ -38,8 +38,8 @@ def write_note(
 def remove_note(ledger: Ledger, case: str, person: str, note: str) -> None:
     """Remove a note, if it is the person's own."""
     with writing_in(ledger, case, person) as connection:
-        gone = "delete from desk.case_notes where case_id = %s and id = %s and person = %s"
-        connection.execute(gone, (case, note, person))
+        delete_sql = "delete from desk.case_notes where case_id = %s and id = %s and person = %s"
+        connection.execute(delete_sql, (case, note, person))
 
 
 def close_signal(
@@ -60,12 +60,14 @@ def close_signal(
         faults.add(Refused(f"hãy chọn: {' hoặc '.join(CLOSED_AS.values())}", field="outcome"))
     reason = checked_text(faults, reason, field="reason", missing="hãy nêu lý do")
     faults.refuse()
-    seen = ledger.cut(position)[0].position
-    then = signals_at(ledger, season, seen)
+    seen_position = ledger.cut(position)[0].position
+    signals = signals_at(ledger, season, seen_position)
     with writing_in(ledger, case, person) as connection:
         row = connection.execute(_MATTER, (case, matter)).fetchone()
         if row is None or row[0] != "SIGNAL":
             raise Refused("hồ sơ không có dấu hiệu này; có thể người khác vừa gỡ", field="reason")
-        positions = [*then[row[1]].positions] if row[1] in then else []
+        positions = [*signals[row[1]].positions] if row[1] in signals else []
         closing = id_once(once, matter, person, outcome, reason)
-        connection.execute(_CLOSE, (closing, matter, outcome, reason, seen, positions, person))
+        connection.execute(
+            _CLOSE, (closing, matter, outcome, reason, seen_position, positions, person)
+        )

@@ -57,24 +57,28 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
     bundles = _bundles_with_reasons(ledger, season)
     card_streams = ledger.journal.streams(Scorecard.stream_prefix(season))
     cards = {stream: stream.rpartition("/")[2] for stream in card_streams}
-    shown: dict[int, int] = {}
+    bundle_by_event: dict[int, int] = {}
     lacking: defaultdict[str, list[int]] = defaultdict(list)
     outside = set()
     for section in sections:
-        scored = (unit for unit in section.matter.units if unit in cards.values())
-        host = next(scored, next(iter(cards.values()), None))
+        scored_units = (unit for unit in section.matter.units if unit in cards.values())
+        host = next(scored_units, next(iter(cards.values()), None))
         for event in ledger.journal.chosen(section.positions):
             showing = [
-                at for at, streams in bundles if at > event.position and event.stream in streams
+                bundle_position
+                for bundle_position, streams in bundles
+                if bundle_position > event.position and event.stream in streams
             ]
             if showing:
-                shown[event.position] = showing[-1]
+                bundle_by_event[event.position] = showing[-1]
             elif is_of_season(event.stream, season) and (unit := cards.get(event.stream, host)):
                 lacking[unit].append(event.position)
             else:
                 outside.add(event.position)
-    why = "ở ngoài năm thi đua này" if cards else "năm thi đua này chưa có phiếu chấm điểm nào"
-    return ProofPlan(shown, dict(lacking), outside, why)
+    why_outside = (
+        "ở ngoài năm thi đua này" if cards else "năm thi đua này chưa có phiếu chấm điểm nào"
+    )
+    return ProofPlan(bundle_by_event, dict(lacking), outside, why_outside)
 
 
 def _bundles_with_reasons(ledger: Ledger, season: str) -> list[tuple[int, set[str]]]:
@@ -105,19 +109,25 @@ def proof_archive(ledger: Ledger, season: str, sections: Sequence[ReportSection]
         raise Conflict("báo cáo có sự kiện chưa nằm trong gói nào; hãy lập gói chứng cứ trước")
     if not plan.is_covered(ledger):
         raise Conflict("nhân chứng chưa xác nhận các gói vừa lập; hãy tải lại sau ít phút")
-    bundles = {_file(at): bundle(ledger, at) for at in {*plan.shown.values()}}
+    bundles = {
+        _bundle_file_name(position): bundle(ledger, position) for position in {*plan.shown.values()}
+    }
     index = "\r\n".join(_index(sections, plan)).encode("utf-8-sig")
     return packed({**bundles, "verify.py": single_file().encode(), INDEX: index})
 
 
-def _file(position: int) -> str:
+def _bundle_file_name(position: int) -> str:
     return f"goi-chung-cu-{position}.zip"
 
 
 def _index(sections: Sequence[ReportSection], plan: ProofPlan) -> Iterator[str]:
     def where(position: int) -> str:
-        made = plan.shown.get(position)
-        file = _file(made) if made else f"không gói nào chứng minh, vì {plan.why_outside}"
+        bundle_position = plan.shown.get(position)
+        file = (
+            _bundle_file_name(bundle_position)
+            if bundle_position
+            else f"không gói nào chứng minh, vì {plan.why_outside}"
+        )
         return f"sự kiện số {position} | {file}"
 
     yield "MỤC LỤC BỘ CHỨNG CỨ"

@@ -46,7 +46,7 @@ from ledger.questions.organising.directory import (
 from ledger.questions.plain_words import for_officials, role_at, sentence, with_titles
 from ledger.rulebook.regulation import Regulation
 
-_ROOM = Paragraph("…" * 33)
+_BLANK_LINE = Paragraph("…" * 33)
 """A line to write on."""
 _ERASED = "Nội dung đã được xóa khỏi sổ."
 
@@ -60,7 +60,7 @@ def report_paper(
     words = _Wording(ledger, case.season, notes)
     sections = report_sections(ledger, case)
     issuer = words.names.get(office, office)
-    at = case.as_of
+    as_of = case.as_of
     above = _body_above(ledger, rules)
     settings = OfficeSettings(
         over=None if above == issuer else above,
@@ -68,7 +68,7 @@ def report_paper(
         signs_as=("Người kiểm tra",),
         receivers=("Lưu: VT, hồ sơ kiểm tra",),
     )
-    proof = made_from(ledger, at.position, at.recorded_at, None, rules)
+    proof = made_from(ledger, as_of.position, as_of.recorded_at, None, rules)
     letter = Letterhead(settings, Particulars(), "BC", proof)
     return letter.paper(
         title="Báo cáo",
@@ -80,13 +80,13 @@ def report_paper(
             *_paragraphs(case.scope, "Phạm vi:"),
             Paragraph(sentence(rules.title), "Quy định đối chiếu:"),
             Heading("II. NHỮNG GÌ ĐÃ XEM XÉT"),
-            *_examined(sections, at.position),
+            *_overview(sections, as_of.position),
             *words.notes(case.notes),
             Heading("III. KẾT QUẢ TỪNG NỘI DUNG"),
             *(part for section in sections for part in words.section(section)),
             *(() if sections else (Paragraph("Hồ sơ chưa có nội dung nào."),)),
             Heading("IV. KẾT LUẬN, KIẾN NGHỊ"),
-            *(_ROOM,) * 5,
+            *(_BLANK_LINE,) * 5,
             letter.closing(f"Trên đây là báo cáo kết quả kiểm tra của {issuer}", ()),
         ),
     )
@@ -98,20 +98,20 @@ def _results(ledger: Ledger, case: CaseFile, names: NamesView) -> Iterator[Part]
         with suppress(Unknown):
             result = unit_result(ledger, case.season, unit, as_of=case.as_of.position)
             yield Heading(f"Kết quả thi đua của {names.get(unit, unit)} (tính ra từ sổ)")
-            said = result_sentences(ledger, result, names)
-            yield from (Paragraph(text, lead) for lead, text in said.items())
+            sentences = result_sentences(ledger, result, names)
+            yield from (Paragraph(text, lead) for lead, text in sentences.items())
             yield from steps_table(ledger, result, names, with_rivals=True)
 
 
 def _body_above(ledger: Ledger, rules: Regulation) -> str | None:
     """Return the body that organises the emulation: as its regulation names it, or the only one."""
-    if not rules.is_shipped and (named := rules.names.get("DISTRICT")):
-        return named
-    registered = [*bodies_of_kinds(ledger, [BodyKind.DISTRICT]).values()]
-    return registered[0] if len(registered) == 1 else None
+    if not rules.is_shipped and (name := rules.names.get("DISTRICT")):
+        return name
+    districts = [*bodies_of_kinds(ledger, [BodyKind.DISTRICT]).values()]
+    return districts[0] if len(districts) == 1 else None
 
 
-def _examined(sections: Sequence[ReportSection], last: int) -> Iterator[Part]:
+def _overview(sections: Sequence[ReportSection], last: int) -> Iterator[Part]:
     events = {position for section in sections for position in section.positions}
     yield Paragraph(
         f"Đã xem xét {len(sections)} nội dung với {len(events)} sự kiện của sổ cái thi đua, tính "
@@ -120,7 +120,10 @@ def _examined(sections: Sequence[ReportSection], last: int) -> Iterator[Part]:
         "kết luận về sai phạm."
     )
     if sections:
-        rows = (PrintedRow((Cell(one.heading), Cell(_state(one.matter)))) for one in sections)
+        rows = (
+            PrintedRow((Cell(section.heading), Cell(_state(section.matter))))
+            for section in sections
+        )
         yield PrintedTable((None, 42), head("Nội dung", "Đánh giá"), tuple(rows))
 
 
@@ -133,7 +136,7 @@ def _state(matter: PinnedMatter) -> str:
 
 
 class _Wording:
-    """Words the matters of one season, with names in place of codes."""
+    """Writes the report's parts for the matters of one season, with names in place of codes."""
 
     def __init__(self, ledger: Ledger, season: str, notes: Collection[str]) -> None:
         self._ledger, self._notes = ledger, notes
@@ -141,12 +144,14 @@ class _Wording:
         self.names = names_in_season(ledger, season, None, None)
 
     def section(self, section: ReportSection) -> Iterator[Part]:
-        """Yield all that is said of a matter."""
+        """Yield the report's section on one matter."""
         matter, signal = section.matter, section.matter.signal
         yield Heading(section.heading)
         if signal:
-            seen = " ".join(self._plain(s, matter) for s in (signal.says, signal.at_stake) if s)
-            yield Paragraph(seen, "Dấu hiệu (tính ra từ sổ):")
+            observation = " ".join(
+                self._plain(text, matter) for text in (signal.says, signal.at_stake) if text
+            )
+            yield Paragraph(observation, "Dấu hiệu (tính ra từ sổ):")
             for other in signal.others:
                 yield Paragraph(self._plain(other.says, matter), f"{other.title}:")
             yield Paragraph(self._plain(signal.rule_out, matter), "Có thể có lý do chính đáng:")
@@ -157,8 +162,8 @@ class _Wording:
         yield Paragraph(f"{cut} {self._since(matter)}".strip(), italic=True)
         if section.figures:
             rows = tuple(
-                PrintedRow((Cell(name), Cell(value, "right"), Cell(source, italic=not at)))
-                for name, value, at, source in section.figures
+                PrintedRow((Cell(name), Cell(value, "right"), Cell(source, italic=not position)))
+                for name, value, position, source in section.figures
             )
             yield PrintedTable((None, 20, 34), head("Số liệu", "Giá trị", "Nguồn"), rows, size=11)
         if matter.events:
@@ -192,30 +197,39 @@ class _Wording:
         columns = head("Sự kiện", "Ai, khi nào", "Việc đã ghi, lý do", "Văn bản, điều khoản")
         events = [*events]
         recorded = self._ledger.journal.chosen([event.position for event in events])
-        cited = {stored.position: every_paper(stored.facts, stored.source) for stored in recorded}
-        rows = tuple(self._event(event, cited[event.position], units) for event in events)
+        papers_by_event = {
+            event.position: every_paper(event.facts, event.source) for event in recorded
+        }
+        rows = tuple(
+            self._event_row(event, papers_by_event[event.position], units) for event in events
+        )
         return PrintedTable((14, 42, None, 44), columns, rows, size=11)
 
-    def _event(
-        self, event: EventTold, cited: Sequence[DocumentRef], units: tuple[str, ...]
+    def _event_row(
+        self, event: EventTold, cited_papers: Sequence[DocumentRef], units: tuple[str, ...]
     ) -> PrintedRow:
-        written = _day(event.first_recorded_at)
+        entry_day = _day(event.first_recorded_at)
         when = f"Ngày {viet_day(event.on)}"
-        when += f"; ghi vào sổ ngày {viet_day(written)}" if written != event.on else ""
-        documents = distinct_papers([*event.documents, *cited])
+        when += f"; ghi vào sổ ngày {viet_day(entry_day)}" if entry_day != event.on else ""
+        documents = distinct_papers([*event.documents, *cited_papers])
         papers = [*dict.fromkeys(paper.printed for paper in documents)]
-        about = (*event.stream.split("/")[1:], event.author.body)
-        what = [sentence(for_officials(event.says, self.names, event.on, about=about, keep=papers))]
-        if Scorecard.owns(event.stream) and units != (about[1],):
-            what.insert(0, f"{self.names.on(about[1], event.on)}.")
+        subjects = (*event.stream.split("/")[1:], event.author.body)
+        lines = [
+            sentence(for_officials(event.says, self.names, event.on, about=subjects, keep=papers))
+        ]
+        if Scorecard.owns(event.stream) and units != (subjects[1],):
+            lines.insert(0, f"{self.names.on(subjects[1], event.on)}.")
         if event.reason or event.erased:
-            what.append(f"Lý do: {_stated(event)}")
-        what += [one.words(self.names) for one in concerning(self._objections, {event.position})]
+            lines.append(f"Lý do: {_quoted_reason(event)}")
+        lines += [
+            objection.words(self.names)
+            for objection in concerning(self._objections, {event.position})
+        ]
         clause = event_clause(self._ledger, event)
         grounds = [*(papers or ["Không dẫn văn bản"]), *([clause] if clause else [])]
         return PrintedRow((
             Cell(str(event.position), "center"), Cell(f"{self._author(event)}.\n{when}."),
-            Cell("\n".join(what)), Cell("\n".join(map(sentence, grounds))),
+            Cell("\n".join(lines)), Cell("\n".join(map(sentence, grounds))),
         ))  # fmt: skip
 
     def _signatures(self, positions: Iterable[int]) -> Iterator[Paragraph]:
@@ -223,64 +237,68 @@ class _Wording:
         answers = signatures_of(self._ledger, (paper.file for paper in papers))
         for paper in papers:
             if answer := answers.get(str(paper.file)):
-                said = (
+                statements = (
                     paper.printed, answer.says, answer.signers,
                     answer.notes[0] if answer.verdict in FAULTY else "",
                     AS_ISSUED[answer.as_issued] if answer.as_issued else "",
                     "Xét theo chứng thư sổ có khi lập báo cáo" if answer.signatures else "",
                 )  # fmt: skip
                 lead = "Văn bản cần đối chiếu:" if answer.verdict in FAULTY else "Tệp đính kèm:"
-                yield Paragraph(" ".join(map(sentence, filter(None, said))), lead)
+                yield Paragraph(" ".join(map(sentence, filter(None, statements))), lead)
 
     def _explanations(self, matter: PinnedMatter) -> Iterator[Paragraph]:
         for event in matter.volunteered:
             yield self._said("Lý do nêu khi ghi:", event)
-        for one in matter.inquiries:
-            whom = self.names.get(one.asked_of, one.asked_of)
-            due = f", hạn {viet_day(one.due)}" if one.due else ""
-            yield self._said("Yêu cầu giải trình:", one.question, f", gửi {whom}{due}")
-            for answer in one.answers:
+        for inquiry in matter.inquiries:
+            whom = self.names.get(inquiry.asked_of, inquiry.asked_of)
+            due = f", hạn {viet_day(inquiry.due)}" if inquiry.due else ""
+            yield self._said("Yêu cầu giải trình:", inquiry.question, f", gửi {whom}{due}")
+            for answer in inquiry.answers:
                 yield self._said("Giải trình:", answer)
-            if one.is_waiting:
+            if inquiry.is_waiting:
                 yield Paragraph("Chưa nhận được.", "Giải trình:")
 
-    def _said(self, lead: str, event: EventTold, more: str = "") -> Paragraph:
+    def _said(self, lead: str, event: EventTold, addition: str = "") -> Paragraph:
         papers = "".join(f"; kèm {paper.printed}" for paper in event.documents)
-        source = f"{self._author(event)}, ngày {viet_day(event.on)}{more}{papers}"
-        return Paragraph(f"{_stated(event)} ({source}; sự kiện số {event.position}.)", lead)
+        source = f"{self._author(event)}, ngày {viet_day(event.on)}{addition}{papers}"
+        return Paragraph(f"{_quoted_reason(event)} ({source}; sự kiện số {event.position}.)", lead)
 
     def _closing(self, matter: PinnedMatter) -> Iterator[Paragraph]:
         if matter.closings:
             last = matter.closings[-1]
-            said = (
+            verdict = (
                 f"Ngày {viet_day(_day(last.at))}, xác định dấu hiệu {CLOSED_AS[last.outcome]}. "
                 f"{sentence(last.reason) if last.reason else _ERASED}"
             )
-            again = " Sau đó các sự kiện đã thay đổi, nên cần xem xét lại." * matter.came_back
-            yield Paragraph(said + again, "Đánh giá:")
+            reopening_note = (
+                " Sau đó các sự kiện đã thay đổi, nên cần xem xét lại." * matter.came_back
+            )
+            yield Paragraph(verdict + reopening_note, "Đánh giá:")
         elif matter.signal:
             yield Paragraph("Chưa kết luận.", "Đánh giá:")
 
     def _author(self, event: EventTold) -> str:
-        by, behalf = event.author, self.names.on(event.on_behalf_of or "", event.on)
-        title = with_titles(self._ledger, by.role_name, (by.body,), event.on)
-        named = role_at(title, self.names.on(by.body, event.on))
-        who = "\u00a0".join(named.rsplit(" ", 1))  # no line begins with a name's last word
-        return f"{who}{attribution(event, behalf, self._objections)}"
+        author, behalf = event.author, self.names.on(event.on_behalf_of or "", event.on)
+        title = with_titles(self._ledger, author.role_name, (author.body,), event.on)
+        full_title = role_at(title, self.names.on(author.body, event.on))
+        unbroken_title = "\u00a0".join(
+            full_title.rsplit(" ", 1)
+        )  # no line begins with a name's last word
+        return f"{unbroken_title}{attribution(event, behalf, self._objections)}"
 
     def _plain(self, text: str, matter: PinnedMatter) -> str:
         return sentence(for_officials(text, self.names, about=matter.units))
 
 
-def _stated(event: EventTold) -> str:
+def _quoted_reason(event: EventTold) -> str:
     return f"«{event.reason}»" if event.reason else _ERASED
 
 
 def _paragraphs(text: str, lead: str) -> Iterator[Paragraph]:
     """Yield a typed text line by line; the first has the lead."""
-    for n, line in enumerate(filter(str.strip, text.splitlines())):
-        yield Paragraph(line, "" if n else lead)
+    for index, line in enumerate(filter(str.strip, text.splitlines())):
+        yield Paragraph(line, "" if index else lead)
 
 
-def _day(at: datetime) -> date:
-    return at.astimezone(VIETNAM).date()
+def _day(moment: datetime) -> date:
+    return moment.astimezone(VIETNAM).date()

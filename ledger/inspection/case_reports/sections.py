@@ -36,10 +36,14 @@ class ReportSection:
     @property
     def positions(self) -> list[int]:
         """Return every event that the section names, ascending."""
-        asked = (event for one in self.matter.inquiries for event in (one.question, *one.answers))
-        events = (*self.matter.events, *self.matter.added, *asked, *self.matter.volunteered)
-        named = {position for event in events for position in (event.position, event.voided_by)}
-        return sorted(filter(None, named | {figure.position for figure in self.figures}))
+        exchanges = (
+            event
+            for inquiry in self.matter.inquiries
+            for event in (inquiry.question, *inquiry.answers)
+        )
+        events = (*self.matter.events, *self.matter.added, *exchanges, *self.matter.volunteered)
+        positions = {position for event in events for position in (event.position, event.voided_by)}
+        return sorted(filter(None, positions | {figure.position for figure in self.figures}))
 
 
 def report_sections(ledger: Ledger, case: CaseFile) -> list[ReportSection]:
@@ -49,7 +53,7 @@ def report_sections(ledger: Ledger, case: CaseFile) -> list[ReportSection]:
         ReportSection(
             f"{number}. {_title(matter, names)}",
             matter,
-            tuple(_reported(ledger, figure, names) for figure in _figures(matter)),
+            tuple(_figure_with_source(ledger, figure, names) for figure in _figures(matter)),
         )
         for number, matter in enumerate(case.matters, 1)
     ]
@@ -57,13 +61,13 @@ def report_sections(ledger: Ledger, case: CaseFile) -> list[ReportSection]:
 
 def _title(matter: PinnedMatter, names: NamesView) -> str:
     if matter.signal:
-        what, whose = matter.signal.title, matter.units or (matter.signal.cluster,)
+        topic, codes = matter.signal.title, matter.units or (matter.signal.cluster,)
     elif matter.figure:
-        what, whose = _figure_name(matter.figure), matter.units
+        topic, codes = _figure_name(matter.figure), matter.units
     else:
-        what, whose = f"Sự kiện số {matter.events[0].position}", matter.units
-    named = ", ".join(names.get(code, code) for code in whose)
-    return f"{what}: {named}" if 0 < len(whose) <= _NAMED_UNITS else what
+        topic, codes = f"Sự kiện số {matter.events[0].position}", matter.units
+    unit_names = ", ".join(names.get(code, code) for code in codes)
+    return f"{topic}: {unit_names}" if 0 < len(codes) <= _NAMED_UNITS else topic
 
 
 def _figure_name(figure: PinnedFigure) -> str:
@@ -82,14 +86,14 @@ def _figures(matter: PinnedMatter) -> Iterator[SignalFigure]:
         yield SignalFigure(name=_figure_name(figure), value=figure.points, position=last)
 
 
-def _reported(ledger: Ledger, figure: SignalFigure, names: NamesView) -> ReportedFigure:
+def _figure_with_source(ledger: Ledger, figure: SignalFigure, names: NamesView) -> ReportedFigure:
     """Return a figure, as recorded only if that very number stands in its event."""
     name = names.within(figure.name)
     unit = names.get(figure.unit or "", "")
-    held = (
+    event_numbers = (
         _numbers(ledger.journal.at(figure.position).facts.model_dump()) if figure.position else ()
     )
-    position = figure.position if figure.value in held else None
+    position = figure.position if figure.value in event_numbers else None
     otherwise = "Theo quy định" if figure.part == "MARK" else COMPUTED
     return ReportedFigure(
         name if unit in name else f"{name} ({unit})",
@@ -106,5 +110,5 @@ def _numbers(facts: object) -> Iterator[Decimal]:
         case dict():
             yield from _numbers([*facts.values()])
         case list() | tuple():
-            for one in facts:
-                yield from _numbers(one)
+            for element in facts:
+                yield from _numbers(element)

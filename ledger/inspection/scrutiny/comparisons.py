@@ -102,7 +102,9 @@ def change_grid(cluster: ClusterRecord) -> list[ChangeRow]:
 def papers_charged(record: SeasonRecord) -> list[PaperCharged]:
     """Return each reprimand of each unit with what it cost, the unusual ones first."""
     rows, prices = [], usual_prices(record.units.values())
-    for priced in (p for one in record.clusters.values() for p in priced_papers(one, prices)):
-        is_twice = bool(priced.paper.deductions[1:])
-        rows.append(PaperCharged(priced, priced.paper.held, priced.is_uneven or is_twice))
+    for pricing in (
+        paper for cluster in record.clusters.values() for paper in priced_papers(cluster, prices)
+    ):
+        is_twice = bool(pricing.paper.deductions[1:])
+        rows.append(PaperCharged(pricing, pricing.paper.held, pricing.is_uneven or is_twice))
     return sorted(rows, key=lambda row: (not row.is_unusual, -row.cost[1]))

@@ -74,7 +74,7 @@ FOLDS = ("other", "minor", "late")
 _CANCELLED = both("Hủy quyết định tặng", "Award cancelled")
 _LAST = len(STAKES)
 """Sorts a remark after the signals on the same award."""
-_OF_A_CUT = frozenset({"RIVAL", "CROSSED", "UNEXPLAINED", "BACKDATED", "AWARD_MOVED"})
+_SIGNALS_OF_A_CUT = frozenset({"RIVAL", "CROSSED", "UNEXPLAINED", "BACKDATED", "AWARD_MOVED"})
 """The signals that can tell an overturned cut, or the return of its points, of its victim."""
 _Events = Mapping[int, AnyRecorded]
 
@@ -198,18 +198,28 @@ class SeasonMatter:
     def titles(self) -> Sequence[str]:
         """What its further findings and signals are called, each thing once."""
         titles: dict[str, str] = {}
-        for r in self.remarks:
-            if r.source in {"finding", "signal"} and r.kinds[0] not in {"OVERRIDE", "CROSSED"}:
-                same = SIGNAL_OF.get(r.kinds[0], r.kinds[0])
-                titles.setdefault(same, "" if r is self.lead else r.title)
+        for remark in self.remarks:
+            if remark.source in {"finding", "signal"} and remark.kinds[0] not in {
+                "OVERRIDE",
+                "CROSSED",
+            }:
+                kind = SIGNAL_OF.get(remark.kinds[0], remark.kinds[0])
+                titles.setdefault(kind, "" if remark is self.lead else remark.title)
         return [*filter(None, titles.values())]
 
     @cached_property
     def authors(self) -> Collection[str]:
         """The bodies whose acts its remarks cite; of an override, who typed it."""
-        cited = (r for one in self.remarks if one.source != "override" for r in one.events)
-        whose = {r.whose for r in cited if r.whose and r.facts.nature != "DERIVED"}
-        return whose | {one.by.body for one in self.of("override")}
+        events = (
+            event
+            for remark in self.remarks
+            if remark.source != "override"
+            for event in remark.events
+        )
+        bodies = {
+            event.whose for event in events if event.whose and event.facts.nature != "DERIVED"
+        }
+        return bodies | {override.by.body for override in self.of("override")}
 
 
 class CheckAnswers(NamedTuple):
@@ -244,97 +254,113 @@ def season_matters(
     whole: bool = False,
 ) -> SeasonMatters:
     """Return a season's matters. Duties from before the ledger began count only if `whole`."""
-    raised = signals(ledger, season, as_of=as_of, valid_on=valid_on)
-    found = findings_of_season(ledger, season, as_of=as_of, valid_on=valid_on)
-    reckoning = ledger.reckoning(Cut(raised.as_of.position, valid_on))
+    signal_list = signals(ledger, season, as_of=as_of, valid_on=valid_on)
+    finding_list = findings_of_season(ledger, season, as_of=as_of, valid_on=valid_on)
+    reckoning = ledger.reckoning(Cut(signal_list.as_of.position, valid_on))
     checks = CheckAnswers(
         read_record(ledger, reckoning, season, None),
-        found.findings if whole else borne_out(found.findings),
-        raised.signals,
+        finding_list.findings if whole else borne_out(finding_list.findings),
+        signal_list.signals,
         changes_in(reckoning, season)[::-1],
     )
     matters = matters_of(ledger, reckoning, checks)
-    return SeasonMatters(reckoning, raised, found, checks.record.clusters.keys(), matters)
+    return SeasonMatters(
+        reckoning, signal_list, finding_list, checks.record.clusters.keys(), matters
+    )
 
 
-def matters_said(left: int, closed: int = 0) -> str:
+def matters_said(left: int, done: int = 0) -> str:
     """Return as a heading how many matters are left on the list, and how many were concluded."""
     if left:
         return phrase("{count} việc cần xem", count=both(counted(left), str(left)))
-    return f"Đã kết luận {counted(closed)} việc" if closed else phrase("Không có việc cần xem")
+    return f"Đã kết luận {counted(done)} việc" if done else phrase("Không có việc cần xem")
 
 
 def matters_of(ledger: Ledger, reckoning: Reckoning, checks: CheckAnswers) -> list[SeasonMatter]:
     """Return the matters in order. Only clusters whose answers have changed are grouped again."""
     record = checks.record
-    said: dict[str, list[object]] = defaultdict(list, {code: [] for code in record.clusters})
+    by_cluster: dict[str, list[object]] = defaultdict(list, {code: [] for code in record.clusters})
     for signal in checks.signals:
-        said[signal.cluster] += [] if signal.unrecorded else [signal]
-    for finding in (one for one in checks.findings if not one.is_unrecorded_step):
-        said[finding.cluster or ""].append(finding)
+        by_cluster[signal.cluster] += [] if signal.unrecorded else [signal]
+    for finding in (f for f in checks.findings if not f.is_unrecorded_step):
+        by_cluster[finding.cluster or ""].append(finding)
     homes = {signal.key: signal.cluster for signal in checks.signals}
-    for one in checks.overrides:
-        home = next(iter(one.clusters), "") if one.units or not one.clusters[1:] else ""
-        said[homes.get(f"OVERRIDE~{one.event.position}", home)].append(one)
+    for override in checks.overrides:
+        home = (
+            next(iter(override.clusters), "") if override.units or not override.clusters[1:] else ""
+        )
+        by_cluster[homes.get(f"OVERRIDE~{override.event.position}", home)].append(override)
     matters: list[SeasonMatter] = []
-    for cluster, items in said.items():
-        events = _events(reckoning, record.season, cluster)
+    for cluster, items in by_cluster.items():
+        events = _cluster_events(reckoning, record.season, cluster)
         matters += ledger.kept.cached(
             ("matters", record.season, cluster, len(record.clusters)),
-            partial(_of_cluster, reckoning, record, cluster, items, events),
+            partial(_cluster_matters, reckoning, record, cluster, items, events),
             source=(len(events), record.on, reckoning.valid_on, items),
         )
     return sorted(matters, key=lambda matter: matter.remarks[0].place)
 
 
-def _of_cluster(
+def _cluster_matters(
     reckoning: Reckoning,
     record: SeasonRecord,
     cluster: str,
     items: Sequence[object],
     events: _Events,
 ) -> list[SeasonMatter]:
-    """Group the remarks on a cluster. A finding or an override joins the signal that tells it."""
-    own = record.clusters.get(cluster)
+    """Group a cluster's remarks into matters; findings and overrides join a matching signal."""
+    home = record.clusters.get(cluster)
     rules = (
-        own.rules
-        if own
+        home.rules
+        if home
         else reckoning.regulations.of(reckoning.state(Season, record.season), record.on)
     )
-    raised = [one for one in items if isinstance(one, SignalView)]
+    own_signals = [item for item in items if isinstance(item, SignalView)]
     groups: dict[object, list[CheckRemark]] = defaultdict(list)
-    group_of = {signal.key: _group_of(signal, raised) for signal in raised}
-    for signal in raised:
+    group_of = {signal.key: _group_of(signal, own_signals) for signal in own_signals}
+    for signal in own_signals:
         groups[group_of[signal.key]].append(_of_signal(signal, events))
-    strong = {at: s for s in reversed(raised) if s.strength == "STRONG" for at in s.positions}
-    by_key = {signal.key: signal for signal in raised}
-    for one in (one for one in items if isinstance(one, Override)):
-        remark = override_remark(reckoning, one, record.on)
-        citing = (strong.get(link.event.position) for link in one.links)
-        teller = by_key.get(f"OVERRIDE~{one.event.position}") or next(filter(None, citing), None)
-        groups[group_of[teller.key] if teller else remark].append(remark)
+    strong = {
+        position: signal
+        for signal in reversed(own_signals)
+        if signal.strength == "STRONG"
+        for position in signal.positions
+    }
+    by_key = {signal.key: signal for signal in own_signals}
+    for item in (item for item in items if isinstance(item, Override)):
+        remark = override_remark(reckoning, item, record.on)
+        citing = (strong.get(link.event.position) for link in item.links)
+        covering_signal = by_key.get(f"OVERRIDE~{item.event.position}") or next(
+            filter(None, citing), None
+        )
+        groups[group_of[covering_signal.key] if covering_signal else remark].append(remark)
     for finding in by_harm(item for item in items if isinstance(item, DutyFinding)):
-        remark = _of_finding(finding, events, raised, rules)
-        same = (group_of[s.key] for s in raised if s.listed and tells(s, finding, remark.units))
+        remark = _of_finding(finding, events, own_signals, rules)
+        matching_groups = (
+            group_of[signal.key]
+            for signal in own_signals
+            if signal.listed and tells(signal, finding, remark.units)
+        )
         is_of_award = remark.units and not remark.fold and remark.order[1] != NO_AWARD
-        alone = (remark.units[0], "award", remark.order[1]) if is_of_award else remark
-        if own and finding.finding == "UNAPPLIED_REPRIMAND" and not remark.fold:
-            remark = _with_award_held(remark, own)
-        groups[next(same, alone)].append(remark)
-    for award in [own.result.units[unit].award for unit in own.members] if own else ():
+        own_group = (remark.units[0], "award", remark.order[1]) if is_of_award else remark
+        if home and finding.finding == "UNAPPLIED_REPRIMAND" and not remark.fold:
+            remark = _with_award_held(remark, home)
+        groups[next(matching_groups, own_group)].append(remark)
+    for award in [home.result.units[unit].award for unit in home.members] if home else ():
         groups |= {remark: [remark] for remark in _cancellations(award, rules)}
-    scored = {*own.units} if own else ()
+    scored_units = {*home.units} if home else ()
     place = attrgetter("place")
     return [
-        SeasonMatter(record.season, cluster, sorted(g, key=place), scored) for g in groups.values()
+        SeasonMatter(record.season, cluster, sorted(remarks, key=place), scored_units)
+        for remarks in groups.values()
     ]
 
 
-def _group_of(signal: SignalView, raised: Iterable[SignalView]) -> object:
-    """Return the key of a signal's matter. What tells of an overturned cut joins that cut."""
+def _group_of(signal: SignalView, cluster_signals: Iterable[SignalView]) -> object:
+    """Return the key of a signal's matter; signals about an overturned cut share its key."""
     if signal.signal == OVERTURNED.code:
         return signal.key
-    for cut in raised if signal.signal in _OF_A_CUT else ():
+    for cut in cluster_signals if signal.signal in _SIGNALS_OF_A_CUT else ():
         if cut.signal == OVERTURNED.code and {*cut.positions} & {*signal.positions}:
             return cut.key
     return signal.outcome
@@ -354,17 +380,17 @@ def _with_award_held(remark: CheckRemark, record: ClusterRecord) -> CheckRemark:
 
 def _cancellations(award: Award, rules: Regulation) -> Iterator[CheckRemark]:
     """Yield a remark for each cancelled award that has not been decided anew."""
-    last = {r.facts.level: r for r in award.past if type(r.facts) is AwardCancelled}
+    last = {event.facts.level: event for event in award.past if type(event.facts) is AwardCancelled}
     for level, decision in award.decisions.items():
-        if decision.cancelled and (r := last.get(level)):
+        if decision.cancelled and (event := last.get(level)):
             yield CheckRemark(
-                "cancellation", r, "", ["cancellations"], _CANCELLED, [award.code(2)],
-                [r], order=(MOVES_AWARD, rank_of(rules, level), True, _LAST),
+                "cancellation", event, "", ["cancellations"], _CANCELLED, [award.code(2)],
+                [event], order=(MOVES_AWARD, rank_of(rules, level), True, _LAST),
             )  # fmt: skip
 
 
 @reckoned
-def _events(reckoning: Reckoning, season: str, cluster: str) -> _Events:
+def _cluster_events(reckoning: Reckoning, season: str, cluster: str) -> _Events:
     histories = (
         reckoning.histories(streams_of(reckoning, season, cluster)).values() if cluster else ()
     )
@@ -377,12 +403,13 @@ def _of_signal(signal: SignalView, events: _Events) -> CheckRemark:
     fold = "minor" if is_usual else "" if signal.listed else "minor" if changes_nothing else "other"
     return CheckRemark(
         "signal", signal, fold, [signal.signal], signal.title, signal.units,
-        [events[at] for at in signal.positions if at in events], order=signal.order,
+        [events[position] for position in signal.positions if position in events],
+        order=signal.order,
     )  # fmt: skip
 
 
 def _of_finding(
-    finding: DutyFinding, events: _Events, raised: Iterable[SignalView], rules: Regulation
+    finding: DutyFinding, events: _Events, cluster_signals: Iterable[SignalView], rules: Regulation
 ) -> CheckRemark:
     kind = kind_of(finding)
     topic = topic_of(finding)
@@ -390,42 +417,57 @@ def _of_finding(
     if (finding.serious or kind.code == "PAPERS") and not finding.cured_on and fold != "late":
         fold = ""
     # Different duties cite the one event that set their days.
-    cited = [events[at] for at in finding.positions if at in events and fold != "late"]
-    units = [finding.unit] if finding.unit else [*{*filter(None, map(unit_of, cited))}]
-    if units[1:] or (cited and finding.finding == "OVER_QUOTA"):
+    cited_events = [
+        events[position] for position in finding.positions if position in events and fold != "late"
+    ]
+    units = [finding.unit] if finding.unit else [*{*filter(None, map(unit_of, cited_events))}]
+    if units[1:] or (cited_events and finding.finding == "OVER_QUOTA"):
         # It is the cluster's, unless a signal says the same of one unit.
-        same = (s for s in raised if s.signal == SIGNAL_OF.get(finding.finding))
-        units = [s.units[0] for s in same if cited[-1].position in s.positions][:1]
+        equivalents = (s for s in cluster_signals if s.signal == SIGNAL_OF.get(finding.finding))
+        units = [s.units[0] for s in equivalents if cited_events[-1].position in s.positions][:1]
     tag = UNRECORDED if finding.is_absence else ""
-    levels = (vars(r.facts).get("level") for r in cited if Award.owns(r.stream))
+    levels = (vars(r.facts).get("level") for r in cited_events if Award.owns(r.stream))
     rank = min((rank_of(rules, level) for level in levels), default=NO_AWARD)
     # That a step is not recorded, or a signature fails, is not yet a breach.
     part = MOVES_AWARD if finding.serious and not finding.is_absence else ONLY_STRONG
     return CheckRemark(
         "finding", finding, fold, (topic, finding.finding, kind.code), topic_name(topic) or "",
-        units, cited, tag=CURED if finding.cured_on else tag,
+        units, cited_events, tag=CURED if finding.cured_on else tag,
         order=(UNLISTED if fold else part, rank, False, _LAST),
     )  # fmt: skip
 
 
-def override_remark(reckoning: Reckoning, one: Override, on: date) -> CheckRemark:
+def override_remark(reckoning: Reckoning, override: Override, on: date) -> CheckRemark:
     """Return the remark of an override or a plain correction."""
     fold = (
         "minor"
-        if is_harmless(reckoning, one, on) and not is_strong(reckoning, one, on)
+        if is_harmless(reckoning, override, on) and not is_strong(reckoning, override, on)
         else "other"
     )
-    kind = "corrections" if fold == "minor" else "objected" if one.objections else "overrides"
-    tag = "Tự sửa sai" if one.is_plain else ""
+    kind = "corrections" if fold == "minor" else "objected" if override.objections else "overrides"
+    tag = "Tự sửa sai" if override.is_plain else ""
     return CheckRemark(
-        "override", one, fold, [kind], tag or TAGS["override"], one.units, [one.event], tag,
+        "override", override, fold, [kind], tag or TAGS["override"], override.units,
+        [override.event], tag,
     )  # fmt: skip
 
 
 def entered_late(reckoning: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:
     """Return by position the day of entry of each cure that was recorded long after its date."""
-    cures = {at: f.cured_on for m in matters for f in m.of("finding") for at in f.cured_by}
+    cures = {
+        position: finding.cured_on
+        for matter in matters
+        for finding in matter.of("finding")
+        for position in finding.cured_by
+    }
     events = reckoning.chosen(cures) if cures else ()
-    times = {r.position: r.first_recorded_at if carried_from(r) else r.recorded_at for r in events}
-    days = {at: time.astimezone(VIETNAM).date() for at, time in times.items()}
-    return {at: day for at, day in days.items() if cures[at] and day - cures[at] > GRACE}
+    times = {
+        event.position: event.first_recorded_at if carried_from(event) else event.recorded_at
+        for event in events
+    }
+    days = {position: time.astimezone(VIETNAM).date() for position, time in times.items()}
+    return {
+        position: day
+        for position, day in days.items()
+        if cures[position] and day - cures[position] > GRACE
+    }

@@ -1,4 +1,7 @@
-"""Findings and signals about the same matter. Pages tell it once; routes and feeds keep both."""
+"""Matching findings with the signals that report the same thing.
+
+Pages show such a matter once; routes and feeds keep both.
+"""
 
 from collections.abc import Iterable, Sequence
 
@@ -29,7 +32,11 @@ def tells(signal: SignalView, finding: DutyFinding, units: Sequence[str]) -> boo
     return is_alike and not {*signal.positions}.isdisjoint(finding.positions)
 
 
-def not_among(raised: Sequence[SignalView], caused: Iterable[ForeseenFinding]) -> list[SignalView]:
+def not_among(
+    signals: Sequence[SignalView], findings: Iterable[ForeseenFinding]
+) -> list[SignalView]:
     """Return the signals of an act that say more than the findings which it causes."""
-    told = {(SIGNAL_OF.get(one.code), unit) for one in caused for unit in one.units}
-    return [signal for signal in raised if (signal.signal, *signal.units[:1]) not in told]
+    covered_pairs = {
+        (SIGNAL_OF.get(finding.code), unit) for finding in findings for unit in finding.units
+    }
+    return [signal for signal in signals if (signal.signal, *signal.units[:1]) not in covered_pairs]

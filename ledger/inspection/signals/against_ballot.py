@@ -23,19 +23,19 @@ def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
     for grant in standing_grants(record):
         level = grant.decided.facts.level
         steps = [r for r in grant.history if getattr(r.facts, "level", None) == level]
-        last = {r.facts.voters: r for r in steps if type(r.facts) is AwardBallotRecorded}
-        if failed := [r for r in last.values() if not r.facts.met]:
+        last_ballots = {r.facts.voters: r for r in steps if type(r.facts) is AwardBallotRecorded}
+        if failed_ballots := [r for r in last_ballots.values() if not r.facts.met]:
             counts = joined(
                 " ",
                 (
                     phrase(
                         "{voters} có {votes}/{members} phiếu đồng ý, cần {needed}.",
-                        voters=phrase(VOTERS[b.voters]),
-                        votes=b.in_favour,
-                        members=b.members,
-                        needed=b.needed,
+                        voters=phrase(VOTERS[ballot.voters]),
+                        votes=ballot.in_favour,
+                        members=ballot.members,
+                        needed=ballot.needed,
                     )
-                    for b in (r.facts for r in failed)
+                    for ballot in (r.facts for r in failed_ballots)
                 ),
             )
             proposals = (r for r in steps if type(r.facts) is AwardProposed)
@@ -49,7 +49,7 @@ def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
                 cluster=grant.cluster,
                 units=[grant.unit],
                 about=[grant.unit, level],
-                positions=(r.position for r in (*failed, *proposals, grant.decided)),
+                positions=(r.position for r in (*failed_ballots, *proposals, grant.decided)),
                 strong=True,
                 stake=grant.stake(record.rules),
             )
