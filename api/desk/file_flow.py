@@ -190,7 +190,8 @@ class FileFlow(ABC):
         `opened` is the ledger's position when that one was shown.
         """
         since = position_written(opened or request.query_params.get("outdated", ""))
-        window, known = request.query_params.get("rows", ""), {*(seen or "").split()}
+        window = request.query_params.get("rows", "")
+        known = {*(seen or "").split()}
         unmoved: list[str] | None = [] if "outdated" in request.query_params else None
         preview = ShownPreview(self.preview, self.faults, self.file.answers, window, self.remarks)
         return render(
@@ -211,7 +212,9 @@ class FileFlow(ABC):
             self.drop()
             again = upload_address(self.hat, file.act, f"?{urlencode(dict(file.place))}")
             return RedirectResponse("/" if GLANCE in file.answers else again.rstrip("?"), 303)
-        answers, asked, mark = said_about(file.answers, sent), self.asked(), self.mark
+        answers = said_about(file.answers, sent)
+        asked = self.asked()
+        mark = self.mark
         shown = dict.fromkeys(self.preview.confirmations, YES) | dict(file.answers)  # preset ticks
         changes = (dict.fromkeys(self.preview.confirmations, YES) | answers).items() ^ shown.items()
         edited = any(not key.startswith(DEFAULT) for key, _ in changes)
@@ -228,7 +231,8 @@ class FileFlow(ABC):
             begun := shared.opened_by(ledger, file.by, answers.get(FORM, ""))
         ):
             uploads.remove(ledger, begun, unwanted)
-        refused, records = keep_papers(ledger, self.holder, sent, papers), self.goes_on == "record"
+        refused = keep_papers(ledger, self.holder, sent, papers)
+        records = self.goes_on == "record"
         if not refused and (do != self.goes_on or edited or (records and sent.files)):
             return RedirectResponse(self.address + back_to(sent, edited=do == self.goes_on), 303)
         if answers != file.answers:

@@ -1,5 +1,6 @@
 """The administrator's page on accounts: who can sign in with a password, and new invitations."""
 
+from datetime import date
 from typing import Annotated, NamedTuple
 
 from fastapi import Form
@@ -95,21 +96,24 @@ def _administrator(hat: Hat) -> None:
 
 
 def _rows(request: Request, ledger: Ledger) -> list[AccountRow]:
-    on, known = ledger.today(), local_accounts.local_accounts(ledger)
+    today = ledger.today()
+    known = local_accounts.local_accounts(ledger)
     identity: Identity = request.app.state.identity
     by_password = started_by_page(ledger) and not identity.provider
     linked = {account.person for account in linked_accounts(ledger)}
     return [
         AccountRow(
             one.person,
-            tuple(
-                r for r in one.roles if r.from_day <= on and (r.to_day is None or on <= r.to_day)
-            ),
+            tuple(role for role in one.roles if _is_held_on(role, today)),
             known.get(one.person),
             by_password and one.person not in linked,
         )
         for one in people_by_name(ledger)
     ]
+
+
+def _is_held_on(role: RoleListed, day: date) -> bool:
+    return role.from_day <= day and (role.to_day is None or day <= role.to_day)
 
 
 def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Response:

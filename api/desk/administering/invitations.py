@@ -77,7 +77,8 @@ def invited_page(
     `first` is the first event of an upload, which can be taken back as a whole.
     """
     ledger.kept.look()
-    service, today = service_address(request), ledger.today()
+    service = service_address(request)
+    today = ledger.today()
     slips = [
         InvitationSlip(
             one,

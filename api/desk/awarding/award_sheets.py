@@ -290,12 +290,14 @@ def _about(
         titles += [code for code in one.by_place if code in rules.titles]
         passes_on = step.act == "award.propose-all" and hat.actor.role is not Role.COUNCIL
         above = {a.level: a for a in one.awards if passes_on and a.beside and a.goes_upward}
-        return {"": None, **above} | {
-            code: award
-            for code in titles
-            if step.step is None or step.step in steps_asked(rules, code)
-            if not ((award := known.get(code)) and (step.is_done(award) or award.authority))
-        }
+        awards: dict[str, AwardTold | None] = {"": None, **above}
+        for code in titles:
+            if step.step is not None and step.step not in steps_asked(rules, code):
+                continue
+            title = known.get(code)
+            if not (title and (step.is_done(title) or title.authority)):
+                awards[code] = title
+        return awards
     authority = _AUTHORITIES.get(hat.actor.role)
     return {
         award.level: award
@@ -374,8 +376,7 @@ def _upward(
             row
             for row in rows
             for award in row.candidate.awards
-            if not row.about and award.level == level and award.goes_upward
-            if level not in row.candidate.lost
+            if _awaits_passing_on(row, award, level)
         ]
         if waiting:
             says = f"Điền {len(waiting)} đơn vị để {rules.name_of('DISTRICT')} trình cấp trên"
@@ -383,6 +384,13 @@ def _upward(
                 f"{says} tặng {rules.award_name(level)}",
                 f"{FILL}lines{_only(waiting)}:level:{level}",
             )
+
+
+def _awaits_passing_on(row: AwardRow, award: AwardTold, level: str) -> bool:
+    """Return whether a row's unit has an award of this level to propose to a higher authority."""
+    if row.about or award.level != level or not award.goes_upward:
+        return False
+    return level not in row.candidate.lost
 
 
 def _only(rows: Sequence[AwardRow]) -> str:

@@ -52,7 +52,8 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
 def begin(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
     """Fill in the grade of the rules for each unit that has none yet, where they give one."""
     graded = cluster_grades(ledger, place["season"], place["cluster"])
-    names, typed = LineNames({}, sorted(graded)), list[tuple[str, str]]()
+    names = LineNames({}, sorted(graded))
+    typed: list[tuple[str, str]] = []
     for unit, one in graded.items():
         if one.by_rules.grade and not (one.decided or one.by_rules.pending):
             row = {GIVEN: "unit", "unit": unit, "grade": one.by_rules.grade}

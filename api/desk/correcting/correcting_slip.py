@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import replace
+from datetime import date
 from typing import cast
 
 from starlette.requests import Request
@@ -58,39 +59,16 @@ def correcting_slip(
         form = on_present_entry(ledger, hat.about(stored.place.get("season")), stored)
         filled = Filled(form.typed, files=[*filled.files.values()])
     wrong = cast("WrongEntry", wrong_entry(ledger, form.typed))
-    action, names, first = ACTIONS[form.act], names_over_time(ledger, None, None), wrong.events[0]
-    hat, place = hat.about(form.place.get("season")), {**entered_at(dict(form.typed)), **form.place}
-    choices = Choices(wrong.before, hat.actor, action, place)
-    choices.stages, choices.likely_entry, choices.has = (), {}, "trước việc này có"
-    choices.needless -= {name.partition(".")[0] for name, value in form.typed if value}
-    if wrong.is_units_own and "unit" in form.place:
-        choices.needless |= {"on_behalf_of"}
+    action = ACTIONS[form.act]
+    names = names_over_time(ledger, None, None)
+    first = wrong.events[0]
+    hat = hat.about(form.place.get("season"))
+    choices = _choices_before(wrong, hat, form)
     is_sheet = isinstance(first.facts, SelfScoreSubmitted)
     rows = correction_rows(wrong.before, hat, form, filled) if is_sheet else []
-    own = drawn(action.body, filled, choices=choices)
-    usual = {field.name for field in without_what_stands(own, {}, choices)}
-    day = f"Đã ghi là {viet_day(first.on)}."
-    day += " Bỏ trống thì đổi theo ngày của văn bản." if is_dated_by_paper(form.act, own) else ""
-    asked = (
-        *(place_field(n, action, choices, code) for n, code in form.place.items() if n in _MOVABLE),
-        *(
-            replace(field, hint=day) if field.name == DAY else field
-            for field in own
-            if field.name in usual or (field.filled and field.name != "by_month")
-        ),
-        *(
-            FormField(name, "hidden", "", value=filled.value(name))
-            for name in (POSITION, WHOLE, KEEP_SIZE, KEEP_FILES)
-        ),
-    )
-    fields = [_losing_nothing(field, names) for field in asked]
+    fields = [_losing_nothing(field, names) for field in _fields(form, filled, choices, first.on)]
     if KEEP_STATED in filled.faults or filled.value(KEEP_STATED):
-        answers = {"1": "Giữ điểm của cụm, khối", "0": "Đổi theo điểm tự chấm"}
-        question = FormField(
-            KEEP_STATED, "radio", "Điểm của cụm, khối", value=filled.value(KEEP_STATED),
-            groups=(ChoiceGroup("", answers),), faults=tuple(filled.faults.get(KEEP_STATED, ())),
-        )  # fmt: skip
-        fields.insert(0, question)
+        fields.insert(0, _keep_stated_field(filled))
     reason = FormField(
         REASON, "line", "Nhầm ở chỗ nào?", required=True, value=filled.value(REASON),
         faults=tuple(filled.faults.get(REASON, ())),
@@ -126,6 +104,56 @@ def correcting_slip(
         wrong=[*wrong_fields([*fields, reason])],
         is_sheet=is_sheet,
         is_for_council=is_for_council,
+    )
+
+
+def _choices_before(entry: WrongEntry, hat: Hat, form: Form) -> Choices:
+    """Return what the form could offer just before the wrong entry was recorded."""
+    place = {**entered_at(dict(form.typed)), **form.place}
+    choices = Choices(entry.before, hat.actor, ACTIONS[form.act], place)
+    choices.stages = ()
+    choices.likely_entry = {}
+    choices.has = "trước việc này có"
+    choices.needless -= {name.partition(".")[0] for name, value in form.typed if value}
+    if entry.is_units_own and "unit" in form.place:
+        choices.needless |= {"on_behalf_of"}
+    return choices
+
+
+def _fields(form: Form, filled: Filled, choices: Choices, entry_day: date) -> list[FormField]:
+    """Return the fields for the entry's subject, then the command's, then the hidden ones."""
+    action = ACTIONS[form.act]
+    body_fields = drawn(action.body, filled, choices=choices)
+    usual = {field.name for field in without_what_stands(body_fields, {}, choices)}
+    day_hint = f"Đã ghi là {viet_day(entry_day)}."
+    if is_dated_by_paper(form.act, body_fields):
+        day_hint += " Bỏ trống thì đổi theo ngày của văn bản."
+    fields = [
+        place_field(name, action, choices, code)
+        for name, code in form.place.items()
+        if name in _MOVABLE
+    ]
+    for field in body_fields:
+        is_needed = field.name in usual or (field.filled and field.name != "by_month")
+        if is_needed:
+            fields.append(replace(field, hint=day_hint) if field.name == DAY else field)
+    fields += [
+        FormField(name, "hidden", "", value=filled.value(name))
+        for name in (POSITION, WHOLE, KEEP_SIZE, KEEP_FILES)
+    ]
+    return fields
+
+
+def _keep_stated_field(filled: Filled) -> FormField:
+    """Return the question whether the cluster's points stay, or follow the corrected self-score."""
+    answers = {"1": "Giữ điểm của cụm, khối", "0": "Đổi theo điểm tự chấm"}
+    return FormField(
+        KEEP_STATED,
+        "radio",
+        "Điểm của cụm, khối",
+        value=filled.value(KEEP_STATED),
+        groups=(ChoiceGroup("", answers),),
+        faults=tuple(filled.faults.get(KEEP_STATED, ())),
     )
 
 

@@ -84,15 +84,22 @@ def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Resp
 @router.get(_PATH)
 def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the latest acts that a role may correct, each as its first event and a count."""
-    listed = acts_to_mend(ledger, hat.actor.person)
-    listed = [[r for r in act if not r.makes_room] or act for act in listed]
-    listed = [[r for r in act if r.corrects and r.corrects.changes] or act for act in listed]
+    listed = [_main_events(act) for act in acts_to_mend(ledger, hat.actor.person)]
     names = names_now(ledger)
     named_by = [min(act, key=lambda r: bool(vars(r.facts).get("implied"))) for act in listed]
     firsts = described(ledger, named_by, names)
     acts_listed = [*zip(firsts, map(len, listed), strict=True)]
     page = Page("Sửa sai")
     return render(request, "desk/corrections.html", page, hat=hat, names=names, acts=acts_listed)
+
+
+def _main_events(act: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
+    """Return the events that stand for an act in a list: for a correction, those that it changed.
+
+    Events that only make room for a late document are left out, unless there are no others.
+    """
+    events = [event for event in act if not event.makes_room] or act
+    return [event for event in events if event.corrects and event.corrects.changes] or events
 
 
 @router.get(_PATH + "/{position}")
@@ -152,7 +159,8 @@ def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form 
     hat = hat.about(named_by_stream(named.stream).get("season"))
     if (action := act_that_records(hat, wrong)) is None:
         return None
-    (act, place, typed), (head, at) = refilled(ledger, hat, action, wrong), ledger.journal.head()
+    act, place, typed = refilled(ledger, hat, action, wrong)
+    head, at = ledger.journal.head()
     typed = [*typed, (POSITION, str(named.position)), (WHOLE, "1" if whole else "")]
     return Form("", hat.actor, act, place, typed, 0, at, None, head)
 
@@ -160,8 +168,10 @@ def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form 
 @router.post(_PATH + "/{position}")
 def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentForm) -> Response:
     """Record what the page showed, or a name's right spelling; sent twice, it records once."""
-    named, filled, do = named_entry(ledger, position), Filled(sent.typed), sent.own.get("_do")
-    act, place = RESPELL if do == "respell" else DECLARE, {"position": position}
+    named = named_entry(ledger, position)
+    filled = Filled(sent.typed)
+    act = RESPELL if sent.own.get("_do") == "respell" else DECLARE
+    place = {"position": position}
     content = repr((sent.own.get("_id"), position, [*sent.typed])).encode()
     command = f"desk-{sha256(content).hexdigest()[:16]}"
     if not (events := already_recorded(ledger, hat.actor, command)):
@@ -173,9 +183,8 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
             return _page(request, ledger, hat, named, "DEPENDENT", again)
         if seen and body and (act == RESPELL or _mark(seen) == sent.own.get("_mark")):
             try:
-                by, marks = hat.actor, seen.marks
                 events = record_as_seen(
-                    ledger, act, place, body, by=by, command=command, marks=marks
+                    ledger, act, place, body, by=hat.actor, command=command, marks=seen.marks
                 ).events
             except LedgerError as answer:
                 faults = {"": [answer.says]}
@@ -231,7 +240,8 @@ def _tried(
     try:
         return rehearse(ledger, act, {"position": position}, body, by=hat.actor), {}
     except LedgerError as answer:
-        names, faults = names_over_time(ledger, None, None), dict[str, list[str]]()
+        names = names_over_time(ledger, None, None)
+        faults: dict[str, list[str]] = {}
         for path, says in [(f.path, f.says) for f in answer.errors] or [((), answer.says)]:
             field = str(path[0]) if path and path[0] in {"reason", "name"} else ""
             faults.setdefault(field, []).append(for_officials(says, names))
@@ -266,10 +276,12 @@ def _page(
     hat = hat.about(named_by_stream(named.stream).get("season"))
     body = ACTIONS[DECLARE].body(reason="xem trước", along=along)
     seen, hindrances = _tried(ledger, hat, DECLARE, named.position, body)
-    events, of = seen.events if seen else (), falling(ledger, named.position, along)
+    events = seen.events if seen else ()
+    of = falling(ledger, named.position, along)
     names = _names(ledger, of.restored)
     flags = [r for r in events if isinstance(r.facts, AwardReviewFlagged)]
-    act, opened = act_around(ledger, named, along), position_written(filled.value("_opened"))
+    act = act_around(ledger, named, along)
+    opened = position_written(filled.value("_opened"))
     return render(
         request,
         "desk/correction.html",

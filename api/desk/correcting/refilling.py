@@ -61,14 +61,16 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
 def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]) -> Refilled:
     """Return an act's form with what its events say."""
     own = [r for r in events if not isinstance(r.facts, DERIVED)]
-    whole, first = request_of(ledger, action, own), leading(own)
+    whole = request_of(ledger, action, own)
+    first = leading(own)
     is_asked = any(r.behalf for r in hat.rights(action.name) if r.role is hat.actor.role)
     is_asked = is_asked and first.represented not in LEADS  # a head without a paper was not named
     whole["on_behalf_of"] = first.on_behalf_of if is_asked or first.source else None
     is_own_paper = first.source in [
         whole.get(n) for n in OWN_PAPERS if n in action.body.model_fields
     ]
-    whole["source"], whole["represented"] = None if is_own_paper else first.source, None
+    whole["source"] = None if is_own_paper else first.source
+    whole["represented"] = None
     place = {name: str(whole.get(name, "")) for name in action.parameters}
     if first.represented:
         at = {"cluster": whole["cluster"], **place} if whole["cluster"] else place

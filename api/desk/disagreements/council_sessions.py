@@ -157,7 +157,8 @@ def _hats(ledger: Ledger, person: str, season: str, council: str, worn: Hat | No
 
 def _roll(request: Request, ledger: Ledger, hat: Hat, season: str, council: str, to: Seer) -> _Roll:
     """Return the form as it was left, or else with the last session's chair and members."""
-    last, filled = last_roll_call(ledger, council, to), reopened(ledger, hat, HOLD, request)
+    last = last_roll_call(ledger, council, to)
+    filled = reopened(ledger, hat, HOLD, request)
     if not filled.typed:
         proposed = [("held_on", viet_day(ledger.today()))]
         proposed += [("chair", last.chair.code)] if last else []
@@ -167,6 +168,7 @@ def _roll(request: Request, ledger: Ledger, hat: Hat, season: str, council: str,
     form = shared.opened_by(ledger, hat.actor, id_) if (id_ := filled.value("_form")) else None
     code = form.place.get("meeting") if form else None  # votes that stay still cite it
     code = code or Choices(ledger, hat.actor, ACTIONS[HOLD], {"season": season}).new_code("meeting")
-    names, clusters = names_now(ledger), rosters(ledger.reckoning(), season, None).values()
+    names = names_now(ledger)
+    clusters = rosters(ledger.reckoning(), season, None).values()
     units = {unit: names.get(unit, unit) for members in clusters for unit, _ in members}
     return _Roll(hat, code, filled, rows, roll_faults(filled, rows), units)

@@ -90,7 +90,8 @@ def hearing_page(
     sitting = next((one for one in answer.sessions if one.code == meeting), answer.session)
     is_sitting = bool(sitting and (sitting.code == meeting or sitting.held_on == ledger.today()))
     to = seer(ledger, caller.person, ledger.today())
-    voter, voted = hats[BALLOT], answer.ballot if answer.matter.voted else None
+    voter = hats[BALLOT]
+    voted = answer.ballot if answer.matter.voted else None
     until = Cut(answer.as_of.position, answer.valid_on)
     contested = {at for one in objections_at(ledger, until) for at in one.events}
     in_cluster = [one.unit for one in answer.peers or answer.standings] or answer.stake.units
@@ -243,10 +244,8 @@ def _itemises(
         return ()
     unit, name = answer.matter.unit or "", "effects.0.itemises"
     choices = Choices(ledger, hat.actor, ACTIONS[DECISION], {"season": answer.season, "unit": unit})
-    asks, answers = (
-        choices.itemising(unit, answer.matter.criterion or ""),
-        ChoiceGroup("", ITEMISES),
-    )
+    asks = choices.itemising(unit, answer.matter.criterion or "")
+    answers = ChoiceGroup("", ITEMISES)
     return (
         FormField(name, "radio", asks, value=filled.value(name), groups=(answers,), sometimes=True),
     )

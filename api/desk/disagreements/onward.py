@@ -46,8 +46,10 @@ def steps_of(
     """Return a person's next acts, and the further ones that they can enter as a `clerk`."""
     held = at_work(ledger, person, ledger.today(), season).roles
     actors = [role.actor(person) for role in held]
-    own, further, place = _Links(), _Links(), {"season": season, "dispute": row.dispute}
-    state, names = dispute_progress(ledger, season, row.dispute), names_now(ledger)
+    own, further = _Links(), _Links()
+    place = {"season": season, "dispute": row.dispute}
+    state = dispute_progress(ledger, season, row.dispute)
+    names = names_now(ledger)
     turn = row.turn
     if not turn and state.stage is DisputeStage.DECIDED:  # a notice that is not owed is still usual
         turn = notifier(ledger, season, row.cluster)
@@ -91,7 +93,8 @@ def after_step(ledger: Ledger, hat: Hat, season: str, dispute: str) -> _Links:
     rows = disputes(ledger, season, code=dispute).disputes
     if not rows:
         return []
-    [row], clerk = rows, hat if hat.actor.role is Role.STANDING_BODY else None
+    [row] = rows
+    clerk = hat if hat.actor.role is Role.STANDING_BODY else None
     steps, _ = steps_of(ledger, hat.actor.person, clerk, season, row)
     state = dispute_progress(ledger, season, dispute)
     if state.is_with_council and not state.ballot and (hat.may(BALLOT) or hat.enters(BALLOT)):
@@ -147,7 +150,8 @@ def after_act(
 
 def owed_after(ledger: Ledger, act: str, place: Mapping[str, str]) -> list[Debt]:
     """Return what disagreements leave to be done: the one of an act, or those around its unit."""
-    read, season, dispute = ledger.reckoning(), place.get("season", ""), place.get("dispute")
+    read = ledger.reckoning()
+    season, dispute = place.get("season", ""), place.get("dispute")
     if dispute:
         clusters = [row.cluster for row in disputes(ledger, season, code=dispute).disputes]
         return [d for d in debts(read, season, ledger.today(), clusters) if d.dispute == dispute]

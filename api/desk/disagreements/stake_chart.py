@@ -54,7 +54,9 @@ def stake_chart(sheet: HearingSheet) -> StakeChart | None:
     def stretches(supposition: StakeSupposition) -> Iterator[BandDrawn]:
         runs = groupby(supposition.bands, lambda band: winner(stake, band))
         for says, (first, *more) in runs:
-            start, end = at(first.lowest), min(at(([first, *more][-1].highest or 0) + CENT), 100)
+            last = more[-1] if more else first
+            start = at(first.lowest)
+            end = min(at((last.highest or 0) + CENT), 100)
             label = f"từ {viet(first.lowest)} điểm" if more else first.label
             is_won = unit in top_award(stake, first).units
             yield BandDrawn(start, round(end - start, 2), label, says, is_won)

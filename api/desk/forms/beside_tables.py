@@ -48,10 +48,8 @@ def hand_form(
 ) -> str:
     """Return the address of an act's own form, with the paper, day and id of a file."""
     papers = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source", POSITION: "source"}
-    paper, day = (
-        papers.get(act) or (act not in SHEETS and paper_of(hat, act)) or "document",
-        day_held(head) or head.day,
-    )
+    paper = papers.get(act) or (act not in SHEETS and paper_of(hat, act)) or "document"
+    day = day_held(head) or head.day
     given: dict[str, str | None] = {f"{paper}.printed": head.paper or head.document}
     if act != reprimands.ACT:
         given[DAY] = viet_day(day) if day else None

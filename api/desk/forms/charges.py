@@ -67,7 +67,8 @@ def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[Repr
     ]
     if not cards:
         return []
-    reckoning, season = ledger.reckoning(), Scorecard.part(cards[0], "season")
+    reckoning = ledger.reckoning()
+    season = Scorecard.part(cards[0], "season")
     units = {Scorecard.part(stream, "unit") for stream in cards}
     before = {
         (p.unit, p.forwarded, p.code): p.standing for p in reprimands_in(reckoning, season, units)

@@ -30,7 +30,8 @@ def draft_of(ledger: Ledger, form: Form, day: date | None = None) -> Drafted | F
     field = paper_field(form.act)
     if field is None or form.recorded is not None:
         raise Unknown("phiếu này không có dự thảo văn bản, hoặc đã được ghi vào sổ")
-    files, typed = uploads.listed(ledger, form), Filled(form.typed)
+    files = uploads.listed(ledger, form)
+    typed = Filled(form.typed)
     paper = dict(typed_from(STAND_IN.model_copy(update={"date": day}), field))
     if typed.value(f"{field}.printed").strip():
         paper = {f"{field}.file": paper[f"{field}.file"]}
@@ -48,7 +49,8 @@ def draft_of(ledger: Ledger, form: Form, day: date | None = None) -> Drafted | F
 
 def to_draft(request: Request, ledger: Ledger, hat: Hat, form: Form) -> Response:
     """Lead to the page of a form's paper; or return the form with what is wrong."""
-    draft, season = draft_of(ledger, form), form.place.get("season")
+    draft = draft_of(ledger, form)
+    season = form.place.get("season")
     if isinstance(draft, Filled):
         return slip(request, ledger, hat.about(season), form, draft)
     kind, about = draft.wanted

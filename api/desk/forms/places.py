@@ -204,15 +204,17 @@ def concerned(
     action: Action, place: Mapping[str, str], names: Mapping[str, str], choices: Choices
 ) -> list[tuple[str, str]]:
     """Return what an act concerns as (label, name), also if it can no longer be chosen."""
-    return [
-        (_label(name, action), _named(name, place[name], names, choices))
-        for name in action.parameters
-        if name != "group" or choices.names("group").keys() - {place[name]}  # one among others
+    parts = []
+    for name in action.parameters:
+        code = place[name]
+        is_only_group = name == "group" and not choices.names("group").keys() - {code}
         # A meeting that begins with the act has only a code yet, which the desk made.
-        if name != "meeting"
-        or action.name not in _GO_ON
-        or names.get(place[name], place[name]) != place[name]
-    ]
+        is_new_meeting = (
+            name == "meeting" and action.name in _GO_ON and names.get(code, code) == code
+        )
+        if not (is_only_group or is_new_meeting):
+            parts.append((_label(name, action), _named(name, code, names, choices)))
+    return parts
 
 
 def about(
