@@ -71,11 +71,12 @@ class Layout:
 
     def lacking(self, missing: Collection[str]) -> str:
         """Return in English which required columns are missing, each with its English headings."""
-        names = (
-            "/".join(dict.fromkeys(h for h in (c.name, *c.headings) if h.isascii() and h.islower()))
-            for c in self.columns
-            if c.name in missing
-        )
+        names = []
+        for column in self.columns:
+            if column.name in missing:
+                headings = (column.name, *column.headings)
+                english = (text for text in headings if text.isascii() and text.islower())
+                names.append("/".join(dict.fromkeys(english)))
         return f"Required columns are missing: {', '.join(names)}."
 
 

@@ -212,7 +212,8 @@ def _in_xlsx(package: ZipFile) -> dict[str, _Looks]:
             struck = {n for n, one in enumerate(listed) if int(one.get("fontId") or 0) in fonts}
         else:
             formats = dict(zip(ids, (one.get("formatCode", "") for one in listed), strict=True))
-    looks, targets = _telling(formats, used), _targets(package, "workbook.xml")
+    looks = _telling(formats, used)
+    targets = _targets(package, "workbook.xml")
     texts = enumerate(_elements(package, "xl/sharedStrings.xml", "si"))
     shifted = {str(n): look for n, (_, text) in texts if (look := _shifted(text))}
     # XlsxWriter stores 0 for each formula, and asks whoever opens the file to compute them all.
@@ -273,7 +274,8 @@ def _xlsx_sheet(
         for cell in cells:
             if place := cell.get("r"):
                 letters = place.rstrip("0123456789")
-                row, column = int(place[len(letters) :]), _column(letters)
+                row = int(place[len(letters) :])
+                column = _column(letters)
             if look := look_of(cell):
                 yield row - 1, column, look
             if int(cell.get("s") or 0) in struck:
@@ -330,7 +332,9 @@ def _in_ods(package: ZipFile) -> dict[str, _Looks]:
                 lowered = height.startswith(("-", "sub"))
                 shifts[given.get("name", "")] = "subscript" if lowered else "superscript"
         elif tag == "table":
-            sheets[given.get("name", "")], looks, done = iter(looks), [], dict.fromkeys(done, 0)
+            sheets[given.get("name", "")] = iter(looks)
+            looks = []
+            done = dict.fromkeys(done, 0)
         else:
             kind = tag.removeprefix("table-")
             span = range(done[kind], done[kind] + int(given.get(f"number-{kind}s-repeated", 1)))
@@ -372,7 +376,8 @@ def _ods_look(cell: Element) -> _Look | None:
     """Return the look of a cell; the text that it shows is stored with it and tells its format."""
     kinds = {value for name, value in cell.attrib.items() if _local(name) == "value-type"}
     lines = ["".join(child.itertext()) for child in cell if _local(child.tag) == "p"]
-    given, text = _attributes(cell), "".join(lines).strip()
+    given = _attributes(cell)
+    text = "".join(lines).strip()
     if "error" in kinds or ("formula" in given and _ERROR.fullmatch(text)):
         return "", text if _ERROR.fullmatch(text) else _OTHER_ERROR
     if "formula" in given and not lines and not any(name.endswith("value") for name in given):
