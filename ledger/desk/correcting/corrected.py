@@ -16,11 +16,14 @@ def corrections_said(ledger: Ledger, event: EventTold) -> list[str]:
     """Return in Vietnamese each correction of a step so far: what, by whom, when and why."""
     if not (event.corrects or event.revisions):
         return []
-    journal, names, said = ledger.journal, names_over_time(ledger, None, None), []
+    journal = ledger.journal
+    names = names_over_time(ledger, None, None)
+    said = []
     recorded = journal.at(event.position)
     declared = [journal.at(event.voided_by)] if event.replaced_by and event.voided_by else []
     for copy, what, _ in FactVersions([recorded, *declared], journal).revisions(recorded):
-        body, first = (copy.corrects or copy).by.body, journal.at(copy.act_from or copy.position)
+        body = (copy.corrects or copy).by.body
+        first = journal.at(copy.act_from or copy.position)
         why = reason_of(first.facts) if isinstance(first.facts, EnteredInError) else None
         who = f"{names.get(body, body)}, {viet_moment(copy.recorded_at)}"
         said.append(f"{for_officials(what, names)} ({who}{f', vì «{why}»' if why else ''})")

@@ -109,7 +109,8 @@ def role_to_mend(
     if kind in FINAL:
         return None
     others: dict[str, tuple[Role, ...]] = {"role": (Role.ADMIN,), "objection": ()}
-    today, above = ledger.today(), others.get(kind, ABOVE_THE_LOCK)
+    today = ledger.today()
+    above = others.get(kind, ABOVE_THE_LOCK)
     roles = at_work(ledger, person, today).roles
     if by and by.role in {Role.HEAD, Role.DEPUTY} and "/" in rest:
         roles = (*roles, *at_work(ledger, person, today, rest.partition("/")[0]).roles)
@@ -224,7 +225,8 @@ def entry_since(
     """
     journal, named = ledger.journal, ledger.journal.at(position)
     position = FactVersions.around(journal, [named], Cut(journal.head()[0])).present(named).position
-    present, seen = entry_at(ledger, position, whole=whole), list[AnyRecorded]()
+    present = entry_at(ledger, position, whole=whole)
+    seen: list[AnyRecorded] = []
     for event in present:
         versions = (event.position, *(event.corrects.replaced if event.corrects else ()))
         if last := max((at for at in versions if at <= seen_at), default=None):

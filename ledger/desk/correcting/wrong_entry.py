@@ -83,7 +83,8 @@ class WrongEntry(NamedTuple):
 
     def dated(self, act: str, body: BaseModel) -> BaseModel:
         """Return a body with its paper's day, unless the entry had that paper and named no day."""
-        taken, days = paper_day(act, body), {p.date for p in _papers(tuple(self.events)).values()}
+        taken = paper_day(act, body)
+        days = {paper.date for paper in _papers(tuple(self.events)).values()}
         stays = taken and taken.day in days and not self.events[0].dated
         return body if stays else with_paper_day(act, body)
 
@@ -93,7 +94,8 @@ def wrong_entry(ledger: Ledger, typed: Typed) -> WrongEntry | None:
     given = dict(typed)
     if not (position := position_written(given.get(POSITION, ""))):
         return None
-    events, past = entry_at(ledger, position, whole=given.get(WHOLE) == "1"), Past(ledger)
+    events = entry_at(ledger, position, whole=given.get(WHOLE) == "1")
+    past = Past(ledger)
     past.before = events[0].order
     past.ledger.regulations = ledger.regulations  # outside seasons, a form has today's words
     # A session stores its members' names after itself, and today's roles say who sees them.
@@ -106,7 +108,8 @@ def wrong_entry(ledger: Ledger, typed: Typed) -> WrongEntry | None:
 
 def left_as_typed(ledger: Ledger, typed: Typed, changed: Sequence[AnyRecorded]) -> int:
     """Return how many other entries of the same act keep a paper or day that a form corrects."""
-    given, right = dict(typed), successors(changed)
+    given = dict(typed)
+    right = successors(changed)
     if given.get(WHOLE) or not (position := position_written(given.get(POSITION, ""))):
         return 0
 

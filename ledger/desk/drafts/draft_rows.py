@@ -34,12 +34,16 @@ def row_of(name: str) -> str:
 def subjects(typed: Typed) -> dict[str, Subject]:
     """Return what each row is about."""
     values = dict(typed)
-    return {
-        row: tuple((n, values[row + n]) for n in _SUBJECTS if n in given and values.get(row + n))
-        for row in dict.fromkeys(map(row_of, values))
-        if row
-        for given in [values.get(f"{row}_", _TICKED.get(_list_of(row), "")).split()]
-    }
+    return {row: _subject_of(row, values) for row in dict.fromkeys(map(row_of, values)) if row}
+
+
+def _subject_of(row: str, values: Mapping[str, str]) -> Subject:
+    prefilled = values.get(f"{row}_", _TICKED.get(_list_of(row), "")).split()
+    return tuple(
+        (name, values[row + name])
+        for name in _SUBJECTS
+        if name in prefilled and values.get(row + name)
+    )
 
 
 def renumbering(sent: Typed, stored: Typed) -> dict[str, str]:

@@ -108,7 +108,8 @@ def keep_file(
     answers: Mapping[str, str] = {},
 ) -> str:
     """Store a file, with what its office said about such columns before; return its id."""
-    id_, known = new_id(), known_meanings(ledger, by, act)
+    id_ = new_id()
+    known = known_meanings(ledger, by, act)
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
         where, meanings, said = (json.dumps(dict(one)) for one in (place, known, answers))

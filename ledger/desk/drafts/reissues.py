@@ -75,7 +75,8 @@ def followed(
     def was_known(event: AnyRecorded) -> bool:
         return event.position <= opened or bool(saved and event.recorded_at <= saved)
 
-    known, values = KnownPlace(ledger, actor, ACTIONS[act], place), dict(typed)
+    known = KnownPlace(ledger, actor, ACTIONS[act], place)
+    values = dict(typed)
     units = {
         row: values.get(f"{row}unit") or values.get("unit") or known.unit_meant
         for row in dict.fromkeys(map(row_of, values))
@@ -97,7 +98,8 @@ def followed(
         then, now, became = changed[unit]
         codes[row] = became.get(code)
         whose = "" if unit == known.unit_meant else f"{known.names_of_units.get(unit, unit)}: "
-        was, written = f"{whose}{code} «{then[code][0]}»", "; ".join(_written(typed, row))
+        was = f"{whose}{code} «{then[code][0]}»"
+        written = "; ".join(_written(typed, row))
         if row and not written:
             continue
         if code not in became:

@@ -379,7 +379,9 @@ def _changes(connection: Connection[Any], form: Form, typed: Typed, page: Opened
             continue
         if field == OVERRULED and field not in sent:
             continue
-        now, was, there = sent.get(field, []), shown.get(field, []), standing.get(field, [])
+        now = sent.get(field, [])
+        was = shown.get(field, [])
+        there = standing.get(field, [])
         if _same(field, now, was) or _same(field, now, there):
             continue
         found[field] = (now, None if _same(field, there, was) else there)
@@ -394,10 +396,9 @@ def _of_whole_rows(changes: _Changes, sent: Typed, stored: Typed, shown: Typed) 
     """
     ours, theirs, seen = subjects(sent), subjects(stored), subjects(shown)
     typed_in = {row_of(name) for name, value in stored if value and name not in changes}
+    missing_rows = {row: about for row, about in theirs.items() if about and row not in ours}
     staying = {
-        row
-        for row, about in theirs.items()
-        if about and row not in ours and (row in typed_in or seen.get(row) != about)
+        row for row, about in missing_rows.items() if row in typed_in or seen.get(row) != about
     }
     coming = {row for row in map(row_of, changes) if ours.get(row) and row not in theirs}
     whole: _Changes = {

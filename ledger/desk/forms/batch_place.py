@@ -19,7 +19,8 @@ def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
     The form was opened for some month's batch before anybody said which month it is about.
     A corrected batch keeps its code if a later step refers to one of its documents.
     """
-    month, batch = getattr(body, "month", None), form.place.get("batch", "")
+    month = getattr(body, "month", None)
+    batch = form.place.get("batch", "")
     if not month or batch.startswith(month) or batch_named(batch) == batch:
         return form.place
     wrong = wrong_entry(ledger, form.typed)
