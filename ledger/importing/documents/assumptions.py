@@ -1,8 +1,8 @@
-"""What a file records though it does not say it (sổ tạm lấy), for its preview and its receipt.
+"""List the defaults recorded for what a file omits (sổ tạm lấy), for preview and receipt.
 
-A default must not pass for a fact. If an answer depends on an assumed value, the event lists the
-field in `assumed`. Assumed attendance proves neither a quorum nor an absence, and a duty that was
-done on an assumed day is neither in time nor late. The offline verifier ignores these marks.
+A default must not pass for a fact. If a query result depends on an assumed value, the event lists
+the field in `assumed`. Assumed attendance proves neither a quorum nor an absence, and a duty that
+was done on an assumed day is neither in time nor late. The offline verifier ignores these marks.
 """
 
 from collections import Counter
@@ -17,29 +17,34 @@ from ledger.importing.documents.understanding import ISSUED, UnderstoodTable
 _CHOSEN = {f"{DEFAULT}bang": "bảng này là", f"{DEFAULT}con-lai": "phần biên bản không nêu"}
 
 
-def assumptions(paper: UnderstoodTable, asked: Sequence[FormField]) -> list[str]:
+def assumptions(paper: UnderstoodTable, questions: Sequence[FormField]) -> list[str]:
     """Return the notice on what is recorded though the file does not say it, if anything is."""
     if paper.file.act not in ISSUED or paper.form is None or paper.is_typed:
         return []
-    form, choices, taken = paper.form, paper.choices, list[str]()
+    form, choices, notices = paper.form, paper.choices, list[str]()
     if not any(head.years for head in paper.heads):
-        taken.append(choices.names("season").get(choices.season, choices.season))
+        notices.append(choices.names("season").get(choices.season, choices.season))
     # A symbol such as «QĐ-UBND» only suggests an author; a letterhead states it.
     author = paper.stated.get(AUTHOR) if any(h.issuer for h in paper.heads) else None
-    for one in (*asked, *form.defaults):
-        name = one.choices.get(one.value)
-        if name and one.name == AUTHOR and one.value != author and AUTHOR not in paper.doubted():
-            taken.append(f"ghi thay cho {name}")
-        elif name and one.name in _CHOSEN:
-            taken.append(f"{_CHOSEN[one.name]} «{name}»")
-    filled = [name for name, value in form.typed if value]
-    counts = Counter(name.rpartition(".")[2] for name in filled)
+    for question in (*questions, *form.defaults):
+        name = question.choices.get(question.value)
+        if (
+            name
+            and question.name == AUTHOR
+            and question.value != author
+            and AUTHOR not in paper.doubted()
+        ):
+            notices.append(f"ghi thay cho {name}")
+        elif name and question.name in _CHOSEN:
+            notices.append(f"{_CHOSEN[question.name]} «{name}»")
+    filled_names = [name for name, value in form.typed if value]
+    counts = Counter(name.rpartition(".")[2] for name in filled_names)
     if counts["at_preparatory"] or counts["at_conference"]:
-        taken.append("ngày họp là ngày của biên bản, không ghi Thường trực hay khách nào dự")
+        notices.append("ngày họp là ngày của biên bản, không ghi Thường trực hay khách nào dự")
     if (counts["agreed"] or counts["at_conference"]) and not counts["nominated"]:
-        taken.append("không ghi đơn vị nào được suy tôn")
+        notices.append("không ghi đơn vị nào được suy tôn")
     if "covered_from" in form.asks:
-        taken.append("tổ chức đảng mới là của riêng một đơn vị, do nơi gửi xếp loại quản lý")
+        notices.append("tổ chức đảng mới là của riêng một đơn vị, do nơi gửi xếp loại quản lý")
     if paper.file.act == reprimands.ACT and counts["issuer"] < counts["code"]:
-        taken.append(f"văn bản không ghi nơi ban hành là của {choices.rules.name_of('DISTRICT')}")
-    return [f"tệp không ghi rõ, sổ tạm lấy: {'; '.join(taken)}"] if taken else []
+        notices.append(f"văn bản không ghi nơi ban hành là của {choices.rules.name_of('DISTRICT')}")
+    return [f"tệp không ghi rõ, sổ tạm lấy: {'; '.join(notices)}"] if notices else []

@@ -1,4 +1,7 @@
-"""Whose act a file is (người ban hành): by its letterhead; and whose a listed paper is."""
+"""Work out which organisation issued a document (người ban hành).
+
+A file's author is read from its letterhead; that of a listed document, from its row.
+"""
 
 from collections.abc import Collection, Mapping
 
@@ -31,45 +34,48 @@ def party_kind(name: str) -> BodyKind | None:
 
 
 def author_read(issuer: str, document: str, choices: Choices, names: Mapping[str, str]) -> str:
-    """Return the only body for which the act can be entered that a paper names; else nothing."""
+    """Return the code of the issuer that a document names; empty unless exactly one matches.
+
+    Only organisations on whose behalf the command may be entered are considered.
+    """
     if not choices.behalf:
         return ""
     possible: Collection[str] = choices.names("behalf")
     if not choices.entered:
         # Units are among the names: a ward has the same symbol as the committee above it.
-        read = issuer_among(issuer_initials(document, issuer), names)
-        if read and read in possible and not is_namesake(issuer, names[read]):
-            return read
-    named = [code for code in possible if issuer and names.get(code.partition(":")[0]) == issuer]
-    return named[0] if len(named) == 1 else ""
+        issuer_code = issuer_among(issuer_initials(document, issuer), names)
+        if issuer_code and issuer_code in possible and not is_namesake(issuer, names[issuer_code]):
+            return issuer_code
+    matches = [code for code in possible if issuer and names.get(code.partition(":")[0]) == issuer]
+    return matches[0] if len(matches) == 1 else ""
 
 
 def is_of_another(row: RowReading, choices: Choices) -> bool:
-    """Tell whether another body than the organiser issued a row's paper; ask if that is unclear."""
-    issuer, rules = _body(row.said("issuer")), choices.rules
-    called = rules.name_of("DISTRICT")
-    registered = choices.bodies_of(BodyKind.DISTRICT)
-    own = [_body(name) for name in (called, *registered)]
+    """Return whether a row's document was not issued by the organiser; ask if unclear."""
+    issuer, rules = _normalise_body(row.said("issuer")), choices.rules
+    organiser = rules.name_of("DISTRICT")
+    registered_names = choices.bodies_of(BodyKind.DISTRICT)
+    own_names = [_normalise_body(name) for name in (organiser, *registered_names)]
     # A province's own paper may be «UBND tỉnh …» in a spelling that the ledger does not have.
-    higher = [kind for kind in _HIGHER if not any(_begins(name, kind) for name in own)]
-    asks = f"có tính là của {(*registered, called)[0]} không?"
+    higher = [kind for kind in _HIGHER if not any(_begins(name, kind) for name in own_names)]
+    question = f"có tính là của {(*registered_names, organiser)[0]} không?"
     options = {YES: "có", NO: "không, không dùng để chấm điểm"}
     if not issuer:  # the symbol of a Sở only suggests one
         if not ("so" in higher and _OF_DEPARTMENT.search(row.said("printed"))):
             return False
-        at = row.at("printed", "ký hiệu giống của một Sở")
-        return choose(row.table, at, f"Văn bản {row.said('printed')} {asks}", options) == NO
-    if any(_begins(_body(name), issuer) for name in (called, *registered)):
+        fault = row.at("printed", "ký hiệu giống của một Sở")
+        return choose(row.table, fault, f"Văn bản {row.said('printed')} {question}", options) == NO
+    if any(_begins(_normalise_body(name), issuer) for name in (organiser, *registered_names)):
         return False
-    if not registered and _begins(issuer, _body(called)):
+    if not registered_names and _begins(issuer, _normalise_body(organiser)):
         return False
     if any(_begins(issuer, kind) for kind in higher):
         return True
-    at = row.at("issuer", "không rõ có phải cơ quan tổ chức thi đua")
-    return choose(row.table, at, f"Văn bản của «{row.said('issuer')}» {asks}", options) == NO
+    fault = row.at("issuer", "không rõ có phải cơ quan tổ chức thi đua")
+    return choose(row.table, fault, f"Văn bản của «{row.said('issuer')}» {question}", options) == NO
 
 
-def _body(name: str) -> str:
+def _normalise_body(name: str) -> str:
     return _SIGNER.sub("", plain(name)).replace("uy ban nhan dan", "ubnd")
 
 

@@ -46,47 +46,49 @@ _REWARDS: Mapping[str, str] = {
 }
 
 
-def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+def fill(table: TableReading, choices: Choices, typed_fields: Typed) -> FilledForm:
     """Return the form that issues a table of criteria with the rows of a file."""
     rows = read_criteria(table, criteria_rows(table), choices.rules.scale.total)
     if any(not fault.question for fault in table.faults):  # criteria are issued only as a whole
-        read, why = f"{len(rows)} dòng", f"chưa đưa vào phiếu: {STOPPED}"
-        return FilledForm(typed, [read], [why], is_empty=True)
-    form = FilledForm(typed)
+        summary, reason = f"{len(rows)} dòng", f"chưa đưa vào phiếu: {STOPPED}"
+        return FilledForm(typed_fields, [summary], [reason], is_empty=True)
+    form = FilledForm(typed_fields)
     _ask_for_lacking(table, choices, rows, form)
-    above = {row.parent for row in rows.values()}
-    filled = [
-        (n, value) for n, value in typed if n.partition(".")[0] not in {"criteria", _ALL, _LINE}
+    parents = {row.parent for row in rows.values()}
+    new_fields = [
+        (name, value)
+        for name, value in typed_fields
+        if name.partition(".")[0] not in {"criteria", _ALL, _LINE}
     ]
-    for n, row in enumerate(rows.values()):
-        given = row._asdict()
-        del given["row"]
-        filled.append((f"criteria.{n}.{GIVEN}", ""))
-        filled += _fields(f"criteria.{n}", given)
-    form.typed = filled
-    leaves = [row for row in rows.values() if row.code not in above]
+    for index, row in enumerate(rows.values()):
+        cells = row._asdict()
+        del cells["row"]
+        new_fields.append((f"criteria.{index}.{GIVEN}", ""))
+        new_fields += _fields(f"criteria.{index}", cells)
+    form.typed = new_fields
+    leaves = [row for row in rows.values() if row.code not in parents]
     form.read.append(
         f"{len(rows)} dòng, trong đó {len(leaves)} tiêu chí có điểm, "
         f"cộng lại {viet(total_of(rows))} điểm"
     )
-    now = {criterion.code: criterion for criterion in choices.criteria} if rows else {}
+    current = {criterion.code: criterion for criterion in choices.criteria} if rows else {}
     name = line_name(choices.rules)
     if name and rows and all(row.type != "penalty" for row in rows.values()):
         options = {"co": f"Thêm dòng «{name}», trừ vào tổng điểm", NO: "Trừ ở các tiêu chí đã có"}
-        first = NO if now and TARIFF_LINE not in now else "co"
-        asks = "Quy định có mức trừ điểm, mà bảng không có dòng điểm trừ"
-        if form.ask(table, _LINE, asks, options, first=first) != NO:
-            filled.append((_LINE, "1"))
-            if now and not now.pop(TARIFF_LINE, None):
+        first = NO if current and TARIFF_LINE not in current else "co"
+        question = "Quy định có mức trừ điểm, mà bảng không có dòng điểm trừ"
+        if form.ask(table, _LINE, question, options, first=first) != NO:
+            new_fields.append((_LINE, "1"))
+            if current and not current.pop(TARIFF_LINE, None):
                 form.sent.append(FileDifference("Dòng điểm trừ", "không có", name))
-    form.sent += _differences(now, as_issued(rows))
-    form.reason_in = ["reason"] if now and form.sent else []
+    form.sent += _differences(current, as_issued(rows))
+    form.reason_in = ["reason"] if current and form.sent else []
     if others := choices.clusters_lacking_criteria:
         names = ", ".join(choices.names("cluster").get(code, code) for code in others)
-        says = f"Dùng cho cả {len(others)} cụm, khối khác chưa có bộ tiêu chí: {names}"
-        form.offers = {_ALL: says}
+        label = f"Dùng cho cả {len(others)} cụm, khối khác chưa có bộ tiêu chí: {names}"
+        form.offers = {_ALL: label}
     form.is_empty = not rows
-    form.is_known = bool(now) and not form.sent and not table.faults
+    form.is_known = bool(current) and not form.sent and not table.faults
     return form
 
 
@@ -95,49 +97,51 @@ def _ask_for_lacking(
 ) -> None:
     """Ask about each column that some rows lack, and put the answer into them."""
     ways = {code: name for code, name in names_of(LeafType).items() if code not in OUTSIDE_BASE}
-    for column, offered in (("type", ways), ("scored_by", choices.scorers)):
+    for column, options in (("type", ways), ("scored_by", choices.scorers)):
         if not (codes := lacking(rows, column)):
             continue
-        says = lack_said(codes, column)
-        hint = f"{says[0].upper()}{says[1:]}. Chọn chung ở đây; ở phiếu còn sửa được từng dòng."
+        message = lack_said(codes, column)
+        hint = (
+            f"{message[0].upper()}{message[1:]}. Chọn chung ở đây; ở phiếu còn sửa được từng dòng."
+        )
         label = DEFAULTS[column][0].capitalize()
         first = getattr(rows[codes[0]], column)
-        taken = form.ask(table, column, label, offered, first=first, hint=hint)
-        changed: dict[str, Any] = {column: taken}
-        rows.update({code: rows[code]._replace(**changed) for code in codes})
+        answer = form.ask(table, column, label, options, first=first, hint=hint)
+        change: dict[str, Any] = {column: answer}
+        rows.update({code: rows[code]._replace(**change) for code in codes})
 
 
-def _fields(begins: str, value: Any) -> Iterator[tuple[str, str]]:  # noqa: ANN401 — any JSON value
-    """Yield a value as the fields of a form have it."""
+def _fields(prefix: str, value: Any) -> Iterator[tuple[str, str]]:  # noqa: ANN401 — any JSON value
+    """Flatten a nested value into form fields: pairs of a dotted name and a text."""
     if hasattr(value, "model_dump"):
         value = value.model_dump(mode="json", exclude_none=True)
     if isinstance(value, Mapping):
         for name, part in value.items():
-            yield from _fields(f"{begins}.{name}", part)
+            yield from _fields(f"{prefix}.{name}", part)
     elif isinstance(value, list | tuple):
-        for n, part in enumerate(value):
-            yield from _fields(f"{begins}.{n}", part)
+        for index, part in enumerate(value):
+            yield from _fields(f"{prefix}.{index}", part)
     elif value not in (None, ""):
-        yield begins, "1" if value is True else str(value)
+        yield prefix, "1" if value is True else str(value)
 
 
 def _differences(
-    now: Mapping[str, Criterion], rows: Mapping[str, ReadCriterion]
+    current: Mapping[str, Criterion], rows: Mapping[str, ReadCriterion]
 ) -> Iterator[FileDifference]:
-    """Yield what the file has otherwise than the table in force."""
-    if not now:
+    """Yield the differences between the file's criteria and the table in force."""
+    if not current:
         return
-    for code in dict.fromkeys((*now, *rows)):
-        before = now.get(code)
+    for code in dict.fromkeys((*current, *rows)):
+        before = current.get(code)
         after = rows.get(code)
-        was = f"{before.name} ({viet(before.max)})" if before else "không có"
+        old_text = f"{before.name} ({viet(before.max)})" if before else "không có"
         most = typed_points(after.max) if after else ""
         value = Decimal(most) if re.fullmatch(r"[0-9]+(\.[0-9]+)?", most) else None
-        will = f"{after.name} ({viet(value)})" if after else "không có"
-        was += _REWARDS.get(before.rewards or "", "") if before else ""
-        will += _REWARDS.get(after.rewards, "") if after else ""
-        if plain(was) != plain(will) or (before and before.max != value):
-            yield FileDifference(code, was, will)
+        new_text = f"{after.name} ({viet(value)})" if after else "không có"
+        old_text += _REWARDS.get(before.rewards or "", "") if before else ""
+        new_text += _REWARDS.get(after.rewards, "") if after else ""
+        if plain(old_text) != plain(new_text) or (before and before.max != value):
+            yield FileDifference(code, old_text, new_text)
 
 
 KINDS[ACT] = FileKind(

@@ -1,4 +1,4 @@
-"""What an office's file puts into a form, and what its author should know before it does."""
+"""A form prefilled from an uploaded file, with the notes to show before it is submitted."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -22,9 +22,9 @@ _WIDTH = 26
 
 
 class FileDifference(NamedTuple):
-    """Something that stands in the ledger or in the form already, and that the file has otherwise.
+    """A value that the ledger or the form already has, and that differs in the file.
 
-    `act` changes it, with what its form begins with, if the present one does not.
+    If the present command cannot change it, `act` names one that can, and `given` prefills its form.
     """
 
     what: str
@@ -79,20 +79,20 @@ class FilledForm:
     leaves_out: bool = False
     """Whether its author has said of some rows that they do not belong in the ledger."""
 
-    def cite_as_listing(self, table: TableReading, cited: Sequence[str] = ()) -> None:
+    def cite_as_listing(self, table: TableReading, cited_fields: Sequence[str] = ()) -> None:
         """Name a table whose rows cite papers of their own, so that its file can be kept.
 
         One with a column for persons is not, since a kept file cannot be erased. A paper in
-        prose is no list, but itself the file of the papers that are `cited`.
+        prose is no list, but itself the file of the papers that are `cited_fields`.
         """
         if any(c.personal and c.name in part.places for c in table.columns for part in table.parts):
             return
         for sheet in (part.sheet for part in table.parts[:1]):
             if sheet.marks.is_prose:
-                self.papers |= dict.fromkeys(cited, sheet.name)
+                self.papers |= dict.fromkeys(cited_fields, sheet.name)
                 return
-            printed = paper_head(sheet).paper or f"Bảng kê «{table.file}»"
-            self.typed = with_values(self.typed, {"listing.printed": printed})
+            citation = paper_head(sheet).paper or f"Bảng kê «{table.file}»"
+            self.typed = with_values(self.typed, {"listing.printed": citation})
             self.papers["listing"] = sheet.name
 
     def ask(
@@ -121,9 +121,9 @@ class FilledForm:
         self.read.append(says)
         self.leaves_out = True
 
-    def leave(self, name: str, why: str) -> None:
+    def leave(self, name: str, reason: str) -> None:
         """Say why a unit is not recorded now, and let the file wait."""
-        self.doubts.append(f"chưa ghi {name}: {why}")
+        self.doubts.append(f"chưa ghi {name}: {reason}")
         self.waits = True
 
 

@@ -1,4 +1,4 @@
-"""What a list of reprimands says of its forwarding (chuyển văn bản)."""
+"""Read from a list of reprimands when and for which month it was forwarded (chuyển văn bản)."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -40,33 +40,33 @@ def as_forwarded(
     if not rows:
         return
     heads = list_heads(table.sheets)
-    sent = day_sent(heads)
-    if month := titled(heads, sent or max(days, default=None)):
-        _into(form, month, "theo tiêu đề")
+    sent_on = day_sent(heads)
+    if month := titled(heads, sent_on or max(days, default=None)):
+        _set_month(form, month, "theo tiêu đề")
     else:
         form.typed = [*form.typed, ("assumed", "month")]
-        if sent and _brings(sent, days, choices.rules):
-            _into(form, f"{sent:%Y-%m}", "theo ngày của danh sách")
+        if sent_on and _is_for_month_sent(sent_on, days, choices.rules):
+            _set_month(form, f"{sent_on:%Y-%m}", "theo ngày của danh sách")
         else:
-            _of_their_month(form, days, choices)
+            _use_month_of_issue(form, days, choices)
         form.read.append("tệp không ghi là đợt tháng nào, nên tháng chỉ là tạm lấy")
-    if not sent:
+    if not sent_on:
         form.read.append("tệp không ghi ngày gửi; nếu bỏ trống, sổ không tính đúng hạn hay muộn")
     foreign = dict[str, str]()
-    for n, row in enumerate(rows):
+    for index, row in enumerate(rows):
         if is_of_another(row, choices):
-            foreign[f"documents.{n}.issued_by_district"] = "0"
-            whose = f"{row.said('printed')} là văn bản của {row.said('issuer') or 'nơi khác'}"
-            form.read.append(f"{whose}: vẫn ghi, nhưng không dùng để chấm điểm")
+            foreign[f"documents.{index}.issued_by_district"] = "0"
+            issuer_note = f"{row.said('printed')} là văn bản của {row.said('issuer') or 'nơi khác'}"
+            form.read.append(f"{issuer_note}: vẫn ghi, nhưng không dùng để chấm điểm")
     form.typed = with_values(form.typed, foreign)
 
 
 def titled(heads: Sequence[TableHead], last: date | None) -> str | None:
     """Return the one month that titles name; without a year, the last such up to a day."""
     text = "\n".join(_NO_TITLE.sub("", line) for head in heads for line in head.lines)
-    named = set() if _SPAN.search(text) else {*_MONTH.findall(text)}
+    mentions = set() if _SPAN.search(text) else {*_MONTH.findall(text)}
     months = set[str]()
-    for month, year in named:
+    for month, year in mentions:
         if year:
             months.add(f"{year}-{int(month):02d}")
         elif last:
@@ -75,21 +75,21 @@ def titled(heads: Sequence[TableHead], last: date | None) -> str | None:
     return months.pop() if len(months) == 1 else None
 
 
-def _brings(sent: date, days: Sequence[date], rules: Regulation) -> bool:
+def _is_for_month_sent(sent_on: date, days: Sequence[date], rules: Regulation) -> bool:
     """Return whether a list is for the month in which it was sent, not late for the one before."""
-    window = reprimand_window(sent, rules)
-    if window is None or not all(in_batch_of(f"{sent:%Y-%m}", day, rules) for day in days):
+    window = reprimand_window(sent_on, rules)
+    if window is None or not all(in_batch_of(f"{sent_on:%Y-%m}", day, rules) for day in days):
         return False
-    return sent >= (window.opens or sent) or any(day.month == sent.month for day in days)
+    return sent_on >= (window.opens or sent_on) or any(day.month == sent_on.month for day in days)
 
 
-def _into(form: FilledForm, month: str, why: str) -> None:
-    written = f"{month[5:]}/{month[:4]}"
-    form.typed = with_values(form.typed, {"month": written})
-    form.read.append(f"ghi vào đợt tháng {written}, {why}")
+def _set_month(form: FilledForm, month: str, reason: str) -> None:
+    month_text = f"{month[5:]}/{month[:4]}"
+    form.typed = with_values(form.typed, {"month": month_text})
+    form.read.append(f"ghi vào đợt tháng {month_text}, {reason}")
 
 
-def _of_their_month(form: FilledForm, days: Sequence[date], choices: Choices) -> None:
+def _use_month_of_issue(form: FilledForm, days: Sequence[date], choices: Choices) -> None:
     """Make it the form of the month in which all documents were issued, if that has no batch yet.
 
     Otherwise they came too late for it, and go with the batch that the form was opened for.
@@ -100,6 +100,6 @@ def _of_their_month(form: FilledForm, days: Sequence[date], choices: Choices) ->
         form.typed = [(name, value) for name, value in form.typed if name != "month"]
         form.read.append(f"ghi vào {len(months)} đợt, theo tháng ban hành")
     elif len(months) == 1 and choices.free_batch(month := min(months)) == month:
-        _into(form, month, "theo ngày ban hành")
+        _set_month(form, month, "theo ngày ban hành")
     elif months and (later := dict(form.typed).get("month")):
         form.read.append(f"tháng ban hành đã có đợt văn bản, nên ghi vào đợt tháng {later}")

@@ -109,10 +109,13 @@ def sheets_or_fault(name: str, content: bytes) -> Sheets | str:
 
 
 def drop_files(ledger: Ledger, actor: Actor, files: Iterable[tuple[str, bytes]]) -> None:
-    """Keep files once, with what it seems to be. They get their act when they are opened."""
+    """Store uploaded files, each only once, with a guess at their kind.
+
+    A file is assigned to a command only when it is opened.
+    """
     drops: dict[object, str] = {}
     namesakes = Counter[str]()
-    waiting = {file.glance.digest for file in _dropped(ledger, actor) if not file.is_recorded}
+    waiting = {file.glance.digest for file in _dropped_files(ledger, actor) if not file.is_recorded}
     for name, content in files:
         if (digest := sha256(content).hexdigest()) in waiting:
             continue
@@ -121,26 +124,32 @@ def drop_files(ledger: Ledger, actor: Actor, files: Iterable[tuple[str, bytes]])
             is_paper = not SentFile("", name, content).fault  # a scan can still be attached
             glance = FileGlance(fault=sheets, digest=digest if is_paper else "")
         else:  # a bundle has distinct names, and one issue of our own form
-            alike = namesakes[name], repr([sheet.rows for sheet in _marks(sheets)])
+            bundle_key = namesakes[name], repr([sheet.rows for sheet in _marks(sheets)])
             with reading_in_time(name):
-                glance = glance_at(sheets, drops.setdefault(alike, new_id()))
+                glance = glance_at(sheets, drops.setdefault(bundle_key, new_id()))
             glance = glance._replace(digest=digest)
         waiting.add(glance.digest)
-        kept, said = content if glance.digest else b"", {GLANCE: glance.written}
-        keep_file(ledger, by=actor, act="", place={}, name=name, content=kept, answers=said)
+        kept_content, answers = content if glance.digest else b"", {GLANCE: glance.written}
+        keep_file(
+            ledger, by=actor, act="", place={}, name=name, content=kept_content, answers=answers
+        )
 
 
-def _dropped(ledger: Ledger, actor: Actor) -> list[DroppedFile]:
-    """Return the files that are not recorded, and all minutes with rulings."""
+def _dropped_files(ledger: Ledger, actor: Actor) -> list[DroppedFile]:
+    """Return an actor's dropped files that are not yet recorded, and all minutes with rulings."""
     files = [
-        DroppedFile(id_, name, FileGlance.of(written), is_recorded=is_recorded)
-        for id_, name, written, is_recorded in files_with(ledger, actor, GLANCE)
+        DroppedFile(id_, name, FileGlance.of(glance_text), is_recorded=is_recorded)
+        for id_, name, glance_text, is_recorded in files_with(ledger, actor, GLANCE)
     ]
-    typed = recorded_letters(ledger, actor, {f.id: f.glance for f in files if not f.is_recorded})
-    typed |= {
-        f.id for f in files if f.glance.kind and not f.is_recorded and _is_typed(ledger, actor, f)
+    typed_ids = recorded_letters(
+        ledger, actor, {file.id: file.glance for file in files if not file.is_recorded}
+    )
+    typed_ids |= {
+        file.id
+        for file in files
+        if file.glance.kind and not file.is_recorded and _is_typed(ledger, actor, file)
     }
-    files = [file._replace(is_recorded=True) if file.id in typed else file for file in files]
+    files = [file._replace(is_recorded=True) if file.id in typed_ids else file for file in files]
     return [file for file in files if file.glance.has_rulings or not file.is_recorded]
 
 
@@ -149,35 +158,41 @@ def _is_typed(ledger: Ledger, actor: Actor, table: DroppedFile) -> bool:
     for form in forms_typed_for(ledger, actor, table.id, table.glance):
         if "cluster" not in form.place or table.glance.typed_as:
             return True
-        own = _Known(ledger, form.place["season"]).placed(table).place.get("cluster")
-        if own in {form.place["cluster"], None}:
+        cluster = _SeasonNames(ledger, form.place["season"]).placed(table).place.get("cluster")
+        if cluster in {form.place["cluster"], None}:
             return True
     return False
 
 
 def letters_cited(ledger: Ledger, form: Form) -> dict[str, OfficeFile]:
     """Return the dropped letters that a form cites, by the name of each paper's field."""
-    cited = {n.removesuffix(".printed"): v for n, v in form.typed if v and n.endswith(".printed")}
-    files = files_with(ledger, form.by, GLANCE) if cited else ()
-    glances = {id_: FileGlance.of(written) for id_, _, written, _ in files}
-    found = {}
-    for field, printed in cited.items():
-        meant = [id_ for id_, glance in glances.items() if is_cited(glance, printed, form.act)]
-        if len(meant) == 1 and (file := office_file(ledger, meant[0], form.by)):
-            found[field] = file
-    return found
+    citations = {
+        name.removesuffix(".printed"): value
+        for name, value in form.typed
+        if value and name.endswith(".printed")
+    }
+    files = files_with(ledger, form.by, GLANCE) if citations else ()
+    glances = {id_: FileGlance.of(glance_text) for id_, _, glance_text, _ in files}
+    letters = {}
+    for field, citation in citations.items():
+        matches = [id_ for id_, glance in glances.items() if is_cited(glance, citation, form.act)]
+        if len(matches) == 1 and (file := office_file(ledger, matches[0], form.by)):
+            letters[field] = file
+    return letters
 
 
 def letters_miscited(ledger: Ledger, form: Form, files: Sequence[Upload]) -> Iterator[str]:
     """Yield the fields that hold a dropped letter, though their paper has another number."""
-    dropped = files_with(ledger, form.by, GLANCE) if files else ()
+    dropped_files = files_with(ledger, form.by, GLANCE) if files else ()
     glances = {
-        g.digest: g for _, _, written, _ in dropped if not (g := FileGlance.of(written)).kind
+        glance.digest: glance
+        for _, _, glance_text, _ in dropped_files
+        if not (glance := FileGlance.of(glance_text)).kind
     }
     for file in (file for file in files if file.sha256 in glances):
-        typed = dict(form.typed).get(file.field.replace(".upload", ".printed"), "")
-        both = [printed_number(line) for line in (typed, glances[file.sha256].head.paper)]
-        if all(both) and len({one["number"].lstrip("0") for one in both}) > 1:
+        citation = dict(form.typed).get(file.field.replace(".upload", ".printed"), "")
+        numbers = [printed_number(line) for line in (citation, glances[file.sha256].head.paper)]
+        if all(numbers) and len({number["number"].lstrip("0") for number in numbers}) > 1:
             yield file.field
 
 
@@ -210,11 +225,12 @@ def needs_confirming(ledger: Ledger, actor: Actor, letter: DroppedFile) -> bool:
         if prose and prose.rows and _is_forwarded(ledger, season, letter.glance.head.paper):
             return True
         with reading_in_time(file.name):
-            return not is_of_one_unit(sheets.sheets[0], _Known(ledger, season).units)
+            return not is_of_one_unit(sheets.sheets[0], _SeasonNames(ledger, season).units)
 
 
-def _is_forwarded(ledger: Ledger, season: str, printed: str) -> bool:
-    letter = DocumentRef(printed=printed) if printed else None
+def _is_forwarded(ledger: Ledger, season: str, citation: str) -> bool:
+    """Return whether a reprimand batch of the season already has the cited document."""
+    letter = DocumentRef(printed=citation) if citation else None
     batches = ledger.states(ReprimandBatch, season).values()
     return any(is_one_paper(letter, old.document) for b in batches for old in b.documents.values())
 
@@ -226,19 +242,27 @@ def other_units_named(
 
     A paper of a known kind often names further ones; it is told only if it lacks one of the act's.
     """
-    dropped = files_with(ledger, form.by, GLANCE) if files and "season" in form.place else ()
-    for id_, name, written, _ in dropped:
-        glance = FileGlance.of(written)
+    dropped_files = files_with(ledger, form.by, GLANCE) if files and "season" in form.place else ()
+    for id_, name, glance_text, _ in dropped_files:
+        glance = FileGlance.of(glance_text)
         is_attached = not glance.kind and any(f.sha256 == glance.digest for f in files)
         if not (is_attached and (file := office_file(ledger, id_, form.by))):
             continue
-        units = _Known(ledger, form.place["season"]).units
-        own = {*units_concerned(events), *(e.on_behalf_of or "" for e in events)} & units.keys()
-        named = {unit for text in paragraphs(file) for unit in units_mentioned(text, units)}
+        units = _SeasonNames(ledger, form.place["season"]).units
+        act_units = {
+            *units_concerned(events),
+            *(e.on_behalf_of or "" for e in events),
+        } & units.keys()
+        file_units = {unit for text in paragraphs(file) for unit in units_mentioned(text, units)}
         is_known = glance.by_hand or glance.has_rulings
-        if own and named - own and not (is_known and own <= named):
-            theirs, ours = (", ".join(sorted(units[u] for u in of)) for of in (named - own, own))
-            yield f"Tệp «{name}» nêu {theirs}, mà việc này ghi cho {ours}. Hãy xem lại tệp"
+        if act_units and file_units - act_units and not (is_known and act_units <= file_units):
+            other_names, act_names = (
+                ", ".join(sorted(units[u] for u in codes))
+                for codes in (file_units - act_units, act_units)
+            )
+            yield (
+                f"Tệp «{name}» nêu {other_names}, mà việc này ghi cho {act_names}. Hãy xem lại tệp"
+            )
 
 
 def days_before_season(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]) -> Iterator[str]:
@@ -252,7 +276,7 @@ def days_before_season(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]
 
 def waiting_files(ledger: Ledger, actor: Actor) -> list[list[DroppedFile]]:
     """Return the waiting files, grouped by recording, in the order in which to record them."""
-    return placed_files(ledger, actor, files) if (files := _dropped(ledger, actor)) else []
+    return placed_files(ledger, actor, files) if (files := _dropped_files(ledger, actor)) else []
 
 
 def placed_files(
@@ -260,33 +284,35 @@ def placed_files(
 ) -> list[list[DroppedFile]]:
     """Return files with their seasons and owners, grouped and ordered as `waiting_files` does."""
     choices = Choices(ledger, actor, ACTIONS[MANY], {})
-    known = cache(partial(_Known, ledger))
+    names_in = cache(partial(_SeasonNames, ledger))
     seasons = {code: ledger.state(Season, code) for code in choices.names("season")}
     years = {c: {day.year for day in (s.starts_on, s.ends_on) if day} for c, s in seasons.items()}
     bundles: dict[str, list[DroppedFile]] = {}
     for file in sorted(files, key=_turn):
-        named = (code for code in years if years[code] == {*file.glance.head.years})
+        year_matches = (code for code in years if years[code] == {*file.glance.head.years})
         season = (file.glance.chosen or {}).get("season", "")
         if season not in seasons:
-            season = next(named, "") or _season_by_day(file.glance, seasons, choices.season)
+            season = next(year_matches, "") or _season_by_day(file.glance, seasons, choices.season)
         if file.glance.by_hand == REGULATION:
-            placed = file
+            placed_file = file
         else:
-            placed = known(season).placed(file) if season else file._replace(waits="năm thi đua")
+            placed_file = (
+                names_in(season).placed(file) if season else file._replace(waits="năm thi đua")
+            )
         if season and file.glance.day and file.glance.by_hand != REGULATION:
             first = seasons[season].starts_on or date.min
-            placed = placed._replace(is_early=file.glance.day < first)
+            placed_file = placed_file._replace(is_early=file.glance.day < first)
         if season and file.glance.has_rulings:
             rows, day = disputes(ledger, season).disputes, file.glance.day or date.max
             names = names_now(ledger)
-            unresolved = (row for row in rows if row.is_unresolved and row.raised_on <= day)
-            placed = placed._replace(
-                undecided=[(row, names.get(row.raised_by, row.raised_by)) for row in unresolved]
+            open_rows = (row for row in rows if row.is_unresolved and row.raised_on <= day)
+            placed_file = placed_file._replace(
+                undecided=[(row, names.get(row.raised_by, row.raised_by)) for row in open_rows]
             )
-        if season and not (placed.is_recorded or placed.waits):
-            placed = _before_awards(ledger, season, placed)
-        if placed.undecided or not placed.is_recorded:
-            bundles.setdefault(file.glance.bundle or file.id, []).append(placed)
+        if season and not (placed_file.is_recorded or placed_file.waits):
+            placed_file = _before_awards(ledger, season, placed_file)
+        if placed_file.undecided or not placed_file.is_recorded:
+            bundles.setdefault(file.glance.bundle or file.id, []).append(placed_file)
     return [*bundles.values()]
 
 
@@ -305,9 +331,9 @@ def _before_awards(ledger: Ledger, season: str, file: DroppedFile) -> DroppedFil
     act, head = file.glance.by_hand, file.glance.head
     proposes = proposals.ACT in {act, file.glance.kind}
     if proposes and is_minutes(head) and "phiếu" in " ".join(head.lines).lower():
-        levels = [str(one.asked["level"]) for one in council_ballots(ledger, season)]
-        named = rules_at_hand(ledger, season).award_name
-        return file._replace(ballots=[(level, named(level)) for level in levels])
+        levels = [str(ballot.asked["level"]) for ballot in council_ballots(ledger, season)]
+        award_name = rules_at_hand(ledger, season).award_name
+        return file._replace(ballots=[(level, award_name(level)) for level in levels])
     awards = ledger.states(Award, season).values() if act == proposals.DECISION else None
     is_early = awards is not None and not any(award.proposals for award in awards)
     return file._replace(waits=HOLDS[proposals.ACT]) if is_early else file
@@ -316,13 +342,21 @@ def _before_awards(ledger: Ledger, season: str, file: DroppedFile) -> DroppedFil
 def _season_by_day(glance: FileGlance, seasons: Mapping[str, Season], running: str) -> str:
     """Return the open season in which a letter was written, if that was before the running one."""
     day = date.max if glance.kind else glance.day or date.max
-    begun = {code: s for code, s in seasons.items() if s.starts_on and s.starts_on <= day}
-    within = (code for code, s in begun.items() if s.ends_on and day <= s.ends_on and not s.closed)
-    return running if running in begun else next(within, running)
+    begun_seasons = {
+        code: season
+        for code, season in seasons.items()
+        if season.starts_on and season.starts_on <= day
+    }
+    open_seasons = (
+        code
+        for code, season in begun_seasons.items()
+        if season.ends_on and day <= season.ends_on and not season.closed
+    )
+    return running if running in begun_seasons else next(open_seasons, running)
 
 
-class _Known:
-    """The names of a season, and its clusters that have no criteria."""
+class _SeasonNames:
+    """The names of a season's units and clusters, and its clusters that have no criteria."""
 
     def __init__(self, ledger: Ledger, season: str) -> None:
         members = units_in_season(ledger, season)
@@ -341,63 +375,72 @@ class _Known:
             place |= {"cluster": self.cluster_of[author], "unit": author}
             return file._replace(place=place, whose=self.units[author])
         if glance.by_hand == VERIFY and (
-            mentioned := units_mentioned(". ".join(glance.head.lines), self.units)
+            mentions := units_mentioned(". ".join(glance.head.lines), self.units)
         ):
-            place["cluster"] = self.cluster_of[min(mentioned)]
+            place["cluster"] = self.cluster_of[min(mentions)]
         if not self.units or glance.kind not in {criteria.ACT, MANY, ONE, reviews.ACT, VERIFY}:
             waits = "" if self.units or glance.kind == UNITS else HOLDS[UNITS]
             return file._replace(place=(glance.chosen or {}) | place, waits=waits)
         unit = glance.head.named(self.units) if glance.bundle or glance.kind == ONE else None
         cluster = self.cluster_of.get(unit or "") or glance.head.named(self.clusters)
         if not cluster and glance.kind != criteria.ACT:
-            named = (unit_named(label, self.units) for label in glance.labels)
+            label_units = (unit_named(label, self.units) for label in glance.labels)
             cluster = next(
-                (self.cluster_of[code] for code in (*named, glance.head.named(self.units)) if code),
+                (
+                    self.cluster_of[code]
+                    for code in (*label_units, glance.head.named(self.units))
+                    if code
+                ),
                 None,
             )
         place = {"unit": unit or "", "cluster": cluster or ""} | (glance.chosen or {}) | place
-        whose = self.units.get(place["unit"]) or self.clusters.get(place["cluster"])
+        owner = self.units.get(place["unit"]) or self.clusters.get(place["cluster"])
         if glance.kind == VERIFY and not glance.chosen:
             units = filter(None, (unit_named(label, self.units) for label in glance.labels))
-            whose = "nhiều cụm, khối" if len({*map(self.cluster_of.get, units)}) > 1 else whose
-        if glance.kind == criteria.ACT and not whose and self.lacking:
-            place["cluster"], whose = self.lacking[0], "các cụm, khối chưa có bộ tiêu chí"
+            owner = "nhiều cụm, khối" if len({*map(self.cluster_of.get, units)}) > 1 else owner
+        if glance.kind == criteria.ACT and not owner and self.lacking:
+            place["cluster"], owner = self.lacking[0], "các cụm, khối chưa có bộ tiêu chí"
         lacks = glance.kind != criteria.ACT and place["cluster"] in self.lacking
         waits = HOLDS[criteria.ACT] if lacks else ""
-        return file._replace(place=place, whose=whose or "chưa rõ của nơi nào", waits=waits)
+        return file._replace(place=place, whose=owner or "chưa rõ của nơi nào", waits=waits)
 
 
 def read_with(ledger: Ledger, file: OfficeFile) -> list[OfficeFile]:
     """Return a file, and the waiting ones of its bundle."""
     bundle = GLANCE in file.answers and FileGlance.of(file.answers[GLANCE]).bundle
-    waiting = _dropped(ledger, file.by) if bundle else ()
-    others = (one.id for one in waiting if one.glance.bundle == bundle and one.id != file.id)
+    waiting = _dropped_files(ledger, file.by) if bundle else ()
+    others = (
+        other.id for other in waiting if other.glance.bundle == bundle and other.id != file.id
+    )
     return [file, *filter(None, (office_file(ledger, id_, file.by) for id_ in others))]
 
 
 def tell_waiting(ledger: Ledger, file: OfficeFile, answers: Mapping[str, str]) -> None:
     """Add answers to the other waiting files of a file's author."""
-    for one in _dropped(ledger, file.by) if answers else ():
-        if one.id != file.id and (other := office_file(ledger, one.id, file.by)):
+    for waiting in _dropped_files(ledger, file.by) if answers else ():
+        if waiting.id != file.id and (other := office_file(ledger, waiting.id, file.by)):
             explain(ledger, other, {**other.answers, **answers}, other.meanings)
 
 
 def as_one_file(files: Sequence[OfficeFile]) -> Sheets:
     """Return the sheets of some files; of several, each sheet has its file's name in brackets."""
-    opened = [open_sheets(file.name, file.content, most_rows=MOST_ROWS_SHOWN) for file in files]
-    if len(opened) == 1:
-        return opened[0]
+    workbooks = [open_sheets(file.name, file.content, most_rows=MOST_ROWS_SHOWN) for file in files]
+    if len(workbooks) == 1:
+        return workbooks[0]
     sheets = (
-        replace(sheet, name=f"{sheet.name} ({one.file})")
-        for one in opened
-        for sheet in one.sheets
+        replace(sheet, name=f"{sheet.name} ({book.file})")
+        for book in workbooks
+        for sheet in book.sheets
         if sheet.name != MARKS
     )
-    remarks = (f"{one.file}: {says}" for one in opened for says in one.remarks)
-    return Sheets("Các bảng tự chấm", (*sheets, *_marks(opened[0])), tuple(remarks))
+    remarks = (f"{book.file}: {says}" for book in workbooks for says in book.remarks)
+    return Sheets("Các bảng tự chấm", (*sheets, *_marks(workbooks[0])), tuple(remarks))
 
 
 def _marks(sheets: Sheets) -> list[Sheet]:
     """Return the hidden sheet of our own form, without the row that names its unit."""
-    own = (sheet for sheet in sheets.sheets if sheet.name == MARKS)
-    return [replace(s, rows=[r for r in s.rows if "unit" not in (r.cells or ())[:1]]) for s in own]
+    mark_sheets = (sheet for sheet in sheets.sheets if sheet.name == MARKS)
+    return [
+        replace(sheet, rows=[r for r in sheet.rows if "unit" not in (r.cells or ())[:1]])
+        for sheet in mark_sheets
+    ]

@@ -1,4 +1,4 @@
-"""What the words of a paper without a table suggest for its form; the clerk checks it."""
+"""Suggest form values from the text of a document that has no table; the clerk checks them."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from textwrap import shorten
@@ -28,24 +28,24 @@ _QUOTED = 700
 
 def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[str, str]:
     """Return the units, criteria and kinds that a paper names, as fields of its act's form."""
-    sentences = [one for line in lines for one in re.split(r"(?<=[.;])\s+", line)]
+    sentences = [sentence for line in lines for sentence in re.split(r"(?<=[.;])\s+", line)]
     if act == DISAGREEMENT:
         criterion = _criterion(" ".join(lines), choices.leaves)
         return {"kind": "SCORE", "criterion": criterion, "reason": _request(lines)}
     if act == POSITION:
         return {"statement": _request(lines)}
     if act == reprimands.ACT:
-        blaming = ". ".join(one for one in sentences if reprimands.kinds_named(one))
+        blaming = ". ".join(sentence for sentence in sentences if reprimands.kinds_named(sentence))
         kinds = reprimands.kinds_named(blaming)
         units = units_mentioned(blaming, choices.names("unit"))
-        found = {"documents.0.kind": kinds, "documents.0.units": [*units]}
-        return {name: codes[0] for name, codes in found.items() if len(codes) == 1}
+        candidates = {"documents.0.kind": kinds, "documents.0.units": [*units]}
+        return {name: codes[0] for name, codes in candidates.items() if len(codes) == 1}
     if act != VERIFY:
         return {}
     rows = {(row["unit"], row["criterion"]): row for row in _changes(sentences, choices)}.values()
     fields = {f"lines.{n}.{part}": v for n, row in enumerate(rows) for part, v in row.items()}
-    named = units_mentioned(". ".join(lines), choices.names("unit"))
-    return fields | ({"all_clusters": "1"} if choices.span_all_clusters(named) else {})
+    named_units = units_mentioned(". ".join(lines), choices.names("unit"))
+    return fields | ({"all_clusters": "1"} if choices.span_all_clusters(named_units) else {})
 
 
 def ruled_points(ruling: Sequence[str], unit: str, code: str, choices: Choices) -> dict[str, str]:
@@ -53,12 +53,17 @@ def ruled_points(ruling: Sequence[str], unit: str, code: str, choices: Choices) 
     card = choices.card_with_groups(unit)
     names = choices.named_in_season(unit)
     totals = {total for _, total in totals_in_prose(ruling, names)}
-    now, was = card.sum(Layer.COUNCIL)[0], card.figure(code, Layer.COUNCIL)
-    if len(totals) != 1 or now is None or was is None or (total := totals.pop()) == now:
+    old_total, old_points = card.sum(Layer.COUNCIL)[0], card.figure(code, Layer.COUNCIL)
+    if (
+        len(totals) != 1
+        or old_total is None
+        or old_points is None
+        or (total := totals.pop()) == old_total
+    ):
         return {}
     figures = card.figures(Layer.COUNCIL)
     low, high = card.span_of(code)
-    figures |= card.as_line(code, points := was + total - now, figures)
+    figures |= card.as_line(code, points := old_points + total - old_total, figures)
     fits = low <= points <= high and card.group_figure(TOTAL_LINE, figures) == total
     return {"criterion": code, "points": line_of(points).points} if fits else {}
 
@@ -72,8 +77,10 @@ def quoted(lines: Sequence[str]) -> str:
 def _request(lines: Sequence[str]) -> str:
     """Return the body of a letter; of a long one, the paragraphs in which it asks for something."""
     is_head = re.compile(r"(?:kinh gui|noi nhan|v v|can cu)\b").match
-    body = [one for one in without_closing(lines) if one.endswith(".") and not is_head(plain(one))]
-    asking = [one for one in body if _ASKS.search(plain(one))]
+    body = [
+        line for line in without_closing(lines) if line.endswith(".") and not is_head(plain(line))
+    ]
+    asking = [line for line in body if _ASKS.search(plain(line))]
     return quoted(asking if asking and len(" ".join(body)) > _QUOTED else body)
 
 
@@ -84,8 +91,10 @@ def _criterion(text: str, leaves: Mapping[str, Leaf]) -> str:
     """
     if numbers := {*_NUMBERED.findall(text)}:
         return numbers.pop() if len(numbers) == 1 and numbers <= leaves.keys() else ""
-    named = [code for code, leaf in leaves.items() if f" {plain(leaf.name)} " in f" {plain(text)} "]
-    return named[0] if len(named) == 1 else ""
+    matches = [
+        code for code, leaf in leaves.items() if f" {plain(leaf.name)} " in f" {plain(text)} "
+    ]
+    return matches[0] if len(matches) == 1 else ""
 
 
 def _changes(sentences: Sequence[str], choices: Choices) -> Iterator[dict[str, str]]:

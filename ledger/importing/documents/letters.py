@@ -1,8 +1,8 @@
-"""Papers without a table (công văn, tờ trình), which are typed by hand: when one is recorded.
+"""Detect when a dropped letter (công văn, tờ trình), which is typed by hand, is recorded.
 
-The clerk may reach the act's form from the list of work as well as from the file, so a letter is
-known by the paper that the recorded events cite. The same holds for a table that the clerk typed
-instead of letting the ledger read it.
+The clerk may reach the command's form from the list of work as well as from the file, so a letter
+is recognised by the document that the recorded events cite. The same holds for a table that the
+clerk typed instead of letting the ledger read it.
 """
 
 from collections import Counter
@@ -44,7 +44,7 @@ def recorded_letters(ledger: Ledger, actor: Actor, files: Mapping[str, FileGlanc
     no known kind is recorded once any act has it as its file.
     """
     letters = {id_: glance for id_, glance in files.items() if not (glance.kind or glance.fault)}
-    alike = Counter((glance.by_hand, glance.day) for glance in letters.values())
+    same_day_counts = Counter((glance.by_hand, glance.day) for glance in letters.values())
     recorded = set[str]()
     for id_, glance in files.items():
         if not glance.digest or glance.kind or glance.by_hand:
@@ -56,7 +56,7 @@ def recorded_letters(ledger: Ledger, actor: Actor, files: Mapping[str, FileGlanc
                     recorded.add(id_)
     for id_, letter in letters.items():
         number = printed_number(letter.head.paper or letter.head.document)
-        if not (number or (letter.by_hand and alike[letter.by_hand, letter.day] == 1)):
+        if not (number or (letter.by_hand and same_day_counts[letter.by_hand, letter.day] == 1)):
             continue
         topics = [ACTIONS[act].records for act in LETTERS if letter.by_hand in {"", act}]
         acts = [name for name, action in ACTIONS.items() if action.records in topics]
@@ -82,9 +82,13 @@ def forms_typed_for(ledger: Ledger, actor: Actor, id_: str, table: FileGlance) -
     for form in forms_recorded_since(ledger, actor, acts, id_):
         events = ledger.journal.of_command(actor.person, form.command)
         has_file = any(
-            paper.file == table.digest for e in events for paper in every_paper(e.facts, e.source)
+            paper.file == table.digest
+            for event in events
+            for paper in every_paper(event.facts, event.source)
         )
-        has_number = bool(number) and not table.bundle and any(_cites(e, number) for e in events)
+        has_number = (
+            bool(number) and not table.bundle and any(_cites(event, number) for event in events)
+        )
         if (has_file or has_number) and not _may_be_read(ledger, form, id_):
             yield form
 
@@ -94,23 +98,23 @@ def _may_be_read(ledger: Ledger, form: Form, table: str) -> bool:
     if any(file.content for file in files_in(ledger, form.id, (FORM, PLANNED))):
         return True
     file = office_file(ledger, table, form.by)
-    own = (file.answers.get(key) for key in (FORM, PLANNED)) if file else ()
-    later = (forms.form(ledger, id_, form.by.person) for id_ in own if id_)
-    return any(one and one.changed > form.changed for one in later)
+    form_ids = (file.answers.get(key) for key in (FORM, PLANNED)) if file else ()
+    later = (forms.form(ledger, id_, form.by.person) for id_ in form_ids if id_)
+    return any(other and other.changed > form.changed for other in later)
 
 
-def is_cited(letter: FileGlance, printed: str, act: str) -> bool:
+def is_cited(letter: FileGlance, citation: str, act: str) -> bool:
     """Return whether a typed line names a letter: by its number, or else by its kind and day.
 
     Bodies share numbers, so a number without a day counts only in the letter's own kind of act.
     """
-    own, day = letter.head.paper or letter.head.title, printed_day(printed)
+    heading, day = letter.head.paper or letter.head.title, printed_day(citation)
     is_its_act = letter.by_hand and ACTIONS[letter.by_hand].records == ACTIONS[act].records
     if letter.kind or letter.fault or not (day == letter.day if day else is_its_act):
         return False
     if letter.head.paper:
-        return _number(printed_number(printed)) == _number(printed_number(own))
-    return bool(day and is_its_act) and plain(printed).split()[:2] == plain(own).split()[:2]
+        return _number(printed_number(citation)) == _number(printed_number(heading))
+    return bool(day and is_its_act) and plain(citation).split()[:2] == plain(heading).split()[:2]
 
 
 def disagreement_begun(ledger: Ledger, place: Mapping[str, str]) -> str:
@@ -119,8 +123,8 @@ def disagreement_begun(ledger: Ledger, place: Mapping[str, str]) -> str:
     The letter is then the unit's position on it, and no second disagreement.
     """
     rows = disputes(ledger, place["season"]).disputes if place.get("unit") else ()
-    own = [r for r in rows if r.is_unresolved and r.raised_by == place["unit"]]
-    return own[0].dispute if len(own) == 1 and own[0].claimed is None else ""
+    open_rows = [r for r in rows if r.is_unresolved and r.raised_by == place["unit"]]
+    return open_rows[0].dispute if len(open_rows) == 1 and open_rows[0].claimed is None else ""
 
 
 def _cites(event: AnyRecorded, number: Mapping[str, str]) -> bool:

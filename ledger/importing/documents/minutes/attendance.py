@@ -76,29 +76,35 @@ def roll_in(lines: Sequence[str], units: Mapping[str, str]) -> Roll:
     Roll(absent=frozenset({'C'}), came=2, chair='B', is_unclear=False)
     """
     text = _NEXT_ITEM.sub("; ", "\n".join(lines))
-    said, is_cut = _clauses(text, units)
+    clauses, is_cut = _clauses(text, units)
     chairs, absent, came = (
-        units_mentioned("; ".join(said[part]), units) for part in ("chair", "absent", "present")
+        units_mentioned("; ".join(clauses[part]), units) for part in ("chair", "absent", "present")
     )
-    counts = [int(m[1]) for clause in said["present"] if (m := _COUNT.match(clause))]
+    counts = [int(match[1]) for clause in clauses["present"] if (match := _COUNT.match(clause))]
     away = [
-        0 if _NOBODY.fullmatch(c) else int(m[1]) if (m := _COUNT.match(c)) else None
-        for c in said["absent"]
+        0
+        if _NOBODY.fullmatch(clause)
+        else int(match[1])
+        if (match := _COUNT.match(clause))
+        else None
+        for clause in clauses["absent"]
     ]
     if away and None not in away:
         counts.append(len(units) - sum(filter(None, away)))
-    listed = "; ".join(said["present"])
+    present_text = "; ".join(clauses["present"])
     is_unclear = None in away and not absent
-    if is_cut or _BUT.search(listed):
-        stated = min(counts, default=None)
-        return Roll(came=stated, chair=chairs.pop() if len(chairs) == 1 else None, is_unclear=True)
+    if is_cut or _BUT.search(present_text):
+        stated_count = min(counts, default=None)
+        return Roll(
+            came=stated_count, chair=chairs.pop() if len(chairs) == 1 else None, is_unclear=True
+        )
     if not (counts or absent) and (
-        came == {*units} or any(map(_EVERYBODY.search, said["present"]))
+        came == {*units} or any(map(_EVERYBODY.search, clauses["present"]))
     ):
         counts = [len(units)]
-    elif came and not absent and not _UNNAMED.search(listed):
+    elif came and not absent and not _UNNAMED.search(present_text):
         # Whoever a list of those present omits was absent, if all of the list could be read.
-        items = filter(str.strip, _AND.split(listed))
+        items = filter(str.strip, _AND.split(present_text))
         is_whole = len(came) in counts if counts else all(units_mentioned(i, units) for i in items)
         absent = units.keys() - came - (set() if counts else chairs) if is_whole else absent
         is_unclear |= not (is_whole or counts)
@@ -125,83 +131,83 @@ def _accept_former(table: TableReading, form: FilledForm, former: Mapping[str, s
 
 def _clauses(text: str, units: Mapping[str, str]) -> tuple[dict[str | None, list[str]], bool]:
     """Return what follows each kind of label, and whether more is said of who came than that."""
-    said: dict[str | None, list[str]] = {"absent": [], "present": [], None: []}
-    said["chair"], labels = _CHAIRED_BY.findall(text), [*_LABEL.finditer(text)]
+    clauses: dict[str | None, list[str]] = {"absent": [], "present": [], None: []}
+    clauses["chair"], labels = _CHAIRED_BY.findall(text), [*_LABEL.finditer(text)]
     is_cut = bool(_AWAY.search(_LABEL.sub("", _NONE_AWAY.sub("", text))))
     for label, end in zip(labels, [*(m.start() for m in labels[1:]), None], strict=False):
         clause, *rest = _END.split(text[label.end() : end])
         if clause := clause.strip(" ,;(-"):
-            said[label.lastgroup].append(clause)
+            clauses[label.lastgroup].append(clause)
         if label.lastgroup in {"absent", "present"}:  # a list may go on in the next line
             following = next((part for part in rest if len(part.strip()) > _FEW), "")
             is_cut |= bool(units_mentioned(following, units)) and not _OTHER.search(following)
-    return said, is_cut
+    return clauses, is_cut
 
 
 def states_agreement(table: TableReading, choices: Choices) -> bool:
     """Return whether minutes say that their own meeting agreed scores, and it had a quorum."""
     lines = [line for head in heads_of(table) for line in head.lines]
     names = members_at(table, choices)
-    roll, said = roll_in(lines, names), [*map(plain, lines)]
+    roll, plain_lines = roll_in(lines, names), [*map(plain, lines)]
     came = roll.came or len(names) - len(roll.absent)
     is_quorate = share_missed(came, len(names), choices.rules, council=False) is None
-    is_earlier = any(_PREPARED.search(line) for line in said)
-    return is_quorate and not is_earlier and any(map(_AGREED.search, said))
+    is_earlier = any(_PREPARED.search(line) for line in plain_lines)
+    return is_quorate and not is_earlier and any(map(_AGREED.search, plain_lines))
 
 
-def _miscounted(lines: Sequence[str], members: int) -> list[str]:
+def _member_count_doubts(lines: Sequence[str], members: int) -> list[str]:
     """Return a doubt if minutes count another number of members, as in «có mặt 06/08 đơn vị»."""
     counts = {*map(int, _OF_ALL.findall(" ".join(lines)))} - {members}
     return [f"biên bản ghi có {count} đơn vị, sổ có {members}" for count in sorted(counts)]
 
 
-def _nominated(
+def _read_nominees(
     table: TableReading, form: FilledForm, names: Mapping[str, str], awards: Mapping[str, str]
 ) -> tuple[dict[str, list[Nominee]], dict[str, list[str]]]:
     """Return what the prose says of each member, and the awards of names that were asked."""
     preview = table.answers.preview
     paragraphs = paragraphs_of(preview.sheets.values() if preview else table.sheets.sheets)
-    told: dict[str, list[Nominee]] = {}
-    explained: dict[str, list[str]] = {}
-    for listed in nominees_in(paragraphs, names, awards):
-        read = [*dict.fromkeys(one.name for one in listed.nominees)]
-        if listed.count not in {None, len(read)}:
-            says = f"biên bản ghi {listed.count} đơn vị được suy tôn «{listed.award}»"
-            form.doubts.append(f"{says}, sổ đọc được {len(read)}")
-        for one in listed.nominees:
-            if one.unit:
-                told.setdefault(one.unit, []).append(one)
+    nominees: dict[str, list[Nominee]] = {}
+    chosen_awards: dict[str, list[str]] = {}
+    for listing in nominees_in(paragraphs, names, awards):
+        read_names = [*dict.fromkeys(nominee.name for nominee in listing.nominees)]
+        if listing.count not in {None, len(read_names)}:
+            says = f"biên bản ghi {listing.count} đơn vị được suy tôn «{listing.award}»"
+            form.doubts.append(f"{says}, sổ đọc được {len(read_names)}")
+        for nominee in listing.nominees:
+            if nominee.unit:
+                nominees.setdefault(nominee.unit, []).append(nominee)
                 continue
-            at = FileFault(table.file, 0, "", f"biên bản ghi «{one.says}»")
-            near = dict(near_names(one.name, names)) | {**names}
-            asks = f"«{one.name}» được suy tôn là đơn vị nào?"
-            unit = choose(table, at, asks, near | {NO: "không phải đơn vị nào ở đây"})
+            fault = FileFault(table.file, 0, "", f"biên bản ghi «{nominee.says}»")
+            near = dict(near_names(nominee.name, names)) | {**names}
+            question = f"«{nominee.name}» được suy tôn là đơn vị nào?"
+            unit = choose(table, fault, question, near | {NO: "không phải đơn vị nào ở đây"})
             if unit == NO:
-                form.read.append(f"không ghi suy tôn «{one.name}»")
-            elif unit and one.level:
-                explained.setdefault(unit, []).append(one.level)
+                form.read.append(f"không ghi suy tôn «{nominee.name}»")
+            elif unit and nominee.level:
+                chosen_awards.setdefault(unit, []).append(nominee.level)
             elif unit:
                 form.doubts.append(f"chưa rõ {names[unit]} được suy tôn gì; hãy chọn ở dưới")
-    return told, explained
+    return nominees, chosen_awards
 
 
 def _ask_about_unit(
     ask: Callable[..., str],
     options: Mapping[str, str],
     awards: Mapping[str, str],
-    told: Sequence[Nominee],
+    nominees: Sequence[Nominee],
     *,
     is_absent: bool,
 ) -> str:
     """Ask whether a unit came, and for what it is nominated; the prose presets the answer."""
-    levels = [code for code in awards if any(one.level == code for one in told)]
-    first, more = "".join(f"+{code}" for code in levels) or NO * is_absent, {}
-    if not levels and any(one.is_for_award for one in told):
-        first, more = _UNCLEAR, {_UNCLEAR: "Chưa rõ được suy tôn gì; hãy chọn"}
+    levels = [code for code in awards if any(nominee.level == code for nominee in nominees)]
+    first, extra_options = "".join(f"+{code}" for code in levels) or NO * is_absent, {}
+    if not levels and any(nominee.is_for_award for nominee in nominees):
+        first, extra_options = _UNCLEAR, {_UNCLEAR: "Chưa rõ được suy tôn gì; hãy chọn"}
     elif levels[1:]:
-        more = {first: f"Được suy tôn: {' và '.join(map(awards.__getitem__, levels))}"}
-    hint = " ".join(dict.fromkeys(f"Biên bản ghi «{one.says}»." for one in told))
-    return ask({**more, **options}, first=first, hint=hint)
+        extra_options = {first: f"Được suy tôn: {' và '.join(map(awards.__getitem__, levels))}"}
+    hint = " ".join(dict.fromkeys(f"Biên bản ghi «{nominee.says}»." for nominee in nominees))
+    return ask({**extra_options, **options}, first=first, hint=hint)
 
 
 def _nomination(
@@ -209,18 +215,23 @@ def _nomination(
 ) -> dict[str, str]:
     """Say for what a unit is nominated, and return that part of its row."""
     if levels or is_told:
-        called = ", ".join(levels.values()) or "không ghi, dù biên bản có nêu"
-        form.read.append(f"suy tôn {name}: {called}")
+        award_names = ", ".join(levels.values()) or "không ghi, dù biên bản có nêu"
+        form.read.append(f"suy tôn {name}: {award_names}")
     row = {"nominated": "\n".join(levels), IN_PROSE: "1" * (is_told and bool(levels))}
     return {part: value for part, value in row.items() if value}
 
 
 def meeting_rows(
-    table: TableReading, choices: Choices, form: FilledForm, attended: str, *, is_minutes: bool
+    table: TableReading,
+    choices: Choices,
+    form: FilledForm,
+    attendance_field: str,
+    *,
+    is_minutes: bool,
 ) -> MeetingRows | None:
     """Ask who came, who chaired and who is nominated; return the fields of each unit's row.
 
-    `attended` is the field that says that a unit came; empty if the paper records no meeting.
+    `attendance_field` is the field that marks a unit as present; empty if no meeting is recorded.
     None: the minutes speak of absent units or of awards that nobody has identified yet.
     """
     rules = choices.rules
@@ -233,60 +244,78 @@ def meeting_rows(
         return {}
     lines = [line for head in heads_of(table) for line in head.lines]
     roll = roll_in(lines, names)
-    may_nominate = is_minutes and awards and (attended == "at_conference" or not confers)
-    told, explained = _nominated(table, form, names, awards) if may_nominate else ({}, {})
+    may_nominate = is_minutes and awards and (attendance_field == "at_conference" or not confers)
+    nominees, chosen_awards = (
+        _read_nominees(table, form, names, awards) if may_nominate else ({}, {})
+    )
     is_read = roll.came == len(names) - len(roll.absent) and not roll.is_unclear
     options = {YES: "Dự họp", NO: "Vắng"} if meets else {YES: "Chưa ghi suy tôn"}
     options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
-    kind, gone = "select" if len(options) > _FEW else "radio", roll.absent if meets else ()
+    kind, read_absent = "select" if len(options) > _FEW else "radio", roll.absent if meets else ()
     options = ({_UNSTATED: "Biên bản không ghi"} if meets and not is_read else {}) | options
     answers = {
-        unit: _ask_about_unit(ask, options, awards, told.get(unit, ()), is_absent=unit in gone)
+        unit: _ask_about_unit(
+            ask, options, awards, nominees.get(unit, ()), is_absent=unit in read_absent
+        )
         for unit, name in names.items()
         for ask in [partial(form.ask, table, f"hop-{unit}", name, kind=kind)]
     }
-    asked, chair = form.defaults[first:], None
-    _accept_former(table, form, {u: n for u, n in choices.names_of_units.items() if u not in names})
-    if attended:
+    questions, chair = form.defaults[first:], None
+    _accept_former(
+        table, form, {code: n for code, n in choices.names_of_units.items() if code not in names}
+    )
+    if attendance_field:
         chairs = {_UNSTATED: "Biên bản không ghi", **names}
         chair = form.ask(
             table, "chu-tri", "Đơn vị chủ trì", chairs, "select", first=roll.chair or ""
         )
-    absent = {u for u, says in answers.items() if says == NO or (u in gone and says[0] == "+")}
+    absent = {
+        unit
+        for unit, answer in answers.items()
+        if answer == NO or (unit in read_absent and answer[0] == "+")
+    }
     # A nomination that was only read does not say that its unit came.
-    is_answered = _UNSTATED not in answers.values() and (is_read or told.keys() != names.keys())
+    is_answered = _UNSTATED not in answers.values() and (is_read or nominees.keys() != names.keys())
     is_other = roll.came not in {None, len(names) - len(absent)}
-    is_open = attended and not is_answered and (is_other or (roll.is_unclear and not absent))
+    is_open = (
+        attendance_field and not is_answered and (is_other or (roll.is_unclear and not absent))
+    )
     is_assumed = not (is_answered or absent or roll.came)
 
-    label = f"Theo phần lời của biên bản, hãy {'xem lại' if told else 'chọn'} ai được suy tôn"
+    label = f"Theo phần lời của biên bản, hãy {'xem lại' if nominees else 'chọn'} ai được suy tôn"
     label += ", ai vắng" if meets else ""
-    is_shown = is_minutes or any(says not in {YES, _UNSTATED} for says in answers.values())
+    is_shown = is_minutes or any(answer not in {YES, _UNSTATED} for answer in answers.values())
     parts = tuple(form.defaults[first:])
     form.defaults[first:] = [
         FormField("minutes", "fold" if is_shown else "preset", label, parts=parts)
     ]
-    counted = f"biên bản ghi {roll.came} trên {len(names)} đơn vị có mặt"
-    if unclear := [field for field in asked if field.value == _UNCLEAR]:
+    count_note = f"biên bản ghi {roll.came} trên {len(names)} đơn vị có mặt"
+    if unclear := [field for field in questions if field.value == _UNCLEAR]:
         form.unanswered += unclear
         form.leave("cuộc họp", f"chưa rõ {', '.join(f.label for f in unclear)} được suy tôn gì")
         return None
     if is_open:
-        form.unanswered += [field for field in asked if field.value == _UNSTATED]
-        form.leave("cuộc họp", f"{counted if is_other else 'chưa rõ ai dự'}; hãy chọn đơn vị vắng")
+        form.unanswered += [field for field in questions if field.value == _UNSTATED]
+        form.leave(
+            "cuộc họp", f"{count_note if is_other else 'chưa rõ ai dự'}; hãy chọn đơn vị vắng"
+        )
         return None
-    if attended and is_other:
-        form.doubts.append(f"{counted}, khác với lựa chọn")
-    form.doubts += _miscounted(lines, len(names)) if attended else ()
-    if attended and is_assumed:
+    if attendance_field and is_other:
+        form.doubts.append(f"{count_note}, khác với lựa chọn")
+    form.doubts += _member_count_doubts(lines, len(names)) if attendance_field else ()
+    if attendance_field and is_assumed:
         form.read.append(f"{NO_ATTENDANCE}: vẫn ghi cuộc họp, không coi là đã đủ số dự họp")
 
     rows: MeetingRows = {unit: {} for unit in names}
-    for unit, says in answers.items():
-        if attended and unit not in absent:
-            rows[unit] |= {attended: "1"} | ({"attendance_assumed": "1"} if is_assumed else {})
+    for unit, answer in answers.items():
+        if attendance_field and unit not in absent:
+            rows[unit] |= {attendance_field: "1"} | (
+                {"attendance_assumed": "1"} if is_assumed else {}
+            )
         if unit == chair:
             rows[unit]["chaired"] = "1"
-        levels = {code: awards[code] for code in (*says.split("+")[1:], *explained.get(unit, ()))}
-        rows[unit] |= _nomination(form, names[unit], levels, is_told=unit in told)
+        levels = {
+            code: awards[code] for code in (*answer.split("+")[1:], *chosen_awards.get(unit, ()))
+        }
+        rows[unit] |= _nomination(form, names[unit], levels, is_told=unit in nominees)
     return {unit: row for unit, row in rows.items() if row}

@@ -50,7 +50,7 @@ def is_minutes(head: TableHead) -> bool:
     """Return whether a paper is the council's minutes, or the notice of its conclusions."""
     titles = (plain(line) for line in (head.paper, *head.lines))
     is_councils = plain(head.issuer).startswith("hoi dong")
-    return is_councils and any(one.startswith(("bien ban", *_CONCLUSIONS)) for one in titles)
+    return is_councils and any(title.startswith(("bien ban", *_CONCLUSIONS)) for title in titles)
 
 
 def day_held(head: TableHead) -> date | None:
@@ -79,14 +79,14 @@ def attendance_in(lines: Iterable[str]) -> dict[str, str]:
 
 def ruling_on(lines: Sequence[str], author: str) -> list[str]:
     """Return the paragraphs on a unit's disagreement, with those that go on with a numbered one."""
-    own, goes_on = list[str](), False
+    ruling, goes_on = list[str](), False
     for line in lines:
         is_own = bool(RULING.search(plain(line)) and units_mentioned(line, {"": author}))
         goes_on = is_own if _ITEM.match(line) else goes_on and not RULING.search(plain(line))
         goes_on = goes_on and (is_own or not _NEW_TOPIC.match(line))
-        own += [line] if is_own or (goes_on and line.endswith((".", ";"))) else []
+        ruling += [line] if is_own or (goes_on and line.endswith((".", ";"))) else []
         goes_on = goes_on and not line.endswith("./.")
-    return own
+    return ruling
 
 
 def vote_on_ruling(lines: Sequence[str], author: str) -> dict[str, str]:
@@ -94,16 +94,16 @@ def vote_on_ruling(lines: Sequence[str], author: str) -> dict[str, str]:
 
     Empty if it is rejected: the words do not tell on which side «đồng ý» then counts.
     """
-    said = " ".join(ruling_on(lines, author))
+    ruling = " ".join(ruling_on(lines, author))
     members = attendance_in(lines).get("members")
-    votes_for = _FOR.findall(said)
-    against = _AGAINST.findall(said)
-    if not members or len(votes_for) != 1 or against[1:] or _REJECTED.search(said):
+    votes_for = _FOR.findall(ruling)
+    against = _AGAINST.findall(ruling)
+    if not members or len(votes_for) != 1 or against[1:] or _REJECTED.search(ruling):
         return {}
-    sentences = re.split(r"(?<=[.;])\s+", said)
-    at = next(n for n, one in enumerate(sentences) if _FOR.search(one))
-    is_bare = not _OF_A_VOTE.sub("", plain(sentences[at])).strip()
-    motion = sentences[at - 1] if at and is_bare else sentences[at]
+    sentences = re.split(r"(?<=[.;])\s+", ruling)
+    index = next(n for n, sentence in enumerate(sentences) if _FOR.search(sentence))
+    is_bare = not _OF_A_VOTE.sub("", plain(sentences[index])).strip()
+    motion = sentences[index - 1] if index and is_bare else sentences[index]
     # An award in brackets is only a ground, unless the vote stands with it.
     motion = re.sub(r"\([^()]*\)", lambda aside: aside[0] if _FOR.search(aside[0]) else "", motion)
     if not _UPHELD.search(motion) or _AWARDS.search(motion):

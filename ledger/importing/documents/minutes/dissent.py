@@ -39,7 +39,9 @@ def dissenting(paragraph: str) -> list[str]:
     ['Tổ 2 (chưa đồng ý) xin nêu sau.']
     """
     sentences = re.split(r"(?<=[.!?])\s+", paragraph)
-    return [one for one in sentences if _DISSENT.search(plain(one.replace("(", " ")))]
+    return [
+        sentence for sentence in sentences if _DISSENT.search(plain(sentence.replace("(", " ")))
+    ]
 
 
 class Dissent:
@@ -52,22 +54,26 @@ class Dissent:
         preview, names = table.answers.preview, choices.names_of_units
         sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
         form.prose = [text for sheet in sheets if not sheet.hidden for text in prose_of(sheet)]
-        for paragraph, says in ((text, one) for text in form.prose for one in dissenting(text)):
-            named = dict.fromkeys(units_mentioned(says, names), says)
-            if not named and _NOBODY.search(plain(says)):
+        for paragraph, says in (
+            (text, sentence) for text in form.prose for sentence in dissenting(text)
+        ):
+            words_by_unit = dict.fromkeys(units_mentioned(says, names), says)
+            if not words_by_unit and _NOBODY.search(plain(says)):
                 continue
-            named = named or dict.fromkeys(units_mentioned(paragraph, names), paragraph)
-            for unit, words in named.items():
+            words_by_unit = words_by_unit or dict.fromkeys(
+                units_mentioned(paragraph, names), paragraph
+            )
+            for unit, words in words_by_unit.items():
                 self._said[unit].append(words)
-            if not named:
+            if not words_by_unit:
                 form.doubts.append(f"không rõ đơn vị nào có ý kiến, nên sổ không ghi: «{says}»")
 
     def words_of(self, unit: str, notes: Iterable[str]) -> str:
         """Return the paper's words on a unit's dissent: in its prose, or in the unit's notes."""
-        noted = (says for note in notes for says in dissenting(note))
-        said = [*dict.fromkeys((*self._said[unit], *noted))]
-        whole = (one for one in said if sum(one in other for other in said) == 1)
-        return " ".join(one.lstrip("-+•– ") for one in whole)
+        from_notes = (says for note in notes for says in dissenting(note))
+        passages = [*dict.fromkeys((*self._said[unit], *from_notes))]
+        longest = (text for text in passages if sum(text in other for other in passages) == 1)
+        return " ".join(text.lstrip("-+•– ") for text in longest)
 
     def criteria(
         self,
@@ -81,43 +87,60 @@ class Dissent:
         The one cut against which the paper plainly sets the unit stands until it is changed.
         """
         name, card = self._choices.names_of_units[unit], self._choices.card_with_groups(unit)
-        known = self._choices.leaves_of(unit)
-        names = {code: known.get(code, leaf).name for code, leaf in leaves.items()}
+        unit_leaves = self._choices.leaves_of(unit)
+        names = {code: unit_leaves.get(code, leaf).name for code, leaf in leaves.items()}
         names |= {code: self._choices.groups_of(unit)[code].name for code in card.groups}
-        own = {code: card.figure(code, Layer.SELF) for code in names} if card.own else {}
-        held = card.figures(Layer.COUNCIL)
-        stated = (group for group in card.groups if held.get(rest_of(group)))
-        figures = {**{group: card.figure(group, Layer.COUNCIL) for group in stated}, **figures}
-        lost = {
-            code: (sent, figure)
+        self_scores = {code: card.figure(code, Layer.SELF) for code in names} if card.own else {}
+        council_points = card.figures(Layer.COUNCIL)
+        stated_groups = (group for group in card.groups if council_points.get(rest_of(group)))
+        figures = {
+            **{group: card.figure(group, Layer.COUNCIL) for group in stated_groups},
+            **figures,
+        }
+        losses = {
+            code: (own_points, figure)
             for code, figure in figures.items()
-            if figure is not None and (sent := own.get(code)) is not None and figure < sent
+            if figure is not None
+            and (own_points := self_scores.get(code)) is not None
+            and figure < own_points
         }
-        if lost.keys() - {TOTAL_LINE} and not held.get(rest_of(TOTAL_LINE)):
-            lost.pop(TOTAL_LINE, None)  # its criteria and groups have the cuts
+        if losses.keys() - {TOTAL_LINE} and not council_points.get(rest_of(TOTAL_LINE)):
+            losses.pop(TOTAL_LINE, None)  # its criteria and groups have the cuts
         cuts = {
-            code: f": tự chấm {viet(sent)}, còn {viet(left)}" for code, (sent, left) in lost.items()
+            code: f": tự chấm {viet(own_points)}, còn {viet(left)}"
+            for code, (own_points, left) in losses.items()
         }
-        listed = ", ".join(before_name(code, "") or names[code] for code in cuts)
-        options = {" ".join(cuts): f"Mọi tiêu chí bị trừ: {listed}"} if len(cuts) > 1 else {}
+        cut_names = ", ".join(before_name(code, "") or names[code] for code in cuts)
+        options = {" ".join(cuts): f"Mọi tiêu chí bị trừ: {cut_names}"} if len(cuts) > 1 else {}
         for code in (*cuts, *leaves):
-            called = before_name(code, ". ") + names[code]
-            options[code] = called.rstrip(". ") + cuts.get(code, "")
+            label = before_name(code, ". ") + names[code]
+            options[code] = label.rstrip(". ") + cuts.get(code, "")
         options |= {_OTHER: "Việc khác: ghi riêng sau", NO: "Đơn vị này không có ý kiến khác"}
-        at = FileFault(self._table.file, 0, "", f"văn bản ghi «{says}»")
-        asks, named = f"{name} chưa nhất trí với điểm nào?", criteria_named(says) & names.keys()
-        if not named and (deducted := _DEDUCTED.search(says)):
-            amount = Decimal(deducted[1].replace(",", "."))
-            penalties = (c for c in lost if c in leaves and leaves[c].type == "penalty")
-            named = {code for code in penalties if lost[code][0] - lost[code][1] == amount}
-        is_plain = len(named) == 1 and named <= cuts.keys() and bool(_OBJECTS.search(plain(says)))
+        fault = FileFault(self._table.file, 0, "", f"văn bản ghi «{says}»")
+        question, named_codes = (
+            f"{name} chưa nhất trí với điểm nào?",
+            criteria_named(says) & names.keys(),
+        )
+        if not named_codes and (deduction := _DEDUCTED.search(says)):
+            amount = Decimal(deduction[1].replace(",", "."))
+            penalties = (c for c in losses if c in leaves and leaves[c].type == "penalty")
+            named_codes = {
+                code for code in penalties if losses[code][0] - losses[code][1] == amount
+            }
+        is_plain = (
+            len(named_codes) == 1
+            and named_codes <= cuts.keys()
+            and bool(_OBJECTS.search(plain(says)))
+        )
         is_plain = is_plain and units_mentioned(says, self._choices.names_of_units) <= {unit}
         answer: str | None
-        if is_plain and question_key(asks, options) not in dict(self._table.answers.chosen):
-            key, hint = f"y-kien-{unit}", f"Chọn sẵn vì {at.says}"
-            answer = self._form.ask(self._table, key, asks, options, first=min(named), hint=hint)
+        if is_plain and question_key(question, options) not in dict(self._table.answers.chosen):
+            key, hint = f"y-kien-{unit}", f"Chọn sẵn vì {fault.says}"
+            answer = self._form.ask(
+                self._table, key, question, options, first=min(named_codes), hint=hint
+            )
         else:
-            answer = choose(self._table, at, asks, options)
+            answer = choose(self._table, fault, question, options)
         if answer == _OTHER:
             self._form.doubts.append(f"chưa ghi ý kiến của {name}: «{says}»")
             self._form.links["Nêu ý kiến khác nhau"] = "dispute.raise"
