@@ -169,7 +169,8 @@ def fill_decision(
     read, listed = _read(table, choices, lambda read: of_the_year(table, form, read, choices, day))
     units, same = {one.unit for one in listed}, list[Proposal]()
     if plan:
-        keys, is_whole = [(o.unit, o.level) for o in listed], not (table.faults or form.leaves_out)
+        keys = [(one.unit, one.level) for one in listed]
+        is_whole = not (table.faults or form.leaves_out)
         taken, held = decisions.compare(plan, choices, keys, is_whole=is_whole, is_early=early)
         if not plan.unanswered:
             ask_which_stands(table, form, plan, choices, held)
@@ -182,7 +183,8 @@ def fill_decision(
         plan.is_unfinished |= any(not choices.is_granted(*key) for key in taken)
         listed = [o for o in listed if (o.unit, o.level) in taken and not plan.goes_on]
     new = [one for one in listed if not choices.is_granted(one.unit, one.level)]
-    present, fields = Filled(typed), dict[str, str]()
+    present = Filled(typed)
+    fields: dict[str, str] = {}
     rows = {
         (present.value(f"lines.{n}.unit"), present.value(f"lines.{n}.level")): n
         for n in present.rows("lines")

@@ -193,7 +193,8 @@ def _stated(header: Header) -> tuple[int | None, ...]:
 
 def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
     """Return what the file calls a block, with its columns."""
-    first, last = min(block.values()), max(block.values())
+    first = min(block.values())
+    last = max(block.values())
     above = " ".join(part.header.blocks.get(first, "").split())
     if "level" in block:
         return part.header.label(first) + (f" dưới «{above}»" if above else "")
@@ -208,7 +209,8 @@ def _read(
     In a list `by` unit, an organisation's name stands for the units that it covers. The second
     result has the file's names of the organisations that the ledger lacks, by unit.
     """
-    names, bodies = choices.names(by), choices.names("body").values()
+    names = choices.names(by)
+    bodies = choices.names("body").values()
     levels: dict[str, PartyLevel] = {}
     new_names: dict[str, str] = {}
     unclear: set[str] = set()
@@ -216,13 +218,13 @@ def _read(
         totals, counted = [], Counter[str]()
         for row in _under_headings(table, part):
             name = without_own_place(row.text("organisation"), names, bodies)
-            code, others = unit_named(name, names, whole=True), list[str]()
+            code = unit_named(name, names, whole=True)
+            others: list[str] = []
             if by == "unit" and not code:
-                covered, name = _covered(name, choices), _OF_UNIT.sub("", name)
-                code, others = (
-                    covered[0] if covered else unit_named(name, names, whole=True),
-                    covered[1:],
-                )
+                covered = _covered(name, choices)
+                name = _OF_UNIT.sub("", name)
+                code = covered[0] if covered else unit_named(name, names, whole=True)
+                others = covered[1:]
             filled = [c for c in ("level", *PARTY_LEVELS) if row.said(c).lower() not in _NO_MARKS]
             if not (code or row.ruled) and any(map(is_total, row.cells)):
                 row.took("total")
@@ -276,7 +278,8 @@ def _under_headings(table: TableReading, part: SheetLayout) -> Iterator[RowReadi
 
 
 def _is_heading(row: RowReading) -> bool:
-    name, first = row.text("organisation"), words(row.cells[0])
+    name = row.text("organisation")
+    first = words(row.cells[0])
     if not name or (name == first and row.part.places["organisation"]):
         return not first.isdecimal()  # text alone, or merged across the columns
     return bool(_SECTION.match(first) or _ABOUT_RATING.search(plain(name)))

@@ -288,7 +288,8 @@ class _Reader:
         lost = any(2 * int(got) <= int(of) for got, of in _VOTES.findall(text))
         is_withdrawn = _WITHDRAWN.search(" ".join(_BRACKETS.findall(text)))
         level = "" if lost or is_withdrawn or _DENIED.search(text) else to.level
-        names, says = _names_in(text), _quoted(says)
+        names = _names_in(text)
+        says = _quoted(says)
         found = self._mentioned(names)
         listed = found & self._listed(names) if level else found
         to.nominees += self._members(listed, level, says)

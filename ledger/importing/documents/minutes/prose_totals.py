@@ -40,7 +40,9 @@ def totals_in_prose(
     for statement in _statements(paragraphs):
         if _NOT_DECIDED.search(statement):
             continue
-        figures, start, text = list[tuple[str, Decimal, str]](), 0, _FORMER.sub("", statement)
+        text = _FORMER.sub("", statement)
+        figures: list[tuple[str, Decimal, str]] = []
+        start = 0
         for points in _POINTS.finditer(text):
             clause, start = text[start : points.start()].rpartition(";")[2], points.end()
             if len(named := units_mentioned(clause, units)) == 1:
