@@ -1,1 +1,1 @@
-"""Turn the files that offices and programs already have into acts."""
+"""Import the files that offices and programs already have, by turning them into commands."""

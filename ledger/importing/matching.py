@@ -66,17 +66,17 @@ def compare[K: Hashable](
     versions = defaultdict[K, list[Values]](list)
     for key, version in void:
         versions[key].append(version)
-    result = SortedRows[K]()
+    sorted_rows = SortedRows[K]()
     for key, row in rows.items():
         if key in recorded:
-            result.differences[key] = differences(recorded[key], row)
-        if result.differences.get(key) == []:
-            result.same.add(key)
+            sorted_rows.differences[key] = differences(recorded[key], row)
+        if sorted_rows.differences.get(key) == []:
+            sorted_rows.same.add(key)
         elif any(not differences(version, row) for version in versions[key]):
-            result.former.add(key)
+            sorted_rows.former.add(key)
         else:
-            (result.changed if key in recorded else result.added).add(key)
-    return result
+            (sorted_rows.changed if key in recorded else sorted_rows.added).add(key)
+    return sorted_rows
 
 
 def pair[K: Hashable, F: Hashable](
@@ -92,13 +92,13 @@ def pair[K: Hashable, F: Hashable](
     """
     pairs: dict[K, F] = {}
     for strength in range(max(map(len, rows.values()), default=0)):
-        taken, free = {*pairs.values()}, defaultdict[Hashable, deque[F]](deque)
+        paired_facts, free_facts = {*pairs.values()}, defaultdict[Hashable, deque[F]](deque)
         for fact, marks in facts.items():
-            if fact not in taken and marks[strength] is not None:
-                free[marks[strength]].append(fact)
+            if fact not in paired_facts and marks[strength] is not None:
+                free_facts[marks[strength]].append(fact)
         for row, marks in rows.items():
-            if row not in pairs and free[marks[strength]]:
-                pairs[row] = free[marks[strength]].popleft()
+            if row not in pairs and free_facts[marks[strength]]:
+                pairs[row] = free_facts[marks[strength]].popleft()
     return pairs
 
 
@@ -118,24 +118,29 @@ def differences(recorded: Values, row: Values) -> list[ValueMismatch]:
 
 def _parts(value: ValueMismatch) -> Iterator[ValueMismatch]:
     """Yield the values to compare. Those of a document are its number, day, issuer and subject."""
-    _, was, now = value
-    if not (isinstance(was, DocumentRef) and isinstance(now, DocumentRef)):
+    _, recorded_value, row_value = value
+    if not (isinstance(recorded_value, DocumentRef) and isinstance(row_value, DocumentRef)):
         yield value
         return
-    if number_of(now) not in {"", number_of(was)}:
-        old, new = (f"{p.number}/{p.symbol}" if p.number else p.printed for p in (was, now))
+    if number_of(row_value) not in {"", number_of(recorded_value)}:
+        old, new = (
+            f"{paper.number}/{paper.symbol}" if paper.number else paper.printed
+            for paper in (recorded_value, row_value)
+        )
         yield ValueMismatch(NUMBER, old, new)
-    if day := day_of(now):
-        yield ValueMismatch(DAY_LABEL, day_of(was) or UNSTATED, day)
-    if now.issuer and not same_issuer(was, now):
-        yield ValueMismatch(ISSUER, was.issuer, now.issuer)
-    if now.subject:
-        yield ValueMismatch("trích yếu", was.subject, now.subject)
+    if day := day_of(row_value):
+        yield ValueMismatch(DAY_LABEL, day_of(recorded_value) or UNSTATED, day)
+    if row_value.issuer and not same_issuer(recorded_value, row_value):
+        yield ValueMismatch(ISSUER, recorded_value.issuer, row_value.issuer)
+    if row_value.subject:
+        yield ValueMismatch("trích yếu", recorded_value.subject, row_value.subject)
 
 
-def same_issuer(one: DocumentRef, other: DocumentRef) -> bool:
+def same_issuer(document: DocumentRef, other: DocumentRef) -> bool:
     """Return whether two documents may be of one body, however its name is spelt or shortened."""
-    return same_paper(*(DocumentRef(printed="?", issuer=paper.issuer) for paper in (one, other)))
+    return same_paper(
+        *(DocumentRef(printed="?", issuer=paper.issuer) for paper in (document, other))
+    )
 
 
 def as_text(value: object) -> str:
@@ -167,22 +172,22 @@ def was_loaded(event: AnyRecorded) -> bool:
     return event.correlation == LOAD or (event.command or "").startswith(f"{SEASON_LOAD.act}.")
 
 
-def goes_by_file(reading: FileReading, at: FileFault, correcting: str | None) -> bool | None:
+def goes_by_file(reading: FileReading, fault: FileFault, correcting: str | None) -> bool | None:
     """Ask whether to void what the files no longer list, and to record again what was voided.
 
     While that is unanswered, or the reason for it is missing, add the question to the faults and
     return None.
     """
     if not correcting and (BY_FILE, YES) in reading.answers.chosen:
-        way = both("nạp lại kèm lý do thay (--correct)", "--correct REASON, to go by the files")
-        reading.faults.append(at._replace(accepts=way))
+        remedy = both("nạp lại kèm lý do thay (--correct)", "--correct REASON, to go by the files")
+        reading.faults.append(fault._replace(accepts=remedy))
         return None
     answers = {
         YES: both("tệp đúng; cần cả lý do thay", "the files are right; add --correct REASON too"),
         NO: both("sổ đúng, giữ như đã ghi", "keep what the ledger has"),
     }
-    asks = both("Tệp hay sổ đúng?", "Are the files right, or the ledger?")
-    answer = choose(reading, at, asks, answers, BY_FILE)
+    question = both("Tệp hay sổ đúng?", "Are the files right, or the ledger?")
+    answer = choose(reading, fault, question, answers, BY_FILE)
     return None if answer is None else answer == YES
 
 
@@ -192,5 +197,5 @@ def voided_on_purpose(history: Sequence[AnyRecorded]) -> frozenset[int]:
     That leaves out what a load replaced, and what only fell with another event.
     """
     declarations = (event for event in history if isinstance(event.facts, EnteredInError))
-    meant = (e for e in declarations if not was_loaded(e) and (e.corrects or not e.causation))
-    return voided(history) & {event.facts.position for event in meant}
+    deliberate = (e for e in declarations if not was_loaded(e) and (e.corrects or not e.causation))
+    return voided(history) & {event.facts.position for event in deliberate}

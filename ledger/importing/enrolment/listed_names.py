@@ -1,6 +1,7 @@
-"""Tell apart what one cell of a list of units says: names, titles (cụm trưởng) and remarks.
+"""Split one cell of a list of units into names, titles (cụm trưởng) and remarks.
 
-Commas, line breaks and brackets are also parts of names, so what is not certain is asked.
+Commas, line breaks and brackets can also be parts of a name, so the user is asked whenever the
+split is uncertain.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -57,77 +58,82 @@ def title_in(text: str) -> str | None:
     >>> title_in("Đơn vị Khối trưởng"), title_in("Phó trưởng cụm"), title_in("Thư ký")
     ('truong', 'pho', None)
     """
-    said = plain(re.sub(r"[()]", " ", text))
-    said = "-".join(re.sub(r"\b(?:cum|khoi|don vi|thi dua|lam?|cac)\b", "", said).split())
-    if said in {"truong-nam-truoc", "pho-nam-truoc", "vien"}:
+    key = plain(re.sub(r"[()]", " ", text))
+    key = "-".join(re.sub(r"\b(?:cum|khoi|don vi|thi dua|lam?|cac)\b", "", key).split())
+    if key in {"truong-nam-truoc", "pho-nam-truoc", "vien"}:
         return "thanh-vien"
-    return "pho" if said == "pho-truong" else said if said in TITLES else None
+    return "pho" if key == "pho-truong" else key if key in TITLES else None
 
 
 def asked_title(text: str, ask: Ask) -> str:
     """Return the title that a cell beside a unit gives it, or `OUT`."""
-    asks = f"Đơn vị có ghi «{text}» là gì trong cụm, khối?"
-    return title_in(text) or ask(asks, TITLES | {OUT: "không ghi đơn vị này"}) or ""
+    question = f"Đơn vị có ghi «{text}» là gì trong cụm, khối?"
+    return title_in(text) or ask(question, TITLES | {OUT: "không ghi đơn vị này"}) or ""
 
 
 def units_in(text: str, ask: Ask) -> list[tuple[str, str]]:
     """Return each unit that a cell names, with its title if it has one there."""
     units = []
-    for written in _names(text, ask):
-        before, _, after = written.partition(":")
+    for entry in _names(text, ask):
+        before, _, after = entry.partition(":")
         title = title_in(before) if after else None
-        name, remarked = without_remarks(after.strip() if title else written, ask, TITLES)
+        name, remark_title = without_remarks(after.strip() if title else entry, ask, TITLES)
         candidates = {"don-vi": "tên đơn vị", OUT: "tên người, không ghi"}
         if not _PERSON.match(name) or ask(f"«{name}» là gì?", candidates) == "don-vi":
-            units.append((name, title or remarked))
+            units.append((name, title or remark_title))
     return units
 
 
-def without_remarks(written: str, ask: Ask, titles: Mapping[str, str]) -> tuple[str, str]:
-    """Return a name without what is no part of it, and which of the `titles` that gives it."""
-    name, title = written, ""
+def without_remarks(entry: str, ask: Ask, titles: Mapping[str, str]) -> tuple[str, str]:
+    """Return a name without its remarks, and the key in `titles` that they give it, if any."""
+    name, title = entry, ""
     candidates = {"ten": "một phần của tên", "ghi-chu": "lời ghi chú, không ghi"}
     candidates |= {key: f"cho biết đơn vị là {says}" for key, says in titles.items()}
-    for remark in _REMARK.finditer(written):
+    for remark in _REMARK.finditer(entry):
         says = "".join(filter(None, remark.groups()))
-        meant = title_in(says) if titles else None
-        meant = meant or ask(f"«{says}» ghi kèm tên là gì?", candidates) or ""
-        if meant != "ten":
-            name, title = name.replace(remark[0], "", 1), meant if meant in titles else title
-    return name.strip() or written, title
+        meaning = title_in(says) if titles else None
+        meaning = meaning or ask(f"«{says}» ghi kèm tên là gì?", candidates) or ""
+        if meaning != "ten":
+            name, title = name.replace(remark[0], "", 1), meaning if meaning in titles else title
+    return name.strip() or entry, title
 
 
 def _names(text: str, ask: Ask) -> Sequence[str]:
-    """Return the names in a cell; none while it is asked where one ends."""
+    """Return the names in a cell; none while the user has yet to say where each one ends."""
     opening = _OPENING.match(text)
     closing = _CLOSING.search(text)
     count = int((opening and opening[1]) or (closing and closing[1]) or 0)
-    listed = text[opening.end() if opening else 0 : closing.start() if closing else None]
-    lines = _split(_LINES, [listed])
+    list_text = text[opening.end() if opening else 0 : closing.start() if closing else None]
+    lines = _split(_LINES, [list_text])
     by_kind = _split(_BEFORE_KIND, lines)
     by_comma = _split(_COMMAS, by_kind)
     by_and = (*by_comma[:-1], *_split(re.compile(" và "), by_comma[-1:]))
-    ways = [by_kind, lines, by_comma, by_and]
+    splits = [by_kind, lines, by_comma, by_and]
     if opening and (kind := opening[2]):
-        ways = [tuple(n if _KIND.match(n) else f"{kind.capitalize()} {n}" for n in w) for w in ways]
-    if count and len(fitting := {way for way in ways if len(way) == count}) == 1:
+        splits = [
+            tuple(name if _KIND.match(name) else f"{kind.capitalize()} {name}" for name in way)
+            for way in splits
+        ]
+    if count and len(fitting := {way for way in splits if len(way) == count}) == 1:
         return fitting.pop()
     kinds = [_kind(name.rpartition(": ")[2]) for name in by_kind]
     are_alike = all(kinds) and len({*kinds}) == 1 and not any(map(_ONLY_KIND.fullmatch, by_kind))
     are_set_apart = by_kind == lines and all(
         _BULLET.match(line) or title_in(line.partition(":")[0])
-        for line in re.split(r"(?<!;)\n(?!\(\D)", listed)[1:]
+        for line in re.split(r"(?<!;)\n(?!\(\D)", list_text)[1:]
     )
     has_no_more = all(
         _is_one_name(name, kind, in_list=bool(opening))
         for kind, name in zip(kinds, by_kind, strict=True)
     )
     if not count and has_no_more and (are_set_apart or are_alike):
-        return ways[0]
-    ways = [*dict.fromkeys([*ways, (" ".join(listed.split()),)])]
-    candidates = {str(n): f"{len(way)} đơn vị: «{'», «'.join(way)}»" for n, way in enumerate(ways)}
-    chosen = ask(f"Ô «{shown(' '.join(text.split()))}» ghi những đơn vị nào?", candidates)
-    return ways[int(chosen)] if chosen else ()
+        return splits[0]
+    splits = [*dict.fromkeys([*splits, (" ".join(list_text.split()),)])]
+    candidates = {
+        str(index): f"{len(way)} đơn vị: «{'», «'.join(way)}»" for index, way in enumerate(splits)
+    }
+    answer = ask(f"Ô «{shown(' '.join(text.split()))}» ghi những đơn vị nào?", candidates)
+    return splits[int(answer)] if answer else ()
 
 
 def _is_one_name(name: str, kind: str, *, in_list: bool) -> bool:
@@ -142,7 +148,7 @@ def _is_one_name(name: str, kind: str, *, in_list: bool) -> bool:
 
 
 def _kind(name: str) -> str:
-    """Return what a name begins by calling its unit; places of one level are of one kind."""
+    """Return the kind of unit that a name begins with; places of one level are of one kind."""
     kind = begins[0].lower() if (begins := _KIND.match(name)) else ""
     return next((level for level in _PLACES if kind in level.split("|")), kind)
 

@@ -110,9 +110,9 @@ class Enrolling:
         # The register is read before the names: whoever adds a person meanwhile changes it.
         histories = ledger.journal.histories([self._register])
         self.plan = Plan({**histories, **ledger.journal.below(RoleBinding.stream_prefix())})
-        self._names = {person: one.name for person, one in official_names(ledger).items()}
+        self._names = {person: official.name for person, official in official_names(ledger).items()}
         self._emails = local_accounts.emails(ledger)
-        self._bare = {person: _bare(name) for person, name in self._names.items()}
+        self._bare = {person: _bare_name(name) for person, name in self._names.items()}
         self._new: list[str] = []
 
     def add(
@@ -134,49 +134,60 @@ class Enrolling:
         )
         if gets_role:
             self.grant(person, Held(newcomer.body, newcomer.role), from_day, to_day)
-        other = newcomer.email.casefold() not in {"", self._emails.get(person, "").casefold()}
-        return Placed(person, is_new, gets_role, other)
+        has_other_email = newcomer.email.casefold() not in {
+            "",
+            self._emails.get(person, "").casefold(),
+        }
+        return Placed(person, is_new, gets_role, has_other_email)
 
     def _known(self, newcomer: Newcomer) -> str | None:
+        """Return the namesake who works or will work at the same place, or has the same email."""
         namesakes = [
-            p for p, name in self._names.items() if spelling(name) == spelling(newcomer.name)
+            person
+            for person, name in self._names.items()
+            if spelling(name) == spelling(newcomer.name)
         ]
         for person in namesakes:
-            there = (b for b in self.roles(person).bindings if b.what.body == newcomer.body)
-            if any(b.overlaps(self._today, None) for b in there):
+            bindings = (b for b in self.roles(person).bindings if b.what.body == newcomer.body)
+            if any(b.overlaps(self._today, None) for b in bindings):
                 return person
-        same = (
-            p for p in namesakes if self._emails.get(p, "").casefold() == newcomer.email.casefold()
+        with_same_email = (
+            person
+            for person in namesakes
+            if self._emails.get(person, "").casefold() == newcomer.email.casefold()
         )
-        return next(same, None) if newcomer.email else None
+        return next(with_same_email, None) if newcomer.email else None
 
     def resembling(self, newcomer: Newcomer) -> dict[str, str]:
-        """Return the answers to who a newcomer is, with their words; none if that is certain.
+        """Return the choices for who a newcomer is, with their labels; none if that is certain.
 
         They are `NO`, and the recorded people who have the same address, or the same name but for
-        its marks and a title before it.
+        its diacritics and a title before it.
         """
         if self._known(newcomer):
             return {}
-        name = _bare(newcomer.name)
+        name = _bare_name(newcomer.name)
         email = newcomer.email.casefold()
-        alike: dict[str, str] = {}
+        workplaces: dict[str, str] = {}
         for person, bare in self._bare.items():
             is_similar = bare == name or (
                 email and self._emails.get(person, "").casefold() == email
             )
-            if is_similar and (held := self.roles(person).held(self._today)):
-                alike[person] = held[0].body
-        if not alike:
+            if is_similar and (roles := self.roles(person).held(self._today)):
+                workplaces[person] = roles[0].body
+        if not workplaces:
             return {}
         places = names_now(self._ledger)
-        known = {p: f"là {self._names[p]}, {places.get(body, body)}" for p, body in alike.items()}
-        return known | {NO: "là người khác, chưa có trong sổ"}
+        answers = {
+            person: f"là {self._names[person]}, {places.get(body, body)}"
+            for person, body in workplaces.items()
+        }
+        return answers | {NO: "là người khác, chưa có trong sổ"}
 
     def staying(self) -> list[tuple[str, str, Held]]:
         """Return each role that somebody with a name holds tomorrow, after their code and name."""
         day = self._today + timedelta(days=1)
-        return [(p, n, held) for p, n in self._names.items() for held in self.roles(p).held(day)]
+        return [(p, n, role) for p, n in self._names.items() for role in self.roles(p).held(day)]
 
     def roles(self, person: str) -> RoleBinding:
         """Return a person's roles, with those that are planned."""
@@ -184,14 +195,14 @@ class Enrolling:
 
     def has_left(self, name: str, body: str) -> bool:
         """Return whether somebody of this name worked at a place, and does so no more."""
-        namesakes = [p for p, known in self._names.items() if spelling(known) == spelling(name)]
-        there = [b for p in namesakes for b in self.roles(p).bindings if b.what.body == body]
-        return bool(there) and not any(b.overlaps(self._today, None) for b in there)
+        namesakes = [p for p, other in self._names.items() if spelling(other) == spelling(name)]
+        bindings = [b for p in namesakes for b in self.roles(p).bindings if b.what.body == body]
+        return bool(bindings) and not any(b.overlaps(self._today, None) for b in bindings)
 
     def grant(self, person: str, held: Held, from_day: date, to_day: date | None) -> None:
         """Plan to give a role."""
-        granted = self.roles(person).grant(*held, from_day=from_day, to_day=to_day)
-        self.put(RoleBinding, RoleBinding.stream_id(person), granted)
+        event = self.roles(person).grant(*held, from_day=from_day, to_day=to_day)
+        self.put(RoleBinding, RoleBinding.stream_id(person), event)
 
     def put(self, kind: type[State], stream: str, event: Event) -> None:
         """Plan an event of today."""
@@ -201,71 +212,74 @@ class Enrolling:
         self, inviting: Inviting | None
     ) -> tuple[list[Act[Any]], list[Write], list[Enrolled]]:
         """Return the acts, the rows that are written with them, and the new people."""
-        enrolled = [Enrolled(person, self._names[person]) for person in self._new]
-        writes = [all_named(self._council, {one.person: one.name for one in enrolled})]
-        for one in enrolled:
-            named = NameRegister(stream=self._register).name(one.person, known=False, erased=False)
-            self.put(NameRegister, self._register, named)
-        if inviting and enrolled:
-            enrolled, invited = self._invited(enrolled, inviting)
-            writes += invited
+        people = [Enrolled(person, self._names[person]) for person in self._new]
+        writes = [all_named(self._council, {new.person: new.name for new in people})]
+        for official in people:
+            event = NameRegister(stream=self._register).name(
+                official.person, known=False, erased=False
+            )
+            self.put(NameRegister, self._register, event)
+        if inviting and people:
+            people, invitation_writes = self._invite(people, inviting)
+            writes += invitation_writes
         acts = [replace(act, by=self._by) for act in self.plan.acts()]
-        return acts, writes if enrolled else [], enrolled
+        return acts, writes if people else [], people
 
-    def _invited(
+    def _invite(
         self, people: Sequence[Enrolled], inviting: Inviting
     ) -> tuple[list[Enrolled], list[Write]]:
-        accounts = [IssuerAccount.new(LOCAL, secrets.token_hex(16), one.person) for one in people]
+        """Plan an account for each new person; return them with invitations, and the writes."""
+        accounts = [IssuerAccount.new(LOCAL, secrets.token_hex(16), new.person) for new in people]
         for account in accounts:
             stream = Accounts.stream_id(account.person)
-            linked = Accounts(stream=stream).link(account.mark)
-            self.put(Accounts, stream, linked)
+            event = Accounts(stream=stream).link(account.mark)
+            self.put(Accounts, stream, event)
         invitations, writes = local_accounts.invitations_for(accounts, self._emails)
-        invited, queued = [], []
-        for one, invitation in zip(people, invitations, strict=True):
-            to = self._emails[one.person] if inviting.by_mail else ""
-            invited.append(one._replace(invitation=invitation, mailed_to=to))
-            if to:
+        invitees, new_letters = [], []
+        for official, invitation in zip(people, invitations, strict=True):
+            email = self._emails[official.person] if inviting.by_mail else ""
+            invitees.append(official._replace(invitation=invitation, mailed_to=email))
+            if email:
                 address, until = inviting.address + invitation.path, viet_moment(invitation.until)
-                text = _LETTER.format(name=one.name, address=address, until=until)
-                queued.append(NewLetter(one.person, "Lời mời vào sổ cái thi đua", text))
-        return invited, [*writes, *([letters.queueing(queued)] if queued else ())]
+                text = _LETTER.format(name=official.name, address=address, until=until)
+                new_letters.append(NewLetter(official.person, "Lời mời vào sổ cái thi đua", text))
+        return invitees, [*writes, *([letters.queueing(new_letters)] if new_letters else ())]
 
     def record(self, inviting: Inviting | None, beside: Sequence[Write] = ()) -> list[Enrolled]:
         """Record what was planned. Conflict: roles or names changed meanwhile."""
-        acts, writes, enrolled = self.finished(inviting)
-        first = not ever_linked(self._ledger)
+        acts, writes, people = self.finished(inviting)
+        has_no_accounts = not ever_linked(self._ledger)
         Desk(self._ledger, Mandate(by=self._by, on=self._today), Scope()).record(
             acts,
             relies_on={stream: len(history) for stream, history in self.plan.histories.items()},
             beside=[*writes, *beside],
         )
-        if first:
-            end_sessions_if_invited(self._ledger, enrolled)
-        return enrolled
+        if has_no_accounts:
+            end_sessions_if_invited(self._ledger, people)
+        return people
 
 
-def _bare(name: str) -> str:
-    """Return a name without its marks and the title before it.
+def _bare_name(name: str) -> str:
+    """Return a name without its diacritics and the title before it.
 
-    >>> _bare("Đ/c Lê Thị Hòa"), _bare("Bà Lê Thị Hoa")
+    >>> _bare_name("Đ/c Lê Thị Hòa"), _bare_name("Bà Lê Thị Hoa")
     ('le thi hoa', 'le thi hoa')
     """
     return _TITLE.sub("", plain(name))
 
 
-def end_sessions_if_invited(ledger: Ledger, enrolled: Sequence[Enrolled]) -> None:
+def end_sessions_if_invited(ledger: Ledger, people: Sequence[Enrolled]) -> None:
     """End all sessions after a ledger's first invitation, as `local_accounts.invite` does."""
-    if any(one.invitation for one in enrolled):
+    if any(official.invitation for official in people):
         sessions.end_all(ledger)
 
 
 def _council_of(ledger: Ledger, actor: Actor) -> str:
     """Return the council whose register keeps the names that an administrator enters."""
     today = ledger.today()
-    served = councils_served(ledger, actor.body, today, standing_bodies(ledger, today))
-    councils = served or [
-        s.partition("/")[2] for s in ledger.journal.streams(Council.stream_prefix())
+    served_councils = councils_served(ledger, actor.body, today, standing_bodies(ledger, today))
+    councils = served_councils or [
+        stream.partition("/")[2] for stream in ledger.journal.streams(Council.stream_prefix())
     ]
     if not councils:
         raise Refused("sổ chưa có Hội đồng nào để giữ tên người")
@@ -298,23 +312,23 @@ def enrol(
     enrolling = Enrolling(ledger, by)
     faults = Faults()
     places = places_for(ledger)
-    placed = []
-    for n, given in enumerate(newcomers):
-        with faults.at(n):
-            one = _checked(given, places)
-            answers = enrolling.resembling(one) if same else {}
-            answer = same[n] if same and answers else NO
+    placements = []
+    for index, entry in enumerate(newcomers):
+        with faults.at(index):
+            newcomer = _check_newcomer(entry, places)
+            answers = enrolling.resembling(newcomer) if same else {}
+            answer = same[index] if same and answers else NO
             if answers and answer not in answers:
                 raise Refused("có thể là người đã có trong sổ; hãy chọn", field="same")
-            placed.append(enrolling.add(one, from_day, same=answer))
+            placements.append(enrolling.add(newcomer, from_day, same=answer))
     faults.refuse()
-    return placed, enrolling.record(inviting)
+    return placements, enrolling.record(inviting)
 
 
-def checked_name(faults: Faults, typed: str, field: str) -> str:
+def checked_name(faults: Faults, text: str, field: str) -> str:
     """Return a typed name as it is stored; if it cannot be one, add the fault at its field."""
     try:
-        name = line(" ".join(typed.split()))
+        name = line(" ".join(text.split()))
     except Invalid as invalid:
         faults.check(sound=False, says=invalid.says, field=field)
         return ""
@@ -324,18 +338,20 @@ def checked_name(faults: Faults, typed: str, field: str) -> str:
     return name
 
 
-def _checked(newcomer: Newcomer, places: dict[str, dict[str, str]]) -> Newcomer:
+def _check_newcomer(newcomer: Newcomer, places: dict[str, dict[str, str]]) -> Newcomer:
     """Return a newcomer with the name as it is stored. Refused: with all that is wrong."""
     faults = Faults()
     name = checked_name(faults, newcomer.name, "name")
     faults.check(not newcomer.email or is_email(newcomer.email), f"cần {AN_ADDRESS}", field="email")
     offices = ("body", "council", *(["unit"] if newcomer.role in ALSO_OF_UNITS else []))
     kinds = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}.get(newcomer.role, offices)
-    what = {Role.MEMBER: "một đơn vị", Role.COUNCIL: "một Hội đồng"}.get(
+    place_label = {Role.MEMBER: "một đơn vị", Role.COUNCIL: "một Hội đồng"}.get(
         newcomer.role, "một cơ quan"
     )
-    there = any(newcomer.body in places[kind] for kind in kinds)
-    faults.check(there, f"cần chọn {what} cho vai trò {newcomer.role.viet}", field="body")
+    is_valid_place = any(newcomer.body in places[kind] for kind in kinds)
+    faults.check(
+        is_valid_place, f"cần chọn {place_label} cho vai trò {newcomer.role.viet}", field="body"
+    )
     faults.check(newcomer.role not in LEADS, "vai trò này theo phân công của đơn vị", field="role")
     faults.refuse()
     return newcomer._replace(name=name)
@@ -374,7 +390,7 @@ def hand_over(
         faults.check(not name.strip(), "chỉ ghi khi người nhận chưa có trong sổ", field="name")
     elif terms:
         with faults.at():
-            newcomer = _checked(Newcomer(name, email, *terms[0].what), places_for(ledger))
+            newcomer = _check_newcomer(Newcomer(name, email, *terms[0].what), places_for(ledger))
             successor = enrolling.add(newcomer, today, terms[0].to_day).person
     faults.check(successor != person, "người nhận phải là người khác", field="successor")
     faults.refuse()
@@ -388,12 +404,15 @@ def hand_over(
     )
     faults.refuse()
     for term in terms:
-        own = enrolling.roles(successor).bindings.clash(term.what, today, today)
-        if own is None or (own.to_day or date.max) < (term.to_day or date.max):
+        overlap = enrolling.roles(successor).bindings.clash(term.what, today, today)
+        if overlap is None or (overlap.to_day or date.max) < (term.to_day or date.max):
             enrolling.grant(successor, term.what, today, term.to_day)
-        ended = enrolling.roles(person).end(*term.what, to_day=today, reason="Bàn giao công việc")
-        enrolling.put(RoleBinding, RoleBinding.stream_id(person), ended)
-    hats = [
-        (t.what.body, role) for t in terms for role in Role if granted_role(role) is t.what.role
+        event = enrolling.roles(person).end(*term.what, to_day=today, reason="Bàn giao công việc")
+        enrolling.put(RoleBinding, RoleBinding.stream_id(person), event)
+    draft_roles = [
+        (term.what.body, role)
+        for term in terms
+        for role in Role
+        if granted_role(role) is term.what.role
     ]
-    return successor, enrolling.record(inviting, [forms.passing_on(person, successor, hats)])
+    return successor, enrolling.record(inviting, [forms.passing_on(person, successor, draft_roles)])

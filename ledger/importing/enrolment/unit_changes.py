@@ -120,12 +120,12 @@ class UnitChanges:
         self._today = today = ledger.today()
         self._scope = scope = resolve(ledger, {"season": season}, today)
         require(ledger, SEASON_LOAD.says, SEASON_LOAD.clause, SEASON_LOAD.may, by, today, scope)
-        of = scope.season_state
-        if of is None or of.starts_on is None or of.ends_on is None:
+        state = scope.season_state
+        if state is None or state.starts_on is None or state.ends_on is None:
             raise Unknown(f"không có năm thi đua {season}")
-        if of.closed:
-            raise Refused(f"{of.name} đã kết thúc")
-        self._council, self._last = of.council, of.ends_on
+        if state.closed:
+            raise Refused(f"{state.name} đã kết thúc")
+        self._council, self._last = state.council, state.ends_on
         self._plan = Plan(
             ledger.journal.below(
                 Unit.stream_prefix(), Cluster.stream_prefix(), PartyOrganisation.stream_prefix()
@@ -149,31 +149,41 @@ class UnitChanges:
         self._respelt: dict[str, str] = {}
         """The corrected names in words, by code, until the first row that has them shows them."""
 
-        ours = [c for c in self._all(Cluster, Cluster.stream_prefix()) if c.council == of.council]
-        begun = any(b.overlaps(of.starts_on, of.ends_on) for c in ours for b in c.memberships)
-        self._day = day = terms.from_day or (
-            of.within(terms.signed_on or today) if begun else of.starts_on
+        clusters = [
+            cluster
+            for cluster in self._states(Cluster, Cluster.stream_prefix())
+            if cluster.council == state.council
+        ]
+        has_members = any(
+            membership.overlaps(state.starts_on, state.ends_on)
+            for cluster in clusters
+            for membership in cluster.memberships
         )
-        paper = terms.document or f"Danh sách đơn vị, {of.name}"
+        self._day = day = terms.from_day or (
+            state.within(terms.signed_on or today) if has_members else state.starts_on
+        )
+        paper = terms.document or f"Danh sách đơn vị, {state.name}"
         self._paper = DocumentRef(printed=paper, date=terms.signed_on, file=terms.file)
         # No other body has a right to appoint, so another's paper is cited in the clerk's own name.
-        council = {of.council: names_now(ledger)[of.council]}
+        council = {state.council: names_now(ledger)[state.council]}
         self.appointers = council | {by.body: "Nơi khác; Thường trực đứng tên ghi"}
-        read = issuer_among(issuer_initials(paper, terms.issuer), council)
-        appointer = terms.appointer if terms.appointer in self.appointers else read or by.body
+        issuer = issuer_among(issuer_initials(paper, terms.issuer), council)
+        appointer = terms.appointer if terms.appointer in self.appointers else issuer or by.body
         self._appointer = appointer if appointer in council else None
         self.terms = terms._replace(from_day=day, document=paper, appointer=appointer)
-        if of.within(day) != day:
-            self.faults.append(FileFault("Ô «Từ ngày»", 0, "", f"nằm ngoài {of.name}"))
+        if state.within(day) != day:
+            self.faults.append(FileFault("Ô «Từ ngày»", 0, "", f"nằm ngoài {state.name}"))
             return
         self._founder = body_above(ledger) if scope.rules.is_shipped else None
 
-        self.rows = rows = self._identified([c for c in ours if (c.to_day or day) >= day])
-        self._memberships(rows)
-        self._leaders(rows)
-        self._without_head(rows)
-        self._party_organisations(rows)
-        self._people(rows)
+        self.rows = rows = self._identify_rows(
+            [cluster for cluster in clusters if (cluster.to_day or day) >= day]
+        )
+        self._plan_memberships(rows)
+        self._plan_leaders(rows)
+        self._warn_of_missing_heads(rows)
+        self._plan_party_organisations(rows)
+        self._plan_people(rows)
         self.faults.sort(key=lambda fault: fault.line)
 
     @property
@@ -183,12 +193,12 @@ class UnitChanges:
 
     @property
     def mark(self) -> str:
-        """Return what identifies the changes as they are shown."""
+        """Return a hash of the changes as the preview shows them."""
         terms = self.terms._replace(
             document="", signed_on=None, issuer="", file=None
         )  # typed on the same page
-        shown = (terms, self.new_clusters, self.units, self.warnings, self._rulings)
-        return sha256(repr(shown).encode()).hexdigest()
+        contents = (terms, self.new_clusters, self.units, self.warnings, self._rulings)
+        return sha256(repr(contents).encode()).hexdigest()
 
     def record(self, inviting: Inviting | None, beside: Sequence[Write] = ()) -> list[Enrolled]:
         """Record all changes and rows `beside` them in one transaction, and return the new people.
@@ -198,75 +208,87 @@ class UnitChanges:
         if self.faults:
             raise FaultyFiles(tuple(self.faults))
         plan, scope = self._plan, self._scope
-        of_people, writes, enrolled = (
+        people_acts, writes, new_people = (
             self._enrolling.finished(inviting) if self._enrolling else ([], [], [])
         )
-        touched = dict.fromkeys(planned.stream for planned in plan.planned)
-        new = [stream.partition("/")[2] for stream in touched if stream not in plan.histories]
-        relies_on = {f"{kind}/{code}": 0 for code in new for kind in CODED}
+        streams = dict.fromkeys(entry.stream for entry in plan.planned)
+        new_codes = [stream.partition("/")[2] for stream in streams if stream not in plan.histories]
+        relies_on = {f"{kind}/{code}": 0 for code in new_codes for kind in CODED}
         relies_on |= {stream: len(history) for stream, history in plan.histories.items()}
-        under = Mandate(by=self._by, on=self._today, regulation=scope.regulation, rules=scope.rules)
-        first = not ever_linked(self._ledger)
+        mandate = Mandate(
+            by=self._by, on=self._today, regulation=scope.regulation, rules=scope.rules
+        )
+        has_no_accounts = not ever_linked(self._ledger)
         rulings = [*self._rulings] if self.changed else []
         begins = self._admits or self.appoints
         if begins and self.answers.preview and self._day != self.terms.signed_on:
             rulings.append(f"«Từ ngày {viet_day(self._day)}» {CHOSEN}")
-        noted = noting_rulings(self._by, rulings)
-        receipt = Desk(self._ledger, under, scope).record(
+        ruling_acts = noting_rulings(self._by, rulings)
+        receipt = Desk(self._ledger, mandate, scope).record(
             [
                 *plan.acts(),
-                *of_people,
-                *(replace(act, on=self.terms.signed_on or self._day) for act in noted),
+                *people_acts,
+                *(replace(act, on=self.terms.signed_on or self._day) for act in ruling_acts),
             ],
             relies_on=relies_on,
             beside=[*writes, *beside],
         )
         self.first = receipt.events[0].position if receipt.events else None
-        if first:
-            end_sessions_if_invited(self._ledger, enrolled)
-        return enrolled
+        if has_no_accounts:
+            end_sessions_if_invited(self._ledger, new_people)
+        return new_people
 
     # Which units and clusters the rows mean
 
-    def _identified(self, clusters: Sequence[Cluster]) -> list[_Row]:
+    def _identify_rows(self, clusters: Sequence[Cluster]) -> list[_Row]:
         """Return the rows with their codes; units and clusters that are new get planned."""
-        listed = [row for row in self._table.rows if row["unit"] and row["cluster"]]
-        abroad = {
+        file_rows = [row for row in self._table.rows if row["unit"] and row["cluster"]]
+        foreign = {
             unit
-            for cluster in self._all(Cluster, Cluster.stream_prefix())
+            for cluster in self._states(Cluster, Cluster.stream_prefix())
             if cluster.council != self._council
             for unit in cluster.roster(self._day)
         }
-        units = self._all(Unit, Unit.stream_prefix())
-        active_units = [u for u in units if u.from_day and (u.to_day or date.max) >= self._day]
-        known = {u.code(1): u.names.on(self._day) for u in active_units if u.code(1) not in abroad}
-        of_cluster = {cluster.code(1): cluster.names.on(self._day) for cluster in clusters}
-        cluster_codes = self._codes_of(listed, "cluster", of_cluster, self._establish)
-        listed = [row for row in listed if cluster_codes.get(spelling(row["cluster"])) != _LEFT_OUT]
+        units = self._states(Unit, Unit.stream_prefix())
+        active_units = [
+            unit for unit in units if unit.from_day and (unit.to_day or date.max) >= self._day
+        ]
+        unit_names = {
+            unit.code(1): unit.names.on(self._day)
+            for unit in active_units
+            if unit.code(1) not in foreign
+        }
+        cluster_names = {cluster.code(1): cluster.names.on(self._day) for cluster in clusters}
+        cluster_codes = self._codes_of(file_rows, "cluster", cluster_names, self._establish)
+        file_rows = [
+            row for row in file_rows if cluster_codes.get(spelling(row["cluster"])) != _LEFT_OUT
+        ]
         rosters = {
             spelt: self._cluster(code).roster(self._day)
             for spelt, code in cluster_codes.items()
             if code != _LEFT_OUT
         }
-        unit_codes = self._codes_of(listed, "unit", known, self._register, rosters)
+        unit_codes = self._codes_of(file_rows, "unit", unit_names, self._register, rosters)
         rows: list[_Row] = []
-        first: dict[str, _Row] = {}
-        for row in listed:
+        first_rows: dict[str, _Row] = {}
+        for row in file_rows:
             unit = unit_codes.get(spelling(row["unit"]))
             cluster = cluster_codes.get(spelling(row["cluster"]))
             if not unit or not cluster:
                 continue
-            before = first.setdefault(unit, _Row(row, unit, cluster))
-            if before.cluster != cluster:
-                self._fault(row, "cluster", f"khác với dòng {before.cells.line} của cùng đơn vị")
+            first_row = first_rows.setdefault(unit, _Row(row, unit, cluster))
+            if first_row.cluster != cluster:
+                self._fault(row, "cluster", f"khác với dòng {first_row.cells.line} của cùng đơn vị")
                 continue
             rows.append(_Row(row, unit, cluster))
             name = self._plan.state(Unit, Unit.stream_id(unit)).names.on(self._day)
-            shown = self.units.setdefault(unit, ListedUnit(name, ""))
-            shown.changes += filter(None, (self._respelt.pop(c, None) for c in (unit, cluster)))
-            shown.cluster = self._cluster(cluster).names.on(self._day)
+            preview = self.units.setdefault(unit, ListedUnit(name, ""))
+            preview.changes += filter(None, (self._respelt.pop(c, None) for c in (unit, cluster)))
+            preview.cluster = self._cluster(cluster).names.on(self._day)
         members = [unit for cluster in clusters for unit in cluster.roster(self._day)]
-        if missing := [known[unit] for unit in members if unit in known and unit not in first]:
+        if missing := [
+            unit_names[unit] for unit in members if unit in unit_names and unit not in first_rows
+        ]:
             self.warnings.append(f"Không có trong tệp, vẫn giữ nguyên: {'; '.join(missing)}.")
         return rows
 
@@ -274,7 +296,7 @@ class UnitChanges:
         self,
         rows: Sequence[FileRow],
         column: str,
-        known: Mapping[str, str],
+        names: Mapping[str, str],
         begin: Callable[[str, str], None],
         rosters: Mapping[str, Collection[str]] | None = None,
     ) -> dict[str, str]:
@@ -285,44 +307,46 @@ class UnitChanges:
         other row has; a unit's new name in a cluster whose `rosters` have a few units that the list
         lacks.
         """
-        named = {spelling(row[column]): row for row in reversed(rows)}
-        exact = {spelling(short_name(name)): code for code, name in known.items()}
-        exact = exact if column == "cluster" and len(exact) == len(known) else {}
-        exact |= {spelling(name): code for code, name in known.items()}
-        codes = {spelt: exact[spelt] for spelt in named if spelt in exact}
-        free = {code: name for code, name in known.items() if code not in codes.values()}
-        ended = self._ended(column)
-        namesakes = Namesakes({**known, **{code: one.names.last for code, one in ended.items()}})
-        changed: set[str] = set()
+        first_rows = {spelling(row[column]): row for row in reversed(rows)}
+        exact = {spelling(short_name(name)): code for code, name in names.items()}
+        exact = exact if column == "cluster" and len(exact) == len(names) else {}
+        exact |= {spelling(name): code for code, name in names.items()}
+        codes = {spelt: exact[spelt] for spelt in first_rows if spelt in exact}
+        free = {code: name for code, name in names.items() if code not in codes.values()}
+        former = self._ended(column)
+        namesakes = Namesakes(
+            {**names, **{code: state.names.last for code, state in former.items()}}
+        )
+        renamed_codes: set[str] = set()
         for spelt in dict.fromkeys(spelling(row[column]) for row in rows):
             if spelt in codes:
                 continue
-            row = named[spelt]
+            row = first_rows[spelt]
             name, answer = row[column], NO
             roster = (rosters or {}).get(spelling(row["cluster"]), ())
             lacking = [unit for unit in roster if unit in free]
-            if candidates := self._candidates(name, column, namesakes, free, ended, lacking):
-                at = self._table.fault(row, column, "có thể là một tên đã có", name)
+            if candidates := self._candidates(name, column, namesakes, free, former, lacking):
+                fault = self._table.fault(row, column, "có thể là một tên đã có", name)
                 candidates[NO] = "là tên mới, chưa có trong sổ"
-                answer = choose(self, at, f"«{name}» đã có trong sổ chưa?", candidates) or ""
+                answer = choose(self, fault, f"«{name}» đã có trong sổ chưa?", candidates) or ""
             change, _, code = answer.rpartition(":")
             if answer == NO:
                 codes[spelt] = self._codes.of(name)
                 namesakes.add(codes[spelt], name)
                 with self._at(row, column):
                     begin(codes[spelt], name)
-            elif change and code in changed:
+            elif change and code in renamed_codes:
                 self._fault(row, column, f"«{free[code]}» đã đổi tên ở một dòng khác")
             elif change:
                 codes[spelt] = code
-                changed.add(code)
+                renamed_codes.add(code)
                 with self._at(row, column):
                     if change == _RENAMED:
                         self._rename(code, name)
                     else:
                         self._respell(column, code, free[code], name)
             elif answer:
-                codes[spelt] = _LEFT_OUT if code in ended else code
+                codes[spelt] = _LEFT_OUT if code in former else code
         return codes
 
     def _candidates(
@@ -331,57 +355,68 @@ class UnitChanges:
         column: str,
         namesakes: Namesakes,
         free: Mapping[str, str],
-        ended: Mapping[str, Unit | Cluster],
+        former: Mapping[str, Unit | Cluster],
         lacking: Sequence[str],
     ) -> dict[str, str]:
         """Return what a name that the ledger lacks may mean, as answers with their words.
 
         Only what is `free`, which no row names exactly, can have been renamed or misspelt.
         """
-        same = unit_named(name, free)
-        near = [(same, free[same])] if same else near_names(name, free)
-        alike = {code: called for code, called in near if not numbers_differ(name, called)}
+        match = unit_named(name, free)
+        near = [(match, free[match])] if match else near_names(name, free)
+        similar = {code: other for code, other in near if not numbers_differ(name, other)}
         candidates = {}
-        for code, called in (alike := alike | namesakes.of(name)).items():
-            candidates[code] = f"là «{called}»"
-            if code in ended:
-                candidates[code] += f", {self._end_of(ended[code])}: bỏ qua dòng này"
+        for code, other in (similar := similar | namesakes.of(name)).items():
+            candidates[code] = f"là «{other}»"
+            if code in former:
+                candidates[code] += f", {self._describe_end(former[code])}: bỏ qua dòng này"
             elif code in free:
-                candidates[f"{_MISSPELT}:{code}"] = f"là «{called}»: sổ viết sai, sửa lại tên"
+                candidates[f"{_MISSPELT}:{code}"] = f"là «{other}»: sổ viết sai, sửa lại tên"
             elif f"{column}/{code}" not in self._plan.histories:
                 candidates[code] += " ở một dòng khác của tệp"
-        renamed = [*alike, *(lacking if len(lacking) <= _FEW else ())] if column == "unit" else []
+        renamable = (
+            [*similar, *(lacking if len(lacking) <= _FEW else ())] if column == "unit" else []
+        )
         return candidates | {
             f"{_RENAMED}:{code}": f"là «{free[code]}», nay đổi tên"
-            for code in renamed
+            for code in renamable
             if code in free
         }
 
     def _ended(self, column: str) -> dict[str, Unit | Cluster]:
         """Return the council's units or clusters that ended before the list's day, by code."""
-        clusters = self._all(Cluster, Cluster.stream_prefix())
+        clusters = self._states(Cluster, Cluster.stream_prefix())
         foreign = [cluster for cluster in clusters if cluster.council != self._council]
-        abroad = {code for c in foreign for code in (c.code(1), *(b.what for b in c.members))}
-        every: Sequence[Unit | Cluster] = (
-            self._all(Unit, Unit.stream_prefix()) if column == "unit" else clusters
+        foreign_codes = {
+            code
+            for cluster in foreign
+            for code in (cluster.code(1), *(b.what for b in cluster.members))
+        }
+        states: Sequence[Unit | Cluster] = (
+            self._states(Unit, Unit.stream_prefix()) if column == "unit" else clusters
         )
-        past = [one for one in every if one.from_day and one.to_day and one.to_day < self._day]
-        return {one.code(1): one for one in past if one.code(1) not in abroad}
+        past = [
+            state
+            for state in states
+            if state.from_day and state.to_day and state.to_day < self._day
+        ]
+        return {state.code(1): state for state in past if state.code(1) not in foreign_codes}
 
-    def _end_of(self, ended: Unit | Cluster) -> str:
-        successors = ended.successors if isinstance(ended, Unit) else ()
+    def _describe_end(self, state: Unit | Cluster) -> str:
+        successors = state.successors if isinstance(state, Unit) else ()
         heirs = ", ".join(f"«{self._names().get(code, code)}»" for code in successors)
-        how = f"nhập vào {heirs}" if heirs else "kết thúc hoạt động"
-        return f"đã {how} sau ngày {viet_day(ended.to_day or self._day)}"
+        ending = f"nhập vào {heirs}" if heirs else "kết thúc hoạt động"
+        return f"đã {ending} sau ngày {viet_day(state.to_day or self._day)}"
 
-    def _respell(self, column: str, code: str, before: str, name: str) -> None:
+    def _respell(self, column: str, code: str, old_name: str, name: str) -> None:
+        """Plan the correction of a name that the ledger has misspelt."""
         stream = f"{column}/{code}"
         history = self._plan.histories[stream]
-        corrected = Chronicle.folded(stream, history).correct_name(
-            named_at(history, before) or 0, name, reason=_REASON
+        correction = Chronicle.folded(stream, history).correct_name(
+            named_at(history, old_name) or 0, name, reason=_REASON
         )
-        self._plan.put(KINDS[column], stream, lambda _: corrected, on=self._today)
-        self._respelt[code] = f"Sửa tên viết sai «{before}» thành «{name}»"
+        self._plan.put(KINDS[column], stream, lambda _: correction, on=self._today)
+        self._respelt[code] = f"Sửa tên viết sai «{old_name}» thành «{name}»"
 
     def _rename(self, code: str, name: str) -> None:
         unit = self._plan.state(Unit, Unit.stream_id(code))
@@ -390,10 +425,10 @@ class UnitChanges:
 
     def _establish(self, code: str, name: str) -> None:
         kind: ClusterKind = "KHOI" if plain(name).startswith("khoi") else "CUM"
-        established = self._cluster(code).establish(
+        event = self._cluster(code).establish(
             name, kind=kind, council=self._council, from_day=self._day, document=self._paper
         )
-        self._put(Cluster, Cluster.stream_id(code), established, behalf=self._founder)
+        self._put(Cluster, Cluster.stream_id(code), event, behalf=self._founder)
         self.new_clusters.append(name)
 
     def _register(self, code: str, name: str) -> None:
@@ -401,29 +436,31 @@ class UnitChanges:
         kind = next(kinds, UnitKind.OTHER)
         stream = Unit.stream_id(code)
         self._put(Unit, stream, Unit(stream=stream).register(name, kind=kind, from_day=self._day))
-        called = "Đơn vị mới" + ("" if kind is UnitKind.OTHER else f" ({kind.viet})")
-        self.units[code] = ListedUnit(name, "", [called])
+        label = "Đơn vị mới" + ("" if kind is UnitKind.OTHER else f" ({kind.viet})")
+        self.units[code] = ListedUnit(name, "", [label])
 
     # What changes
 
-    def _memberships(self, rows: Sequence[_Row]) -> None:
+    def _plan_memberships(self, rows: Sequence[_Row]) -> None:
         day = self._day
         for row, unit, code in rows:
             if self._cluster(code).memberships.clash(unit, day, None):
                 continue
             with self._at(row, "cluster"):
-                for old in self._all(Cluster, Cluster.stream_prefix()):
-                    if not (held := old.memberships.clash(unit, day, None)):
+                for old in self._states(Cluster, Cluster.stream_prefix()):
+                    if not (membership := old.memberships.clash(unit, day, None)):
                         continue
-                    if held.from_day >= day:
-                        raise Refused(f"đơn vị thuộc {old.names.last} {held.days()}; {_LATER}")
-                    left = old.leave(unit, to_day=day - ONE_DAY, document=self._paper)
-                    self._put(Cluster, old.stream, *left, behalf=self._founder)
-                    leading = ", thôi làm trưởng, phó ở đó" if len(left) > 1 else ""
+                    if membership.from_day >= day:
+                        raise Refused(
+                            f"đơn vị thuộc {old.names.last} {membership.days()}; {_LATER}"
+                        )
+                    departure = old.leave(unit, to_day=day - ONE_DAY, document=self._paper)
+                    self._put(Cluster, old.stream, *departure, behalf=self._founder)
+                    leading = ", thôi làm trưởng, phó ở đó" if len(departure) > 1 else ""
                     self.units[unit].changes.append(f"Rời {old.names.last}{leading}")
                 cluster = self._cluster(code)
-                admitted = admission(cluster, self._existing(unit), (), day, None, self._paper)
-                self._put(Cluster, cluster.stream, admitted, behalf=self._founder)
+                event = admission(cluster, self._existing(unit), (), day, None, self._paper)
+                self._put(Cluster, cluster.stream, event, behalf=self._founder)
                 self._admits = True
                 self.units[unit].changes.append(f"Vào {cluster.names.last}")
 
@@ -438,49 +475,51 @@ class UnitChanges:
             self.units[code].changes.append(f"Đơn vị có từ ngày {days}")
         return self._plan.state(Unit, unit.stream)
 
-    def _without_leaders(self, row: FileRow) -> None:
+    def _skip_leaders(self, row: FileRow) -> None:
         """Leave out heads that the regulation does not have; a page asks first."""
         self.headless = self._scope.rules.id
-        at = self._table.fault(row, "lead", "quy định đã ghi không có cụm, khối trưởng, phó", None)
-        asks = "Danh sách có trưởng, phó. Sửa quy định trước, hay vẫn ghi?"
+        fault = self._table.fault(
+            row, "lead", "quy định đã ghi không có cụm, khối trưởng, phó", None
+        )
+        question = "Danh sách có trưởng, phó. Sửa quy định trước, hay vẫn ghi?"
         anyway = {YES: "Vẫn ghi, bỏ qua trưởng, phó"}
-        if not self.answers.preview or choose(self, at, asks, anyway):
+        if not self.answers.preview or choose(self, fault, question, anyway):
             self.warnings.append("Quy định không có cụm, khối trưởng, phó, nên không ghi cột đó.")
 
-    def _leaders(self, rows: Sequence[_Row]) -> None:
-        wanted: dict[tuple[str, Leads], _Row] = {}
-        for one in rows:
-            if lead := one.cells["lead"]:
-                before = wanted.setdefault((one.cluster, lead), one)
-                if before.unit != one.unit:
-                    says = f"cụm, khối này đã có {VIET_LEADS[lead]} ở dòng {before.cells.line}"
-                    self._fault(one.cells, "lead", says)
-        if wanted and not self._scope.rules.scoring.review:
-            self._without_leaders(next(iter(wanted.values())).cells)
+    def _plan_leaders(self, rows: Sequence[_Row]) -> None:
+        leaders: dict[tuple[str, Leads], _Row] = {}
+        for entry in rows:
+            if lead := entry.cells["lead"]:
+                first_row = leaders.setdefault((entry.cluster, lead), entry)
+                if first_row.unit != entry.unit:
+                    says = f"cụm, khối này đã có {VIET_LEADS[lead]} ở dòng {first_row.cells.line}"
+                    self._fault(entry.cells, "lead", says)
+        if leaders and not self._scope.rules.scoring.review:
+            self._skip_leaders(next(iter(leaders.values())).cells)
             return
-        for (code, lead), (row, unit, _) in wanted.items():
+        for (code, lead), (row, unit, _) in leaders.items():
             if self._cluster(code).holder(lead, self._day, self._season) == unit:
                 continue
             with self._at(row, "lead"):
                 self._end_terms(code, lead, unit)
                 cluster, term = self._cluster(code), self._scope.rules.leadership
-                whole = years_later(self._day, term.term_years) - ONE_DAY if term else self._last
+                term_end = years_later(self._day, term.term_years) - ONE_DAY if term else self._last
                 is_late = self._scope.day(date.min) < self._day
-                assigned = cluster.assign(
+                event = cluster.assign(
                     unit,
                     lead,
                     from_day=self._day,
-                    to_day=self._last if is_late else whole,
+                    to_day=self._last if is_late else term_end,
                     season=self._season,
                     document=self._paper,
                 )
-                self._put(Cluster, cluster.stream, assigned, behalf=self._appointer)
+                self._put(Cluster, cluster.stream, event, behalf=self._appointer)
                 self.appoints = True
                 self.units[unit].changes.append(f"Làm {self._title(cluster, lead)}")
 
-    def _without_head(self, rows: Sequence[_Row]) -> None:
+    def _warn_of_missing_heads(self, rows: Sequence[_Row]) -> None:
         """Name the clusters whose scores nobody could review."""
-        clusters = map(self._cluster, dict.fromkeys(one.cluster for one in rows))
+        clusters = map(self._cluster, dict.fromkeys(row.cluster for row in rows))
         self.warnings += [
             f"{cluster.names.last} chưa có {self._title(cluster, 'HEAD')} để rà soát điểm. Hãy ghi "
             "«(Trưởng)» sau tên đơn vị đó ở bảng dưới rồi bấm «Đọc lại», hoặc phân công sau."
@@ -501,55 +540,55 @@ class UnitChanges:
             title = self._title(cluster, role)
             if term.from_day == self._day:
                 raise Refused(f"{name} làm {title} {term.days()}; {_LATER}")
-            ended = cluster.end_leadership(
+            event = cluster.end_leadership(
                 holder, role, to_day=self._day - ONE_DAY, reason=_REASON, season=season
             )
-            self._put(Cluster, cluster.stream, ended, behalf=self._appointer)
+            self._put(Cluster, cluster.stream, event, behalf=self._appointer)
             self.units[unit].changes.append(f"{name} thôi làm {title}")
 
-    def _party_organisations(self, rows: Sequence[_Row]) -> None:
+    def _plan_party_organisations(self, rows: Sequence[_Row]) -> None:
         day, prefix = self._day, PartyOrganisation.stream_prefix()
-        listed = [one for one in rows if one.cells["party"]]
-        known = {spelling(o.name): o.stream for o in self._all(PartyOrganisation, prefix)}
+        party_rows = [row for row in rows if row.cells["party"]]
+        streams = {spelling(o.name): o.stream for o in self._states(PartyOrganisation, prefix)}
         manager = ""
-        first: dict[str, FileRow] = {}
-        for row, unit, _ in listed:
+        first_rows: dict[str, FileRow] = {}
+        for row, unit, _ in party_rows:
             name, changes = row["party"], self.units[unit].changes
-            if spelling(first.setdefault(unit, row)["party"]) != spelling(name):
-                self._fault(row, "party", f"khác với dòng {first[unit].line} của cùng đơn vị")
+            if spelling(first_rows.setdefault(unit, row)["party"]) != spelling(name):
+                self._fault(row, "party", f"khác với dòng {first_rows[unit].line} của cùng đơn vị")
                 continue
-            if spelling(name) not in known:
+            if spelling(name) not in streams:
                 if not (manager := manager or self._party_committee(row, changes)):
                     return
-                stream = known[spelling(name)] = prefix + self._codes.of(name)
-                registered = PartyOrganisation(stream=stream).register(
+                stream = streams[spelling(name)] = prefix + self._codes.of(name)
+                registration = PartyOrganisation(stream=stream).register(
                     name, managed_by=manager, from_day=day
                 )
-                self._put(PartyOrganisation, stream, registered)
+                self._put(PartyOrganisation, stream, registration)
                 changes.append(f"Tổ chức đảng mới: {name}")
-            organisation = self._plan.state(PartyOrganisation, known[spelling(name)])
+            organisation = self._plan.state(PartyOrganisation, streams[spelling(name)])
             if organisation.coverages.clash(unit, day, None):
                 continue
-            sharing = {o.unit for o in listed if spelling(o.cells["party"]) == spelling(name)}
-            own = sharing | {*organisation.units(day)} == {unit}
-            self.shares_party |= not own
-            if not own and not self.terms.certificate:
+            sharing = {o.unit for o in party_rows if spelling(o.cells["party"]) == spelling(name)}
+            is_own = sharing | {*organisation.units(day)} == {unit}
+            self.shares_party |= not is_own
+            if not is_own and not self.terms.certificate:
                 self.warnings.append(
                     f"{name} là của nhiều đơn vị: chưa tính cho {self.units[unit].name}, vì chưa "
                     "ghi văn bản xác nhận của cấp ủy."
                 )
                 continue
             with self._at(row, "party"):
-                for old in self._all(PartyOrganisation, prefix):
-                    if held := old.coverages.clash(unit, day, None):
-                        if held.from_day >= day:
-                            raise Refused(f"đơn vị thuộc {old.name} {held.days()}; {_LATER}")
-                        ended = old.end_coverage(unit, to_day=day - ONE_DAY, reason=_REASON)
-                        self._put(PartyOrganisation, old.stream, ended)
+                for old in self._states(PartyOrganisation, prefix):
+                    if coverage := old.coverages.clash(unit, day, None):
+                        if coverage.from_day >= day:
+                            raise Refused(f"đơn vị thuộc {old.name} {coverage.days()}; {_LATER}")
+                        ending = old.end_coverage(unit, to_day=day - ONE_DAY, reason=_REASON)
+                        self._put(PartyOrganisation, old.stream, ending)
                         changes.append(f"Xếp loại đảng không còn lấy theo {old.name}")
-                paper = None if own else DocumentRef(printed=self.terms.certificate)
-                covered = organisation.cover(unit, from_day=day, own=own, certificate=paper)
-                self._put(PartyOrganisation, organisation.stream, covered)
+                paper = None if is_own else DocumentRef(printed=self.terms.certificate)
+                event = organisation.cover(unit, from_day=day, own=is_own, certificate=paper)
+                self._put(PartyOrganisation, organisation.stream, event)
                 changes.append(f"Xếp loại đảng lấy theo {name}")
 
     def _party_committee(self, row: FileRow, changes: list[str]) -> str:
@@ -560,26 +599,26 @@ class UnitChanges:
                 self.remarks.append(f"tổ chức đảng mới do {next(iter(bodies.values()))} quản lý")
                 return next(iter(bodies))
             if bodies:
-                at = self._table.fault(row, "party", "chưa có trong sổ", row["party"])
-                return choose(self, at, "Cấp ủy nào quản lý các tổ chức đảng mới?", bodies) or ""
+                fault = self._table.fault(row, "party", "chưa có trong sổ", row["party"])
+                return choose(self, fault, "Cấp ủy nào quản lý các tổ chức đảng mới?", bodies) or ""
         name = Role.PARTY_COMMITTEE.called(self._scope.rules.names)
         code = self._codes.of(name)
         body = Body(stream=Body.stream_id(code))
-        registered = body.register(name, kind=BodyKind.PARTY_COMMITTEE, from_day=self._day)
-        self._put(Body, body.stream, registered)
+        event = body.register(name, kind=BodyKind.PARTY_COMMITTEE, from_day=self._day)
+        self._put(Body, body.stream, event)
         changes.append(f"Đăng ký {name}, nơi quản lý các tổ chức đảng")
         return code
 
-    def _people(self, rows: Sequence[_Row]) -> None:
+    def _plan_people(self, rows: Sequence[_Row]) -> None:
         self.warnings += [
             f"Dòng {row.line} có địa chỉ thư mà không có tên người, nên chưa mời ai."
             for row, _, _ in rows
             if row["email"] and not row["person"]
         ]
-        listed = [one for one in rows if one.cells["person"]]
-        held = roles_of(self._ledger, self._by.person).held(self._today)
-        place = next((one.body for one in held if one.role is Role.ADMIN), None)
-        if not listed:
+        contacts = [row for row in rows if row.cells["person"]]
+        roles = roles_of(self._ledger, self._by.person).held(self._today)
+        place = next((grant.body for grant in roles if grant.role is Role.ADMIN), None)
+        if not contacts:
             return
         if place is None:
             self.warnings.append(
@@ -589,28 +628,30 @@ class UnitChanges:
             return
         administrator = Actor(person=self._by.person, body=place, role=Role.ADMIN)
         enrolling = self._enrolling = Enrolling(self._ledger, administrator, self._council)
-        before = enrolling.staying()
-        meant: set[tuple[str, str]] = set()
-        joined: set[str] = set()
-        for row, unit, _ in listed:
-            name, email, shown = row["person"], row["email"] or "", self.units[unit]
+        current_roles = enrolling.staying()
+        listed_people: set[tuple[str, str]] = set()
+        staffed_units: set[str] = set()
+        for row, unit, _ in contacts:
+            name, email, preview = row["person"], row["email"] or "", self.units[unit]
             if enrolling.has_left(name, unit):
-                self.warnings.append(f"{name} đã thôi việc ở {shown.name}: không giao lại vai trò.")
+                self.warnings.append(
+                    f"{name} đã thôi việc ở {preview.name}: không giao lại vai trò."
+                )
                 continue
             newcomer = Newcomer(name, email, unit, Role.MEMBER)
-            same = self._who(row, enrolling.resembling(newcomer))
-            if same is None:
+            identity = self._ask_identity(row, enrolling.resembling(newcomer))
+            if identity is None:
                 continue
             with self._at(row, "person"):
-                placed = enrolling.add(newcomer, min(self._day, self._today), same=same)
-                meant.add((placed.person, unit))
-                joined |= {unit} if placed.gets_role else set()
-                self.new_people += placed.is_new
-                if placed.is_new:
-                    shown.changes.append(f"Người mới: {name}" + (f", {email}" if email else ""))
-                elif placed.gets_role:
-                    shown.changes.append(f"Giao thêm đơn vị này cho {name}")
-                if placed.other_email:
+                placement = enrolling.add(newcomer, min(self._day, self._today), same=identity)
+                listed_people.add((placement.person, unit))
+                staffed_units |= {unit} if placement.gets_role else set()
+                self.new_people += placement.is_new
+                if placement.is_new:
+                    preview.changes.append(f"Người mới: {name}" + (f", {email}" if email else ""))
+                elif placement.gets_role:
+                    preview.changes.append(f"Giao thêm đơn vị này cho {name}")
+                if placement.other_email:
                     self.warnings.append(
                         f"{name} đã có trong sổ: không đổi địa chỉ thư và không gửi lời mời đến "
                         f"{email}. Người đó tự đổi ở trang «Tài khoản», hoặc được mời lại."
@@ -618,31 +659,33 @@ class UnitChanges:
         self.warnings += [
             f"{name} không có trong tệp, vẫn giữ vai trò ở {self.units[unit].name}. Nếu đã thôi, "
             "người quản trị kết thúc hoặc bàn giao ở trang «Người và vai trò»."
-            for person, name, (unit, role) in before
-            if role is Role.MEMBER and unit in joined and (person, unit) not in meant
+            for person, name, (unit, role) in current_roles
+            if role is Role.MEMBER and unit in staffed_units and (person, unit) not in listed_people
         ]
 
-    def _who(self, row: FileRow, answers: Mapping[str, str]) -> str | None:
+    def _ask_identity(self, row: FileRow, answers: Mapping[str, str]) -> str | None:
         """Return which of some people a row means; None while that is an open question."""
-        at = self._table.fault(row, "person", "có thể là một người đã có trong sổ", row["person"])
-        asks = f"«{row['person']}» của {row['unit']} đã có trong sổ chưa?"
-        return choose(self, at, asks, answers) if answers else NO
+        fault = self._table.fault(
+            row, "person", "có thể là một người đã có trong sổ", row["person"]
+        )
+        question = f"«{row['person']}» của {row['unit']} đã có trong sổ chưa?"
+        return choose(self, fault, question, answers) if answers else NO
 
     # The plan
 
-    def _all[S: State](self, kind: type[S], prefix: str) -> list[S]:
-        streams = (*self._plan.histories, *(planned.stream for planned in self._plan.planned))
+    def _states[S: State](self, kind: type[S], prefix: str) -> list[S]:
+        streams = (*self._plan.histories, *(entry.stream for entry in self._plan.planned))
         return [self._plan.state(kind, s) for s in dict.fromkeys(streams) if s.startswith(prefix)]
 
     def _cluster(self, code: str) -> Cluster:
         return self._plan.state(Cluster, Cluster.stream_id(code))
 
     def _names(self) -> NamesView:
-        named: list[Unit | Cluster] = [
-            *self._all(Unit, Unit.stream_prefix()),
-            *self._all(Cluster, Cluster.stream_prefix()),
+        states: list[Unit | Cluster] = [
+            *self._states(Unit, Unit.stream_prefix()),
+            *self._states(Cluster, Cluster.stream_prefix()),
         ]
-        return NamesView({one.code(1): one.names.last for one in named}, {})
+        return NamesView({state.code(1): state.names.last for state in states}, {})
 
     def _title(self, cluster: Cluster, lead: Leads) -> str:
         return leaders_called(VIET_LEADS[lead], cluster.kind)
