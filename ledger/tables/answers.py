@@ -26,7 +26,7 @@ def parse_choices(choices: Iterable[str] | None) -> tuple[tuple[str, str], ...]:
 
     Raises Invalid for one that can answer no question, and for two answers to one question.
     """
-    chosen: dict[str, str] = {}
+    answers_by_key: dict[str, str] = {}
     for choice in choices or ():
         key, _, answer = choice.partition("=")
         if not (key.startswith((CHOICE, RULING)) and answer):
@@ -35,10 +35,10 @@ def parse_choices(choices: Iterable[str] | None) -> tuple[tuple[str, str], ...]:
             )
             english = f"--choose {choice} answers no question. Copy QUESTION=ANSWER from the fault."
             raise Invalid(both(says, english))
-        if chosen.setdefault(key, answer) != answer:
+        if answers_by_key.setdefault(key, answer) != answer:
             says = f"--choose {key} chỉ nhận một câu trả lời"
             raise Invalid(both(says, f"--choose {key} takes only one answer."))
-    return tuple(sorted(chosen.items()))
+    return tuple(sorted(answers_by_key.items()))
 
 
 class Answers(NamedTuple):
@@ -62,29 +62,33 @@ class Answers(NamedTuple):
 
     def grid(self, file: str, sheet: str) -> SheetGrid:
         """Return the grid of a sheet; without a preview, one that notes nothing."""
-        shown = self.preview.sheets.get((file, sheet)) if self.preview else None
-        return shown.grid if shown else _UNSEEN
+        previewed_sheet = self.preview.sheets.get((file, sheet)) if self.preview else None
+        return previewed_sheet.grid if previewed_sheet else _NO_GRID
 
 
-_UNSEEN = SheetGrid()
+_NO_GRID = SheetGrid()
 NOTHING_ANSWERED = Answers()
 
 
 def answers_in(fields: Mapping[str, str]) -> dict[str, str]:
     """Return the fields of a page that answer a question."""
-    given = {key: value.strip() for key, value in fields.items() if value.strip()}
-    return {k: v for k, v in given.items() if k in QUESTIONS or k.startswith((CHOICE, RULING))}
+    filled_fields = {key: value.strip() for key, value in fields.items() if value.strip()}
+    return {
+        key: text
+        for key, text in filled_fields.items()
+        if key in QUESTIONS or key.startswith((CHOICE, RULING))
+    }
 
 
 def answered(fields: Mapping[str, str], preview: Preview | None = None) -> Answers:
     """Return the answers that stand in some fields, by the keys of their questions."""
-    given = answers_in(fields)
-    chosen = tuple(sorted((key, value) for key, value in given.items() if key not in QUESTIONS))
+    answers = answers_in(fields)
+    choices = tuple(sorted((key, value) for key, value in answers.items() if key not in QUESTIONS))
     return Answers(
-        given.get("decimal"),
-        given.get("dates"),
-        given.get("year"),
-        given.get("unit"),
-        chosen,
+        answers.get("decimal"),
+        answers.get("dates"),
+        answers.get("year"),
+        answers.get("unit"),
+        choices,
         preview=preview,
     )

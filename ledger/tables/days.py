@@ -75,7 +75,7 @@ def time_in(cell: object) -> time | None:
 def _moment_in(text: str) -> datetime | None:
     if len(text) > _LONGEST or _TIME_SPAN.search(text):
         return None
-    text = _VIETNAMESE_TIME.sub(lambda found: f":{found[1] or 0:0>2}", text)
+    text = _VIETNAMESE_TIME.sub(lambda match: f":{match[1] or 0:0>2}", text)
     text = _LEFT_OUT.sub("", _VIETNAMESE_MONTH.sub(_english_month, text))
     has_month_name = any(map(_WORDS.month, re.findall(r"[A-Za-z]+", text)))
     if not (has_month_name or _ISO_DAY.search(text)):
@@ -94,8 +94,8 @@ def _moment_in(text: str) -> datetime | None:
         return None
 
 
-def _english_month(found: re.Match[str]) -> str:
-    return _WORDS.MONTHS[_MONTH_NUMBERS[found[1].lower()] - 1][0]
+def _english_month(match: re.Match[str]) -> str:
+    return _WORDS.MONTHS[_MONTH_NUMBERS[match[1].lower()] - 1][0]
 
 
 def _zone(name: str | None, offset: int | None) -> tzinfo | None:

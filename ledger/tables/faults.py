@@ -14,7 +14,7 @@ from ledger.kernel.refusals import Invalid
 from ledger.tables.files.limits import FAULTS_LISTED, MOST_FAULTS
 from ledger.tables.questions import QUESTIONS, FileQuestion
 
-_SHOWN = 60
+_EXCERPT_LENGTH = 60
 
 
 class FileFault(NamedTuple):
@@ -58,8 +58,8 @@ class FileFault(NamedTuple):
         if self.line:
             place += f", dòng {self.line}"
         if self.column:
-            named = "mục" if self.file.endswith(".toml") else "cột"
-            place += f", {named} {shown(self.heading or self.column)}"
+            column_word = "mục" if self.file.endswith(".toml") else "cột"
+            place += f", {column_word} {shown(self.heading or self.column)}"
         return place
 
     @property
@@ -67,8 +67,8 @@ class FileFault(NamedTuple):
         """Return what was found, and what is wrong with it."""
         if self.found is None:
             return self.says
-        found = self.found.replace("\n", " ")
-        return f"«{shown(found)}» {self.says}"
+        content = self.found.replace("\n", " ")
+        return f"«{shown(content)}» {self.says}"
 
     @property
     def message(self) -> str:
@@ -110,10 +110,10 @@ class FileFault(NamedTuple):
         >>> english_of(FileFault("criteria.csv", 7, "max", says, "ten", "12.5").bilingual)
         'criteria.csv, row 7, column max, «ten»: This is not a number. Accepted: 12.5.'
         """
-        found = ", «{}»".format(shown(self.found.replace("\n", " "))) if self.found else ""
+        content = ", «{}»".format(shown(self.found.replace("\n", " "))) if self.found else ""
         says = prefer_english(marked(self.says))
         accepts = f" Accepted: {prefer_english(self.accepts)}." if self.accepts else ""
-        return both(str(self), f"{self.english_place}{found}: {says}{accepts}")
+        return both(str(self), f"{self.english_place}{content}: {says}{accepts}")
 
 
 class Detail(Bilingual):
@@ -132,11 +132,11 @@ def remark_on(file: str, says: str) -> str:
     return Detail(remark) if isinstance(says, Detail) else remark
 
 
-def given_up(file: str, unchecked: int) -> FileFault:
+def given_up(file: str, unchecked_rows: int) -> FileFault:
     """Return the fault that ends the search for further ones in a file."""
     says = both(
-        f"đã có {MOST_FAULTS} lỗi nên dừng lại; còn {unchecked} dòng chưa kiểm tra",
-        f"Checking stopped after {MOST_FAULTS} faults, with {unchecked} rows to go.",
+        f"đã có {MOST_FAULTS} lỗi nên dừng lại; còn {unchecked_rows} dòng chưa kiểm tra",
+        f"Checking stopped after {MOST_FAULTS} faults, with {unchecked_rows} rows to go.",
     )
     return FileFault(file, 0, "", says)
 
@@ -149,24 +149,30 @@ def questions_of(faults: Iterable[FileFault]) -> list[FileQuestion]:
 class FaultyFiles(Invalid):
     """The files have errors; nothing was recorded."""
 
-    def __init__(self, faults: tuple[FileFault, ...], unjudged: tuple[FileFault, ...] = ()) -> None:
+    def __init__(
+        self, faults: tuple[FileFault, ...], skipped_checks: tuple[FileFault, ...] = ()
+    ) -> None:
         """Sort the errors by file and line.
 
-        `unjudged` says what could not be checked because of them and may contain more errors.
+        `skipped_checks` says what could not be checked because of them and may contain more errors.
         """
-        lines = [fault.bilingual for fault in (*faults[:FAULTS_LISTED], *unjudged)]
-        if more := len(faults[FAULTS_LISTED:]):
-            lines.append(both(f"và {more} lỗi khác", f"Further faults: {more}."))
+        lines = [fault.bilingual for fault in (*faults[:FAULTS_LISTED], *skipped_checks)]
+        if unlisted_count := len(faults[FAULTS_LISTED:]):
+            lines.append(
+                both(f"và {unlisted_count} lỗi khác", f"Further faults: {unlisted_count}.")
+            )
         super().__init__(joined("\n", lines))
         self.faults = faults
-        self.unjudged = unjudged
+        self.unjudged = skipped_checks
 
 
-def shown(found: str) -> str:
+def shown(content: str) -> str:
     """Return what was found in a printable form: short, on one line, nothing invisible.
 
     >>> shown("a" + chr(0) + "b"), shown("x" * 99)[-3:]
     ('a<U+0000>b', 'xx…')
     """
-    visible = "".join(c if c.isprintable() else f"<U+{ord(c):04X}>" for c in found[:_SHOWN])
-    return visible + "…" if len(found) > _SHOWN else visible
+    visible = "".join(
+        char if char.isprintable() else f"<U+{ord(char):04X}>" for char in content[:_EXCERPT_LENGTH]
+    )
+    return visible + "…" if len(content) > _EXCERPT_LENGTH else visible

@@ -45,9 +45,9 @@ def spare(name: str, reader: Reader, *headings: str, personal: bool = False) -> 
 
 def whole_header(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
     """Return the header of a sheet if it has all the needed columns."""
-    needed = frozenset(column.name for column in columns if not column.optional)
-    header = header_of(sheet, {c.name: (c.name, *c.headings) for c in columns}, needed)
-    return header if header and needed <= header.places.keys() else None
+    required_names = frozenset(column.name for column in columns if not column.optional)
+    header = header_of(sheet, {c.name: (c.name, *c.headings) for c in columns}, required_names)
+    return header if header and required_names <= header.places.keys() else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,8 +147,8 @@ class FileTable:
         sheets = {row.part.sheet for row in self.rows}
         is_own_file = self.file.lower().startswith(self.layout.file.partition(".")[0])
         sheet = "" if is_own_file or len(sheets) != 1 else sheets.pop()
-        at = FileFault(self.file, 0, "", "", sheet=sheet)
-        return both(at.place, at.english_place) if sheet else self.file
+        location = FileFault(self.file, 0, "", "", sheet=sheet)
+        return both(location.place, location.english_place) if sheet else self.file
 
     @property
     def questions(self) -> tuple[FileQuestion, ...]:
@@ -181,11 +181,11 @@ class FileTable:
         return self.readable and bool(self._found[columns])
 
     def fault(
-        self, row: FileRow, column: str, says: str, found: str | None, accepts: str | None = None
+        self, row: FileRow, column: str, says: str, content: str | None, accepts: str | None = None
     ) -> FileFault:
         """Return an error with the place of a cell; without a column, of the whole row."""
         file = row.part.file or self.file
-        return fault_at(file, row.part, row.line, column, says, found, accepts)
+        return fault_at(file, row.part, row.line, column, says, content, accepts)
 
 
 def fault_at(
@@ -194,19 +194,21 @@ def fault_at(
     line: int,
     column: str,
     says: str,
-    found: str | None = None,
+    content: str | None = None,
     accepts: str | None = None,
     question: str = "",
 ) -> FileFault:
     """Return an error with its place as the file's program shows it."""
     heading = part.headings.get(column, "")
     cell = f"{letters(part.places.get(column, 0))}{line}" if line else ""
-    return FileFault(file, line, column, says, found, accepts, part.sheet, cell, heading, question)
+    return FileFault(
+        file, line, column, says, content, accepts, part.sheet, cell, heading, question
+    )
 
 
-def unreadable_table(layout: Layout, file: str, why: UnreadableFile) -> FileTable:
+def unreadable_table(layout: Layout, file: str, error: UnreadableFile) -> FileTable:
     """Return a table of which nothing could be read."""
-    fault = FileFault(file, why.line, "", why.says, accepts=why.accepts)
+    fault = FileFault(file, error.line, "", error.says, accepts=error.accepts)
     return FileTable(layout, readable=False, faults=[fault], named=file)
 
 

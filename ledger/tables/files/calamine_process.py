@@ -99,20 +99,22 @@ def _as_code(number: float, code: str) -> str | None:
     parts = re.findall(r'"([^"]*)"|\\(.)|(-)|0', code)
     places = [*map("".join, parts)]
     digits = f"{number:0{places.count('')}.0f}"
-    more = len(digits) - places.count("") + 1  # the first place takes all digits that are left
-    filling = iter([digits[:more], *digits[more:]])
-    shown = "".join(literal or next(filling) for literal in places)
-    return None if shown == f"{number:.0f}" else shown
+    first_width = (
+        len(digits) - places.count("") + 1
+    )  # the first place takes all digits that are left
+    filling = iter([digits[:first_width], *digits[first_width:]])
+    code_text = "".join(literal or next(filling) for literal in places)
+    return None if code_text == f"{number:.0f}" else code_text
 
 
-def _rounded(number: Decimal, places: int) -> Decimal:
+def _round_half_up(number: Decimal, places: int) -> Decimal:
     if -int(number.as_tuple().exponent) <= places:
         return number
     return number.quantize(Decimal(1).scaleb(-places), ROUND_HALF_UP) + 0
 
 
-def _seen(cell: object, look: _Look | None) -> object:
-    """Return a cell as it is written out."""
+def _encode_cell(cell: object, look: _Look | None) -> object:
+    """Return a cell in the JSON form that the module's docstring describes."""
     code, text = look or ("", "")
     if text:
         return {_RUNS: json.loads(text)} if code == _RUNS else text
@@ -120,25 +122,35 @@ def _seen(cell: object, look: _Look | None) -> object:
         return [cell.isoformat()]
     if not code or isinstance(cell, bool) or not isinstance(cell, int | float):
         return str(cell) if isinstance(cell, timedelta) else cell
-    return _as_code(cell, code) or _formatted(cell, code)
+    return _as_code(cell, code) or _encode_number(cell, code)
 
 
-def _formatted(cell: float, code: str) -> object:
-    """Return a number as it is written out under a format."""
+def _encode_number(cell: float, code: str) -> object:
+    """Return the JSON form of a number that has the number format `code`."""
     percent, places = _format(code, negative=cell < 0)
-    stored = Decimal(f"{cell * 100:.10g}" if percent else f"{cell:.15g}")
-    shown = stored if places is None else _rounded(stored, places)
+    stored_number = Decimal(f"{cell * 100:.10g}" if percent else f"{cell:.15g}")
+    shown_number = stored_number if places is None else _round_half_up(stored_number, places)
     sign = "%" if "%" in code else ""
     if (places or 0) < _LEAST_PLACES:
-        if not sign and abs(shown - stored) > _NOISE:
-            return {"number": cell, "shown": f"{shown:f}", "rounded": True}
-        return _as_percentage(stored) if sign else cell
-    read = _as_percentage(shown) if sign else cell if shown == stored else float(shown)
-    if abs(shown - stored) > _NOISE:
-        return [read, f"{stored:f}{sign}", f"{shown:f}{sign}"]
-    if not sign and shown % 1 and (padded := f"{shown:.{places}f}").endswith("0"):
-        return {"number": read, "shown": padded}
-    return read
+        if not sign and abs(shown_number - stored_number) > _NOISE:
+            return {"number": cell, "shown": f"{shown_number:f}", "rounded": True}
+        return _as_percentage(stored_number) if sign else cell
+    reading = (
+        _as_percentage(shown_number)
+        if sign
+        else cell
+        if shown_number == stored_number
+        else float(shown_number)
+    )
+    if abs(shown_number - stored_number) > _NOISE:
+        return [reading, f"{stored_number:f}{sign}", f"{shown_number:f}{sign}"]
+    if (
+        not sign
+        and shown_number % 1
+        and (padded_text := f"{shown_number:.{places}f}").endswith("0")
+    ):
+        return {"number": reading, "shown": padded_text}
+    return reading
 
 
 def _as_percentage(number: Decimal) -> str:
@@ -147,12 +159,12 @@ def _as_percentage(number: Decimal) -> str:
     return f"{text}0%" if re.search(r"\.\d{3}$", text) else f"{text}%"
 
 
-def _telling(formats: Mapping[int, str], used: Iterable[int]) -> dict[int, _Look]:
-    """Return the looks that can change a number, by their place among all that are used."""
-    codes = (formats.get(one) or _BUILT_IN.get(one, "") for one in used)
+def _significant_looks(formats: Mapping[int, str], format_ids: Iterable[int]) -> dict[int, _Look]:
+    """Return the number formats that can change how a number reads, by cell style index."""
+    codes = (formats.get(format_id) or _BUILT_IN.get(format_id, "") for format_id in format_ids)
     return {
-        n: (code, "")
-        for n, code in enumerate(codes)
+        style: (code, "")
+        for style, code in enumerate(codes)
         if "%" in code or {_format(code)[1], _format(code, negative=True)[1]} != {None}
     }
 
@@ -179,10 +191,10 @@ def _elements(package: ZipFile, name: str, *tags: str) -> Iterator[tuple[str, El
     """Yield some elements of a part, each when it is complete; it is emptied afterwards."""
     if part := _part(package, name):
         with package.open(part) as content:
-            yield from _parsed(content, *tags)
+            yield from _parse_elements(content, *tags)
 
 
-def _parsed(markup: IO[bytes], *tags: str) -> Iterator[tuple[str, Element]]:
+def _parse_elements(markup: IO[bytes], *tags: str) -> Iterator[tuple[str, Element]]:
     for _, element in iterparse(markup):  # noqa: S314 — memory and time are capped
         if (tag := _local(element.tag)) in tags:
             yield tag, element
@@ -197,30 +209,42 @@ def _targets(package: ZipFile, book: str) -> dict[str, str]:
     }
 
 
-def _in_xlsx(package: ZipFile) -> dict[str, _Looks]:
+def _xlsx_looks(package: ZipFile) -> dict[str, _Looks]:
     formats: dict[int, str] = {}
-    used: list[int] = []
+    format_ids: list[int] = []
     fonts: set[int] = set()
     struck: set[int] = set()
-    for tag, listed in _elements(package, "xl/styles.xml", "numFmts", "fonts", "cellXfs"):
-        ids = [int(one.get("numFmtId") or 0) for one in listed]
+    for tag, section in _elements(package, "xl/styles.xml", "numFmts", "fonts", "cellXfs"):
+        ids = [int(entry.get("numFmtId") or 0) for entry in section]
         if tag == "fonts":
-            parts = ((n, part) for n, font in enumerate(listed) for part in font)
-            fonts = {n for n, p in parts if _local(p.tag) == "strike" and p.get("val") not in _OFF}
+            parts = ((index, part) for index, font in enumerate(section) for part in font)
+            fonts = {
+                index
+                for index, p in parts
+                if _local(p.tag) == "strike" and p.get("val") not in _OFF
+            }
         elif tag == "cellXfs":
-            used = ids
-            struck = {n for n, one in enumerate(listed) if int(one.get("fontId") or 0) in fonts}
+            format_ids = ids
+            struck = {
+                index
+                for index, style in enumerate(section)
+                if int(style.get("fontId") or 0) in fonts
+            }
         else:
-            formats = dict(zip(ids, (one.get("formatCode", "") for one in listed), strict=True))
-    looks = _telling(formats, used)
+            formats = dict(
+                zip(ids, (entry.get("formatCode", "") for entry in section), strict=True)
+            )
+    looks = _significant_looks(formats, format_ids)
     targets = _targets(package, "workbook.xml")
     texts = enumerate(_elements(package, "xl/sharedStrings.xml", "si"))
-    shifted = {str(n): look for n, (_, text) in texts if (look := _shifted(text))}
+    shifted_texts = {
+        str(index): look for index, (_, text) in texts if (look := _xlsx_shifted(text))
+    }
     # XlsxWriter stores 0 for each formula, and asks whoever opens the file to compute them all.
     settings = _elements(package, "xl/workbook.xml", "calcPr")
-    is_uncomputed = any(one.get("fullCalcOnLoad", "0") not in _OFF for _, one in settings)
-    look_of = partial(_xlsx_look, looks, shifted, {"", "0"} if is_uncomputed else {""})
-    has_styles = bool(looks or struck or shifted)
+    is_uncomputed = any(setting.get("fullCalcOnLoad", "0") not in _OFF for _, setting in settings)
+    look_of = partial(_xlsx_look, looks, shifted_texts, {"", "0"} if is_uncomputed else {""})
+    has_styles = bool(looks or struck or shifted_texts)
     sheets = (_attributes(sheet) for _, sheet in _elements(package, "xl/workbook.xml", "sheet"))
     return {
         sheet["name"]: _xlsx_sheet(
@@ -230,7 +254,7 @@ def _in_xlsx(package: ZipFile) -> dict[str, _Looks]:
     }
 
 
-def _shifted(text: Element) -> _Look | None:
+def _xlsx_shifted(text: Element) -> _Look | None:
     """Return the look of a text of which a part is raised or lowered."""
     runs = [
         (run.findtext("{*}t", ""), "".join(a.get("val", "") for a in run.findall("*/{*}vertAlign")))
@@ -262,7 +286,7 @@ def _xlsx_sheet(
     if not (markup and (has_styles or _NOT_PLAIN.search(markup))):
         return
     row = 0
-    for tag, cells in _parsed(io.BytesIO(markup), "col", "row"):
+    for tag, cells in _parse_elements(io.BytesIO(markup), "col", "row"):
         hidden = cells.get("hidden", "0") not in _OFF
         if tag == "col":
             if hidden:
@@ -284,19 +308,22 @@ def _xlsx_sheet(
 
 
 def _xlsx_look(
-    looks: Mapping[int, _Look], shifted: Mapping[str, _Look], no_results: set[str], cell: Element
+    looks: Mapping[int, _Look],
+    shifted_texts: Mapping[str, _Look],
+    no_results: set[str],
+    cell: Element,
 ) -> _Look | None:
     """Return the look of a cell; `no_results` are what is stored for a formula never computed."""
-    within = {_local(child.tag): child.text for child in cell}
-    kind, value = cell.get("t"), within.get("v") or ""
+    children = {_local(child.tag): child.text for child in cell}
+    kind, value = cell.get("t"), children.get("v") or ""
     if kind == "e":
         return "", value if _ERROR.fullmatch(value) else _OTHER_ERROR
     if kind == "s":
-        return shifted.get(value)
-    if "is" in within:
-        return _shifted(cell.findall("{*}is")[0])
-    is_text = kind == "str" and "v" in within
-    if "f" in within and value in no_results and not is_text:
+        return shifted_texts.get(value)
+    if "is" in children:
+        return _xlsx_shifted(cell.findall("{*}is")[0])
+    is_text = kind == "str" and "v" in children
+    if "f" in children and value in no_results and not is_text:
         return "", _UNCOMPUTED
     return looks.get(int(cell.get("s") or 0)) if value else None
 
@@ -313,35 +340,38 @@ def _column(letters: str) -> int:
     )
 
 
-def _in_ods(package: ZipFile) -> dict[str, _Looks]:
+def _ods_looks(package: ZipFile) -> dict[str, _Looks]:
     sheets: dict[str, _Looks] = {}
     looks: list[tuple[int, int, _Look]] = []
     struck: set[str] = set()
     shifts: dict[str, str] = {}
-    done = {"row": 0, "column": 0}
+    counts = {"row": 0, "column": 0}
     tags = ("style", "table", "table-column", "table-row")
     for tag, element in _elements(package, "content.xml", *tags):
-        given = _attributes(element)
+        attributes = _attributes(element)
         if tag == "style":
             if any(
-                _attributes(p).get("text-line-through-style", "none") != "none" for p in element
+                _attributes(child).get("text-line-through-style", "none") != "none"
+                for child in element
             ):
-                struck.add(given.get("name", ""))
-            height = "".join(_attributes(p).get("text-position", "") for p in element)
+                struck.add(attributes.get("name", ""))
+            height = "".join(_attributes(child).get("text-position", "") for child in element)
             if height and not height.startswith("0"):
-                lowered = height.startswith(("-", "sub"))
-                shifts[given.get("name", "")] = "subscript" if lowered else "superscript"
+                is_lowered = height.startswith(("-", "sub"))
+                shifts[attributes.get("name", "")] = "subscript" if is_lowered else "superscript"
         elif tag == "table":
-            sheets[given.get("name", "")] = iter(looks)
+            sheets[attributes.get("name", "")] = iter(looks)
             looks = []
-            done = dict.fromkeys(done, 0)
+            counts = dict.fromkeys(counts, 0)
         else:
             kind = tag.removeprefix("table-")
-            span = range(done[kind], done[kind] + int(given.get(f"number-{kind}s-repeated", 1)))
-            if given.get("visibility", "visible") != "visible":
+            span = range(
+                counts[kind], counts[kind] + int(attributes.get(f"number-{kind}s-repeated", 1))
+            )
+            if attributes.get("visibility", "visible") != "visible":
                 looks.append((span.start, span.stop - 1, _ROWS if kind == "row" else _COLUMNS))
             looks += _ods_cells(element, span, struck, shifts)
-            done[kind] = span.stop
+            counts[kind] = span.stop
     return sheets
 
 
@@ -350,19 +380,19 @@ def _ods_cells(
 ) -> _Looks:
     column = 0
     for cell in cells:
-        given = _attributes(cell)
-        after = column + int(given.get("number-columns-repeated", 1))
-        is_struck = len(cell) and given.get("style-name") in struck
-        own = (_ods_shifted(cell, shifts) if shifts else None) or _ods_look(cell)
-        for look in filter(None, (own, _STRUCK if is_struck else None)):
+        attributes = _attributes(cell)
+        after = column + int(attributes.get("number-columns-repeated", 1))
+        is_struck = len(cell) and attributes.get("style-name") in struck
+        cell_look = (_ods_shifted(cell, shifts) if shifts else None) or _ods_look(cell)
+        for look in filter(None, (cell_look, _STRUCK if is_struck else None)):
             yield from ((r, c, look) for r, c in product(rows, range(column, after)))
         column = after
 
 
 def _ods_shifted(cell: Element, shifts: Mapping[str, str]) -> _Look | None:
     runs = []
-    for n, line in enumerate(cell.findall("{*}p")):
-        runs.append(("\n" * bool(n) + (line.text or ""), ""))
+    for index, line in enumerate(cell.findall("{*}p")):
+        runs.append(("\n" * bool(index) + (line.text or ""), ""))
         for span in line:
             shift = shifts.get(_attributes(span).get("style-name", ""), "")
             runs += ("".join(span.itertext()) or " ", shift), (span.tail or "", "")
@@ -376,26 +406,30 @@ def _ods_look(cell: Element) -> _Look | None:
     """Return the look of a cell; the text that it shows is stored with it and tells its format."""
     kinds = {value for name, value in cell.attrib.items() if _local(name) == "value-type"}
     lines = ["".join(child.itertext()) for child in cell if _local(child.tag) == "p"]
-    given = _attributes(cell)
+    attributes = _attributes(cell)
     text = "".join(lines).strip()
-    if "error" in kinds or ("formula" in given and _ERROR.fullmatch(text)):
+    if "error" in kinds or ("formula" in attributes and _ERROR.fullmatch(text)):
         return "", text if _ERROR.fullmatch(text) else _OTHER_ERROR
-    if "formula" in given and not lines and not any(name.endswith("value") for name in given):
+    if (
+        "formula" in attributes
+        and not lines
+        and not any(name.endswith("value") for name in attributes)
+    ):
         return "", _UNCOMPUTED
-    if "value" not in given:
+    if "value" not in attributes:
         return None
     if "float" in kinds and _ODS_CODE.fullmatch(text):
         digits = re.sub(r"\D", "", text)
-        if Decimal(digits) == Decimal(given["value"]):
+        if Decimal(digits) == Decimal(attributes["value"]):
             return "", text
     percent = "percentage" in kinds
     sign = "%" if percent else '"%"' if text.endswith("%") else ""
     if decimals := re.search(r"[.,](\d+)\D*$", text):
-        number = abs(Decimal(given["value"])) * (100 if percent else 1)
-        shown = Decimal(re.sub(r"\D", "", text)).scaleb(-len(decimals[1]))
-        if _rounded(Decimal(f"{number:.15g}"), len(decimals[1])) == shown:
+        number = abs(Decimal(attributes["value"])) * (100 if percent else 1)
+        shown_number = Decimal(re.sub(r"\D", "", text)).scaleb(-len(decimals[1]))
+        if _round_half_up(Decimal(f"{number:.15g}"), len(decimals[1])) == shown_number:
             return f"0.{'0' * len(decimals[1])}{sign}", ""
-    is_whole = re.fullmatch(r"-?\d+", text) and "." in given["value"]
+    is_whole = re.fullmatch(r"-?\d+", text) and "." in attributes["value"]
     return (f"0{sign}", "") if sign or is_whole else None
 
 
@@ -410,10 +444,10 @@ def _open_xls(raw: bytes, **options: bool) -> xlrd.Book:
     )
 
 
-def _in_xls(raw: bytes) -> dict[str, _Looks]:
+def _xls_looks(raw: bytes) -> dict[str, _Looks]:
     book = _open_xls(raw, formatting_info=True, ragged_rows=True)
-    formats = {key: described.format_str for key, described in book.format_map.items()}
-    looks = _telling(formats, (style.format_key for style in book.xf_list))
+    formats = {key: definition.format_str for key, definition in book.format_map.items()}
+    looks = _significant_looks(formats, (style.format_key for style in book.xf_list))
     return {sheet.name: _xls_sheet(book, sheet, looks) for sheet in book.sheets()}
 
 
@@ -469,9 +503,9 @@ def _refusal(raw: bytes) -> str | None:
 def _looks(raw: bytes) -> Mapping[str, _Looks]:
     """Return the looks of each sheet by its name. The first bytes say what kind of file it is."""
     if not raw.startswith(_ZIP):
-        return _in_xls(raw)
+        return _xls_looks(raw)
     package = ZipFile(io.BytesIO(raw))
-    return _in_ods(package) if _is_ods(raw) else _in_xlsx(package)
+    return _ods_looks(package) if _is_ods(raw) else _xlsx_looks(package)
 
 
 def _is_ods(raw: bytes) -> bool:
@@ -492,29 +526,29 @@ def main(memory: int, seconds: int) -> None:
     resource.setrlimit(resource.RLIMIT_CPU, (seconds, seconds))
     raw = sys.stdin.buffer.read()
     if refusal := None if raw.startswith(_ZIP) else _refusal(raw):
-        _say(refusal)
+        _write_line(refusal)
         return
     try:
         book = CalamineWorkbook.from_filelike(io.BytesIO(raw))
     except PasswordError:
-        _say("password")
+        _write_line("password")
         return
-    listed = [s for s in book.sheets_metadata if s.typ is SheetTypeEnum.WorkSheet]
-    _say([(s.name, s.visible is not SheetVisibleEnum.Visible) for s in listed])
+    worksheets = [s for s in book.sheets_metadata if s.typ is SheetTypeEnum.WorkSheet]
+    _write_line([(s.name, s.visible is not SheetVisibleEnum.Visible) for s in worksheets])
     looks = _looks(raw)
     has_merges = not _is_ods(raw)  # the library refuses to read those of an .ods
-    for nth, known in enumerate(listed):
+    for nth, metadata in enumerate(worksheets):
         try:
-            sheet = book.get_sheet_by_name(known.name, load_merged_cells=has_merges)
+            sheet = book.get_sheet_by_name(metadata.name, load_merged_cells=has_merges)
         except CalamineError:
             book = CalamineWorkbook.from_filelike(_without_dimensions(raw))
-            sheet = book.get_sheet_by_name(known.name, load_merged_cells=has_merges)
+            sheet = book.get_sheet_by_name(metadata.name, load_merged_cells=has_merges)
         rows = sheet.to_python(skip_empty_area=True) if sheet.start else []
-        marks = _write(nth, rows, *(sheet.start or (0, 0)), looks[known.name])
-        _say([nth, 0, [*marks, sheet.merged_cell_ranges if has_merges else []]])
+        marks = _write_sheet(nth, rows, *(sheet.start or (0, 0)), looks[metadata.name])
+        _write_line([nth, 0, [*marks, sheet.merged_cell_ranges if has_merges else []]])
 
 
-def _write(
+def _write_sheet(
     nth: int, rows: Sequence[Sequence[object]], first_row: int, first_column: int, looks: _Looks
 ) -> list[list[tuple[int, int]]]:
     """Write a sheet; return its struck cells, and the spans of its hidden rows and columns.
@@ -528,20 +562,20 @@ def _write(
             marks[look].append((row, column))
         else:
             by_row[row][column] = look
-    found = range(first_row, first_row + len(rows))
-    for row in sorted({*found, *by_row}):
-        cells = [*[""] * first_column, *rows[row - first_row]] if row in found else []
-        own = by_row.get(row, {})
-        cells += [""] * (max(own, default=0) + 1 - len(cells))
-        cells = [_seen(cell, own.get(n)) for n, cell in enumerate(cells)]
+    data_rows = range(first_row, first_row + len(rows))
+    for row in sorted({*data_rows, *by_row}):
+        cells = [*[""] * first_column, *rows[row - first_row]] if row in data_rows else []
+        row_looks = by_row.get(row, {})
+        cells += [""] * (max(row_looks, default=0) + 1 - len(cells))
+        cells = [_encode_cell(cell, row_looks.get(n)) for n, cell in enumerate(cells)]
         while cells and (cells[-1] == "" or cells[-1] is None):
             cells.pop()
         if cells:
-            _say([nth, row + 1, cells])
+            _write_line([nth, row + 1, cells])
     return [*marks.values()]
 
 
-def _say(line: object) -> None:
+def _write_line(line: object) -> None:
     sys.stdout.write(json.dumps(line, ensure_ascii=False) + "\n")
 
 

@@ -49,14 +49,14 @@ class Counting:
 def check_rows(rows: int, most: int) -> None:
     """Raise UnreadableFile if there are too many rows."""
     if rows > most:
-        says = both(f"có hơn {_dotted(most)} dòng", "The file has too many rows.")
+        says = both(f"có hơn {_with_thousands_dots(most)} dòng", "The file has too many rows.")
         raise UnreadableFile(says, _at_most(most))
 
 
 def check_cells(cells: int) -> None:
     """Raise UnreadableFile if there are too many cells."""
     if cells > MOST_CELLS:
-        says = both(f"có hơn {_dotted(MOST_CELLS)} ô", "The file has too many cells.")
+        says = both(f"có hơn {_with_thousands_dots(MOST_CELLS)} ô", "The file has too many cells.")
         raise UnreadableFile(says, _at_most(MOST_CELLS))
 
 
@@ -98,18 +98,18 @@ def reading_in_time(file: str = "") -> Iterator[None]:
         with patterns.budget(share=True):
             yield
     except patterns.TooSlow as slow:
-        named = f"«{file}»: " if file else ""
+        prefix = f"«{file}»: " if file else ""
         beginning = " ".join(slow.text[:40].split())
         says = (
-            f"{named}đọc quá lâu nên đã dừng ở đoạn «{beginning}…»; hãy rút ngắn hoặc xóa những "
+            f"{prefix}đọc quá lâu nên đã dừng ở đoạn «{beginning}…»; hãy rút ngắn hoặc xóa những "
             "đoạn rất dài, lặp đi lặp lại như vậy trong tệp, rồi thử lại"
         )
         raise UnreadableFile(says) from None
 
 
 def _at_most(number: int, unit: str = "") -> str:
-    return both(f"tối đa {_dotted(number)}{unit}", f"at most {number}{unit}")
+    return both(f"tối đa {_with_thousands_dots(number)}{unit}", f"at most {number}{unit}")
 
 
-def _dotted(number: int) -> str:
+def _with_thousands_dots(number: int) -> str:
     return f"{number:,}".replace(",", ".")

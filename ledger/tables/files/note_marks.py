@@ -18,7 +18,7 @@ _MARKED = re.compile(
     rf"(?:\s?(?:[⁽₍][a-c*][⁾₎]|{_SMALL},?|\*|[(\[](?:[1-9a-c]|\*+|{_SMALL}+)[)\]]))++"
     r"(\s?(?:điểm|đ|%))?\s*"
 )
-_NAMED = 10
+_MOST_LISTED = 10
 
 
 def joined_runs(runs: Iterable[tuple[str, str]]) -> str:
@@ -28,8 +28,8 @@ def joined_runs(runs: Iterable[tuple[str, str]]) -> str:
     '25 m² CO₂'
     """
     text = ""
-    for alignment, alike in groupby(runs, key=lambda run: run[1]):
-        piece = "".join(run[0] for run in alike)
+    for alignment, group in groupby(runs, key=lambda run: run[1]):
+        piece = "".join(run[0] for run in group)
         if alignment in _SHIFTED and text[-1:].isdigit() and piece in {"a", "b", "c"}:
             piece = f"({piece})"
         text += piece.translate(_SHIFTED.get(alignment, {}))
@@ -40,21 +40,27 @@ def without_note_marks(sheets: Sheets) -> Sheets:
     """Return the sheets with bare figures in place of marked ones, and a remark that names them."""
     bare, remarks = [], [*sheets.remarks]
     for sheet in sheets.sheets:
-        rows, said, written = [*sheet.rows], [], {}
-        marked = {text: match for text in texts_in(rows) if (match := _MARKED.fullmatch(text))}
-        for n, row in enumerate(sheet.rows if marked else ()):
+        rows, changes, originals = [*sheet.rows], [], {}
+        matches = {text: match for text in texts_in(rows) if (match := _MARKED.fullmatch(text))}
+        for row_index, row in enumerate(sheet.rows if matches else ()):
             cells = None
-            for at, cell in enumerate(row.cells or ()):
-                if isinstance(cell, str) and cell in marked:
+            for column, cell in enumerate(row.cells or ()):
+                if isinstance(cell, str) and cell in matches:
                     cells = cells or [*(row.cells or ())]
-                    cells[at] = "".join(marked[cell].groups(""))
-                    written[row.number, at] = cell.strip()
-                    said.append(f"ô {letters(at)}{row.number} «{cell.strip()}» đọc là {cells[at]}")
+                    cells[column] = "".join(matches[cell].groups(""))
+                    originals[row.number, column] = cell.strip()
+                    changes.append(
+                        f"ô {letters(column)}{row.number} «{cell.strip()}» đọc là {cells[column]}"
+                    )
             if cells:
-                rows[n] = row._replace(cells=tuple(cells))
-        bare.append(replace(sheet, rows=tuple(rows), marks=sheet.marks._replace(noted=written)))
-        if said and not sheet.hidden:
-            where = f"trang «{sheet.name}», " if sheet.name else ""
-            more = f"; và {len(said) - _NAMED} ô khác" if len(said) > _NAMED else ""
-            remarks.append(f"{where}bỏ dấu chú thích sau số: {'; '.join(said[:_NAMED])}{more}")
+                rows[row_index] = row._replace(cells=tuple(cells))
+        bare.append(replace(sheet, rows=tuple(rows), marks=sheet.marks._replace(noted=originals)))
+        if changes and not sheet.hidden:
+            prefix = f"trang «{sheet.name}», " if sheet.name else ""
+            suffix = (
+                f"; và {len(changes) - _MOST_LISTED} ô khác" if len(changes) > _MOST_LISTED else ""
+            )
+            remarks.append(
+                f"{prefix}bỏ dấu chú thích sau số: {'; '.join(changes[:_MOST_LISTED])}{suffix}"
+            )
     return replace(sheets, sheets=tuple(bare), remarks=tuple(remarks))
