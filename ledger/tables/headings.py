@@ -301,7 +301,8 @@ def header_of(
 
     `guess`: if there is none, take the row that looks most like one, so that it can be asked about.
     """
-    grid, accepted = sheet.grid, _accepted(known)
+    grid = sheet.grid
+    accepted = _accepted(known)
     roles = [grid.ruled_rows.get(row.number) for row in sheet.rows[:LOOKED_AT]]
     rows = [
         row if role in {None, "heading"} else row._replace(cells=())
@@ -341,19 +342,22 @@ def _likeliest(
     rows: Sequence[SheetRow], among: Iterable[int], accepted: _Accepted, least: int = _HEADINGS
 ) -> Header | None:
     """Return the first row without figures that has most known headings, and then most words."""
-    worded = (
-        _header(at, texts, accepted)
-        for at in among
-        if sum(map(bool, texts := [*map(words, rows[at].cells or ())])) >= least
-        and (least == 1 or not (any(map(is_figure, texts)) or is_stationery(texts)))
-    )
-    best = max(worded, key=lambda h: (len(h.places), sum(map(bool, h.headings))), default=None)
+    headers = []
+    for at in among:
+        texts = [*map(words, rows[at].cells or ())]
+        if sum(map(bool, texts)) < least:
+            continue
+        if least == 1 or not (any(map(is_figure, texts)) or is_stationery(texts)):
+            headers.append(_header(at, texts, accepted))
+    best = max(headers, key=lambda h: (len(h.places), sum(map(bool, h.headings))), default=None)
     return with_numbers(best, rows) if best else None
 
 
 def _as_ruled(header: Header, sheet: Sheet, rows: Sequence[int], accepted: _Accepted) -> Header:
     """Return a header with the rows that a person added to it, and the columns that they named."""
-    last, headings, ruled = header.last, dict(enumerate(header.headings)), sheet.grid.ruled_columns
+    last = header.last
+    headings = dict(enumerate(header.headings))
+    ruled = sheet.grid.ruled_columns
     while last + 1 in rows:
         last += 1
         under = enumerate(map(words, sheet.rows[last].cells or ()))
@@ -470,7 +474,8 @@ def _with_lower_rows(header: Header, rows: Sequence[SheetRow], accepted: _Accept
 
     Such a row has only words. They divide a merged cell, or end a heading: «Điểm» above «chuẩn».
     """
-    headings, blocks = dict(enumerate(header.headings)), dict[int, str]()
+    headings = dict(enumerate(header.headings))
+    blocks: dict[int, str] = {}
     for last, row in enumerate(rows[header.first + 1 : header.first + 3], header.first + 1):
         if not all(isinstance(cell, str) and not words(cell).isdigit() for cell in row.cells or ()):
             break

@@ -123,10 +123,8 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
         raise _damaged() from None
     parts[0] = [*_with_letterhead(parts[0])]
     rows = [*takewhile(lambda r: r.is_paragraph or r.is_stationery, parts[0])]
-    whole, has_tables = (
-        _prose_sheet(rows),
-        any(not (r.is_paragraph or r.is_stationery) for r in parts[0]),
-    )
+    whole = _prose_sheet(rows)
+    has_tables = any(not (row.is_paragraph or row.is_stationery) for row in parts[0])
     texts = {
         at: "- " * row.is_bulleted + normalize("NFC", row.cells[0])
         for at, row in enumerate(rows)
@@ -217,7 +215,8 @@ def _part(package: zipfile.ZipFile, name: str) -> Element:
         markup = part.read(MOST_MARKUP + 1)
     if len(markup) > MOST_MARKUP or markup.count(b"<") + markup.count(b"=") > MOST_TAGS:
         raise _too_long()
-    tree, parser = TreeBuilder(), ParserCreate()
+    tree = TreeBuilder()
+    parser = ParserCreate()
 
     def start(tag: str, attributes: dict[str, str]) -> None:
         tree.start(_local(tag), {_local(key): value for key, value in attributes.items()})
@@ -276,7 +275,8 @@ def _nearest(formats: Sequence[Element], path: str, default: str = "") -> str:
 
 def _chosen(field: Element) -> str:
     """Return the entry that a drop-down form field shows."""
-    entries, at = field.findall("listEntry"), _count(field, "result", _count(field, "default", 0))
+    entries = field.findall("listEntry")
+    at = _count(field, "result", _count(field, "default", 0))
     return "".join(entry.get("val", "") for entry in entries[at : at + 1])
 
 

@@ -174,7 +174,8 @@ def _checked_package(raw: bytes, most_rows: int) -> str | None:
     """Return the main part of a Word file, None for a workbook; refuse others and the too large."""
     try:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
-            parts, names = package.infolist(), package.namelist()
+            parts = package.infolist()
+            names = package.namelist()
             if any(part.compress_type in _UNBOUNDED for part in parts):
                 raise _damaged()
             kind, manifest = (_beginning(package, n) for n in ("mimetype", "META-INF/manifest.xml"))
