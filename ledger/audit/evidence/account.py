@@ -107,12 +107,7 @@ class _Account:
             ],
         )
 
-        card = card_of(history)
-        outcome = [
-            f"Điểm {name}: {say.value(card.total(layer), 'number') or 'chưa đủ'}"
-            for layer, name in zip(LAYERS, _LAYER_NAMES, strict=True)
-            if layer in card.layers and (layer != "SELF" or not card.unsent)
-        ]
+        outcome = [*_layer_totals(history, say)]
         heard = [e for s in self.whole if s.startswith("dispute/") for e in self.streams[s]]
         for e in filter(self.is_step, [*heard, *self.streams[f"award/{season}/{self.unit}"]]):
             if e.topic.split(".")[1] in _OUTCOMES:
@@ -195,7 +190,8 @@ class _Account:
         if changes := _correction(e).get("changes"):
             yield f"SỬA SAI {by(e)}: {'; '.join(changes)}"
         own = (self.at[p] for p in _replaced(e) if p in self.at and self.at[p].stream == e.stream)
-        first, total = next(own, None), e.facts.get("total")
+        first = next(own, None)
+        total = e.facts.get("total")
         is_running = e.facts.keys() & {"criterion", "lines"}
         if first and not is_running and (told := first.facts.get("total")) not in {None, total}:
             yield (
@@ -246,7 +242,8 @@ class _Account:
 
     def who(self, e: Shown, lead: str = "Việc của") -> Iterator[str]:
         say, envelope, by = self.say(e), e.envelope, e.envelope["by"]
-        typist, person = say.actor(by["body"], by["role"]), f"người ghi mang mã {by['person']}"
+        typist = say.actor(by["body"], by["role"])
+        person = f"người ghi mang mã {by['person']}"
         if body := envelope.get("on_behalf_of"):
             how = "GHI THAY" if by["role"] == "STANDING_BODY" else "làm thay"
             typist = f"{say.actor(body, envelope.get('represented'))}, do {typist} {how}"
@@ -281,15 +278,27 @@ class _Account:
                 yield f"So với sự kiện số {old.position}: từ [{was}] thành [{now}]"
 
 
-def _unlike(one: Shown, other: Shown) -> dict[str, Any]:
+def _unlike(event: Shown, other: Shown) -> dict[str, Any]:
     """Return the facts in which an event differs from another; of a table, only such rows."""
-    return {
-        name: [r for r in value if r not in other.facts.get(name, ())]
-        if isinstance(value, list)
-        else value
-        for name, value in one.facts.items()
-        if value != other.facts.get(name) and one.topic == other.topic
-    }
+    if event.topic != other.topic:
+        return {}
+    differences = {}
+    for name, value in event.facts.items():
+        if value == other.facts.get(name):
+            continue
+        if isinstance(value, list):
+            differences[name] = [row for row in value if row not in other.facts.get(name, ())]
+        else:
+            differences[name] = value
+    return differences
+
+
+def _layer_totals(history: list[Shown], say: Phrases) -> Iterator[str]:
+    """Yield a line with a scorecard's total for each stage of scoring that it has reached."""
+    card = card_of(history)
+    for layer, name in zip(LAYERS, _LAYER_NAMES, strict=True):
+        if layer in card.layers and (layer != "SELF" or not card.unsent):
+            yield f"Điểm {name}: {say.value(card.total(layer), 'number') or 'chưa đủ'}"
 
 
 def _correction(e: Shown) -> dict[str, Any]:

@@ -73,15 +73,8 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
         pins = [_Pin(*row) for row in connection.execute(_PINS, (case,))]
         for pin_id, note, text, author, written_at in connection.execute(_NOTES, (case,)):
             notes[pin_id].append(CaseNote(id=note, text=text, person=author, at=written_at))
-        for (
-            pin_id,
-            outcome,
-            reason,
-            seen_position,
-            positions,
-            author,
-            written_at,
-        ) in connection.execute(_CLOSINGS, (case,)):
+        for row in connection.execute(_CLOSINGS, (case,)):
+            pin_id, outcome, reason, seen_position, positions, author, written_at = row
             closing = SignalClosing(
                 outcome=outcome,
                 reason=reason,
@@ -164,18 +157,17 @@ def concluded_signals(
         return {}
     now = {signal.key: signal.positions for signal in present}
     rows = ledger.rows(_LAST_CLOSINGS, (case_ids,))
-    return {
-        key: ConcludedSignal(
-            case=case,
-            matter=pin,
-            outcome=outcome
-            if _current_positions(ledger, closed_positions, now[key]) == now[key]
-            else None,
-            position=seen_position,
-        )
-        for key, case, pin, outcome, closed_positions, seen_position in rows
-        if key in now
-    }
+    conclusions = {}
+    for key, case, pin, outcome, closed_positions, seen_position in rows:
+        if key in now:
+            is_unchanged = _current_positions(ledger, closed_positions, now[key]) == now[key]
+            conclusions[key] = ConcludedSignal(
+                case=case,
+                matter=pin,
+                outcome=outcome if is_unchanged else None,
+                position=seen_position,
+            )
+    return conclusions
 
 
 def _current_positions(

@@ -83,12 +83,13 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
 
 def _bundles_with_reasons(ledger: Ledger, season: str) -> list[tuple[int, set[str]]]:
     """Return the position and the streams of each valid bundle that shows reasons, oldest first."""
-    bundles = []
-    for history in ledger.journal.below(EvidenceBundles.stream_prefix(season)).values():
-        for event in standing(history):
-            if isinstance(event.facts, EvidenceBundleMade) and not event.facts.without_reasons:
-                bundles.append((event.position, {head.stream for head in event.facts.streams}))
-    return sorted(bundles)
+    histories = ledger.journal.below(EvidenceBundles.stream_prefix(season)).values()
+    events = (event for history in histories for event in standing(history))
+    return sorted(
+        (event.position, {head.stream for head in event.facts.streams})
+        for event in events
+        if isinstance(event.facts, EvidenceBundleMade) and not event.facts.without_reasons
+    )
 
 
 def make_bundles(ledger: Ledger, season: str, plan: ProofPlan, actor: Actor) -> None:

@@ -199,10 +199,9 @@ class SeasonMatter:
         """What its further findings and signals are called, each thing once."""
         titles: dict[str, str] = {}
         for remark in self.remarks:
-            if remark.source in {"finding", "signal"} and remark.kinds[0] not in {
-                "OVERRIDE",
-                "CROSSED",
-            }:
+            if remark.source not in {"finding", "signal"}:
+                continue
+            if remark.kinds[0] not in {"OVERRIDE", "CROSSED"}:
                 kind = SIGNAL_OF.get(remark.kinds[0], remark.kinds[0])
                 titles.setdefault(kind, "" if remark is self.lead else remark.title)
         return [*filter(None, titles.values())]
@@ -327,12 +326,10 @@ def _cluster_matters(
         for position in signal.positions
     }
     by_key = {signal.key: signal for signal in own_signals}
-    for item in (item for item in items if isinstance(item, Override)):
-        remark = override_remark(reckoning, item, record.on)
-        citing = (strong.get(link.event.position) for link in item.links)
-        covering_signal = by_key.get(f"OVERRIDE~{item.event.position}") or next(
-            filter(None, citing), None
-        )
+    for override in (item for item in items if isinstance(item, Override)):
+        remark = override_remark(reckoning, override, record.on)
+        citing = filter(None, (strong.get(link.event.position) for link in override.links))
+        covering_signal = by_key.get(f"OVERRIDE~{override.event.position}") or next(citing, None)
         groups[group_of[covering_signal.key] if covering_signal else remark].append(remark)
     for finding in by_harm(item for item in items if isinstance(item, DutyFinding)):
         remark = _of_finding(finding, events, own_signals, rules)

@@ -6,7 +6,7 @@ the places of an award that has only so many.
 
 from collections.abc import Iterator
 
-from ledger.aggregates.award import AwardDecided, AwardNominated
+from ledger.aggregates.award import Award, AwardDecided, AwardNominated
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.grants import (
     award_as_recorded,
@@ -17,10 +17,12 @@ from ledger.inspection.signals.grants import (
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.bilingual import joined
+from ledger.kernel.events import AnyRecorded
 from ledger.questions.awarding.nominations import dropped_in
 from ledger.questions.quotations import verdict_quoted
 from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
 from ledger.rulebook.placing import depends_on_cluster
+from ledger.rulebook.regulation import Regulation
 
 AWARD_AGAINST_RULES = SignalKind(
     "AWARD_AGAINST_RULES",
@@ -74,7 +76,8 @@ def _verdict_then(step: AwardDecided | AwardNominated) -> str:
 def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield the nominations against their verdict, and those that came when the number was full."""
     standing = [*nominations(record)]
-    units, dropped = record.result.units, dropped_in(record.result)
+    units = record.result.units
+    dropped = dropped_in(record.result)
     live = ((r, unit) for r, unit in standing if (unit.code, r.facts.level) not in dropped)
     taking = [r for r, unit in live if units[unit.code].award.stages_in_quota(r.facts.level)]
     for r, unit in standing:
@@ -92,12 +95,7 @@ def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
                     before=before,
                 )
             )
-        # A later decision on any award of the ladder answers it; a title stands by itself.
-        titles, award = record.rules.titles, record.result.units[unit.code].award
-        later = (
-            d.facts.level for d in award.past if type(d.facts) is AwardDecided and d.order > r.order
-        )
-        if why and not any(of == level or not ({of, level} & {*titles}) for of in later):
+        if why and not _is_decided_since(r, units[unit.code].award, record.rules):
             name = award_as_recorded(r.facts.said, level)
             yield AWARD_AGAINST_RULES.seen(
                 phrase(
@@ -113,3 +111,18 @@ def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
                 strong=True,
                 stake=nomination_stake(record.rules, level, name),
             )
+
+
+def _is_decided_since(nomination: AnyRecorded, award: Award, rules: Regulation) -> bool:
+    """Return whether a later decision answers a nomination.
+
+    A decision on any award of the ladder does; a title stands by itself.
+    """
+    level = nomination.facts.level
+    titles = {*rules.titles}
+    decided_levels = (
+        event.facts.level
+        for event in award.past
+        if type(event.facts) is AwardDecided and event.order > nomination.order
+    )
+    return any(other == level or not ({other, level} & titles) for other in decided_levels)

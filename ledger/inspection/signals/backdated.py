@@ -80,9 +80,11 @@ def _became_decisive_later(
 
 
 def _was_notified(record: ClusterRecord, change: AnyRecorded, notice: AnyRecorded) -> bool:
-    """Tell whether a change only types again one that the notice had and that was voided since."""
+    """Return whether a change only re-enters one that the notice included and that is now void."""
     history = record.histories.get(change.stream, ())
-    then, void = standing([r for r in history if r.position < notice.position]), voided(history)
+    valid_at_notice = standing([event for event in history if event.position < notice.position])
+    void = voided(history)
     return any(
-        r.position in void and [*lines_set(r.facts)] == [*lines_set(change.facts)] for r in then
+        event.position in void and [*lines_set(event.facts)] == [*lines_set(change.facts)]
+        for event in valid_at_notice
     )

@@ -110,12 +110,14 @@ def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tup
                 at for at in signal.positions if signal.signal == "BACKDATED" or at not in late
             )
             weights |= dict.fromkeys(cited, _weight(signal))
-    return tuple(
-        s
-        for s in signals
-        if s.signal != "CROSSED"
-        or not all(at in weights and weights[at] >= _weight(s) for at in s.positions)
-    )
+
+    def is_repeat(signal: SignalView) -> bool:
+        return signal.signal == "CROSSED" and all(
+            position in weights and weights[position] >= _weight(signal)
+            for position in signal.positions
+        )
+
+    return tuple(signal for signal in signals if not is_repeat(signal))
 
 
 def _weight(signal: SignalView) -> tuple[bool, bool]:

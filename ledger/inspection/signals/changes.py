@@ -246,42 +246,21 @@ def unit_record(
     early = [r for r in card.past if r.position < card.submitted_at and is_early(r.facts)]
     postings = tuple(statement([*early, self_score, *since]))
     moves = list(_moves(postings))
-    books, season = accounts_on(card, papers), card.code(1)
-    charged = tuple(
-        UnitPaper(
-            p.batch,
-            p.code,
-            p.kind,
-            p.document,
-            p.forwarded,
-            (*_costs(a),),
-            (a.least, a.most),
-            a.is_relieved,
-        )
-        for one in papers
-        if (p := one.view).state == "UNAPPLIED" and (p.belongs_to or p.season) == season
-        for a in [books[one.on(season)]]
-    )
-    deducted = {(d.position, c) for p in charged for d in p.deductions for c in d.criteria}
-    spoke = dict(disputed)
-    for r in since:
-        if type(r.facts) is ExplanationGiven:
-            spoke[r.facts.criterion] = min(r.stands_at, spoke.get(r.facts.criterion, r.stands_at))
-    for code, at in [*spoke.items()] if card.groups else ():
-        # Speaking about a group is speaking about its criteria, and its figure may answer for one.
-        for other in (*codes_below(card.groups, code), *above(card.groups, code)):
-            spoke[other] = min(at, spoke.get(other, at))
+    unit_papers = tuple(_unit_papers(card, papers))
+    deductions = (deduction for paper in unit_papers for deduction in paper.deductions)
+    deducted_lines = {(cost.position, code) for cost in deductions for code in cost.criteria}
+    spoke_at = _first_statements(card, since, disputed)
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
     changes = []
     for r, criterion, before, after in moves:
         event = r.facts
-        deduction = (r.position, criterion) in deducted
+        deduction = (r.position, criterion) in deducted_lines
         by_hand = type(event) in {CriterionScored, CriterionAdjusted}
         judged = by_hand and r.author.role in reviewers and not deduction
         prompted = (
             (type(event) is CriterionAdjusted and event.is_of_meeting)
             or (type(event) is CouncilScoreDetermined and event.dispute is not None)
-            or spoke.get(criterion, r.stands_at) < r.stands_at
+            or spoke_at.get(criterion, r.stands_at) < r.stands_at
         )
         late = judged and not prompted and notice is not None and r.position > notice.position
         explained = bool(
@@ -295,9 +274,45 @@ def unit_record(
     return UnitRecord(
         code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
         notice=notice, lines=present_points(card), total=postings[-1].total, changes=tuple(changes),
-        net=points_of(change for change in changes if change.judged), papers=charged, facts=facts,
-        postings=postings,
+        net=points_of(change for change in changes if change.judged), papers=unit_papers,
+        facts=facts, postings=postings,
     )  # fmt: skip
+
+
+def _unit_papers(card: Scorecard, papers: Sequence[Listed]) -> Iterator[UnitPaper]:
+    """Yield the standing reprimands of a scorecard's season, each with what it cost the unit."""
+    accounts = accounts_on(card, papers)
+    season = card.code(1)
+    for paper in papers:
+        view = paper.view
+        if view.state == "UNAPPLIED" and (view.belongs_to or view.season) == season:
+            account = accounts[paper.on(season)]
+            yield UnitPaper(
+                batch=view.batch,
+                code=view.code,
+                kind=view.kind,
+                document=view.document,
+                forwarded=view.forwarded,
+                deductions=(*_costs(account),),
+                held=(account.least, account.most),
+                is_returned=account.is_relieved,
+            )
+
+
+def _first_statements(
+    card: Scorecard, events: Iterable[AnyRecorded], disputed: Mapping[str, int]
+) -> dict[str, int]:
+    """Return by line the position of the unit's first explanation or disagreement on it."""
+    first = dict(disputed)
+    for event in events:
+        if type(event.facts) is ExplanationGiven:
+            code = event.facts.criterion
+            first[code] = min(event.stands_at, first.get(code, event.stands_at))
+    for code, position in [*first.items()] if card.groups else ():
+        # Speaking about a group is speaking about its criteria, and its figure may answer for one.
+        for other in (*codes_below(card.groups, code), *above(card.groups, code)):
+            first[other] = min(position, first.get(other, position))
+    return first
 
 
 def _without_itemising(
@@ -317,7 +332,8 @@ def _without_itemising(
         left[m] = left[m]._replace(before=left[m].before - shifted)
 
     for n, change in enumerate(changes):
-        below, deducted = codes_below(card.groups, change.criterion), NO_POINTS
+        below = codes_below(card.groups, change.criterion)
+        deducted = NO_POINTS
         for m, earlier in enumerate(changes[:n] if below else ()):
             if earlier.criterion in below and entry_of(earlier.event) == entry_of(change.event):
                 if earlier.deduction:
@@ -350,12 +366,10 @@ def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Deci
 
 def _costs(account: Account) -> Iterator[PaperCost]:
     """Yield by event the deductions of an account that stand; the first, if that is not known."""
-    made = [one for one in account.deductions if one.most and account.most]
-    for position, (*cuts,) in groupby(
-        [d for d in made if d.unreturned] or made[:1], lambda d: d.event.position
-    ):
-        least, most = (
-            sum((d.least for d in cuts), NO_POINTS),
-            sum((d.most for d in cuts), NO_POINTS),
-        )
-        yield PaperCost(position, cuts[0].by, most, tuple(d.criterion for d in cuts), least == most)
+    deductions = [cut for cut in account.deductions if cut.most and account.most]
+    unreturned_cuts = [cut for cut in deductions if cut.unreturned] or deductions[:1]
+    for position, (*cuts,) in groupby(unreturned_cuts, lambda cut: cut.event.position):
+        least = sum((cut.least for cut in cuts), NO_POINTS)
+        most = sum((cut.most for cut in cuts), NO_POINTS)
+        criteria = tuple(cut.criterion for cut in cuts)
+        yield PaperCost(position, cuts[0].by, most, criteria, is_exact=least == most)

@@ -91,9 +91,10 @@ def _alike(
     for n, (unit, own, own_partial) in enumerate(forms):
         rarest = sorted(own_partial, key=lambda mark: (times[mark], mark))[: most + 2]
         pairs = [*combinations(rarest, 2)]
+        candidates = {other for pair in pairs for other in having.get(pair, ())}
         near = [
             (differing, -shared, other)
-            for other in {other for pair in pairs for other in having.get(pair, ())}
+            for other in candidates
             if (differing := len(own - forms[other][1])) <= most
             and (shared := len(own_partial & forms[other][2])) >= _FEWEST_PARTIAL
         ]

@@ -101,9 +101,12 @@ def crossed(
         outcomes={code: past for one in clusters for code, past in one.outcomes.items()},
     )
     for history, groups in weighed(record, papers):
-        effects = ((w, _effect(record, history, groups[w])) for w in _WHEN if w in groups)
-        raised = (_caused(with_rivals, history, w, effect) for w, effect in effects if effect)
-        by_unit[history.unit] = [*raised, *by_unit.get(history.unit, ())]
+        new_signals = [
+            _caused(with_rivals, history, weight, effect)
+            for weight in _WHEN
+            if weight in groups and (effect := _effect(record, history, groups[weight]))
+        ]
+        by_unit[history.unit] = [*new_signals, *by_unit.get(history.unit, ())]
     yield from _joined([max(some, key=_is_strong) for some in by_unit.values() if some])
 
 

@@ -32,7 +32,13 @@ from ledger.questions.answer import (
     season_at,
     version_view,
 )
-from ledger.questions.inspecting.overrides import Override, OverrideKind, changes_by, changes_in
+from ledger.questions.inspecting.overrides import (
+    Override,
+    OverrideKind,
+    OverrideLink,
+    changes_by,
+    changes_in,
+)
 from ledger.questions.organising.directory import directory
 from ledger.questions.supposing.foreseen import before_and_after
 
@@ -126,31 +132,38 @@ def ranked_overrides(
 
     Unknown: as for `overrides`.
     """
-    (season, cluster, person, body, _), on = wanted, reckoning.valid_on or ledger.today()
+    season, cluster, person, body, _ = wanted
+    on = reckoning.valid_on or ledger.today()
     if season:
         season_at(ledger, season, reckoning.cut)
     if cluster and not reckoning.state(Cluster, cluster, undated=True).version:
         raise no_cluster(cluster, "cluster")
-    listed = (
-        one
-        for code in ([season] if season else reckoning.states(Season))
-        for one in changes_in(reckoning, code)
-        if cluster in {None, *one.clusters} and person in {None, one.by.person}
-        if body is None or body in bodies_concerned(one)
-    )
-    parts: tuple[list[Override], list[Override]] = [], []
-    for one in sorted(
-        listed, key=lambda one: (not is_strong(reckoning, one, on), -one.event.position)
-    ):
-        parts[is_harmless(reckoning, one, on)].append(one)
-    return parts
+
+    def matches(override: Override) -> bool:
+        return (
+            cluster in {None, *override.clusters}
+            and person in {None, override.by.person}
+            and (body is None or body in bodies_concerned(override))
+        )
+
+    def rank(override: Override) -> tuple[bool, int]:
+        return not is_strong(reckoning, override, on), -override.event.position
+
+    seasons = [season] if season else reckoning.states(Season)
+    changes = (change for code in seasons for change in changes_in(reckoning, code))
+    notable: list[Override] = []
+    harmless: list[Override] = []
+    for override in sorted(filter(matches, changes), key=rank):
+        (harmless if is_harmless(reckoning, override, on) else notable).append(override)
+    return notable, harmless
 
 
 def override_views(
     ledger: Ledger, reckoning: Reckoning, listed: Sequence[Override]
 ) -> tuple[OverrideView, ...]:
     """Return overrides with what they changed, and their events with the texts that are left."""
-    on, links = reckoning.valid_on or ledger.today(), [link for one in listed for link in one.links]
+    on = reckoning.valid_on or ledger.today()
+    links = [link for one in listed for link in one.links]
     named = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
     named += [r for one in listed for r in one.objections]
     histories = reckoning.histories(
@@ -164,25 +177,35 @@ def override_views(
     def fact(event: AnyRecorded | None) -> EventTold | None:
         return view(versions.fact(event)) if event else None
 
+    def step_view(link: OverrideLink) -> OverrideStep:
+        return OverrideStep(
+            kind=link.kind,
+            event=view(link.event),
+            earlier=fact(link.earlier),
+            rested=fact(link.rested),
+        )
+
     return tuple(
         OverrideView(
-            season=one.season, position=one.event.position, strong=is_strong(reckoning, one, on),
-            by=one.by, says=override_said(one), over=one.over, units=one.units,
-            clusters=one.clusters, objections=tuple(map(view, one.objections)),
-            deed=override_deed(one), of_others=is_of_others(one),
-            steps=tuple(
-                OverrideStep(
-                    kind=n.kind, event=view(n.event), earlier=fact(n.earlier), rested=fact(n.rested)
-                )
-                for n in one.links
-            ),
+            season=one.season,
+            position=one.event.position,
+            strong=is_strong(reckoning, one, on),
+            by=one.by,
+            says=override_said(one),
+            over=one.over,
+            units=one.units,
+            clusters=one.clusters,
+            objections=tuple(map(view, one.objections)),
+            deed=override_deed(one),
+            of_others=is_of_others(one),
+            steps=tuple(map(step_view, one.links)),
             effects=tuple(
-                OverrideChange(kind=e.kind, unit=e.unit, says=e.says)
-                for e in effects_of(reckoning, one, on)
+                OverrideChange(kind=effect.kind, unit=effect.unit, says=effect.says)
+                for effect in effects_of(reckoning, one, on)
             ),
         )
         for one in listed
-    )  # fmt: skip
+    )
 
 
 def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[OverrideView, ...]:
@@ -196,7 +219,8 @@ def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[O
 
 def bodies_concerned(override: Override) -> set[str]:
     """Return who is told and may object: those it goes over, is about, or names as approver."""
-    about, e = () if override.kinds == ("CONTESTED",) else override.units, override.event.facts
+    about = () if override.kinds == ("CONTESTED",) else override.units
+    e = override.event.facts
     approving = [e.approver.body] if type(e) is ErasureOrdered else []
     return {*override.over, *about, *approving} - {override.by.body}
 
@@ -209,10 +233,11 @@ def overrides_of_body(
     Of an undone correction, only the undoing is returned.
     """
     in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
+    streams = [Unit.stream_id(body)] if in_cluster else None
     acts = {
         one.entry: one
         for season in seasons
-        for one in changes_in(reckoning, season, [Unit.stream_id(body)] if in_cluster else None)
+        for one in changes_in(reckoning, season, streams)
         if body in bodies_concerned(one) and one.kinds != ("CONTESTED",)
     }
     in_order = sorted(acts.values(), key=lambda one: one.event.position)

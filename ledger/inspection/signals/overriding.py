@@ -162,14 +162,13 @@ class _Seen(NamedTuple):
         award, rank = self.known.units[unit].award, self.rules.rank
         won = [rank[code] for code in later.inside if code in rank and code not in was.inside]
         lost = ({*was.inside} - {*later.inside}) | ({*was.open} - {*later.open})
-        steps = (
-            joined(" ", (said, award_name(self.rules, code)))
-            for stage, said in _STAGES.items()
-            for code in self.rules.in_order(lost)
-            if stage in award.stages_in_quota(code)
-            if all(other > rank.get(code, -1) for other in won)
-        )
-        return next(steps, "")
+        for stage, said in _STAGES.items():
+            for code in self.rules.in_order(lost):
+                if stage not in award.stages_in_quota(code):
+                    continue
+                if all(other > rank.get(code, -1) for other in won):
+                    return joined(" ", (said, award_name(self.rules, code)))
+        return ""
 
 
 def effects_of(reckoning: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
@@ -227,10 +226,8 @@ def _follows_places(reckoning: Reckoning, override: Override, on: date) -> bool:
         is_nomination = type(event.facts) is AwardNominated and not event.corrects
         if not (is_anew and is_nomination and earlier and cluster in rosters(reckoning, season)):
             return False
-        [unit], ceilings = (
-            units_of(event),
-            cluster_result(reckoning, season, cluster).as_asked.ceilings,
-        )
+        [unit] = units_of(event)
+        ceilings = cluster_result(reckoning, season, cluster).as_asked.ceilings
         then, now = (
             _seen(reckoning, season, cluster, on, at).outcome_under(unit, cluster, ceilings)
             for at in (earlier.position, override.spans[0].own[0])
@@ -466,7 +463,8 @@ def _changed(
             said = differences(was, now, after.rules, before.rules)
             ceilings = dict(_final_ceilings(reckoning, season, span.cluster))
             sides = (side.outcome_under(unit, span.cluster, ceilings) for side in (before, after))
-            says, has_lapsed = "; ".join(w for _, w in said), bool(ceilings) and not _moved(*sides)
+            says = "; ".join(words for _, words in said)
+            has_lapsed = bool(ceilings) and not _moved(*sides)
             effects.append(
                 OverrideEffect("OUTCOME", unit, says, has_lapsed, before.held_and_lost(unit, now))
             )
@@ -500,7 +498,8 @@ def _removed(
 
 def _other_findings(found: Sequence[Finding]) -> dict[object, OverrideEffect]:
     """Return findings, cured ones too, by code, unit and number; none on awards."""
-    effects, counted = dict[object, OverrideEffect](), Counter[object]()
+    effects: dict[object, OverrideEffect] = {}
+    counted = Counter[object]()
     for f in found:
         if (kind := kind_by_code(f.code)).code != "AWARDS":
             counted[f.code, f.unit] += 1
@@ -552,7 +551,8 @@ def _moves_no_points(event: AnyRecorded) -> bool:
 def _is_said_again(reckoning: Reckoning, said: AnyRecorded, until: int) -> bool:
     """Return whether an event's words stood again by a position; erased words are not known to."""
     [history] = reckoning.histories([said.stream], whole=True, undated=True).values()
-    words, line = reason_of(history[said.version - 1].facts), vars(said.facts).get("criterion")
+    words = reason_of(history[said.version - 1].facts)
+    line = vars(said.facts).get("criterion")
     return words is not None and any(
         (r.topic, reason_of(r.facts), vars(r.facts).get("criterion")) == (said.topic, words, line)
         for r in standing([r for r in history if r.position <= until])
@@ -568,7 +568,8 @@ def _moved(was: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:
 @reckoned
 def _seen(reckoning: Reckoning, season: str, cluster: str, on: date, position: int) -> _Seen:
     then = reckoning.at(position)
-    year, histories = then.state(Season, season), then.histories(streams_of(then, season, cluster))
+    year = then.state(Season, season)
+    histories = then.histories(streams_of(then, season, cluster))
     removable = {key: one for h in histories.values() for key, one in _pending(standing(h))}
     members = dict(rosters(then, season, on).get(cluster, ()))
     exists = cluster in rosters(then, season, on) and cluster in then.states(Cluster)
@@ -597,7 +598,8 @@ def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEf
     settled = max((r.stands_at for r in ends), default=0)
     ballots = {r.subject: r for r in events if type(r.facts) in _BALLOTS}
     for subject, r in ballots.items():
-        unit, says = next(iter(units_of(r)), None), r.facts.words()
+        unit = next(iter(units_of(r)), None)
+        says = r.facts.words()
         on_award = type(r.facts) is AwardBallotRecorded
         has_passed = r.facts.met if on_award else r.facts.ballot.carried
         if on_award and not has_passed:
@@ -616,13 +618,13 @@ def _award_findings(
     """Return the open findings on awards and grades, by code, unit and award."""
     steps = record.dossier.of(Event, "award", "grade")
     levels = {r.position: getattr(r.facts, "level", None) for r in steps}
-    return {
-        (f.code, f.unit, *map(levels.get, f.positions[:1])): OverrideEffect(
-            "FINDING", f.unit, f.says
-        )
-        for f in (found if levels else ())
-        if f.cured_on is None and kind_by_code(f.code).code == "AWARDS" and not f.only_unrecorded
-    }
+    effects: dict[object, OverrideEffect] = {}
+    for f in found if levels else ():
+        is_open_on_award = f.cured_on is None and kind_by_code(f.code).code == "AWARDS"
+        if is_open_on_award and not f.only_unrecorded:
+            key = (f.code, f.unit, *map(levels.get, f.positions[:1]))
+            effects[key] = OverrideEffect("FINDING", f.unit, f.says)
+    return effects
 
 
 def _renamed(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:

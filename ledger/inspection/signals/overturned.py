@@ -74,7 +74,8 @@ def _signal(
     answers: Sequence[ScoreChange],
 ) -> SignalView | None:
     """Return the signal; None if neither the returned points nor the rest decide an award."""
-    taken, lines = -points_of(cuts), [cut.criterion for cut in cuts]
+    taken = -points_of(cuts)
+    lines = [cut.criterion for cut in cuts]
     returned = min(points_of(answers), taken)
     stakes = [
         record.stakes.of_points(unit, part, lines) for part in (returned, returned - taken) if part

@@ -6,6 +6,7 @@ from ledger.english.phrases import phrase
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
 from ledger.questions.inspecting.corrected import first_acts
 
 OWN_CLUSTER = SignalKind(
@@ -18,18 +19,8 @@ OWN_CLUSTER = SignalKind(
 
 def own_cluster(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield a signal for such a cluster; strong if an entry changed somebody's points."""
-    of, within = record.dossier, record.dossier.season.within
     for unit in (unit for unit in record.units.values() if unit.code in record.bodies):
-        ours = {record.code, *(member.unit for member in of.members)}
-        entered = {
-            r.position: r
-            for stream, events in of.streams.items()
-            for r in events
-            if r.entered_for and r.by.body == unit.code
-            if stream.split("/")[1] == of.code
-            or (r.represented is Role.HEAD and stream == of.cluster.stream and r.on == within(r.on))
-            if ours & {*stream.split("/")[2:], r.entered_for, *r.facts.concerns()}
-        }
+        entered = {event.position: event for event in _entered_for_others(record, unit.code)}
         if not entered:
             continue
         acts = {*map(first_acts(entered.values()), entered.values())}
@@ -49,3 +40,21 @@ def own_cluster(record: ClusterRecord) -> Iterator[SignalView]:
             positions=[change.position for change in moved] or entered,
             strong=bool(moved),
         )
+
+
+def _entered_for_others(record: ClusterRecord, body: str) -> Iterator[AnyRecorded]:
+    """Yield the season's events on a cluster or its members that `body` entered for others."""
+    dossier = record.dossier
+    codes = {record.code, *(member.unit for member in dossier.members)}
+    for stream, events in dossier.streams.items():
+        for event in events:
+            if not (event.entered_for and event.by.body == body):
+                continue
+            parts = stream.split("/")
+            is_of_season = parts[1] == dossier.code or (
+                event.represented is Role.HEAD
+                and stream == dossier.cluster.stream
+                and event.on == dossier.season.within(event.on)
+            )
+            if is_of_season and codes & {*parts[2:], event.entered_for, *event.facts.concerns()}:
+                yield event

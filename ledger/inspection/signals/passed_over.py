@@ -96,17 +96,27 @@ def _passings(record: ClusterRecord) -> Iterator[_Passing]:
             one.order < r.order and carries_out(one.facts, one.stream, r) for one in ruled[level]
         ):
             continue
-        then, won = unit.per_cent(unit.total_at(r.order)), votes.get(unit.code, {}).get(level)
-        passed = [
-            other
-            for other in units
-            if _share(other) > _share(unit) and other.self_score.order < r.order
-            if other.per_cent(other.total_at(r.order)) > then
-            if level in rules.rank and _is_left_out(other, members[other.code].award, level, rules)
-            if won is None or votes.get(other.code, {}).get(level, won) >= won
-        ]
+        won = votes.get(unit.code, {}).get(level)
+        passed = []
+        for other in _ranked_above(unit, units, r.order):
+            if level in rules.rank and _is_left_out(other, members[other.code].award, level, rules):
+                is_outvoted = won is not None and votes.get(other.code, {}).get(level, won) < won
+                if not is_outvoted:
+                    passed.append(other)
         if passed:
             yield _Passing(r, unit, passed)
+
+
+def _ranked_above(
+    unit: UnitRecord, units: list[UnitRecord], order: tuple[int, int]
+) -> Iterator[UnitRecord]:
+    """Yield those of the `units` that are above `unit` now, and were at an event's `order`."""
+    share_then = unit.per_cent(unit.total_at(order))
+    for other in units:
+        is_above_now = _share(other) > _share(unit)
+        had_self_score = other.self_score.order < order
+        if is_above_now and had_self_score and other.per_cent(other.total_at(order)) > share_then:
+            yield other
 
 
 def _share(unit: UnitRecord) -> Decimal:

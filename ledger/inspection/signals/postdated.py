@@ -52,8 +52,8 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
         first, positions = cited[0][0], {r.position for r, _ in cited}
         units = {unit.code: unit for _, unit in cited}
         moved = {
-            u: units[u].lasting([c for c in units[u].changes if c.position in positions])
-            for u in units
+            code: unit.lasting([c for c in unit.changes if c.position in positions])
+            for code, unit in units.items()
         }
         stakes = {
             u: record.stakes.of_changes(units[u], changes) if changes else NO_STAKE

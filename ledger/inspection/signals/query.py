@@ -58,7 +58,8 @@ def signals(
     """
     cut, at = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
-    record, year = read_record(ledger, reckoning, season, cluster), reckoning.state(Season, season)
+    record = read_record(ledger, reckoning, season, cluster)
+    year = reckoning.state(Season, season)
     rules = ledger.regulations.of(year, record.on)
     beside = streams_outside_seasons([rules.id], record.clusters, record.units)
     found = signals_in(reckoning, record, cited_pdfs(ledger, season, cut, beside))

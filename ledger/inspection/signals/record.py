@@ -163,7 +163,8 @@ def season_record(
 @reckoned
 def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) -> ClusterRecord:
     """Return the record of a cluster that has members, under the regulation of the day."""
-    dossier, homes = cluster_dossier(reckoning, season, cluster, on), _homes(reckoning, season, on)
+    dossier = cluster_dossier(reckoning, season, cluster, on)
+    homes = _homes(reckoning, season, on)
     rules, day = dossier.rules, dossier.season.within(on)
     roster = rosters(reckoning, season, on)[cluster]
     result = replace(cluster_result(reckoning, season, cluster, rules), members=roster)
@@ -175,7 +176,8 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
     names = {unit: reckoning.state(Unit, unit).names.on(day) for unit in named}
     inquiries = reckoning.histories([Inquiries.stream_id(season, unit) for unit in members])
     reasoned = reasoned_acts(r for history in inquiries.values() for r in standing(history))
-    papers, disputed = _papers(reckoning, season), _disputed(dossier)
+    papers = _papers(reckoning, season)
+    disputed = _disputed(dossier)
     units = {
         unit: unit_record(
             result.units[unit], name=names[unit], cluster=cluster, left=(unit, None) not in roster,
@@ -186,7 +188,8 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
     }  # fmt: skip
 
     days = (change.on for unit in units.values() for change in unit.judged)
-    state, reviewed = dossier.cluster, dossier.season.within(max(days, default=day))
+    state = dossier.cluster
+    reviewed = dossier.season.within(max(days, default=day))
     is_mended = any(r.corrects or type(r.facts) is EnteredInError for r in acts)
     council = reckoning.state(Council, dossier.season.council)
     return ClusterRecord(
@@ -218,9 +221,8 @@ def _tables(reckoning: Reckoning, units: Iterable[UnitRecord]) -> Iterator[Score
     for unit in (one for one in units if not one.card.is_total_only):
         users[unit.card.criteria, unit.card.criteria_version].append(unit)
     for (stream, version), scored in users.items():
-        if issued := CriteriaSet.folded(stream, reckoning.histories([stream])[stream]).sets.get(
-            version
-        ):
+        criteria = CriteriaSet.folded(stream, reckoning.histories([stream])[stream])
+        if issued := criteria.sets.get(version):
             leaves = tuple(leaf for leaf in issued.criteria if leaf.type)
             yield ScoredTable(leaves, scored, issued.criteria)
 

@@ -44,7 +44,8 @@ def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> Si
     nets = [u.lasting(u.judged)[1] for u in others]  # without what the council gave back
     if not nets or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
         return None
-    stake, is_most = cluster.stakes.of_changes(unit, unit.judged), unit.net <= min(nets)
+    stake = cluster.stakes.of_changes(unit, unit.judged)
+    is_most = unit.net <= min(nets)
     if not (is_most or head.code in stake.losers):
         return None
     without = unit.per_cent(stake.without or NO_POINTS)

@@ -70,7 +70,8 @@ class Stakes:
 
     def _higher_grants(self, facts: Facts, unit: str, other: str) -> list[str]:
         """Return the awards granted to `other` that are above a unit's, and that `facts` admit."""
-        rules, grounds = self._rules, UnitGrounds(facts, self._rules)
+        rules = self._rules
+        grounds = UnitGrounds(facts, rules)
         own, others = (self._result.units[code].entrant.facts.holds for code in (unit, other))
         best = min((rank_of(rules, code) for code in own), default=NO_AWARD)
         return [code for code in others if rank_of(rules, code) < best and grounds.admits(code)]
@@ -249,14 +250,21 @@ class Stakes:
 def _is_restated(
     unit: UnitRecord, first: Mapping[str, tuple[int, int]], without: Container[int]
 ) -> bool:
-    """Tell whether a figure that remains was stated over some lines after their `first` changes."""
-    return any(
-        row.criterion in {line, *above(unit.card.groups, line)} and row.event.order > order
-        for row in unit.postings
-        if row.criterion in unit.card.groups and row.amount and row.kind == "CHANGE"
-        if row.event.position not in without and not moves_by_amount(row.event.facts)
-        for line, order in first.items()
-    )
+    """Return whether a group's points were set anew after the `first` changes of lines in it.
+
+    Events at the positions in `without` do not count.
+    """
+    groups = unit.card.groups
+    for row in unit.postings:
+        is_group_change = row.criterion in groups and row.amount and row.kind == "CHANGE"
+        if not is_group_change or row.event.position in without or moves_by_amount(row.event.facts):
+            continue
+        if any(
+            row.criterion in {line, *above(groups, line)} and row.event.order > order
+            for line, order in first.items()
+        ):
+            return True
+    return False
 
 
 def _rungs(rules: Regulation) -> list[Rung]:

@@ -118,7 +118,8 @@ def _is_tariff(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
 
 def _weight(record: ClusterRecord, step: OutcomeStep, ordinary: Collection[int]) -> Weight | None:
     """Return the weight of an act after the notice; None if it raises no signal."""
-    role, facts = step.author.role, [r.facts for r in step.events]
+    role = step.author.role
+    facts = [event.facts for event in step.events]
     voids = step.corrector or any(type(one) is EnteredInError for one in facts)
     if role in _DECIDING or (not voids and CouncilScoreDetermined in map(type, facts)):
         verifying: Weight = "INTERESTED" if step.author.body in record.units else "OTHER"

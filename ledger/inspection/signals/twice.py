@@ -96,5 +96,6 @@ def _for_other_documents(unit: UnitRecord) -> Iterator[_Deductions]:
         is_repeated = len({cut.on for cut in cuts}) == len(cuts) > 1
         if is_repeated and unit.lasting(cuts)[1] == size * len(cuts):  # none was taken back
             points = {cut.position: -size for cut in cuts}
-            codes, criteria = (paper_code(document), str(-size)), [c.criterion for c in cuts[1:]]
+            codes = paper_code(document), str(-size)
+            criteria = [cut.criterion for cut in cuts[1:]]
             yield _Deductions(document, codes, points, criteria, is_reprimand=False)

@@ -25,7 +25,8 @@ def unexplained(record: ClusterRecord) -> Iterator[SignalView]:
 
     Where most units have them and no change has a reason, the cluster does not enter reasons.
     """
-    found, units = [*_of_units(record)], record.units.values()
+    found = [*_of_units(record)]
+    units = record.units.values()
     is_common = 2 * len(found) > max(len(units), 2)
     if is_common and not any(change.explained for unit in units for change in unit.changes):
         found = [
