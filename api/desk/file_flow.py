@@ -1,10 +1,9 @@
-"""The way of every uploaded table: asked for, kept, previewed, answered, then taken or dropped.
+"""The common workflow of uploaded tables: upload, store, preview, answer, record or discard.
 
-A kind of upload supplies its reading, the middle of its preview, and what follows the preview.
-
-The preview carries a digest of what it would record. If the ledger has changed since, the preview
-is shown again, so that nobody records what they have not seen. A list of units and a season's files
-fit no single form, so they are recorded straight from the preview.
+Each kind of upload subclasses `FileFlow` with its parser, the body of its preview, and the step
+after the preview. The preview carries a digest of what it would record. If the ledger has changed
+since, the preview is shown again, so that nobody records what they have not seen. A list of units
+and a season's files fit no single form, so they are recorded straight from the preview.
 """
 
 from abc import ABC, abstractmethod
@@ -56,9 +55,9 @@ CHECK = "summary.check"
 _PATHS = {UNITS: "/unit-list", "season.load": "/season-files", CHECK: "/summary-check"}
 
 
-def upload_address(hat: Hat, act: str, then: str = "") -> str:
+def upload_address(hat: Hat, act: str, suffix: str = "") -> str:
     """Return the address of the page that takes files of a kind, or of one below it."""
-    return hat.link(_PATHS.get(act, f"/loads/{act}")) + then
+    return hat.link(_PATHS.get(act, f"/loads/{act}")) + suffix
 
 
 def expect_clerk(hat: Hat, work: str) -> None:
@@ -69,23 +68,23 @@ def expect_clerk(hat: Hat, work: str) -> None:
 
 def attached(name: str, content: bytes, media_type: str = XLSX) -> Response:
     """Return a file that the browser saves under a name."""
-    there = f"attachment; filename*=UTF-8''{quote(name)}"
-    return Response(content, media_type=media_type, headers={"Content-Disposition": there})
+    disposition = f"attachment; filename*=UTF-8''{quote(name)}"
+    return Response(content, media_type=media_type, headers={"Content-Disposition": disposition})
 
 
 def asking_page(
-    request: Request, ledger: Ledger, hat: Hat, act: str, title: str, fault: str, **given: object
+    request: Request, ledger: Ledger, hat: Hat, act: str, title: str, fault: str, **context: object
 ) -> Response:
     """Return the page that takes files, with the reason why the last ones were not taken."""
     return render(
         request, "desk/load.html", Page(title), status=422 if fault else 200, hat=hat,
         names=names_now(ledger), goes_to=upload_address(hat, act), fault=fault,
-        most=MOST_BYTES // MEGABYTE, kept_days=KEPT_DAYS, **given,
+        most=MOST_BYTES // MEGABYTE, kept_days=KEPT_DAYS, **context,
     )  # fmt: skip
 
 
 class FileFlow(ABC):
-    """A kept file as it is read now, with what its author has said about it."""
+    """A stored upload, parsed anew with the answers and corrections of its author."""
 
     template: ClassVar[str]
     """Extends `desk/previewed.html`."""
@@ -107,26 +106,36 @@ class FileFlow(ABC):
         self.holder = file.holder(self.cited_by or file.act)
         self.address = upload_address(hat, file.act, f"/{file.id}")
         self._read(file)
-        said = dict(file.answers)
-        told = {key: name for key, name in self._names_asked() if name in said and key not in said}
-        if told:  # answered for another waiting file; taken once, so that it can be taken back
-            said |= {key: said[name] for key, name in told.items()}
-            said = {key: answer for key, answer in said.items() if key not in told.values()}
-            explain(ledger, file, said, file.meanings)
-            self._read(replace(file, answers=said))
+        answers = dict(file.answers)
+        shared_keys = {
+            key: name for key, name in self._names_asked() if name in answers and key not in answers
+        }
+        if (
+            shared_keys
+        ):  # answered for another waiting file; taken once, so that it can be taken back
+            answers |= {key: answers[name] for key, name in shared_keys.items()}
+            answers = {
+                key: answer for key, answer in answers.items() if key not in shared_keys.values()
+            }
+            explain(ledger, file, answers, file.meanings)
+            self._read(replace(file, answers=answers))
 
     def _names_asked(self) -> list[tuple[str, str]]:
         """Return the key of each question about a near name, and its key in other files."""
-        asked = (f.asked for f in (*self.faults, *self.preview.answered.values()) if f.asked)
-        return [(one.key, f"_name {name}") for one in asked if (name := name_asked(one))]
+        questions = (f.asked for f in (*self.faults, *self.preview.answered.values()) if f.asked)
+        return [
+            (question.key, f"_name {name}")
+            for question in questions
+            if (name := name_asked(question))
+        ]
 
     @classmethod
     def of(cls, ledger: Ledger, hat: Hat, act: str, id_: str) -> Self:
         """Return a file of this role. Unknown: there is no such file."""
         file = office_file(ledger, id_, hat.actor)
         if file is None or file.act != act:
-            why = f"đã ghi vào sổ, là tệp của người khác, hoặc đã quá {KEPT_DAYS} ngày"
-            raise Unknown(f"không có tệp này: có thể {why}")
+            reasons = f"đã ghi vào sổ, là tệp của người khác, hoặc đã quá {KEPT_DAYS} ngày"
+            raise Unknown(f"không có tệp này: có thể {reasons}")
         return cls(ledger, hat.about(file.place.get("season")), file)
 
     def _read(self, file: OfficeFile) -> None:
@@ -147,7 +156,7 @@ class FileFlow(ABC):
         """Return what the template needs besides this object."""
 
     @abstractmethod
-    def follow(self, request: Request, sent: Sent) -> Response:
+    def follow(self, request: Request, submission: Sent) -> Response:
         """Take the file as it was shown. Conflict: the ledger has changed meanwhile."""
 
     @property
@@ -157,8 +166,8 @@ class FileFlow(ABC):
 
     def drop(self) -> None:
         """Remove the files, which their author does not want any more."""
-        for one in self.files:
-            remove_file(self.ledger, one)
+        for file in self.files:
+            remove_file(self.ledger, file)
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
         """Return content and errors of each file that has some, by its name."""
@@ -174,9 +183,11 @@ class FileFlow(ABC):
         name, faulty = name or self.file.name, self.faulty()
         if name not in faulty:
             raise Unknown(f"trong các tệp này không có tệp {name[:80]} có lỗi")
-        noted = with_notes(name, *faulty[name])
-        apart = f"{noted.name.removesuffix('.xlsx')}-de-rieng.xlsx"
-        return attached(noted.name if noted.is_copy else apart, noted.content)
+        annotated_file = with_notes(name, *faulty[name])
+        apart = f"{annotated_file.name.removesuffix('.xlsx')}-de-rieng.xlsx"
+        return attached(
+            annotated_file.name if annotated_file.is_copy else apart, annotated_file.content
+        )
 
     def shown(
         self,
@@ -191,8 +202,8 @@ class FileFlow(ABC):
         """
         since = position_written(opened or request.query_params.get("outdated", ""))
         window = request.query_params.get("rows", "")
-        known = {*(seen or "").split()}
-        unmoved: list[str] | None = [] if "outdated" in request.query_params else None
+        seen_digests = {*(seen or "").split()}
+        no_changes: list[str] | None = [] if "outdated" in request.query_params else None
         preview = ShownPreview(self.preview, self.faults, self.file.answers, window, self.remarks)
         return render(
             request, self.template, Page(f"Đọc tệp {self.file.name}"),
@@ -200,57 +211,65 @@ class FileFlow(ABC):
             file=self.file, refused=refused, dropped=GLANCE in self.file.answers,
             preview=preview, opened=self.ledger.journal.head()[0],
             meanwhile=changes_since(self.ledger, since, self.file.place) if since else (),
-            asked=[replace(one, faults=tuple(refused.get(one.name, ()))) for one in self.asked()],
-            moved=unmoved if seen is None else [s for s in self.lines if _digest(s) not in known],
+            asked=[replace(f, faults=tuple(refused.get(f.name, ()))) for f in self.asked()],
+            moved=no_changes
+            if seen is None
+            else [line for line in self.lines if _digest(line) not in seen_digests],
             edited="edited" in request.query_params, **self.drawn(request),
         )  # fmt: skip
 
-    def answer(self, request: Request, sent: Sent) -> Response:
-        """Store what the author says; then show the file again, or take it as it was shown."""
-        ledger, file, do = self.ledger, self.file, sent.own.get("_do")
-        if do == "drop":
+    def answer(self, request: Request, submission: Sent) -> Response:
+        """Store the author's answers; then show the preview again, or accept the file as shown."""
+        ledger, file, button = self.ledger, self.file, submission.own.get("_do")
+        if button == "drop":
             self.drop()
-            again = upload_address(self.hat, file.act, f"?{urlencode(dict(file.place))}")
-            return RedirectResponse("/" if GLANCE in file.answers else again.rstrip("?"), 303)
-        answers = said_about(file.answers, sent)
-        asked = self.asked()
+            upload_url = upload_address(self.hat, file.act, f"?{urlencode(dict(file.place))}")
+            return RedirectResponse("/" if GLANCE in file.answers else upload_url.rstrip("?"), 303)
+        answers = said_about(file.answers, submission)
+        fields = self.asked()
         mark = self.mark
-        shown = dict.fromkeys(self.preview.confirmations, YES) | dict(file.answers)  # preset ticks
-        changes = (dict.fromkeys(self.preview.confirmations, YES) | answers).items() ^ shown.items()
-        edited = any(not key.startswith(DEFAULT) for key, _ in changes)
-        edited = edited and self.goes_on != "keep"  # its form and preview show the edits
-        papers = {one.name for one in asked if one.kind == "upload"}
-        kept = {one.name for one in asked} - papers
-        answers |= {name: value.strip() for name, value in sent.typed if name in kept}
+        shown_answers = dict.fromkeys(self.preview.confirmations, YES) | dict(
+            file.answers
+        )  # preset ticks
+        changes = (
+            dict.fromkeys(self.preview.confirmations, YES) | answers
+        ).items() ^ shown_answers.items()
+        is_edited = any(not key.startswith(DEFAULT) for key, _ in changes)
+        is_edited = is_edited and self.goes_on != "keep"  # its form and preview show the edits
+        papers = {field.name for field in fields if field.kind == "upload"}
+        text_fields = {field.name for field in fields} - papers
+        answers |= {name: value.strip() for name, value in submission.typed if name in text_fields}
         if answers.get(KEEPS) and keeping_offer({}, self.preview).value:
             del answers[KEEPS]  # a preset tick is no consent to columns that are left unread later
         explain(ledger, file, answers, file.meanings)
         new = {k: v for k, v in answers.items() - file.answers.items() if v != NO}
         tell_waiting(ledger, file, {name: new[k] for k, name in self._names_asked() if k in new})
-        if (unwanted := sent.own.get("_remove", "")) in papers and (
-            begun := shared.opened_by(ledger, file.by, answers.get(FORM, ""))
+        if (removed_field := submission.own.get("_remove", "")) in papers and (
+            draft := shared.opened_by(ledger, file.by, answers.get(FORM, ""))
         ):
-            uploads.remove(ledger, begun, unwanted)
-        refused = keep_papers(ledger, self.holder, sent, papers)
+            uploads.remove(ledger, draft, removed_field)
+        refusals = keep_papers(ledger, self.holder, submission, papers)
         records = self.goes_on == "record"
-        if not refused and (do != self.goes_on or edited or (records and sent.files)):
-            return RedirectResponse(self.address + back_to(sent, edited=do == self.goes_on), 303)
+        if not refusals and (button != self.goes_on or is_edited or (records and submission.files)):
+            return RedirectResponse(
+                self.address + back_to(submission, edited=button == self.goes_on), 303
+            )
         if answers != file.answers:
             self._read(replace(file, answers=answers))
-        if refused:
+        if refusals:
             return self.shown(
-                request, {n: [f"Chưa nhận bản đã ký. {w[0]}"] for n, w in refused.items()}
+                request, {n: [f"Chưa nhận bản đã ký. {w[0]}"] for n, w in refusals.items()}
             )
         # If a check page follows, the mark is optional and leaves out what was just typed.
-        seen = sent.own.get("_mark", "" if records else mark)
+        seen_mark = submission.own.get("_mark", "" if records else mark)
         try:
-            if seen == (self.mark if records else mark):
+            if seen_mark == (self.mark if records else mark):
                 self.file = replace(self.file, answers={**self.file.answers, **self.plan_noted})
-                return self.follow(request, sent)
+                return self.follow(request, submission)
         except Conflict:
             self._read(self.file)
-        return self.shown(request, seen=seen, opened=sent.own.get("_opened", ""))
+        return self.shown(request, seen=seen_mark, opened=submission.own.get("_opened", ""))
 
 
-def _digest(shown: object) -> str:
-    return sha256(repr(shown).encode()).hexdigest()[:16]
+def _digest(content: object) -> str:
+    return sha256(repr(content).encode()).hexdigest()[:16]

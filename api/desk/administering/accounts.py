@@ -50,7 +50,7 @@ class AccountRow(NamedTuple):
 @router.get("")
 def accounts(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return everybody who has a role, with their accounts."""
-    _administrator(hat)
+    _require_administrator(hat)
     return _page(request, ledger, hat)
 
 
@@ -67,14 +67,16 @@ def invite(
 
     `phone_lost` names the persons whose one-time codes the invitation switches off.
     """
-    _administrator(hat)
+    _require_administrator(hat)
     identity: Identity = request.app.state.identity
     if person != hat.actor.person and not identity.no_choice(request, ledger):
         return _page(request, ledger, hat, wrong=_ONESELF_FIRST)
     persons = [person]
     if waiting:  # never oneself, which would end the session in which the slips are printed
         persons = [
-            r.person for r in _rows(request, ledger) if r.waits and r.person != hat.actor.person
+            row.person
+            for row in _rows(request, ledger)
+            if row.waits and row.person != hat.actor.person
         ]
     try:
         invitations = [
@@ -83,32 +85,36 @@ def invite(
         ]
     except Refused as refused:
         return _page(request, ledger, hat, wrong=refused.says)
-    invited = [
-        Enrolled(one.person, official_called(ledger, one.person, hat.actor.person), one)
-        for one in invitations
+    invitees = [
+        Enrolled(
+            invitation.person,
+            official_called(ledger, invitation.person, hat.actor.person),
+            invitation,
+        )
+        for invitation in invitations
     ]
-    return invited_page(request, ledger, hat, "Lời mời", invited)
+    return invited_page(request, ledger, hat, "Lời mời", invitees)
 
 
-def _administrator(hat: Hat) -> None:
+def _require_administrator(hat: Hat) -> None:
     if hat.actor.role is not Role.ADMIN:
         raise NotAllowed("chỉ người quản trị xem tài khoản và mời người đặt mật khẩu")
 
 
 def _rows(request: Request, ledger: Ledger) -> list[AccountRow]:
     today = ledger.today()
-    known = local_accounts.local_accounts(ledger)
+    accounts_by_person = local_accounts.local_accounts(ledger)
     identity: Identity = request.app.state.identity
     by_password = started_by_page(ledger) and not identity.provider
-    linked = {account.person for account in linked_accounts(ledger)}
+    linked_people = {account.person for account in linked_accounts(ledger)}
     return [
         AccountRow(
-            one.person,
-            tuple(role for role in one.roles if _is_held_on(role, today)),
-            known.get(one.person),
-            by_password and one.person not in linked,
+            person.person,
+            tuple(role for role in person.roles if _is_held_on(role, today)),
+            accounts_by_person.get(person.person),
+            by_password and person.person not in linked_people,
         )
-        for one in people_by_name(ledger)
+        for person in people_by_name(ledger)
     ]
 
 

@@ -22,14 +22,14 @@ router = page_router("/desk/{hat}/backup")
 @router.get("")
 def show(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the page."""
-    _administrator(hat)
+    _require_administrator(hat)
     return _page(request, ledger, hat)
 
 
 @router.post("")
 def make(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Make a backup on the service's machine; only an administrator who has signed in may."""
-    _administrator(hat)
+    _require_administrator(hat)
     identity = request.app.state.identity
     folder = backups_folder(identity.data)
     if folder is None or not identity.no_choice(request, ledger):
@@ -41,7 +41,7 @@ def make(request: Request, ledger: Asked, hat: Worn) -> Response:
     return RedirectResponse(hat.link("/backup"), HTTPStatus.SEE_OTHER)
 
 
-def _administrator(hat: Hat) -> None:
+def _require_administrator(hat: Hat) -> None:
     if hat.actor.role is not Role.ADMIN:
         raise NotAllowed("chỉ người quản trị sao lưu sổ")
 

@@ -30,32 +30,32 @@ router = page_router("/desk/{hat}/certificates")
 @router.get("")
 def show(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the page."""
-    _administrator(hat)
+    _require_administrator(hat)
     return _page(request, ledger, hat)
 
 
 @router.post("")
 def change(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
     """Add files, confirm a root, or remove an item."""
-    _administrator(hat)
+    _require_administrator(hat)
     try:
-        if unwanted := sent.own.get("_remove"):
-            remove_item(ledger, unwanted)
+        if item_to_remove := sent.own.get("_remove"):
+            remove_item(ledger, item_to_remove)
         elif root := sent.own.get("_confirm"):
             confirm_root(ledger, root, sent.own.get("_fingerprint", ""), hat.actor.person)
         else:
-            ledger.certificates.add(_items(sent), hat.actor.person)
+            ledger.certificates.add(_uploaded_items(sent), hat.actor.person)
     except Refused as refused:
         return _page(request, ledger, hat, [fault.says for fault in refused.errors])
-    later = BackgroundTask(ledger.certificates.read_again)
-    saved = f"{hat.link('/certificates')}?saved"
-    return RedirectResponse(saved, HTTPStatus.SEE_OTHER, background=later)
+    recheck = BackgroundTask(ledger.certificates.read_again)
+    success_url = f"{hat.link('/certificates')}?saved"
+    return RedirectResponse(success_url, HTTPStatus.SEE_OTHER, background=recheck)
 
 
-def _items(sent: Sent) -> list[TrustItem]:
+def _uploaded_items(submission: Sent) -> list[TrustItem]:
     items, faults = [], Faults()
-    faults.check(sent.files, "hãy chọn tệp chứng thư hoặc danh sách thu hồi")
-    for file in sent.files:
+    faults.check(submission.files, "hãy chọn tệp chứng thư hoặc danh sách thu hồi")
+    for file in submission.files:
         try:
             items += items_in(file.name, file.body)
         except Refused as refused:
@@ -64,7 +64,7 @@ def _items(sent: Sent) -> list[TrustItem]:
     return items
 
 
-def _administrator(hat: Hat) -> None:
+def _require_administrator(hat: Hat) -> None:
     if hat.actor.role is not Role.ADMIN:
         raise NotAllowed("chỉ người quản trị thêm, bỏ chứng thư")
 

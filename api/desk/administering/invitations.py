@@ -1,4 +1,4 @@
-"""Invitations on pages: how they can reach people, and the slips (phiếu mời) that are printed."""
+"""How invitations reach new users: by email, or on printed slips (phiếu mời)."""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -81,13 +81,13 @@ def invited_page(
     today = ledger.today()
     slips = [
         InvitationSlip(
-            one,
-            [role.viet for role in at_work(ledger, one.person, today).roles],
-            service + one.invitation.path,
-            qr_picture(service + one.invitation.path),
+            invitee,
+            [role.viet for role in at_work(ledger, invitee.person, today).roles],
+            service + invitee.invitation.path,
+            qr_picture(service + invitee.invitation.path),
         )
-        for one in people
-        if one.invitation and not one.mailed_to
+        for invitee in people
+        if invitee.invitation and not invitee.mailed_to
     ]
     return render(
         request,

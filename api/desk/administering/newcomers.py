@@ -42,53 +42,68 @@ Person = Annotated[str, Path(max_length=64)]
 def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the form for one person or many."""
     action_for(hat, "role.grant")
-    typed = {f"0.{name}": request.query_params.get(name, "") for name in ("role", "body")}
-    return _form(request, ledger, hat, typed | {"from_day": viet_day(ledger.today())}, 1)
+    inputs = {f"0.{name}": request.query_params.get(name, "") for name in ("role", "body")}
+    return _form(request, ledger, hat, inputs | {"from_day": viet_day(ledger.today())}, 1)
 
 
 @router.post("")
 def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
     """Record the people of the form and invite them; or return it with more rows, or its faults."""
     action_for(hat, "role.grant")
-    typed = {name: value.strip() for name, value in sent.typed}
-    rows = max(1, sum(f"{n}.name" in typed for n in range(_MOST_ROWS)))
+    inputs = {name: value.strip() for name, value in sent.typed}
+    rows = max(1, sum(f"{row_number}.name" in inputs for row_number in range(_MOST_ROWS)))
     if sent.own.get("_do") == "more":
-        return _form(request, ledger, hat, typed, min(rows + _MORE_ROWS, _MOST_ROWS))
+        return _form(request, ledger, hat, inputs, min(rows + _MORE_ROWS, _MOST_ROWS))
     parts = ("name", "email", "body")
-    filled = [n for n in range(rows) if any(typed.get(f"{n}.{part}") for part in parts)] or [0]
+    used_rows = [
+        row_number
+        for row_number in range(rows)
+        if any(inputs.get(f"{row_number}.{part}") for part in parts)
+    ] or [0]
     roles = {role.value: role for role in _ROLES}
     newcomers = [
-        Newcomer(name, email, body, roles.get(typed.get(f"{n}.role", ""), Role.MEMBER))
-        for n in filled
-        for name, email, body in [[typed.get(f"{n}.{part}", "") for part in parts]]
+        Newcomer(name, email, body, roles.get(inputs.get(f"{row_number}.role", ""), Role.MEMBER))
+        for row_number in used_rows
+        for name, email, body in [[inputs.get(f"{row_number}.{part}", "") for part in parts]]
     ]
-    from_day = typed_day(typed.get("from_day", ""))
+    from_day = typed_day(inputs.get("from_day", ""))
     if from_day is None:
-        return _form(request, ledger, hat, typed, rows, {"from_day": "cần ngày như 31/12/2026"})
-    inviting = invitation_ways(request, ledger).chosen(typed.get("way", ""))
+        return _form(request, ledger, hat, inputs, rows, {"from_day": "cần ngày như 31/12/2026"})
+    inviting = invitation_ways(request, ledger).chosen(inputs.get("way", ""))
     try:
-        same = [typed.get(f"{n}.same", "") for n in filled]
-        placed, enrolled = enrol(
-            ledger, newcomers, by=hat.actor, from_day=from_day, inviting=inviting, same=same
+        namesake_choices = [inputs.get(f"{row_number}.same", "") for row_number in used_rows]
+        placements, invitees = enrol(
+            ledger,
+            newcomers,
+            by=hat.actor,
+            from_day=from_day,
+            inviting=inviting,
+            same=namesake_choices,
         )
     except Refused as refused:
         faults = {}
         for fault in refused.errors:
             row, *field = fault.path or (None,)
             is_in_row = isinstance(row, int) and field and field[0] != "from_day"
-            faults[f"{filled[int(row or 0)]}.{field[0]}" if is_in_row else "from_day"] = fault.says
+            faults[f"{used_rows[int(row or 0)]}.{field[0]}" if is_in_row else "from_day"] = (
+                fault.says
+            )
         enrolling = Enrolling(ledger, hat.actor)
-        alike = dict(zip(filled, map(enrolling.resembling, newcomers), strict=True))
-        return _form(request, ledger, hat, typed, rows, faults, alike=alike)
+        namesakes = dict(zip(used_rows, map(enrolling.resembling, newcomers), strict=True))
+        return _form(request, ledger, hat, inputs, rows, faults, alike=namesakes)
     says = [
-        f"{one.name} đã có trong sổ"
-        + (", nay được giao thêm vai trò" if found.gets_role else " với vai trò này")
+        f"{newcomer.name} đã có trong sổ"
+        + (", nay được giao thêm vai trò" if placement.gets_role else " với vai trò này")
         + "; tài khoản và địa chỉ thư giữ nguyên."
-        for one, found in zip(newcomers, placed, strict=True)
-        if not found.is_new
+        for newcomer, placement in zip(newcomers, placements, strict=True)
+        if not placement.is_new
     ]
-    title = "Đã ghi vào sổ" if any(one.gets_role for one in placed) else "Không phải ghi thêm gì"
-    return invited_page(request, ledger, hat, title, enrolled, says)
+    title = (
+        "Đã ghi vào sổ"
+        if any(placement.gets_role for placement in placements)
+        else "Không phải ghi thêm gì"
+    )
+    return invited_page(request, ledger, hat, title, invitees, says)
 
 
 def _form(
@@ -123,26 +138,26 @@ def _form(
 def ask_successor(request: Request, ledger: Asked, hat: Worn, person: Person) -> Response:
     """Return the form on which a person's roles are handed over."""
     action_for(hat, "role.grant")
-    return _handing(request, ledger, hat, person, {}, {})
+    return _handover_page(request, ledger, hat, person, {}, {})
 
 
 @router.post("/{person}/successor")
 def hand(request: Request, ledger: Asked, hat: Worn, person: Person, sent: SentForm) -> Response:
     """Hand the roles over, and invite the successor if they are new."""
     action_for(hat, "role.grant")
-    _must_be_known(ledger, person)
-    typed = {name: value.strip() for name, value in sent.typed}
-    roles = [t.what for t in to_hand_over(ledger, person) if _ticked(t.what) in typed]
+    _require_known_person(ledger, person)
+    inputs = {name: value.strip() for name, value in sent.typed}
+    roles = [t.what for t in to_hand_over(ledger, person) if _checkbox_name(t.what) in inputs]
     try:
-        successor, enrolled = hand_over(
+        successor, invitees = hand_over(
             ledger,
             person,
             roles,
             by=hat.actor,
-            successor=typed.get("successor", ""),
-            name=typed.get("name", ""),
-            email=typed.get("email", ""),
-            inviting=invitation_ways(request, ledger).chosen(typed.get("way", "")),
+            successor=inputs.get("successor", ""),
+            name=inputs.get("name", ""),
+            email=inputs.get("email", ""),
+            inviting=invitation_ways(request, ledger).chosen(inputs.get("way", "")),
         )
     except (Refused, Conflict) as refused:
         places = ("roles", "name", "email")
@@ -150,31 +165,31 @@ def hand(request: Request, ledger: Asked, hat: Worn, person: Person, sent: SentF
             next((str(part) for part in fault.path if part in places), "successor"): fault.says
             for fault in refused.errors
         }
-        return _handing(request, ledger, hat, person, typed, faults)
+        return _handover_page(request, ledger, hat, person, inputs, faults)
     ledger.kept.look()
     old, new = (official_called(ledger, p, hat.actor.person) or p for p in (person, successor))
     says = f"{new} nhận việc và các phiếu đang nhập từ bây giờ; {old} thôi sau hôm nay."
-    return invited_page(request, ledger, hat, "Đã bàn giao", enrolled, [says])
+    return invited_page(request, ledger, hat, "Đã bàn giao", invitees, [says])
 
 
-def _ticked(held: Held) -> str:
-    return f"role.{held.body}:{held.role.value}"
+def _checkbox_name(role: Held) -> str:
+    return f"role.{role.body}:{role.role.value}"
 
 
-def _must_be_known(ledger: Ledger, person: str) -> None:
+def _require_known_person(ledger: Ledger, person: str) -> None:
     if not is_known(ledger, person):
         raise Unknown("sổ cái không có người này")
 
 
-def _handing(
+def _handover_page(
     request: Request,
     ledger: Ledger,
     hat: Hat,
     person: str,
-    typed: Mapping[str, str],
+    inputs: Mapping[str, str],
     faults: Mapping[str, str],
 ) -> Response:
-    _must_be_known(ledger, person)
+    _require_known_person(ledger, person)
     return render(
         request,
         "desk/successor.html",
@@ -183,9 +198,9 @@ def _handing(
         hat=hat,
         names=names_now(ledger),
         person=person,
-        held={_ticked(term.what): term.what for term in to_hand_over(ledger, person)},
-        others=[one for one in people(ledger) if one.person != person and one.roles],
-        typed=typed,
+        held={_checkbox_name(term.what): term.what for term in to_hand_over(ledger, person)},
+        others=[other for other in people(ledger) if other.person != person and other.roles],
+        typed=inputs,
         faults=faults,
         ways=invitation_ways(request, ledger),
     )

@@ -1,4 +1,4 @@
-"""The pages on passes: the administrator's of all, and each person's of those that act as them."""
+"""Pages for passes (API secrets): the administrator's list, and each person's acting passes."""
 
 from collections.abc import Callable
 from functools import partial
@@ -50,7 +50,7 @@ def show(request: Request, ledger: Asked, hat: Worn) -> Response:
 @router.post(_ALL)
 def make(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
     """Issue a pass and show its secret, once. Sent again, the form is refused for its name."""
-    return _issued(request, ledger, hat, Filled(sent.typed), partial(issue, by=hat.actor))
+    return _issue_and_show(request, ledger, hat, Filled(sent.typed), partial(issue, by=hat.actor))
 
 
 @router.get(_OWN)
@@ -66,7 +66,7 @@ def make_own(request: Request, ledger: Asked, caller: By, sent: SentForm) -> Res
     if not caller.by_session or not re.fullmatch(ROLE_OF_BODY, role):
         raise NotAllowed("hãy đăng nhập trên trang web và chọn một vai trò để cấp khóa")
     issuer = partial(issue_acting, by=acting(caller, role), on_trial=caller.chosen)
-    return _issued(request, ledger, None, Filled(sent.typed), issuer, role)
+    return _issue_and_show(request, ledger, None, Filled(sent.typed), issuer, role)
 
 
 @router.post(_OWN + "/revocations")
@@ -76,25 +76,25 @@ def end_own(ledger: Asked, caller: By, number: Annotated[PassNumber, Form()]) ->
     return RedirectResponse(f"{_OWN}?revoked={number}", 303)
 
 
-def _issued(
+def _issue_and_show(
     request: Request,
     ledger: Ledger,
     hat: Hat | None,
-    filled: Filled,
+    form_data: Filled,
     issuer: Callable[..., NewPass],
     role: str = "",
 ) -> Response:
-    wanted, filled.faults = read_as(WantedPass, filled)
-    if wanted is None:
-        return _page(request, ledger, hat, filled, role=role)
+    pass_request, form_data.faults = read_as(WantedPass, form_data)
+    if pass_request is None:
+        return _page(request, ledger, hat, form_data, role=role)
     try:
-        new = issuer(ledger, wanted.name, wanted.until)
+        new_pass = issuer(ledger, pass_request.name, pass_request.until)
     except Refused as refused:
-        filled.faults = names_of_faults(((f.path, f.says) for f in refused.errors), filled)
-        if not filled.faults.keys() <= WantedPass.model_fields.keys():
+        form_data.faults = names_of_faults(((f.path, f.says) for f in refused.errors), form_data)
+        if not form_data.faults.keys() <= WantedPass.model_fields.keys():
             raise
-        return _page(request, ledger, hat, filled, role=role)
-    return _page(request, ledger, hat, new=new, role=role)
+        return _page(request, ledger, hat, form_data, role=role)
+    return _page(request, ledger, hat, new=new_pass, role=role)
 
 
 @router.post(_ALL + "/revocations")
@@ -116,10 +116,10 @@ def _page(
 ) -> Response:
     person = request.state.caller.person
     rows = listed(ledger, by=hat.actor) if hat else own_passes(ledger, person)
-    held = at_work(ledger, person, ledger.today()).roles
+    roles = at_work(ledger, person, ledger.today()).roles
     filled = filled or Filled([("until", viet_day(ledger.today() + USUAL_LIFE))])
     at_first = request.app.state.shares_at_first if hat else None
-    revoked = request.query_params.get("revoked")
+    revoked_number = request.query_params.get("revoked")
     return render(
         request,
         "desk/reading_passes.html",
@@ -127,11 +127,13 @@ def _page(
         status=422 if filled.faults else 200,
         hat=hat,
         own_address=hat.link("/reading-passes") if hat else _OWN,
-        offered={f"{r.body}:{r.role.value}": r.viet for r in held if r.role is not Role.ADMIN},
+        offered={f"{r.body}:{r.role.value}": r.viet for r in roles if r.role is not Role.ADMIN},
         acting_as=role,
         names=names_now(ledger),
         rows=rows,
-        revoked=next((row for row in rows if row.revoked_at and str(row.number) == revoked), None),
+        revoked=next(
+            (row for row in rows if row.revoked_at and str(row.number) == revoked_number), None
+        ),
         fields=drawn(WantedPass, filled),
         wrong=bool(filled.faults),
         new=new,

@@ -35,8 +35,10 @@ class RoleHolder(NamedTuple):
 
 def people_by_name(ledger: Ledger) -> list[PersonListed]:
     """Return all who ever had a role by given name, the last word; first those without a name."""
-    words = {code: plain(one.name).split() for code, one in official_names(ledger).items()}
-    return sorted(people(ledger), key=lambda one: words.get(one.person, [])[::-1])
+    words = {
+        code: plain(official.name).split() for code, official in official_names(ledger).items()
+    }
+    return sorted(people(ledger), key=lambda person: words.get(person.person, [])[::-1])
 
 
 @router.get("")
@@ -51,8 +53,8 @@ def people_page(request: Request, ledger: Asked, hat: Worn) -> Response:
         hat=hat,
         names=names_now(ledger),
         people=[
-            (one.person, [r for r in one.roles if _lasts(r, today)])
-            for one in people_by_name(ledger)
+            (person.person, [r for r in person.roles if _has_not_ended(r, today)])
+            for person in people_by_name(ledger)
         ],
         roles=[role for role in Role if role not in _BY_LEADING],
         today=today,
@@ -78,14 +80,14 @@ def role_page(request: Request, ledger: Asked, hat: Worn, role: Role) -> Respons
             if granted_role(lead) is role and lead is not role
         },
         holders=[
-            RoleHolder(one.person, held)
-            for one in people_by_name(ledger)
-            for held in one.roles
-            if held.role is role and _lasts(held, today)
+            RoleHolder(person.person, term)
+            for person in people_by_name(ledger)
+            for term in person.roles
+            if term.role is role and _has_not_ended(term, today)
         ],
         only_reads=role in _ONLY_READ,
     )
 
 
-def _lasts(role: RoleListed, today: date) -> bool:
+def _has_not_ended(role: RoleListed, today: date) -> bool:
     return role.to_day is None or role.to_day >= today

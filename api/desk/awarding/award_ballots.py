@@ -1,4 +1,4 @@
-"""What the council has before it when it votes on an award (bỏ phiếu đề nghị khen thưởng)."""
+"""The facts shown on the form of a council's vote on an award (bỏ phiếu đề nghị khen thưởng)."""
 
 from collections.abc import Mapping
 from typing import NamedTuple
@@ -25,17 +25,19 @@ class BallotAhead(NamedTuple):
     """The units, by what is against the rules in their nomination for this award."""
 
 
-def ballot_ahead(ledger: Ledger, season: str, rules: Regulation, filled: Filled) -> BallotAhead:
+def ballot_ahead(ledger: Ledger, season: str, rules: Regulation, form_data: Filled) -> BallotAhead:
     """Return what the ledger knows about the ballot that a form is filled in for."""
-    level = filled.value("level") if filled.value("level") in rules.rank else None
-    members = position_written(filled.value("members").strip())
-    units = {filled.value(f"results.{n}.unit") for n in filled.rows("results")}
-    known = candidates(ledger, season, None, award_register(ledger, season)) if units else ()
-    listed = {one.unit: one for one in known if one.unit in units}
+    level = form_data.value("level") if form_data.value("level") in rules.rank else None
+    members = position_written(form_data.value("members").strip())
+    units = {form_data.value(f"results.{n}.unit") for n in form_data.rows("results")}
+    all_candidates = (
+        candidates(ledger, season, None, award_register(ledger, season)) if units else ()
+    )
+    nominees = {row.unit: row for row in all_candidates if row.unit in units}
     breaches: dict[str, list[str]] = {}
-    for award in (a for one in listed.values() for a in one.awards if a.level == level):
-        ended = [f"Suy tôn đã dừng lại vì {award.dropped}"] if award.dropped else []
-        for says in (*ended, *(breach.says for breach in award.faults)):
+    for award in (a for row in nominees.values() for a in row.awards if a.level == level):
+        drop_notes = [f"Suy tôn đã dừng lại vì {award.dropped}"] if award.dropped else []
+        for says in (*drop_notes, *(breach.says for breach in award.faults)):
             breaches.setdefault(says, []).append(award.unit)
-    needed = votes_needed(level, members, rules) if level and members else None
-    return BallotAhead(level, members, needed, listed, breaches)
+    threshold = votes_needed(level, members, rules) if level and members else None
+    return BallotAhead(level, members, threshold, nominees, breaches)

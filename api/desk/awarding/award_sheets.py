@@ -1,8 +1,8 @@
-"""Award sheets (bảng khen thưởng): the steps of many units' awards, each recorded as one act.
+"""Award sheets (bảng khen thưởng): tables that record one award step for many units at once.
 
-Files, standards and publication are those of one cluster; proposals and decisions are those of a
-season, because one document has them for all clusters. Each row shows how far the unit is, and what
-does not fit. Nothing that does not fit prevents a step.
+Files, standards and publication are recorded per cluster; proposals and decisions per season,
+because one document covers all clusters. Each row shows the unit's progress and any breach of the
+rules. A breach is only shown: it never prevents a step.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -148,9 +148,9 @@ def page(
     """Return the sheet of a step with the draft that the people of the office share."""
     form = begun(ledger, hat, step.act, place)
     if not form.id:
-        known = {_FOR, UPWARD, "document.printed", "document.issuer", "on"}
-        named = {n: v for n, v in request.query_params.items() if v and n in known}
-        form = form._replace(typed=with_values(form.typed, named))
+        allowed_fields = {_FOR, UPWARD, "document.printed", "document.issuer", "on"}
+        presets = {n: v for n, v in request.query_params.items() if v and n in allowed_fields}
+        form = form._replace(typed=with_values(form.typed, presets))
         return draw(
             step,
             request,
@@ -170,23 +170,27 @@ def page(
 
 
 def draw(
-    step: AwardSheetStep, request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled
+    step: AwardSheetStep, request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled
 ) -> Response:
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, cluster = form.place["season"], form.place.get("cluster")
     action, names = ACTIONS[step.act], names_in_season(ledger, season, None, None)
     choices = Choices(ledger, hat.actor, action, form.place)
     register = award_register(ledger, season)
-    found = candidates(ledger, season, cluster, register)
-    rows = list(_rows(step, hat, form, found, choices, filled))
-    if not step.chooses_level and (body := filled.value(_FOR)):
+    unit_candidates = candidates(ledger, season, cluster, register)
+    rows = list(_rows(step, hat, form, unit_candidates, choices, form_data))
+    if not step.chooses_level and (body := form_data.value(_FOR)):
         kind = kind_of_body(ledger, body)  # a sheet for one authority has only its awards
         if kind and kind.value in _AUTHORITIES.values():
-            own = {row.name for row in rows if row.award and row.award.granted_by == kind.value}
-            rows = [row for row in rows if row.name in own or filled.is_filled(row.name)]
+            authority_rows = {
+                row.name for row in rows if row.award and row.award.granted_by == kind.value
+            }
+            rows = [
+                row for row in rows if row.name in authority_rows or form_data.is_filled(row.name)
+            ]
     by_place = step.act == "award.propose-all" and has_places(choices.rules)
     fields = drawn(
-        action.body, filled, choices=choices, only=action.body.model_fields.keys() - {"lines"}
+        action.body, form_data, choices=choices, only=action.body.model_fields.keys() - {"lines"}
     )
     by_cluster: dict[str, list[AwardRow]] = {}
     for row in rows:
@@ -201,39 +205,45 @@ def draw(
         action=action,
         step=step,
         letter=request.query_params.get(LETTER),
-        lead=_PICK if filled.value(UPWARD) else _BY_PLACE if by_place else step.lead,
+        lead=_PICK if form_data.value(UPWARD) else _BY_PLACE if by_place else step.lead,
         steps=[
-            (one, _link(hat, one, form.place))
-            for one in STEPS
-            if hat.may(one.act) and (one is step or _is_asked(one, register, choices.rules))
+            (other, _link(hat, other, form.place))
+            for other in STEPS
+            if hat.may(other.act)
+            and (other is step or _is_required(other, register, choices.rules))
         ],
         answer=register,
         structure=[q for q in register.structure if cluster in {None, q.cluster}],
         by_cluster=by_cluster,
-        ahead=len({r.candidate.unit for r in rows if _is_awaited(step, r, choices, filled)}),
+        ahead=len({r.candidate.unit for r in rows if _is_awaited(step, r, choices, form_data)}),
         breaching=len({a.unit for r in rows for a in r.candidate.awards if a.faults}),
         fields=fields,
-        wrong=[*_wrong(fields, rows, filled, names)],
-        chosen=sum(filled.is_filled(row.name) for row in rows) if form.id else _filled_in(rows),
+        wrong=[*_faults(fields, rows, form_data, names)],
+        chosen=sum(form_data.is_filled(row.name) for row in rows)
+        if form.id
+        else _count_prefilled(rows),
         columns={
             name: words.label
-            for name, field in _line(step.act).model_fields.items()
+            for name, field in _line_model(step.act).model_fields.items()
             if name not in {"unit", "level"} and (words := words_of(field))
         },
         guiding=hat.offer(ledger, "guidance.issue", season=form.place["season"]),
-        filling=[*_upward(step, hat, rows, choices), *_granting(step, rows, choices.rules)],
+        filling=[
+            *_pass_on_buttons(step, hat, rows, choices),
+            *_grant_buttons(step, rows, choices.rules),
+        ],
         kept_until=kept_until(ledger, form),
         **sharing_state(ledger, form),
     )
 
 
-def _is_awaited(step: AwardSheetStep, row: AwardRow, choices: Choices, filled: Filled) -> bool:
+def _is_awaited(step: AwardSheetStep, row: AwardRow, choices: Choices, form_data: Filled) -> bool:
     """Return whether a row waits for the step: a new sheet has its award filled in."""
-    new = _suggested(filled, row.name, step, row.candidate, row.about, choices)
+    new = _prefill_row(form_data, row.name, step, row.candidate, row.about, choices)
     return not step.chooses_level or bool(row.question or new.value(f"{row.name}level"))
 
 
-def _is_asked(step: AwardSheetStep, register: AwardRegister, rules: Regulation) -> bool:
+def _is_required(step: AwardSheetStep, register: AwardRegister, rules: Regulation) -> bool:
     """Return whether any award of the regulation needs a step."""
     if step is STEPS[0]:
         return asks_for_files(register, rules)
@@ -244,127 +254,149 @@ def _rows(
     step: AwardSheetStep,
     hat: Hat,
     form: Form,
-    found: Sequence[AwardCandidate],
+    unit_candidates: Sequence[AwardCandidate],
     choices: Choices,
-    filled: Filled,
+    form_data: Filled,
 ) -> Iterator[AwardRow]:
     """Yield a row for each unit, or for each of its awards that are under way."""
-    line = _line(step.act)
-    own = line.model_fields.keys() - {"unit"}
-    typed = {
-        (filled.value(f"lines.{n}.{ABOUT}"), filled.value(f"lines.{n}.unit")): f"lines.{n}."
-        for n in filled.rows("lines")
+    line = _line_model(step.act)
+    field_names = line.model_fields.keys() - {"unit"}
+    prefixes = {
+        (
+            form_data.value(f"lines.{number}.{ABOUT}"),
+            form_data.value(f"lines.{number}.unit"),
+        ): f"lines.{number}."
+        for number in form_data.rows("lines")
     }
-    names = LineNames(typed, [one.unit for one in found])
-    for one in found:
-        for about, award in _about(step, hat, one, choices.rules).items():
-            name = names(about, one.unit)
-            proposes = step.act == "award.propose-all" and not about and not filled.value(UPWARD)
-            question = one.question(choices.rules) if proposes else None
-            shown = filled
+    names = LineNames(prefixes, [candidate.unit for candidate in unit_candidates])
+    for candidate in unit_candidates:
+        for award_code, award in _row_awards(step, hat, candidate, choices.rules).items():
+            name = names(award_code, candidate.unit)
+            proposes = (
+                step.act == "award.propose-all" and not award_code and not form_data.value(UPWARD)
+            )
+            question = candidate.question(choices.rules) if proposes else None
+            row_data = form_data
             if not (form.id or question):
-                shown = _suggested(filled, name, step, one, about, choices)
+                row_data = _prefill_row(form_data, name, step, candidate, award_code, choices)
             fields = {
                 field.name.removeprefix(name): _as_cell(field)
-                for field in drawn(line, shown, name, choices, only=own)
+                for field in drawn(line, row_data, name, choices, only=field_names)
             }
             if award and not step.chooses_level:
                 fields["level"] = replace(fields["level"], kind="hidden", value=award.level)
-            faults = tuple(filled.faults.get(name.removesuffix("."), ()))
+            faults = tuple(form_data.faults.get(name.removesuffix("."), ()))
             yield AwardRow(
-                name=name, candidate=one, award=award, about=about, fields=fields, faults=faults,
-                question=question,
+                name=name, candidate=candidate, award=award, about=award_code, fields=fields,
+                faults=faults, question=question,
             )  # fmt: skip
 
 
-def _about(
-    step: AwardSheetStep, hat: Hat, one: AwardCandidate, rules: Regulation
+def _row_awards(
+    step: AwardSheetStep, hat: Hat, candidate: AwardCandidate, rules: Regulation
 ) -> dict[str, AwardTold | None]:
-    """Return by code what a unit's rows are about: one in which its award is chosen, and awards.
+    """Return the awards for which a unit gets a row, by code; "" is the row with a choice of award.
 
-    These wait for the step: titles beside the chosen award, or the proposals that the role grants.
+    The others await the step: titles held beside the chosen award, or proposals that the role grants.
     """
     if step.chooses_level:
-        known = {award.level: award for award in one.awards}
-        titles = [a.level for a in one.awards if a.beside and a.status == "NOMINATED"]
-        titles += [code for code in one.by_place if code in rules.titles]
+        awards_by_level = {award.level: award for award in candidate.awards}
+        titles = [a.level for a in candidate.awards if a.beside and a.status == "NOMINATED"]
+        titles += [code for code in candidate.by_place if code in rules.titles]
         passes_on = step.act == "award.propose-all" and hat.actor.role is not Role.COUNCIL
-        above = {a.level: a for a in one.awards if passes_on and a.beside and a.goes_upward}
-        awards: dict[str, AwardTold | None] = {"": None, **above}
+        upward_titles = {
+            a.level: a for a in candidate.awards if passes_on and a.beside and a.goes_upward
+        }
+        awards: dict[str, AwardTold | None] = {"": None, **upward_titles}
         for code in titles:
             if step.step is not None and step.step not in steps_asked(rules, code):
                 continue
-            title = known.get(code)
+            title = awards_by_level.get(code)
             if not (title and (step.is_done(title) or title.authority)):
                 awards[code] = title
         return awards
     authority = _AUTHORITIES.get(hat.actor.role)
     return {
         award.level: award
-        for award in one.awards
+        for award in candidate.awards
         if not step.is_done(award) and award.granted_by and authority in {None, award.granted_by}
     }
 
 
-def _suggested(
-    filled: Filled,
+def _prefill_row(
+    form_data: Filled,
     name: str,
     step: AwardSheetStep,
-    one: AwardCandidate,
+    candidate: AwardCandidate,
     title: str,
     choices: Choices,
 ) -> Filled:
     """Return a new row, filled in for the award or the title that a unit may be proposed for."""
     if not step.chooses_level:
-        return filled
-    if filled.value(UPWARD):
-        above = (a for a in one.awards if a.goes_upward and title == (a.level if a.beside else ""))
-        return Filled([(f"{name}level", a.level) for a in above if a.level not in one.lost][:1])
-    done = {award.level for award in one.awards if step.is_done(award) or award.authority}
-    done |= {*one.lost}
+        return form_data
+    if form_data.value(UPWARD):
+        above = (
+            award
+            for award in candidate.awards
+            if award.goes_upward and title == (award.level if award.beside else "")
+        )
+        return Filled(
+            [(f"{name}level", award.level) for award in above if award.level not in candidate.lost][
+                :1
+            ]
+        )
+    excluded_levels = {
+        award.level for award in candidate.awards if step.is_done(award) or award.authority
+    }
+    excluded_levels |= {*candidate.lost}
     if step.act == "award.propose-all":  # the council does not propose what it voted down
-        done |= {award.level for award in one.awards if award.ballot_met is False}
+        excluded_levels |= {award.level for award in candidate.awards if award.ballot_met is False}
     if not title:
-        is_open = one.verdict and one.verdict.headline == "PENDING"
-        early = one.nominated if is_open and step.act != "award.propose-all" else None
-        level = one.suggested(choices.rules) or early  # a file may come before the rating
-    elif title in one.by_place:
+        is_open = candidate.verdict and candidate.verdict.headline == "PENDING"
+        early = candidate.nominated if is_open and step.act != "award.propose-all" else None
+        level = candidate.suggested(choices.rules) or early  # a file may come before the rating
+    elif title in candidate.by_place:
         level = title
     else:
-        level = next(award.allowed_now for award in one.awards if award.level == title)
+        level = next(award.allowed_now for award in candidate.awards if award.level == title)
     if level and step.step and step.step not in steps_asked(choices.rules, level):
         level = None
-    typed = [(f"{name}level", level)] if level and level not in done else []
-    if "items" in _line(step.act).model_fields:
-        typed += [(f"{name}items", item.code) for item in choices.guidance.items]
-    return Filled(typed)
+    inputs = [(f"{name}level", level)] if level and level not in excluded_levels else []
+    if "items" in _line_model(step.act).model_fields:
+        inputs += [(f"{name}items", item.code) for item in choices.guidance.items]
+    return Filled(inputs)
 
 
 def _as_cell(field: FormField) -> FormField:
-    """Return a field as a cell of a table has it: one of few choices opens, too."""
+    """Return a field for a table cell, in which radio buttons become a drop-down list."""
     return replace(field, kind="select") if field.kind == "radio" else field
 
 
-def _filled_in(rows: Sequence[AwardRow]) -> int:
+def _count_prefilled(rows: Sequence[AwardRow]) -> int:
     return sum(
         row.fields["level"].kind != "hidden" and bool(row.fields["level"].value) for row in rows
     )
 
 
-def _granting(
+def _grant_buttons(
     step: AwardSheetStep, rows: Sequence[AwardRow], rules: Regulation
 ) -> Iterator[tuple[str, str]]:
     """Yield a button for each authority that decides on the sheet: its words, and its value."""
     by_grantor: dict[Grantor, list[AwardRow]] = {}
     for row in () if step.chooses_level else rows:
         by_grantor.setdefault(rules.grantor(row.about), []).append(row)
-    for grantor, own in sorted(by_grantor.items(), key=lambda one: one[0] != "DISTRICT"):
-        whose = f" do {rules.grantor_name(grantor)} quyết định" if len(by_grantor) > 1 else ""
-        only = _only(own) if whose else ""
-        yield f"Chọn «tặng» cho mọi dòng còn trống{whose}", f"{FILL}lines{only}:outcome:GRANTED"
+    for grantor, grantor_rows in sorted(by_grantor.items(), key=lambda pair: pair[0] != "DISTRICT"):
+        grantor_note = (
+            f" do {rules.grantor_name(grantor)} quyết định" if len(by_grantor) > 1 else ""
+        )
+        only = _row_selector(grantor_rows) if grantor_note else ""
+        yield (
+            f"Chọn «tặng» cho mọi dòng còn trống{grantor_note}",
+            f"{FILL}lines{only}:outcome:GRANTED",
+        )
 
 
-def _upward(
+def _pass_on_buttons(
     step: AwardSheetStep, hat: Hat, rows: Sequence[AwardRow], choices: Choices
 ) -> Iterator[tuple[str, str]]:
     """Yield a button for each proposed award that the office has yet to pass on."""
@@ -382,7 +414,7 @@ def _upward(
             says = f"Điền {len(waiting)} đơn vị để {rules.name_of('DISTRICT')} trình cấp trên"
             yield (
                 f"{says} tặng {rules.award_name(level)}",
-                f"{FILL}lines{_only(waiting)}:level:{level}",
+                f"{FILL}lines{_row_selector(waiting)}:level:{level}",
             )
 
 
@@ -393,30 +425,34 @@ def _awaits_passing_on(row: AwardRow, award: AwardTold, level: str) -> bool:
     return level not in row.candidate.lost
 
 
-def _only(rows: Sequence[AwardRow]) -> str:
+def _row_selector(rows: Sequence[AwardRow]) -> str:
+    """Return the part of a fill button's value that limits it to these rows, such as `@0,3`."""
     return "@" + ",".join(row.name.split(".")[1] for row in rows)
 
 
-def _wrong(
-    fields: Sequence[FormField], rows: Sequence[AwardRow], filled: Filled, names: Mapping[str, str]
+def _faults(
+    fields: Sequence[FormField],
+    rows: Sequence[AwardRow],
+    form_data: Filled,
+    names: Mapping[str, str],
 ) -> Iterator[tuple[str, str]]:
     """Yield everything that is wrong, with its field."""
     for field in every(fields):
         yield from ((field.name, f"{field.label}: {says}") for says in field.faults)
-    reported: set[str] = set()
+    reported_faults: set[str] = set()
     for row in rows:
         unit = called(row.candidate.unit, names)
         for field in every([*row.fields.values()]):
             yield from ((field.name, f"{unit}, {field.label}: {says}") for says in field.faults)
-            reported.update(field.faults)
+            reported_faults.update(field.faults)
         yield from ((f"u-{row.name}", f"{unit}: {says}") for says in row.faults)
-        reported.update(row.faults)
-    for says in elsewhere(fields, filled):
-        if says not in reported:
+        reported_faults.update(row.faults)
+    for says in elsewhere(fields, form_data):
+        if says not in reported_faults:
             yield "", says
 
 
-def _line(act: str) -> type[BaseModel]:
+def _line_model(act: str) -> type[BaseModel]:
     """Return the model of a line of an act."""
     lines = plain(ACTIONS[act].body.model_fields["lines"].annotation)
     item: type[BaseModel] = plain(get_args(lines)[0])
@@ -425,8 +461,10 @@ def _line(act: str) -> type[BaseModel]:
 
 def _link(hat: Hat, step: AwardSheetStep, place: Mapping[str, str]) -> str:
     """Return the address of another step: for the same cluster, if one is known."""
-    known = {name: code for name, code in place.items() if name in ACTIONS[step.act].parameters}
-    return hat.form_of(step.act, **known)
+    parameters = {
+        name: code for name, code in place.items() if name in ACTIONS[step.act].parameters
+    }
+    return hat.form_of(step.act, **parameters)
 
 
 def _serve(step: AwardSheetStep) -> None:

@@ -51,32 +51,32 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
 
 def begin(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
     """Fill in the grade of the rules for each unit that has none yet, where they give one."""
-    graded = cluster_grades(ledger, place["season"], place["cluster"])
-    names = LineNames({}, sorted(graded))
-    typed: list[tuple[str, str]] = []
-    for unit, one in graded.items():
-        if one.by_rules.grade and not (one.decided or one.by_rules.pending):
-            row = {GIVEN: "unit", "unit": unit, "grade": one.by_rules.grade}
-            typed += [(names("", unit) + part, value) for part, value in row.items()]
+    grades = cluster_grades(ledger, place["season"], place["cluster"])
+    names = LineNames({}, sorted(grades))
+    inputs: list[tuple[str, str]] = []
+    for unit, grading in grades.items():
+        if grading.by_rules.grade and not (grading.decided or grading.by_rules.pending):
+            row = {GIVEN: "unit", "unit": unit, "grade": grading.by_rules.grade}
+            inputs += [(names("", unit) + part, value) for part, value in row.items()]
     if by.role is Role.STANDING_BODY:
-        typed.append(("on_behalf_of", scopes_of(ledger, by, [place["season"]])[0].council or ""))
-    return typed
+        inputs.append(("on_behalf_of", scopes_of(ledger, by, [place["season"]])[0].council or ""))
+    return inputs
 
 
-def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, action = form.place["season"], ACTIONS[ACT]
     choices = Choices(ledger, hat.actor, action, form.place)
     names = names_in_season(ledger, season, None, None)
-    rows = list(_rows(cluster_grades(ledger, season, form.place["cluster"]), choices, filled))
-    whole = action.body.model_fields.keys() - {"lines"}
-    fields = drawn(action.body, filled, choices=choices, only=whole)
-    of_rows = {
+    rows = list(_rows(cluster_grades(ledger, season, form.place["cluster"]), choices, form_data))
+    head_fields = action.body.model_fields.keys() - {"lines"}
+    fields = drawn(action.body, form_data, choices=choices, only=head_fields)
+    row_faults = {
         (row.grade.name, says): f"{called(row.known.unit, names)}: {says}"
         for row in rows
         for says in (*row.faults, *row.grade.faults, *row.reason.faults)
     }
-    told = {says for _, says in of_rows}
+    row_messages = {says for _, says in row_faults}
     return render(
         request,
         "desk/grades.html",
@@ -88,9 +88,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         rows=rows,
         fields=fields,
         wrong=[
-            *((name, says) for (name, _), says in of_rows.items()),
+            *((name, says) for (name, _), says in row_faults.items()),
             *wrong_fields(fields),
-            *(("", says) for says in elsewhere(fields, filled) if says not in told),
+            *(("", says) for says in elsewhere(fields, form_data) if says not in row_messages),
         ],
         chosen=sum(bool(row.grade.value) for row in rows),
         kept_until=kept_until(ledger, form),
@@ -98,14 +98,19 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     )
 
 
-def _rows(graded: Mapping[str, GradedUnit], choices: Choices, filled: Filled) -> Iterator[GradeRow]:
-    typed = {("", filled.value(f"lines.{n}.unit")): f"lines.{n}." for n in filled.rows("lines")}
-    names = LineNames(typed, sorted(graded))
-    for unit, known in graded.items():
+def _rows(
+    grades: Mapping[str, GradedUnit], choices: Choices, form_data: Filled
+) -> Iterator[GradeRow]:
+    prefixes = {
+        ("", form_data.value(f"lines.{row}.unit")): f"lines.{row}."
+        for row in form_data.rows("lines")
+    }
+    names = LineNames(prefixes, sorted(grades))
+    for unit, grading in grades.items():
         name = names("", unit)
-        grade, reason = drawn(GradeLine, filled, name, choices, only=("grade", "reason"))
-        faults = tuple(filled.faults.get(name.removesuffix("."), ()))
-        yield GradeRow(name, known, replace(grade, kind="select"), reason, faults)
+        grade, reason = drawn(GradeLine, form_data, name, choices, only=("grade", "reason"))
+        faults = tuple(form_data.faults.get(name.removesuffix("."), ()))
+        yield GradeRow(name, grading, replace(grade, kind="select"), reason, faults)
 
 
 SHEETS[ACT] = ActSheet(_PATH, draw, begin=begin)

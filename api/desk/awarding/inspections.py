@@ -33,7 +33,7 @@ def latest(hat: Worn) -> Response:
 def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
     """Return the inspections of a season, each with the form that it waits for."""
     action_for(hat, "conduct.open-inspection")
-    found = inspections(ledger, season)
+    rows = inspections(ledger, season)
     names = names_in_season(ledger, season, None, None)
     return render(
         request,
@@ -42,8 +42,8 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
         hat=hat,
         names=names,
         season=season,
-        found=found,
-        waiting=list(dict.fromkeys(one.unit for one in found if one.defers)),
+        found=rows,
+        waiting=list(dict.fromkeys(row.unit for row in rows if row.defers)),
         kinds=INSPECTIONS,
         status_of=names_of(InspectionStatus),
         next_of=_NEXT,

@@ -1,4 +1,4 @@
-"""The form of a correction (phiếu sửa sai): the act's slip, with the choices that it had then."""
+"""The form of a correction (phiếu sửa sai): the original form, with its original choices."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -48,59 +48,63 @@ _OFTEN_WRONG = frozenset({"unit", "units", "organisation", "level", "kind"})
 
 
 def correcting_slip(
-    request: Request, ledger: Ledger, hat: Hat, stored: Form, filled: Filled
+    request: Request, ledger: Ledger, hat: Hat, stored_form: Form, form_data: Filled
 ) -> Response:
     """Return the page of a correction as far as it is filled in, with what is wrong.
 
     Refused: its entry was voided.
     """
-    form = stored
-    if is_entry_replaced(ledger, stored):
-        form = on_present_entry(ledger, hat.about(stored.place.get("season")), stored)
-        filled = Filled(form.typed, files=[*filled.files.values()])
-    wrong = cast("WrongEntry", wrong_entry(ledger, form.typed))
+    form = stored_form
+    if is_entry_replaced(ledger, stored_form):
+        form = on_present_entry(ledger, hat.about(stored_form.place.get("season")), stored_form)
+        form_data = Filled(form.typed, files=[*form_data.files.values()])
+    entry = cast("WrongEntry", wrong_entry(ledger, form.typed))
     action = ACTIONS[form.act]
     names = names_over_time(ledger, None, None)
-    first = wrong.events[0]
+    first = entry.events[0]
     hat = hat.about(form.place.get("season"))
-    choices = _choices_before(wrong, hat, form)
+    choices = _choices_before(entry, hat, form)
     is_sheet = isinstance(first.facts, SelfScoreSubmitted)
-    rows = correction_rows(wrong.before, hat, form, filled) if is_sheet else []
-    fields = [_losing_nothing(field, names) for field in _fields(form, filled, choices, first.on)]
-    if KEEP_STATED in filled.faults or filled.value(KEEP_STATED):
-        fields.insert(0, _keep_stated_field(filled))
+    rows = correction_rows(entry.before, hat, form, form_data) if is_sheet else []
+    fields = [
+        _preserve_values(field, names) for field in _fields(form, form_data, choices, first.on)
+    ]
+    if KEEP_STATED in form_data.faults or form_data.value(KEEP_STATED):
+        fields.insert(0, _keep_stated_field(form_data))
     reason = FormField(
-        REASON, "line", "Nhầm ở chỗ nào?", required=True, value=filled.value(REASON),
-        faults=tuple(filled.faults.get(REASON, ())),
-        focused=not (filled.faults or filled.value(REASON)),
+        REASON, "line", "Nhầm ở chỗ nào?", required=True, value=form_data.value(REASON),
+        faults=tuple(form_data.faults.get(REASON, ())),
+        focused=not (form_data.faults or form_data.value(REASON)),
     )  # fmt: skip
     sheet_at = [field.name for field in fields].index("lines") if rows else 0
-    is_for_council = any(TO_THE_COUNCIL in says for of in filled.faults.values() for says in of)
-    whole = entry_at(ledger, first.position, whole=True)
-    has_form = act_that_records(hat, whole) or main_event(ledger, first) is not first
+    is_for_council = any(
+        TO_THE_COUNCIL in says for faults in form_data.faults.values() for says in faults
+    )
+    act_events = entry_at(ledger, first.position, whole=True)
+    has_form = act_that_records(hat, act_events) or main_event(ledger, first) is not first
     return render(
         request,
         "desk/correcting.html",
         Page("Sửa sai"),
         hat=hat,
         names=names,
-        form=stored,
+        form=stored_form,
         opened=form.opened,
         rows=rows,
         scorers=choices.scorers,
         action=action,
         event=event_view(first),
-        unit=next(filter(None, map(unit_of, wrong.events)), None),
+        unit=next(filter(None, map(unit_of, entry.events)), None),
         corrected_at=first.act_from if first.corrects and first.corrects.changes else None,
         paper_at=forwarded_at(ledger, first.facts),
-        in_form=len(wrong.events),
-        in_its_act=len(whole) if has_form else 0,
-        is_whole=bool(filled.value(WHOLE)),
+        in_form=len(entry.events),
+        in_its_act=len(act_events) if has_form else 0,
+        is_whole=bool(form_data.value(WHOLE)),
         fixed={name: code for name, code in form.place.items() if name not in _MOVABLE},
         above_sheet=fields[:sheet_at],
         fields=[f for f in fields[sheet_at:] if not (rows and f.name in {"lines", "notes"})],
         reason=reason,
-        general=elsewhere([*fields, reason], filled),
+        general=elsewhere([*fields, reason], form_data),
         wrong=[*wrong_fields([*fields, reason])],
         is_sheet=is_sheet,
         is_for_council=is_for_council,
@@ -120,10 +124,10 @@ def _choices_before(entry: WrongEntry, hat: Hat, form: Form) -> Choices:
     return choices
 
 
-def _fields(form: Form, filled: Filled, choices: Choices, entry_day: date) -> list[FormField]:
+def _fields(form: Form, form_data: Filled, choices: Choices, entry_day: date) -> list[FormField]:
     """Return the fields for the entry's subject, then the command's, then the hidden ones."""
     action = ACTIONS[form.act]
-    body_fields = drawn(action.body, filled, choices=choices)
+    body_fields = drawn(action.body, form_data, choices=choices)
     usual = {field.name for field in without_what_stands(body_fields, {}, choices)}
     day_hint = f"Đã ghi là {viet_day(entry_day)}."
     if is_dated_by_paper(form.act, body_fields):
@@ -138,44 +142,49 @@ def _fields(form: Form, filled: Filled, choices: Choices, entry_day: date) -> li
         if is_needed:
             fields.append(replace(field, hint=day_hint) if field.name == DAY else field)
     fields += [
-        FormField(name, "hidden", "", value=filled.value(name))
+        FormField(name, "hidden", "", value=form_data.value(name))
         for name in (POSITION, WHOLE, KEEP_SIZE, KEEP_FILES)
     ]
     return fields
 
 
-def _keep_stated_field(filled: Filled) -> FormField:
+def _keep_stated_field(form_data: Filled) -> FormField:
     """Return the question whether the cluster's points stay, or follow the corrected self-score."""
     answers = {"1": "Giữ điểm của cụm, khối", "0": "Đổi theo điểm tự chấm"}
     return FormField(
         KEEP_STATED,
         "radio",
         "Điểm của cụm, khối",
-        value=filled.value(KEEP_STATED),
+        value=form_data.value(KEEP_STATED),
         groups=(ChoiceGroup("", answers),),
-        faults=tuple(filled.faults.get(KEEP_STATED, ())),
+        faults=tuple(form_data.faults.get(KEEP_STATED, ())),
     )
 
 
-def _losing_nothing(field: FormField, names: Mapping[str, str]) -> FormField:
-    """Return a field that sends back what it holds, even what a new form would not offer."""
+def _preserve_values(field: FormField, names: Mapping[str, str]) -> FormField:
+    """Return a field that submits its current value, even one that a new form would not offer."""
     is_chosen, groups = field.kind in {"select", "radio", "checks", "ordered"}, field.groups
-    given = [*filter(None, (field.value, *field.values))] if is_chosen else []
-    if given != [code for code in field.choices if code in given]:  # boxes are sent in page order
-        own = {code: field.choices.get(code) or called(code, names) for code in given}
+    selection = [*filter(None, (field.value, *field.values))] if is_chosen else []
+    if selection != [
+        code for code in field.choices if code in selection
+    ]:  # boxes are sent in page order
+        selected_names = {
+            code: field.choices.get(code) or called(code, names) for code in selection
+        }
         rest = (
-            g._replace(names={c: n for c, n in g.names.items() if c not in own}) for g in groups
+            group._replace(names={c: n for c, n in group.names.items() if c not in selected_names})
+            for group in groups
         )
-        groups = (ChoiceGroup("", own), *(group for group in rest if group.names))
+        groups = (ChoiceGroup("", selected_names), *(group for group in rest if group.names))
     return replace(
         field,
         kind="area" if field.kind == "line" and "\n" in field.value else field.kind,
         seldom=field.seldom and field.kind != "hidden",
         groups=groups,
-        is_open=len(given) == 1 and field.name.rpartition(".")[2] in _OFTEN_WRONG,
-        parts=tuple(_losing_nothing(part, names) for part in field.parts),
+        is_open=len(selection) == 1 and field.name.rpartition(".")[2] in _OFTEN_WRONG,
+        parts=tuple(_preserve_values(part, names) for part in field.parts),
         rows=tuple(
-            row._replace(fields=tuple(_losing_nothing(one, names) for one in row.fields))
+            row._replace(fields=tuple(_preserve_values(cell, names) for cell in row.fields))
             for row in field.rows
         ),
     )

@@ -1,4 +1,4 @@
-"""The page «Sửa sai»: the way to an entry's form, and taking back what never happened."""
+"""The pages «Sửa sai»: reopen an entry's form to correct it, or void an entry made in error."""
 
 from collections.abc import Mapping, Sequence
 from hashlib import sha256
@@ -84,11 +84,13 @@ def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Resp
 @router.get(_PATH)
 def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the latest acts that a role may correct, each as its first event and a count."""
-    listed = [_main_events(act) for act in acts_to_mend(ledger, hat.actor.person)]
+    recent_acts = [_main_events(act) for act in acts_to_mend(ledger, hat.actor.person)]
     names = names_now(ledger)
-    named_by = [min(act, key=lambda r: bool(vars(r.facts).get("implied"))) for act in listed]
-    firsts = described(ledger, named_by, names)
-    acts_listed = [*zip(firsts, map(len, listed), strict=True)]
+    title_events = [
+        min(act, key=lambda r: bool(vars(r.facts).get("implied"))) for act in recent_acts
+    ]
+    firsts = described(ledger, title_events, names)
+    acts_listed = [*zip(firsts, map(len, recent_acts), strict=True)]
     page = Page("Sửa sai")
     return render(request, "desk/corrections.html", page, hat=hat, names=names, acts=acts_listed)
 
@@ -115,35 +117,48 @@ def show(
     With `along`, or without a form, the page says what taking the event back would do; for a void
     one, what restoring it would. A name is first offered for respelling, unless `form` is asked.
     """
-    asked = request.query_params
-    named = named_entry(ledger, position, whole="whole" in asked)
-    if declared := voiding_of(ledger, named):
-        right = replacement(ledger, declared)
-        to = hat.link(f"/corrections/{right.position if right else declared}")
-        return RedirectResponse(to + ("?whole=1" if right and "whole" in asked else ""), 303)
-    wants_form = not along and ("form" in asked or not name_given(ledger, named))
-    if wants_form and (form := _form(ledger, hat, named, whole="whole" in asked)):
-        form = form._replace(typed=_as_offered(form.typed, asked, named))
+    query = request.query_params
+    entry = named_entry(ledger, position, whole="whole" in query)
+    if declaration_at := voiding_of(ledger, entry):
+        corrected_entry = replacement(ledger, declaration_at)
+        url = hat.link(
+            f"/corrections/{corrected_entry.position if corrected_entry else declaration_at}"
+        )
+        return RedirectResponse(
+            url + ("?whole=1" if corrected_entry and "whole" in query else ""), 303
+        )
+    wants_form = not along and ("form" in query or not name_given(ledger, entry))
+    if wants_form and (form := _form(ledger, hat, entry, whole="whole" in query)):
+        form = form._replace(typed=_with_presets(form.typed, query, entry))
         return slip(request, ledger, hat, form, Filled(form.typed))
-    is_part = ("whole" in asked or named.causation) and not named.corrects
-    likely: Along = "ACT" if is_part else usual_along(named)
-    filled = Filled([("name", asked.get("name", ""))])
-    return _page(request, ledger, hat, named, along or likely, filled)
+    is_part = ("whole" in query or entry.causation) and not entry.corrects
+    likely: Along = "ACT" if is_part else usual_along(entry)
+    form_data = Filled([("name", query.get("name", ""))])
+    return _page(request, ledger, hat, entry, along or likely, form_data)
 
 
-def _as_offered(typed: Typed, asked: Mapping[str, str], named: AnyRecorded) -> Typed:
+def _with_presets(inputs: Typed, query: Mapping[str, str], entry: AnyRecorded) -> Typed:
     """Return a form with `reason` and each `points.<criterion>` of its address filled in.
 
     `paper` takes the place of the entry's own document, and leaves its day.
     """
-    if "paper" in asked:
-        typed = [
-            (n, v) for n, v in typed if n.partition(".")[0] not in {"document", "source", "on"}
+    if "paper" in query:
+        inputs = [
+            (name, value)
+            for name, value in inputs
+            if name.partition(".")[0] not in {"document", "source", "on"}
         ]
-        typed = [*typed, ("document.printed", asked["paper"]), ("on", viet_day(named.on))]
-    rows = ((n.removesuffix("criterion"), code) for n, code in typed if n.endswith(".criterion"))
-    offered = {f"{row}points": asked.get(f"points.{code}") for row, code in rows}
-    return [*((n, offered.get(n) or v) for n, v in typed), (REASON, asked.get("reason", ""))]
+        inputs = [*inputs, ("document.printed", query["paper"]), ("on", viet_day(entry.on))]
+    rows = (
+        (name.removesuffix("criterion"), code)
+        for name, code in inputs
+        if name.endswith(".criterion")
+    )
+    preset_points = {f"{row}points": query.get(f"points.{code}") for row, code in rows}
+    return [
+        *((name, preset_points.get(name) or value) for name, value in inputs),
+        (REASON, query.get("reason", "")),
+    ]
 
 
 def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form | None:
@@ -151,50 +166,56 @@ def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form 
     if (named.by.body, named.by.role) != (hat.actor.body, hat.actor.role):
         return None
     try:
-        wrong = entry_at(ledger, named.position, whole=whole)
+        wrong_events = entry_at(ledger, named.position, whole=whole)
     except Refused:
         return None
-    if not any(may_correct_in_place(ledger, hat.actor.role, event) for event in wrong):
+    if not any(may_correct_in_place(ledger, hat.actor.role, event) for event in wrong_events):
         return None
     hat = hat.about(named_by_stream(named.stream).get("season"))
-    if (action := act_that_records(hat, wrong)) is None:
+    if (action := act_that_records(hat, wrong_events)) is None:
         return None
-    act, place, typed = refilled(ledger, hat, action, wrong)
-    head, at = ledger.journal.head()
-    typed = [*typed, (POSITION, str(named.position)), (WHOLE, "1" if whole else "")]
-    return Form("", hat.actor, act, place, typed, 0, at, None, head)
+    act, place, inputs = refilled(ledger, hat, action, wrong_events)
+    head, head_time = ledger.journal.head()
+    inputs = [*inputs, (POSITION, str(named.position)), (WHOLE, "1" if whole else "")]
+    return Form("", hat.actor, act, place, inputs, 0, head_time, None, head)
 
 
 @router.post(_PATH + "/{position}")
 def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentForm) -> Response:
     """Record what the page showed, or a name's right spelling; sent twice, it records once."""
-    named = named_entry(ledger, position)
-    filled = Filled(sent.typed)
+    entry = named_entry(ledger, position)
+    form_data = Filled(sent.typed)
     act = RESPELL if sent.own.get("_do") == "respell" else DECLARE
     place = {"position": position}
     content = repr((sent.own.get("_id"), position, [*sent.typed])).encode()
     command = f"desk-{sha256(content).hexdigest()[:16]}"
     if not (events := already_recorded(ledger, hat.actor, command)):
-        body, faults = read_as(ACTIONS[act].body, filled)
-        seen, faults = _tried(ledger, hat, act, position, body) if body else (None, faults)
-        is_unwarned = act == RESPELL and sent.own.get("_warned") != filled.value("name")
-        if seen and is_unwarned and any(o.strong for o in overrides_foreseen(ledger, seen.events)):
-            again = Filled([*sent.typed, ("act", act)])
-            return _page(request, ledger, hat, named, "DEPENDENT", again)
-        if seen and body and (act == RESPELL or _mark(seen) == sent.own.get("_mark")):
+        body, faults = read_as(ACTIONS[act].body, form_data)
+        rehearsal, faults = _try_act(ledger, hat, act, position, body) if body else (None, faults)
+        is_unwarned = act == RESPELL and sent.own.get("_warned") != form_data.value("name")
+        if (
+            rehearsal
+            and is_unwarned
+            and any(o.strong for o in overrides_foreseen(ledger, rehearsal.events))
+        ):
+            retry_data = Filled([*sent.typed, ("act", act)])
+            return _page(request, ledger, hat, entry, "DEPENDENT", retry_data)
+        if rehearsal and body and (act == RESPELL or _mark(rehearsal) == sent.own.get("_mark")):
             try:
                 events = record_as_seen(
-                    ledger, act, place, body, by=hat.actor, command=command, marks=seen.marks
+                    ledger, act, place, body, by=hat.actor, command=command, marks=rehearsal.marks
                 ).events
             except LedgerError as answer:
                 faults = {"": [answer.says]}
         if not events:
-            typed = [*sent.typed, ("act", act), ("_opened", sent.own.get("_opened", ""))]
-            again = Filled(typed, faults or {"": [_CHANGED]})
+            inputs = [*sent.typed, ("act", act), ("_opened", sent.own.get("_opened", ""))]
+            retry_data = Filled(inputs, faults or {"": [_CHANGED]})
             along = (
-                filled.value("along") if filled.value("along") in get_args(Along) else "DEPENDENT"
+                form_data.value("along")
+                if form_data.value("along") in get_args(Along)
+                else "DEPENDENT"
             )
-            return _page(request, ledger, hat, named, along, again)  # type: ignore[arg-type]
+            return _page(request, ledger, hat, entry, along, retry_data)  # type: ignore[arg-type]
     return RedirectResponse(hat.link(f"/corrections/{events[0].position}/receipt"), 303)
 
 
@@ -203,10 +224,10 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
     """Return what a correction recorded."""
     events = correction_at(ledger, position)
     in_place = any(r.corrects for r in events)
-    gone, back = _effects(ledger, events)
-    names = _names(ledger, gone)
+    void_events, restored_events = _effects(ledger, events)
+    names = _names(ledger, void_events)
     others = [r for r in events if not isinstance(r.facts, EnteredInError)]
-    lists = {"Đã bỏ vì ghi nhầm": gone, "Đã khôi phục": back, "Đã ghi": others}
+    lists = {"Đã bỏ vì ghi nhầm": void_events, "Đã khôi phục": restored_events, "Đã ghi": others}
     return render(
         request,
         "desk/corrected.html",
@@ -215,7 +236,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         names=names,
         action=ACTIONS[DECLARE],
         first=event_view(events[0]),
-        lists={title: described(ledger, some, names) for title, some in lists.items() if some},
+        lists={title: described(ledger, group, names) for title, group in lists.items() if group},
         totals=_totals_moved_by(ledger, events) if in_place else (),
         net=net_described(ledger, events, names) if in_place else None,
         card=next((named_by_stream(e.stream) for e in events if Scorecard.owns(e.stream)), {}),
@@ -227,13 +248,13 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
 
 def _totals_moved_by(ledger: Ledger, act: Sequence[AnyRecorded]) -> list[TotalMoved]:
     """Return the totals that an act changed, or would change."""
-    return [one for one in totals_moved(ledger, act) if one.before != one.after]
+    return [total for total in totals_moved(ledger, act) if total.before != total.after]
 
 
 _CHANGED = "Sổ vừa thay đổi. Dưới đây là nội dung mới; anh/chị xem lại rồi hãy sửa."
 
 
-def _tried(
+def _try_act(
     ledger: Ledger, hat: Hat, act: str, position: int, body: BaseModel
 ) -> tuple[Rehearsal | None, dict[str, list[str]]]:
     """Return what an act on an event would record, or what is in its way, by field."""
@@ -248,17 +269,19 @@ def _tried(
         return None, faults
 
 
-def _respelling(ledger: Ledger, hat: Hat, named: AnyRecorded, name: str) -> Sequence[OverrideView]:
+def _respelling_overrides(
+    ledger: Ledger, hat: Hat, entry: AnyRecorded, name: str
+) -> Sequence[OverrideView]:
     """Return what another spelling of a name would override."""
     body, _ = read_as(ACTIONS[RESPELL].body, Filled([("name", name), ("reason", "xem trước")]))
-    seen = _tried(ledger, hat, RESPELL, named.position, body)[0] if body else None
-    return overrides_foreseen(ledger, seen.events if seen else ())
+    rehearsal = _try_act(ledger, hat, RESPELL, entry.position, body)[0] if body else None
+    return overrides_foreseen(ledger, rehearsal.events if rehearsal else ())
 
 
-def _mark(seen: Rehearsal) -> str:
+def _mark(rehearsal: Rehearsal) -> str:
     """Return what identifies the events that a correction takes back, whatever its reason."""
-    meant = [e.facts.position for e in seen.events if isinstance(e.facts, EnteredInError)]
-    return sha256(repr(meant).encode()).hexdigest()
+    positions = [e.facts.position for e in rehearsal.events if isinstance(e.facts, EnteredInError)]
+    return sha256(repr(positions).encode()).hexdigest()
 
 
 class _Preview(NamedTuple):
@@ -275,13 +298,13 @@ def _page(
     """Return the page of a correction, with what was typed into it."""
     hat = hat.about(named_by_stream(named.stream).get("season"))
     body = ACTIONS[DECLARE].body(reason="xem trước", along=along)
-    seen, hindrances = _tried(ledger, hat, DECLARE, named.position, body)
-    events = seen.events if seen else ()
-    of = falling(ledger, named.position, along)
-    names = _names(ledger, of.restored)
+    rehearsal, hindrances = _try_act(ledger, hat, DECLARE, named.position, body)
+    events = rehearsal.events if rehearsal else ()
+    fallout = falling(ledger, named.position, along)
+    names = _names(ledger, fallout.restored)
     flags = [r for r in events if isinstance(r.facts, AwardReviewFlagged)]
     act = act_around(ledger, named, along)
-    opened = position_written(filled.value("_opened"))
+    opened_at = position_written(filled.value("_opened"))
     return render(
         request,
         "desk/correction.html",
@@ -293,18 +316,20 @@ def _page(
         named=described(ledger, [named], names)[0],
         along=along,
         in_its_act=len(act.events),
-        preview=_preview(ledger, of, events, names),
-        hindrances=[says for one in hindrances.values() for says in one],
-        conflicts=(conflicts := notices_on(rehearsing(ledger), seen.events) if seen else []),
-        notices=[says for says in seen.notices if says not in conflicts] if seen else (),
+        preview=_preview(ledger, fallout, events, names),
+        hindrances=[says for messages in hindrances.values() for says in messages],
+        conflicts=(
+            conflicts := notices_on(rehearsing(ledger), rehearsal.events) if rehearsal else []
+        ),
+        notices=[says for says in rehearsal.notices if says not in conflicts] if rehearsal else (),
         totals=_totals_moved_by(ledger, events),
-        awards=[one for one in awards_moved(ledger, events) if one.before or one.after],
+        awards=[award for award in awards_moved(ledger, events) if award.before or award.after],
         flags=described(ledger, [r for r in flags if r.facts.after.differs(r.facts.before)], names),
-        caused=(caused := findings_caused(ledger, events)),
-        raised=not_among(signals_raised(ledger, events), caused),
+        caused=(new_findings := findings_caused(ledger, events)),
+        raised=not_among(signals_raised(ledger, events), new_findings),
         overriding=overrides_foreseen(ledger, events),
         spelling=(spelling := name_given(ledger, named)),
-        respelling=_respelling(ledger, hat, named, filled.value("name") or f"{spelling}x")
+        respelling=_respelling_overrides(ledger, hat, named, filled.value("name") or f"{spelling}x")
         if spelling
         else (),
         has_form=_form(ledger, hat, named, whole=False) is not None,
@@ -314,8 +339,8 @@ def _page(
         corrected_since=act.corrected_since,
         filled=filled,
         opened=ledger.journal.head()[0],
-        meanwhile=changes_to_entry(ledger, named.position, opened) if opened else (),
-        mark=_mark(seen) if seen else "",
+        meanwhile=changes_to_entry(ledger, named.position, opened_at) if opened_at else (),
+        mark=_mark(rehearsal) if rehearsal else "",
         id=new_id(),
     )
 
@@ -323,16 +348,19 @@ def _page(
 def _preview(
     ledger: Ledger, fallout: Falling, events: Sequence[AnyRecorded], names: dict[str, str]
 ) -> _Preview:
-    """Return what the declarations among some events take back; without any, what would fall."""
+    """Return what the error declarations in `events` void; without events, what would be voided."""
     going = _effects(ledger, events)[0] if events else fallout.declared
     staying = [fallout.events[position] for position in sorted(fallout.staying)]
-    whys = [
-        fallout.staying[r.position].why.replace("theo giả định", "sau khi sửa") for r in staying
+    reasons = [
+        fallout.staying[event.position].why.replace("theo giả định", "sau khi sửa")
+        for event in staying
     ]
     return _Preview(
-        described(ledger, [r for r in going if not isinstance(r.facts, EnteredInError)], names),
+        described(
+            ledger, [event for event in going if not isinstance(event.facts, EnteredInError)], names
+        ),
         described(ledger, fallout.restored, names),
-        [*zip(described(ledger, staying, names), whys, strict=True)],
+        [*zip(described(ledger, staying, names), reasons, strict=True)],
     )
 
 

@@ -48,35 +48,43 @@ class Refilled(NamedTuple):
 
 def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
     """Return the act by which a role records such events; None if it has none, as for an upload."""
-    own = [r for r in events if not isinstance(r.facts, DERIVED)]
-    acts = acts_that_record(own) if own else []
-    role = leading(own).represented if own and leading(own).source else None
-    theirs = [a for a in acts if hat.enters(a.name) and any(r.role is role for r in a.may)]
-    acts = theirs or [a for a in acts if hat.may(a.name)]
-    if own[1:] and own[0].facts.begins and own[0].stream != own[-1].stream:
+    direct_events = [r for r in events if not isinstance(r.facts, DERIVED)]
+    acts = acts_that_record(direct_events) if direct_events else []
+    role = (
+        leading(direct_events).represented
+        if direct_events and leading(direct_events).source
+        else None
+    )
+    on_behalf_acts = [a for a in acts if hat.enters(a.name) and any(r.role is role for r in a.may)]
+    acts = on_behalf_acts or [a for a in acts if hat.may(a.name)]
+    if (
+        direct_events[1:]
+        and direct_events[0].facts.begins
+        and direct_events[0].stream != direct_events[-1].stream
+    ):
         return None
     return next(iter(acts), None)
 
 
 def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]) -> Refilled:
     """Return an act's form with what its events say."""
-    own = [r for r in events if not isinstance(r.facts, DERIVED)]
-    whole = request_of(ledger, action, own)
-    first = leading(own)
+    direct_events = [r for r in events if not isinstance(r.facts, DERIVED)]
+    values = request_of(ledger, action, direct_events)
+    first = leading(direct_events)
     is_asked = any(r.behalf for r in hat.rights(action.name) if r.role is hat.actor.role)
     is_asked = is_asked and first.represented not in LEADS  # a head without a paper was not named
-    whole["on_behalf_of"] = first.on_behalf_of if is_asked or first.source else None
+    values["on_behalf_of"] = first.on_behalf_of if is_asked or first.source else None
     is_own_paper = first.source in [
-        whole.get(n) for n in OWN_PAPERS if n in action.body.model_fields
+        values.get(name) for name in OWN_PAPERS if name in action.body.model_fields
     ]
-    whole["source"] = None if is_own_paper else first.source
-    whole["represented"] = None
-    place = {name: str(whole.get(name, "")) for name in action.parameters}
+    values["source"] = None if is_own_paper else first.source
+    values["represented"] = None
+    place = {name: str(values.get(name, "")) for name in action.parameters}
     if first.represented:
-        at = {"cluster": whole["cluster"], **place} if whole["cluster"] else place
+        cluster_place = {"cluster": values["cluster"], **place} if values["cluster"] else place
         in_role = f"{first.on_behalf_of}:{first.represented.value}"
         scope = replace(scope_of(ledger, first, first.on), act=action.name)
-        then = rights_of(
+        rights_then = rights_of(
             ledger,
             entered_rights(TABLE[action.name], rights_in(scope, action.name)),
             hat.actor.person,
@@ -85,17 +93,20 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
             scope,
         )
         # On the entry's day a unit may have had more roles than today.
-        if in_role in represented(ledger, hat.actor, action.name, at) or len(then) > 1:
-            whole["on_behalf_of"] = in_role
+        if (
+            in_role in represented(ledger, hat.actor, action.name, cluster_place)
+            or len(rights_then) > 1
+        ):
+            values["on_behalf_of"] = in_role
     as_of: date = vars(first.facts).get("as_of", first.on)
-    for rated in (whole, *whole.get("ratings", ())) if "as_of" in vars(first.facts) else ():
-        covered = units_covered(ledger, rated.get("organisation"), as_of)
-        if {*rated.get("covers", ())} == covered:  # they then follow another organisation
-            rated["covers"] = ()
-    if (seen := action.body.model_fields.get(SEEN)) and seen.is_required():
-        whole[SEEN] = Choices(ledger, hat.actor, action, place).present_rating
-    typed = [*typed_fields(action.body, whole)]
-    return Refilled(action.name, place, without_days_derived(action.name, typed))
+    for rating in (values, *values.get("ratings", ())) if "as_of" in vars(first.facts) else ():
+        covered_units = units_covered(ledger, rating.get("organisation"), as_of)
+        if {*rating.get("covers", ())} == covered_units:  # they then follow another organisation
+            rating["covers"] = ()
+    if (seen_field := action.body.model_fields.get(SEEN)) and seen_field.is_required():
+        values[SEEN] = Choices(ledger, hat.actor, action, place).present_rating
+    inputs = [*typed_fields(action.body, values)]
+    return Refilled(action.name, place, without_days_derived(action.name, inputs))
 
 
 def on_present_entry(ledger: Ledger, hat: Hat, form: Form) -> Form:
@@ -104,43 +115,52 @@ def on_present_entry(ledger: Ledger, hat: Hat, form: Form) -> Form:
     It keeps what its author changed and takes the rest from that version, so that it does not undo
     the other correction. Refused: the entry was voided.
     """
-    given, action, head = dict(form.typed), ACTIONS[form.act], ledger.journal.head()[0]
-    whole = given.get(WHOLE) == "1"
-    position, seen, present = entry_since(ledger, int(given[POSITION]), form.opened, whole=whole)
-    before, now = (refilled(ledger, hat, action, events) for events in (seen or present, present))
+    values, action, head = dict(form.typed), ACTIONS[form.act], ledger.journal.head()[0]
+    is_whole_act = values.get(WHOLE) == "1"
+    position, seen_events, present = entry_since(
+        ledger, int(values[POSITION]), form.opened, whole=is_whole_act
+    )
+    before, now = (
+        refilled(ledger, hat, action, events) for events in (seen_events or present, present)
+    )
     return form._replace(
         place=now.place if form.place == before.place else form.place,
-        typed=with_values(_merged(form.typed, before.typed, now.typed), {POSITION: str(position)}),
+        typed=with_values(
+            _merge_inputs(form.typed, before.typed, now.typed), {POSITION: str(position)}
+        ),
         opened=head,
     )
 
 
-def _merged(typed: Typed, before: Typed, now: Typed) -> Typed:
-    """Return what was typed, with the changes from `before` to `now` in its untouched fields."""
-    (own, own_rows), (old, _), (new, new_rows) = map(_by_subject, (typed, before, now))
+def _merge_inputs(inputs: Typed, before: Typed, now: Typed) -> Typed:
+    """Merge three ways: apply the changes from `before` to `now` to fields the user left alone."""
+    (user_values, user_rows), (old, _), (new, new_rows) = map(_by_subject, (inputs, before, now))
     changes: dict[str, list[str]] = {}
     for key in old | new:
-        if own.get(key) == old.get(key) != new.get(key):
+        if user_values.get(key) == old.get(key) != new.get(key):
             subject, name = key
-            added = f"{subject.partition('.')[0]}.{_ADDED_ROWS + len(own_rows)}."
+            new_prefix = f"{subject.partition('.')[0]}.{_ADDED_ROWS + len(user_rows)}."
             is_numbered = new_rows.get(subject) == subject
-            row = own_rows.setdefault(subject, subject if is_numbered else added)
+            row = user_rows.setdefault(subject, subject if is_numbered else new_prefix)
             changes[row + name] = new.get(key, [])
-    untouched = [(name, value) for name, value in typed if name not in changes]
-    return [*untouched, *((name, value) for name, values in changes.items() for value in values)]
+    unchanged_inputs = [(name, value) for name, value in inputs if name not in changes]
+    return [
+        *unchanged_inputs,
+        *((name, value) for name, values in changes.items() for value in values),
+    ]
 
 
-def _by_subject(typed: Typed) -> tuple[_Fields, dict[str, str]]:
+def _by_subject(inputs: Typed) -> tuple[_Fields, dict[str, str]]:
     """Return a form's values, and how the names in each subject's row begin.
 
     A row's subject is its unit and criterion; a row without them is known by its number.
     """
-    values, rows = dict(typed), {"": ""}
+    values, rows = dict(inputs), {"": ""}
     fields: _Fields = defaultdict(list)
-    for name, value in typed:
+    for name, value in inputs:
         row = row_of(name)
-        about = [values.get(row + part, "") for part in ("unit", "criterion")] if row else []
-        subject = ".".join([row.partition(".")[0], *about]) if any(about) else row
+        key_parts = [values.get(row + part, "") for part in ("unit", "criterion")] if row else []
+        subject = ".".join([row.partition(".")[0], *key_parts]) if any(key_parts) else row
         rows[subject] = row
         if value:
             fields[subject, name.removeprefix(row)].append(value.replace("\r\n", "\n"))

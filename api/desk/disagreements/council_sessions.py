@@ -81,8 +81,8 @@ def disputes_page(
 ) -> Response:
     """Return the session's page: what waits, for whom and since when."""
     title = f"Ý kiến khác nhau, năm {season}"
-    shown = Page(title, *cut, trail=(("Ý kiến khác nhau", f"/seasons/{season}/disputes"),))
-    return _session(request, ledger, season, shown, _Filter(state, turn, cluster), None)
+    page_info = Page(title, *cut, trail=(("Ý kiến khác nhau", f"/seasons/{season}/disputes"),))
+    return _session(request, ledger, season, page_info, _Filter(state, turn, cluster), None)
 
 
 @router.get("/desk/{hat}/session")
@@ -100,15 +100,22 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
 
 
 def _session(
-    request: Request, ledger: Ledger, season: str, shown: Page, asked: _Filter, worn: Hat | None
+    request: Request,
+    ledger: Ledger,
+    season: str,
+    page_info: Page,
+    filters: _Filter,
+    current_hat: Hat | None,
 ) -> Response:
-    as_of, valid_on, person = shown.as_of, shown.valid_on, request.state.caller.person
-    answer = disputes(ledger, season, **asked._asdict(), as_of=as_of, valid_on=valid_on)
-    every = disputes(ledger, season, as_of=as_of, valid_on=valid_on) if any(asked) else answer
-    now, council = as_of is None and valid_on is None, council_of(ledger, season)
-    hats = _hats(ledger, person, season, council, worn) if now else []
+    as_of, valid_on, person = page_info.as_of, page_info.valid_on, request.state.caller.person
+    answer = disputes(ledger, season, **filters._asdict(), as_of=as_of, valid_on=valid_on)
+    all_disputes = (
+        disputes(ledger, season, as_of=as_of, valid_on=valid_on) if any(filters) else answer
+    )
+    is_present_view, council = as_of is None and valid_on is None, council_of(ledger, season)
+    hats = _hats(ledger, person, season, council, current_hat) if is_present_view else []
     clerk = next((hat for hat in hats if hat.actor.role is Role.STANDING_BODY), None)
-    to = seer(ledger, person, ledger.today())
+    viewer = seer(ledger, person, ledger.today())
     sheets = {
         row.dispute: hearing_sheet(ledger, season, row.dispute, as_of=as_of, valid_on=valid_on)
         for row in answer.disputes
@@ -117,27 +124,27 @@ def _session(
     return render(
         request,
         "disputes.html",
-        shown,
+        page_info,
         answer=answer,
         names=names_in_season(ledger, season, as_of, valid_on),
-        asked=asked._asdict(),
+        asked=filters._asdict(),
         states=names_of(StateAsked),
         turns=names_of(TurnAsked),
-        clusters=sorted({row.cluster for row in every.disputes if row.cluster}),
-        waiting=sum(row.is_unresolved for row in every.disputes),
-        total=len(every.disputes),
+        clusters=sorted({row.cluster for row in all_disputes.disputes if row.cluster}),
+        waiting=sum(row.is_unresolved for row in all_disputes.disputes),
+        total=len(all_disputes.disputes),
         sheets={
             code: sheets[code] for code in agenda_order({c: s.stake for c, s in sheets.items()})
         },
         question=question_of,
-        ballots=council_ballots(ledger, season) if now and not any(asked) else (),
+        ballots=council_ballots(ledger, season) if is_present_view and not any(filters) else (),
         levels=[*rules_at_hand(ledger, season).rank],
-        sessions=roll_calls(ledger, season, to, Cut(answer.as_of.position, valid_on)),
+        sessions=roll_calls(ledger, season, viewer, Cut(answer.as_of.position, valid_on)),
         attendance=ATTENDANCE,
         sitting=next(iter(hats), None),
         clerk=clerk,
-        roll=_roll(request, ledger, clerk, season, council, to) if clerk else None,
-        hat=worn,
+        roll=_roll(request, ledger, clerk, season, council, viewer) if clerk else None,
+        hat=current_hat,
     )
 
 
@@ -147,28 +154,36 @@ def _sits(ledger: Ledger, actor: Actor, council: str) -> bool:
     return (actor.role, actor.body) in {(Role.COUNCIL, council), (Role.STANDING_BODY, standing)}
 
 
-def _hats(ledger: Ledger, person: str, season: str, council: str, worn: Hat | None) -> list[Hat]:
+def _hats(
+    ledger: Ledger, person: str, season: str, council: str, current_hat: Hat | None
+) -> list[Hat]:
     """Return the roles in which a person works in a council's session, the one worn first."""
-    held = at_work(ledger, person, ledger.today()).roles
-    actors = [role.actor(person) for role in held]
-    actors.sort(key=lambda by: not worn or by != worn.actor)
-    return [Hat.at_work(ledger, by, "", (), season) for by in actors if _sits(ledger, by, council)]
+    roles = at_work(ledger, person, ledger.today()).roles
+    actors = [role.actor(person) for role in roles]
+    actors.sort(key=lambda actor: not current_hat or actor != current_hat.actor)
+    return [
+        Hat.at_work(ledger, actor, "", (), season)
+        for actor in actors
+        if _sits(ledger, actor, council)
+    ]
 
 
-def _roll(request: Request, ledger: Ledger, hat: Hat, season: str, council: str, to: Seer) -> _Roll:
+def _roll(
+    request: Request, ledger: Ledger, hat: Hat, season: str, council: str, viewer: Seer
+) -> _Roll:
     """Return the form as it was left, or else with the last session's chair and members."""
-    last = last_roll_call(ledger, council, to)
-    filled = reopened(ledger, hat, HOLD, request)
-    if not filled.typed:
-        proposed = [("held_on", viet_day(ledger.today()))]
-        proposed += [("chair", last.chair.code)] if last else []
-        proposed += [("secretary", last.secretary.code)] if last and last.secretary else []
-        filled = Filled(proposed)
-    rows = roll_rows(ledger, council, last, filled)
-    form = shared.opened_by(ledger, hat.actor, id_) if (id_ := filled.value("_form")) else None
+    last = last_roll_call(ledger, council, viewer)
+    form_data = reopened(ledger, hat, HOLD, request)
+    if not form_data.typed:
+        defaults = [("held_on", viet_day(ledger.today()))]
+        defaults += [("chair", last.chair.code)] if last else []
+        defaults += [("secretary", last.secretary.code)] if last and last.secretary else []
+        form_data = Filled(defaults)
+    rows = roll_rows(ledger, council, last, form_data)
+    form = shared.opened_by(ledger, hat.actor, id_) if (id_ := form_data.value("_form")) else None
     code = form.place.get("meeting") if form else None  # votes that stay still cite it
     code = code or Choices(ledger, hat.actor, ACTIONS[HOLD], {"season": season}).new_code("meeting")
     names = names_now(ledger)
     clusters = rosters(ledger.reckoning(), season, None).values()
     units = {unit: names.get(unit, unit) for members in clusters for unit, _ in members}
-    return _Roll(hat, code, filled, rows, roll_faults(filled, rows), units)
+    return _Roll(hat, code, form_data, rows, roll_faults(form_data, rows), units)

@@ -1,4 +1,4 @@
-"""The choice of what the council votes on (phương án), and of the order that ends a tie."""
+"""Form handling for the motion that the council votes on (phương án), and for tie-breaks."""
 
 from contextlib import suppress
 
@@ -16,19 +16,19 @@ ALL_FOR = "all_for"
 """The button that takes every member without a tick to be in favour."""
 
 
-def with_motion(typed: Typed) -> Typed:
+def with_motion(inputs: Typed) -> Typed:
     """Return what was typed, with the motion and the votes that the buttons stand for."""
-    if ALL_FOR in (given := dict(typed)):
-        rows = (name.removesuffix("member") for name in given if name.endswith(".member"))
-        unticked = [f"{row}opinion" for row in rows if f"{row}opinion" not in given]
-        typed = [
-            *(one for one in typed if one[0] != ALL_FOR),
-            *((name, "FOR") for name in unticked),
+    if ALL_FOR in (values := dict(inputs)):
+        rows = (name.removesuffix("member") for name in values if name.endswith(".member"))
+        blank_votes = [f"{row}opinion" for row in rows if f"{row}opinion" not in values]
+        inputs = [
+            *(pair for pair in inputs if pair[0] != ALL_FOR),
+            *((name, "FOR") for name in blank_votes),
         ]
-    if not (ending := dict(typed).get(ENDING)) or two_motions(typed):
-        return typed
+    if not (ending := dict(inputs).get(ENDING)) or two_motions(inputs):
+        return inputs
     field = "back" if ending == BACK else "outcome" if ending in OUTCOMES else "points"
-    others = [(name, value) for name, value in typed if not name.startswith("motion.")]
+    others = [(name, value) for name, value in inputs if not name.startswith("motion.")]
     return [*others, (f"motion.{field}", "1" if ending == BACK else ending)]
 
 
@@ -40,9 +40,11 @@ def missing_order(ledger: Ledger, form: Form, *, for_draft: bool) -> dict[str, l
     """
     if form.act != "dispute.decide":
         return {}
-    given = {name for name, value in form.typed if value.strip()}
-    has_points = any(name.startswith("effects.") and name.endswith(".points") for name in given)
-    if has_points or "order" in given or ("outcome" in given and not for_draft):
+    filled_names = {name for name, value in form.typed if value.strip()}
+    has_points = any(
+        name.startswith("effects.") and name.endswith(".points") for name in filled_names
+    )
+    if has_points or "order" in filled_names or ("outcome" in filled_names and not for_draft):
         return {}
     is_open = has_open_tie(ledger.reckoning(), form.place["season"], form.place["dispute"])
     return (
@@ -52,15 +54,16 @@ def missing_order(ledger: Ledger, form: Form, *, for_draft: bool) -> dict[str, l
     )
 
 
-def two_motions(typed: Typed) -> dict[str, list[str]]:
+def two_motions(inputs: Typed) -> dict[str, list[str]]:
     """Return the fault, by field, of a figure that is typed while another button is ticked."""
-    ending, figure = (dict(typed).get(name, "").strip() for name in (ENDING, "motion.points"))
+    ending, figure = (dict(inputs).get(name, "").strip() for name in (ENDING, "motion.points"))
     with suppress(Invalid):
         if not (ending and figure) or points(typed_points(ending)) == points(typed_points(figure)):
             return {}
-    named = dict[str, str]([*OUTCOMES.items(), (BACK, "trả lại để làm rõ")])
-    ticked = named.get(ending, f"{ending} điểm")
+    labels = dict[str, str]([*OUTCOMES.items(), (BACK, "trả lại để làm rõ")])
+    ticked_label = labels.get(ending, f"{ending} điểm")
     says = (
-        f"đã chọn «{ticked}» mà lại ghi mức khác là {figure}; hãy chọn «Mức khác», hoặc xóa số đó"
+        f"đã chọn «{ticked_label}» mà lại ghi mức khác là {figure}; "
+        "hãy chọn «Mức khác», hoặc xóa số đó"
     )
     return {"motion.points": [says]}

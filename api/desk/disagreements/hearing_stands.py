@@ -22,13 +22,20 @@ class Caution(NamedTuple):
 
 def option_of(sheet: HearingSheet, points: Decimal | None) -> FigureOption | None:
     """Return what follows from a figure, if it was supposed."""
-    return next((one for one in sheet.consequences.options if one.points == points), None)
+    return next((option for option in sheet.consequences.options if option.points == points), None)
 
 
-def motion_of(sheet: HearingSheet, tried: Decimal | None) -> Decimal | None:
+def motion_of(sheet: HearingSheet, trial_points: Decimal | None) -> Decimal | None:
     """Return the figure in question: the one tried, else decided, else voted on."""
-    voted = sheet.ballot.motion.points if sheet.ballot and sheet.ballot.motion else None
-    return next((one for one in (tried, sheet.matter.decided, voted) if one is not None), None)
+    voted_points = sheet.ballot.motion.points if sheet.ballot and sheet.ballot.motion else None
+    return next(
+        (
+            points
+            for points in (trial_points, sheet.matter.decided, voted_points)
+            if points is not None
+        ),
+        None,
+    )
 
 
 def cautions(
@@ -44,18 +51,18 @@ def cautions(
         return
     if sheet.ballot and not sheet.ballot.ballot.carried:
         yield Caution("Chưa được quá nửa đồng ý", "Có thể biểu quyết một phương án khác.")
-    yield from _of_figures(sheet, motion)
-    if counted := sheet.consequences.counted:
-        units = [*dict.fromkeys(names.get(one.unit, one.unit) for one in counted)]
+    yield from _figure_cautions(sheet, motion)
+    if counted_lines := sheet.consequences.counted:
+        units = [*dict.fromkeys(names.get(line.unit, line.unit) for line in counted_lines)]
         says = f"{len(units)} đơn vị" if units[1:] else units[0]
         yield Caution("Đã tính mức vừa biểu quyết", f"Của {says}.")
     if sheet.ballot is None:
-        yield from _of_session(sheet, session or sheet.session)
+        yield from _session_cautions(sheet, session or sheet.session)
     if matter.due and matter.due < today:
         yield Caution("Đã quá hạn", f"Cần xong trước {matter.due_for} {viet_day(matter.due)}.")
 
 
-def _of_figures(sheet: HearingSheet, motion: Decimal | None) -> Iterator[Caution]:
+def _figure_cautions(sheet: HearingSheet, motion: Decimal | None) -> Iterator[Caution]:
     matter, option = sheet.matter, option_of(sheet, motion)
     spoken_of = {matter.figure, matter.changed_to, matter.claimed}
     if option and not option.refused and motion not in spoken_of:
@@ -64,9 +71,9 @@ def _of_figures(sheet: HearingSheet, motion: Decimal | None) -> Iterator[Caution
         yield Caution("Điểm đã đổi từ khi nêu ý kiến", f"Nay là {viet(matter.changed_to)} điểm.")
 
 
-def _of_session(sheet: HearingSheet, session: SessionView | None) -> Iterator[Caution]:
+def _session_cautions(sheet: HearingSheet, session: SessionView | None) -> Iterator[Caution]:
     if session is None:
         yield Caution("Chưa ghi phiên họp", "Từ khi nêu ý kiến, sổ chưa có phiên họp nào.")
         return
-    if sheet.interested & {*session.members, *(one.unit for one in session.workplaces)}:
+    if sheet.interested & {*session.members, *(workplace.unit for workplace in session.workplaces)}:
         yield Caution("Có thành viên trong cuộc", "Người đó có thể không biểu quyết.")

@@ -75,7 +75,7 @@ def hearing_page(
     Those who vote are the members of `meeting`, else of the last session. That session is chosen
     beforehand only if it is named, or held today.
     """
-    figure, fault = _read(tried)
+    figure, fault = _parse_points(tried)
     answer = hearing_sheet(ledger, season, dispute, tried=figure, **cut._asdict())
     now = cut.as_of is None and cut.valid_on is None
     path = f"/seasons/{season}/disputes"
@@ -87,14 +87,18 @@ def hearing_page(
     motion = motion_of(answer, figure)
     names = names_in_season(ledger, season, **cut._asdict())
     meeting = vote.value("meeting") or meeting
-    sitting = next((one for one in answer.sessions if one.code == meeting), answer.session)
+    sitting = next(
+        (session for session in answer.sessions if session.code == meeting), answer.session
+    )
     is_sitting = bool(sitting and (sitting.code == meeting or sitting.held_on == ledger.today()))
-    to = seer(ledger, caller.person, ledger.today())
+    viewer = seer(ledger, caller.person, ledger.today())
     voter = hats[BALLOT]
-    voted = answer.ballot if answer.matter.voted else None
+    last_ballot = answer.ballot if answer.matter.voted else None
     until = Cut(answer.as_of.position, answer.valid_on)
-    contested = {at for one in objections_at(ledger, until) for at in one.events}
-    in_cluster = [one.unit for one in answer.peers or answer.standings] or answer.stake.units
+    contested_positions = {
+        position for objection in objections_at(ledger, until) for position in objection.events
+    }
+    in_cluster = [peer.unit for peer in answer.peers or answer.standings] or answer.stake.units
     clerk = _hat(ledger, caller.person, "dispute.notify", answer.council) if now else None
     steps, for_others = (
         steps_of(ledger, caller.person, clerk, season, answer.matter) if now else ([], [])
@@ -110,8 +114,8 @@ def hearing_page(
         answer=answer,
         reprimands=_reprimands(ledger, answer),
         names=names,
-        members=member_names(ledger, season, to),
-        voters=cache(partial(member_names, ledger, season, to, Cut(answer.as_of.position))),
+        members=member_names(ledger, season, viewer),
+        voters=cache(partial(member_names, ledger, season, viewer, Cut(answer.as_of.position))),
         opinions=names_of(Opinion),
         short=NamesView({**names, **short_names(in_cluster, names)}, {}),
         question=question_of(answer),
@@ -119,7 +123,7 @@ def hearing_page(
         chart=stake_chart(answer),
         at_figure=partial(at_figure, answer.stake),
         outcomes=_outcomes(answer),
-        voided=voided_steps(ledger, Dispute.stream_id(season, dispute), until, contested),
+        voided=voided_steps(ledger, Dispute.stream_id(season, dispute), until, contested_positions),
         motion=motion,
         option_of=partial(option_of, answer),
         cautions=list(cautions(answer, motion, ledger.day_asked(*cut), sitting, names)),
@@ -127,34 +131,34 @@ def hearing_page(
         is_sitting=is_sitting,
         sitting_present=present_at(ledger, season, sitting.code) if sitting else (),
         ticked={
-            vote.value(f"votes.{n}.member"): vote.value(f"votes.{n}.opinion")
-            for n in vote.rows("votes")
+            vote.value(f"votes.{row}.member"): vote.value(f"votes.{row}.opinion")
+            for row in vote.rows("votes")
         },
         named_session=meeting if is_sitting else "",
         onward=voter
-        and voted
-        and next_matter(ledger, voter, season, dispute, voted.meeting, names),
+        and last_ballot
+        and next_matter(ledger, voter, season, dispute, last_ballot.meeting, names),
         tried=tried,
         decides_now="decide" in request.query_params,
         fault=fault,
-        steps=[*steps, *_unreported(hats[DECISION], answer)],
+        steps=[*steps, *_direct_decision_link(hats[DECISION], answer)],
         for_others=for_others,
         voting=hats[BALLOT],
         deciding=hats[DECISION],
         typed={BALLOT: vote, DECISION: decision},
         labels={
             field.name: field.label
-            for act, filled in ((BALLOT, vote), (DECISION, decision))
-            for field in (drawn(ACTIONS[act].body, filled) if filled.faults else ())
+            for act, form_data in ((BALLOT, vote), (DECISION, decision))
+            for field in (drawn(ACTIONS[act].body, form_data) if form_data.faults else ())
         },
         ballot_fields=tuple(
-            f.within("ballot") for f in _fields(BALLOT, vote, "document", "dissent")
+            field.within("ballot") for field in _fields(BALLOT, vote, "document", "dissent")
         ),
-        ballot_day=tuple(f.within("ballot") for f in _fields(BALLOT, vote, "on")),
-        decision_fields=_decision(answer, decision, hats[DECISION]),
-        paper_fields=_whose_points(ledger, answer, decision, hats[DECISION]),
-        itemises_fields=_itemises(ledger, answer, decision, hats[DECISION]),
-        outcome_fields=_outcome(ledger, answer, decision, hats[DECISION]),
+        ballot_day=tuple(field.within("ballot") for field in _fields(BALLOT, vote, "on")),
+        decision_fields=_decision_fields(answer, decision, hats[DECISION]),
+        paper_fields=_reprimand_fields(ledger, answer, decision, hats[DECISION]),
+        itemises_fields=_itemises_fields(ledger, answer, decision, hats[DECISION]),
+        outcome_fields=_outcome_fields(ledger, answer, decision, hats[DECISION]),
     )
 
 
@@ -163,12 +167,12 @@ def _reprimands(ledger: Ledger, answer: HearingSheet) -> Sequence[ReprimandTold]
     unit, season = answer.matter.unit, answer.season
     if unit is None or answer.matter.criterion is None:
         return ()
-    at = answer.as_of.position
-    found = reprimands(ledger, season, unit=unit, as_of=at, valid_on=answer.valid_on)
-    return [p for p in found.papers if p.belongs_to == season and not p.duplicate_of]
+    position = answer.as_of.position
+    register = reprimands(ledger, season, unit=unit, as_of=position, valid_on=answer.valid_on)
+    return [p for p in register.papers if p.belongs_to == season and not p.duplicate_of]
 
 
-def _unreported(hat: Hat | None, answer: HearingSheet) -> list[tuple[str, str]]:
+def _direct_decision_link(hat: Hat | None, answer: HearingSheet) -> list[tuple[str, str]]:
     """Return the way to a decision that needs no report before it, for a role that records it."""
     if hat is None or answer.matter.stage != DisputeStage.RAISED:
         return []
@@ -176,12 +180,12 @@ def _unreported(hat: Hat | None, answer: HearingSheet) -> list[tuple[str, str]]:
     return [(says, hat.form_of(DECISION, season=answer.season, dispute=answer.dispute))]
 
 
-def _read(typed: str) -> tuple[Decimal | None, str | None]:
-    """Return the figure to be tried besides, or why what was typed is none."""
-    if not typed.strip():
+def _parse_points(text: str) -> tuple[Decimal | None, str | None]:
+    """Parse points that a reader wants to try out. Return (points, error); both None if blank."""
+    if not text.strip():
         return None, None
     try:
-        return points(typed_points(typed)), None
+        return points(typed_points(text)), None
     except Invalid as answer:
         return None, answer.says
 
@@ -194,12 +198,12 @@ def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
         Role.STANDING_BODY: standing_bodies(ledger, today).get(council),
     }
     hats = [
-        Hat(held.actor(person))
-        for held in at_work(ledger, person, today).roles
-        if bodies.get(held.role) == held.body
+        Hat(role.actor(person))
+        for role in at_work(ledger, person, today).roles
+        if bodies.get(role.role) == role.body
     ]
-    own = next((hat for hat in hats if hat.may(act)), None)
-    return own or next((hat for hat in hats if hat.enters(act)), None)
+    direct_hat = next((hat for hat in hats if hat.may(act)), None)
+    return direct_hat or next((hat for hat in hats if hat.enters(act)), None)
 
 
 def _outcomes(answer: HearingSheet) -> dict[str, str]:
@@ -207,28 +211,30 @@ def _outcomes(answer: HearingSheet) -> dict[str, str]:
     return {c: name for c, name in OUTCOMES.items() if not (answer.open_tie and c == "STANDS")}
 
 
-def _outcome(
-    ledger: Ledger, answer: HearingSheet, filled: Filled, hat: Hat | None
+def _outcome_fields(
+    ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
 ) -> tuple[FormField, ...]:
     """Return the choice of an outcome, at first the one that was carried; and of another unit."""
     motion = answer.ballot.motion if answer.ballot and answer.matter.voted else None
-    if not filled.typed and motion and motion.outcome and motion.outcome in _outcomes(answer):
-        filled = Filled([("outcome", motion.outcome)])
-    [outcome] = _fields(DECISION, filled, "outcome")
-    named = {code: name for code, name in outcome.choices.items() if code in _outcomes(answer)}
+    if not form_data.typed and motion and motion.outcome and motion.outcome in _outcomes(answer):
+        form_data = Filled([("outcome", motion.outcome)])
+    [outcome] = _fields(DECISION, form_data, "outcome")
+    labels = {code: name for code, name in outcome.choices.items() if code in _outcomes(answer)}
     by_order = {"": "theo thứ tự xét ở dưới"} if answer.tied else {}
-    outcome = replace(outcome, hint="", groups=(ChoiceGroup("", by_order | named),))
+    outcome = replace(outcome, hint="", groups=(ChoiceGroup("", by_order | labels),))
     if hat is None or not (answer.matter.level or answer.matter.instead):
         return (outcome,)
     place = {"season": answer.season, "cluster": answer.matter.cluster or ""}
     choices = Choices(ledger, hat.actor, ACTIONS["dispute.raise"], place)
     only = {"chosen", "chosen_level"} if answer.matter.level and answer.matter.unit else {"chosen"}
-    return outcome, *drawn(ACTIONS[DECISION].body, filled, choices=choices, only=only)
+    return outcome, *drawn(ACTIONS[DECISION].body, form_data, choices=choices, only=only)
 
 
-def _decision(answer: HearingSheet, filled: Filled, hat: Hat | None) -> tuple[FormField, ...]:
+def _decision_fields(
+    answer: HearingSheet, form_data: Filled, hat: Hat | None
+) -> tuple[FormField, ...]:
     """Return the fields of a decision; whoever enters it for the council adds the signed copy."""
-    reasons, *others = _fields(DECISION, filled, "reasons", "document", "on")
+    reasons, *others = _fields(DECISION, form_data, "reasons", "document", "on")
     if answer.matter.kind != "SCORE":
         reasons = replace(reasons, label="Hội đồng kết luận cụ thể thế nào, vì sao", hint="")
     fields = reasons, *others
@@ -236,8 +242,8 @@ def _decision(answer: HearingSheet, filled: Filled, hat: Hat | None) -> tuple[Fo
     return with_file_needed(fields, "document") if is_entered else fields
 
 
-def _itemises(
-    ledger: Ledger, answer: HearingSheet, filled: Filled, hat: Hat | None
+def _itemises_fields(
+    ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
 ) -> tuple[FormField, ...]:
     """Return the question whether the decided points are already in a figure stated above them."""
     if hat is None or not answer.unitemised:
@@ -247,12 +253,14 @@ def _itemises(
     asks = choices.itemising(unit, answer.matter.criterion or "")
     answers = ChoiceGroup("", ITEMISES)
     return (
-        FormField(name, "radio", asks, value=filled.value(name), groups=(answers,), sometimes=True),
+        FormField(
+            name, "radio", asks, value=form_data.value(name), groups=(answers,), sometimes=True
+        ),
     )
 
 
-def _whose_points(
-    ledger: Ledger, answer: HearingSheet, filled: Filled, hat: Hat | None
+def _reprimand_fields(
+    ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
 ) -> tuple[FormField, ...]:
     """Return the fields that say for which reprimands a decision moves the disputed line."""
     unit, line = answer.matter.unit, answer.matter.criterion or ""
@@ -261,34 +269,40 @@ def _whose_points(
     place = {"season": answer.season, "unit": unit}
     if not (papers := Choices(ledger, hat.actor, ACTIONS[DECISION], place).reprimands_of(unit)):
         return ()
-    likely = () if filled.typed else _asked_to_deduct(answer, papers)
-    others = {field.name: field for field in drawn(ACTIONS[DECISION].body, filled)}
+    likely = () if form_data.typed else _asked_to_deduct(answer, papers)
+    others = {field.name: field for field in drawn(ACTIONS[DECISION].body, form_data)}
     others["withdrawals"] = replace(
-        others["withdrawals"], value="", values=tuple(filled.typed.get("withdrawals", ()))
+        others["withdrawals"], value="", values=tuple(form_data.typed.get("withdrawals", ()))
     )
-    ticks = whose_points(papers, filled, criterion=line, with_unit=True, likely=likely)
-    raised = [*of_raise(others, papers, line)]
-    return asked_together([*ticks, *raised, *([others["unreferred"]] if raised else ())])
+    ticks = whose_points(papers, form_data, criterion=line, with_unit=True, likely=likely)
+    raise_fields = [*of_raise(others, papers, line)]
+    return asked_together(
+        [*ticks, *raise_fields, *([others["unreferred"]] if raise_fields else ())]
+    )
 
 
 def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandTold]) -> list[ReprimandTold]:
-    """Return the unapplied papers that a disagreement is about or cites, if a cut is in view."""
+    """Return the unapplied reprimands that a dispute cites or concerns, unless it seeks no deduction."""
     matter = answer.matter
     motion = answer.ballot.motion if answer.ballot and matter.voted else None
-    wanted = motion.points if motion else matter.claimed
-    now = matter.figure if matter.changed_to is None else matter.changed_to
-    if wanted is not None and now is not None and wanted >= now:
+    target_points = motion.points if motion else matter.claimed
+    current_points = matter.figure if matter.changed_to is None else matter.changed_to
+    if target_points is not None and current_points is not None and target_points >= current_points:
         return []
     sides = [side for side in answer.sides if side.raised]
-    texts = (one.says for side in sides for one in side.statements if one.says)
-    cited = [DocumentRef(printed=text[:TEXT_LENGTH]) for text in texts]
-    cited += [one.document for side in sides for one in side.papers]
-    unapplied = [paper for paper in papers if paper.state == "UNAPPLIED"]
-    named = [paper for paper in unapplied if any(cites(one, paper.document) for one in cited)]
-    return named or [paper for paper in unapplied if paper.forwarded == matter.fact_at]
+    texts = (statement.says for side in sides for statement in side.statements if statement.says)
+    citations = [DocumentRef(printed=text[:TEXT_LENGTH]) for text in texts]
+    citations += [evidence.document for side in sides for evidence in side.papers]
+    open_papers = [paper for paper in papers if paper.state == "UNAPPLIED"]
+    cited_papers = [
+        paper
+        for paper in open_papers
+        if any(cites(citation, paper.document) for citation in citations)
+    ]
+    return cited_papers or [paper for paper in open_papers if paper.forwarded == matter.fact_at]
 
 
-def _fields(act: str, filled: Filled, *names: str) -> tuple[FormField, ...]:
+def _fields(act: str, form_data: Filled, *names: str) -> tuple[FormField, ...]:
     """Return some fields of an act's form, in this order."""
-    fields = {field.name: field for field in drawn(ACTIONS[act].body, filled)}
+    fields = {field.name: field for field in drawn(ACTIONS[act].body, form_data)}
     return tuple(fields[name] for name in names)

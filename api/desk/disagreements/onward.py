@@ -1,4 +1,4 @@
-"""How a disagreement and a session of the council go on (việc tiếp theo) after an act."""
+"""Links to the next steps (việc tiếp theo) of a dispute or council session after a command."""
 
 from collections.abc import Iterator, Mapping
 from urllib.parse import urlencode
@@ -44,37 +44,39 @@ def steps_of(
     ledger: Ledger, person: str, clerk: Hat | None, season: str, row: DisputeRow
 ) -> tuple[_Links, _Links]:
     """Return a person's next acts, and the further ones that they can enter as a `clerk`."""
-    held = at_work(ledger, person, ledger.today(), season).roles
-    actors = [role.actor(person) for role in held]
-    own, further = _Links(), _Links()
+    roles = at_work(ledger, person, ledger.today(), season).roles
+    actors = [role.actor(person) for role in roles]
+    usual_links, other_links = _Links(), _Links()
     place = {"season": season, "dispute": row.dispute}
     state = dispute_progress(ledger, season, row.dispute)
     names = names_now(ledger)
     turn = row.turn
     if not turn and state.stage is DisputeStage.DECIDED:  # a notice that is not owed is still usual
         turn = notifier(ledger, season, row.cluster)
-    for owed, act in _possible(row, turn, state, council_of(ledger, season)):
+    for party, act in _possible_acts(row, turn, state, council_of(ledger, season)):
         says = ACTIONS[act].says
         if act == "dispute.settle" and row.kind == "SCORE" and row.unit:
             is_locked = is_card_locked(ledger, season, row.unit)
             says += " (phiếu đã khóa, không đổi được điểm)" if is_locked else ""
-        if by := next(filter(owed.is_owed_by, actors), None):
+        if actor := next(filter(party.is_owed_by, actors), None):
             is_usual = act != SEND_BACK or (state.ballot and state.ballot.sends_back)
-            form = Hat(by).offer(ledger, act, **place)
+            form = Hat(actor).offer(ledger, act, **place)
         else:
-            is_usual = owed == turn and act in _STEPS.get(state.stage, ())
-            says = f"{'Ghi thay' if is_usual else names.get(owed.code or '', owed.code)}: {says}"
-            has_roles = owed.role == Role.MEMBER or act == POSITION
-            stead = f"{owed.code}:{owed.role}" if has_roles and owed.code else owed.code
+            is_usual = party == turn and act in _STEPS.get(state.stage, ())
+            says = f"{'Ghi thay' if is_usual else names.get(party.code or '', party.code)}: {says}"
+            has_roles = party.role == Role.MEMBER or act == POSITION
+            on_behalf_of = f"{party.code}:{party.role}" if has_roles and party.code else party.code
             form = (
-                clerk.offer(ledger, act, **place, on_behalf_of=stead) if clerk and stead else None
+                clerk.offer(ledger, act, **place, on_behalf_of=on_behalf_of)
+                if clerk and on_behalf_of
+                else None
             )
         if form:
-            (own if is_usual else further).append((says, form))
-    return [*dict(own).items()], further
+            (usual_links if is_usual else other_links).append((says, form))
+    return [*dict(usual_links).items()], other_links
 
 
-def _possible(
+def _possible_acts(
     row: DisputeRow, turn: OwedTold | None, state: DisputeProgress, council: str
 ) -> Iterator[tuple[OwedTold, str]]:
     """Yield who may move a disagreement on, and by which act; the vote and decision have forms."""
@@ -89,7 +91,7 @@ def _possible(
 
 
 def after_step(ledger: Ledger, hat: Hat, season: str, dispute: str) -> _Links:
-    """Return what a role can record next on a disagreement, each form for the body whose it is."""
+    """Return links to what a role can record next on a dispute, each for the responsible body."""
     rows = disputes(ledger, season, code=dispute).disputes
     if not rows:
         return []
@@ -98,15 +100,17 @@ def after_step(ledger: Ledger, hat: Hat, season: str, dispute: str) -> _Links:
     steps, _ = steps_of(ledger, hat.actor.person, clerk, season, row)
     state = dispute_progress(ledger, season, dispute)
     if state.is_with_council and not state.ballot and (hat.may(BALLOT) or hat.enters(BALLOT)):
-        sheet = _sheet(season, dispute)
+        sheet = _hearing_url(season, dispute)
         steps += [
             ("Ghi biểu quyết", f"{sheet}#ballot"),
             ("Ghi quyết định", f"{sheet}?decide#decide"),
         ]
     names = names_now(ledger)
-    for party in (one for one in row.unheard if one.code) if clerk else ():
-        stead = f"{party.code}:{party.role}"
-        if form := hat.offer(ledger, POSITION, season=season, dispute=dispute, on_behalf_of=stead):
+    for party in (party for party in row.unheard if party.code) if clerk else ():
+        on_behalf_of = f"{party.code}:{party.role}"
+        if form := hat.offer(
+            ledger, POSITION, season=season, dispute=dispute, on_behalf_of=on_behalf_of
+        ):
             steps.append((f"Ghi quan điểm của {called(party.code or '', names)}", form))
     return steps
 
@@ -114,10 +118,10 @@ def after_step(ledger: Ledger, hat: Hat, season: str, dispute: str) -> _Links:
 def after_act(
     ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str], names: Mapping[str, str]
 ) -> list[tuple[str, str]]:
-    """Return the ways on, in words and by address.
+    """Return the next steps after a command, as (label, URL).
 
-    In a session, the first ends a disagreement that was voted on, or gives notice of its decision.
-    The last leads to the next matter.
+    In a session, the first one ends a dispute that was voted on, or gives notice of its decision.
+    The last one leads to the next matter.
     """
     if act == HOLD and is_council_session(ledger, place["season"], place["meeting"]):
         return [("Chương trình phiên họp", hat.link(f"/seasons/{place['season']}/session"))]
@@ -131,12 +135,12 @@ def after_act(
     meeting = ballot.meeting.rpartition("/")[2] if ballot and ballot.meeting else None
     if state and state.is_with_council and ballot:
         if not ballot.ballot.carried:
-            steps.append(("Biểu quyết phương án khác", _sheet(season, heard, meeting)))
+            steps.append(("Biểu quyết phương án khác", _hearing_url(season, heard, meeting)))
         elif ballot.sends_back:
             form = hat.offer(ledger, SEND_BACK, season=season, dispute=heard, meeting=meeting)
             steps += [("Ghi điều cần làm rõ và hạn", form)] if form else []
         elif hat.may(DECISION) or hat.enters(DECISION):
-            steps.append(("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide"))
+            steps.append(("Ghi quyết định về ý kiến này", f"{_hearing_url(season, heard)}#decide"))
     if act == DECISION:
         steps += after_step(ledger, hat, season, heard)
     if act == DECISION and not ballot and hat.enters(DECISION):  # typed from the minutes
@@ -150,28 +154,41 @@ def after_act(
 
 def owed_after(ledger: Ledger, act: str, place: Mapping[str, str]) -> list[Debt]:
     """Return what disagreements leave to be done: the one of an act, or those around its unit."""
-    read = ledger.reckoning()
+    reckoning = ledger.reckoning()
     season, dispute = place.get("season", ""), place.get("dispute")
     if dispute:
         clusters = [row.cluster for row in disputes(ledger, season, code=dispute).disputes]
-        return [d for d in debts(read, season, ledger.today(), clusters) if d.dispute == dispute]
+        return [
+            debt
+            for debt in debts(reckoning, season, ledger.today(), clusters)
+            if debt.dispute == dispute
+        ]
     if "unit" not in place or not act.startswith(("award.", "conduct.", "party-rating.")):
         return []
-    return [d for d in debts_around(read, season, ledger.today(), place["unit"]) if d.dispute]
+    return [
+        debt
+        for debt in debts_around(reckoning, season, ledger.today(), place["unit"])
+        if debt.dispute
+    ]
 
 
 def next_matter(
-    ledger: Ledger, hat: Hat, season: str, heard: str, meeting: str | None, names: Mapping[str, str]
+    ledger: Ledger,
+    hat: Hat,
+    season: str,
+    current_dispute: str,
+    meeting: str | None,
+    names: Mapping[str, str],
 ) -> tuple[str, str]:
     """Return the next disagreement to vote on, else a ballot on an award, else the agenda."""
     waiting = disputes(ledger, season, turn="COUNCIL").disputes
     order = agenda_order(stakes_of(ledger.reckoning(), season, (row.dispute for row in waiting)))
     rows = sorted(waiting, key=lambda row: order.index(row.dispute))
-    at = next((n for n, row in enumerate(rows) if row.dispute == heard), 0)
-    for row in (*rows[at:], *rows[:at]):
-        if row.dispute != heard and not row.voted:
+    start = next((n for n, row in enumerate(rows) if row.dispute == current_dispute), 0)
+    for row in (*rows[start:], *rows[:start]):
+        if row.dispute != current_dispute and not row.voted:
             unit = called(row.raised_by, names)
-            return f"Việc tiếp theo: ý kiến của {unit}", _sheet(season, row.dispute, meeting)
+            return f"Việc tiếp theo: ý kiến của {unit}", _hearing_url(season, row.dispute, meeting)
     for ballot in council_ballots(ledger, season):
         level = str(ballot.asked["level"])
         award = rules_at_hand(ledger, season).award_name(level)
@@ -180,6 +197,6 @@ def next_matter(
     return "Chương trình phiên họp", hat.link(f"/seasons/{season}/session")
 
 
-def _sheet(season: str, dispute: str, meeting: str | None = None) -> str:
+def _hearing_url(season: str, dispute: str, meeting: str | None = None) -> str:
     path = address(f"/seasons/{season}/disputes/{dispute}/hearing")
     return f"{path}?{urlencode({'meeting': meeting})}" if meeting else path

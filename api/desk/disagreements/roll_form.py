@@ -32,100 +32,111 @@ class RollRow(NamedTuple):
     unit: str = ""
 
 
-def roll_rows(ledger: Ledger, council: str, last: RollCall | None, filled: Filled) -> list[RollRow]:
+def roll_rows(
+    ledger: Ledger, council: str, last: RollCall | None, form_data: Filled
+) -> list[RollRow]:
     """Return the rows as they were typed, or else the last session's and some empty ones."""
-    sat = {seat.code: seat for seat in (last.seats if last else ()) if not seat.is_erased}
-    rows = list(typed_rows(filled))
+    last_seats = {seat.code: seat for seat in (last.seats if last else ()) if not seat.is_erased}
+    rows = list(typed_rows(form_data))
     if not rows:
         rows = [
-            RollRow(n, code, title=seat.title, attendance=came, unit=seat.unit or "")
-            for n, (code, seat) in enumerate(sat.items())
-            for came in ["PRESENT" if seat.attendance else "NONE"]
+            RollRow(number, code, title=seat.title, attendance=attendance, unit=seat.unit or "")
+            for number, (code, seat) in enumerate(last_seats.items())
+            for attendance in ["PRESENT" if seat.attendance else "NONE"]
         ]
-        rows += [RollRow(len(sat) + n, "") for n in range(1 if sat else _FIRST_ROWS)]
-    free = _free_codes(ledger, council, {*sat, *(row.member for row in rows)})
+        rows += [
+            RollRow(len(last_seats) + number, "")
+            for number in range(1 if last_seats else _FIRST_ROWS)
+        ]
+    free = _free_codes(ledger, council, {*last_seats, *(row.member for row in rows)})
     return [
         row._replace(name=seat.name, carried=True, has_title=seat.is_named)
-        if (seat := sat.get(row.member))
+        if (seat := last_seats.get(row.member))
         else row._replace(member=row.member or next(free))
         for row in rows
     ]
 
 
-def _free_codes(ledger: Ledger, council: str, taken: set[str]) -> Iterator[str]:
+def _free_codes(ledger: Ledger, council: str, used_codes: set[str]) -> Iterator[str]:
     for code in map(member_code, count(1)):
-        if code not in taken and not ledger.names(council, [code]):
+        if code not in used_codes and not ledger.names(council, [code]):
             yield code
 
 
-def with_free_members(ledger: Ledger, council: str, typed: Typed) -> Typed:
+def with_free_members(ledger: Ledger, council: str, inputs: Typed) -> Typed:
     """Return a roll in which no newcomer has a code that another roll gave to somebody else."""
-    rows = [*typed_rows(Filled(typed))]
-    stored = ledger.names(council, [row.member for row in rows if not row.carried])
+    rows = [*typed_rows(Filled(inputs))]
+    stored_names = ledger.names(council, [row.member for row in rows if not row.carried])
     free = _free_codes(ledger, council, {row.member for row in rows})
-    new = {
-        r.member: next(free) for r in rows if r.member in stored and stored[r.member].name != r.name
+    new_codes = {
+        row.member: next(free)
+        for row in rows
+        if row.member in stored_names and stored_names[row.member].name != row.name
     }
-    return [(name, new.get(value, value)) for name, value in typed]
+    return [(name, new_codes.get(value, value)) for name, value in inputs]
 
 
-def typed_rows(filled: Filled) -> Iterator[RollRow]:
+def typed_rows(form_data: Filled) -> Iterator[RollRow]:
     """Yield the rows that the page sent, empty ones too; none for a form from elsewhere."""
-    for n in filled.rows(ROWS) if filled.below(f"{ROWS}.") else ():
-        member, name, title, attendance, carried, unit = (
-            filled.value(f"{ROWS}.{n}.{part}").strip()
+    for number in form_data.rows(ROWS) if form_data.below(f"{ROWS}.") else ():
+        member, name, title, attendance, carried_flag, unit = (
+            form_data.value(f"{ROWS}.{number}.{part}").strip()
             for part in ("member", "name", "title", "attendance", "carried", "unit")
         )
-        yield RollRow(n, member, name, title, attendance or "PRESENT", bool(carried), unit=unit)
+        yield RollRow(
+            number, member, name, title, attendance or "PRESENT", bool(carried_flag), unit=unit
+        )
 
 
-def with_attendance(typed: Typed) -> Typed:
+def with_attendance(inputs: Typed) -> Typed:
     """Return what was typed, with the fields of the act that follow from the page's rows."""
-    filled, fields = Filled(typed), [*typed]
-    for row in typed_rows(filled):
+    form_data, fields = Filled(inputs), [*inputs]
+    for row in typed_rows(form_data):
         is_member = row.attendance in VIET_PRESENCE
         if not (row.carried or row.name or row.title):
             continue
         if is_member:
             fields.append(("members", row.member))
         if is_member and row.unit:
-            at = f"workplaces.{row.number}"
-            fields += [(f"{at}.member", row.member), (f"{at}.unit", row.unit)]
-        if listed := {"PRESENT": "present", "IN_WRITING": "absent_in_writing"}.get(row.attendance):
-            fields.append((listed, row.member))
-        stays = is_member or row.member == filled.value("secretary")
+            prefix = f"workplaces.{row.number}"
+            fields += [(f"{prefix}.member", row.member), (f"{prefix}.unit", row.unit)]
+        if list_name := {"PRESENT": "present", "IN_WRITING": "absent_in_writing"}.get(
+            row.attendance
+        ):
+            fields.append((list_name, row.member))
+        stays = is_member or row.member == form_data.value("secretary")
         if not row.carried or (stays and row.title):
             name = "" if row.carried else row.name
             parts = {"member": row.member, "name": name, "title": row.title}
-            fields += [(f"persons.{row.number}.{part}", said) for part, said in parts.items()]
+            fields += [(f"persons.{row.number}.{part}", value) for part, value in parts.items()]
     return fields
 
 
-def roll_checked(typed: Typed, names: Mapping[str, str]) -> list[tuple[str, str, str, bool, bool]]:
+def roll_checked(inputs: Typed, names: Mapping[str, str]) -> list[tuple[str, str, str, bool, bool]]:
     """Return the persons for the check page: name, title, attendance, if chair, if secretary."""
-    filled = Filled(typed)
-    chair, secretary = filled.value("chair"), filled.value("secretary")
+    form_data = Filled(inputs)
+    chair, secretary = form_data.value("chair"), form_data.value("secretary")
     return [
         (row.name, title, says, row.member == chair, row.member == secretary)
-        for row in typed_rows(filled)
+        for row in typed_rows(form_data)
         if row.name and (says := ATTENDANCE.get(row.attendance))
         for title in [", ".join(filter(None, (row.title, names.get(row.unit))))]
     ]
 
 
-def roll_faults(filled: Filled, rows: list[RollRow]) -> list[tuple[str, str]]:
+def roll_faults(form_data: Filled, rows: list[RollRow]) -> list[tuple[str, str]]:
     """Return what is wrong, each with the id of its field, and with persons by name."""
     names = {member_called(row.member): row.name or "Người ở dòng để trống tên" for row in rows}
-    found = []
-    for field, faults in filled.faults.items():
+    messages = []
+    for field, faults in form_data.faults.items():
         label = _LABELS.get(field.partition(".")[0], "")
-        at = field if field == "held_on" else ROWS
+        field_id = field if field == "held_on" else ROWS
         if in_row := re.fullmatch(r"persons\.(\d+)(\..*)?", field):
             label = f"Dòng {int(in_row[1]) + 1}: "
         for fault in faults:
-            says = re.sub(r"Thành viên số \d+", lambda one: names.get(one[0], one[0]), fault)
-            found.append((at, label + says))
-    return found
+            says = re.sub(r"Thành viên số \d+", lambda match: names.get(match[0], match[0]), fault)
+            messages.append((field_id, label + says))
+    return messages
 
 
 _LABELS = {"held_on": "Ngày họp: ", "chair": "Chủ trì: ", "present": "Có mặt: "}

@@ -1,4 +1,4 @@
-"""The bands of a hearing: along the disputed figures, who gets the award that hangs on them."""
+"""The chart on a hearing sheet: who gets the award for each range of the disputed points."""
 
 from collections.abc import Iterable, Iterator
 from decimal import Decimal
@@ -46,30 +46,30 @@ def stake_chart(sheet: HearingSheet) -> StakeChart | None:
     first, unit = stake.suppositions[0].bands, rivals(stake)[0]
     lowest, highest = first[0].lowest, first[-1].highest
     if lowest is None or highest is None or lowest == highest:
-        return StakeChart([], [], [(one, []) for one in stake.distinct])
+        return StakeChart([], [], [(case, []) for case in stake.distinct])
 
-    def at(points: Decimal | None) -> float:
+    def percent_of(points: Decimal | None) -> float:
         return round(float(((points or 0) - lowest) * 100 / (highest - lowest)), 2)
 
     def stretches(supposition: StakeSupposition) -> Iterator[BandDrawn]:
         runs = groupby(supposition.bands, lambda band: winner(stake, band))
-        for says, (first, *more) in runs:
-            last = more[-1] if more else first
-            start = at(first.lowest)
-            end = min(at((last.highest or 0) + CENT), 100)
-            label = f"từ {viet(first.lowest)} điểm" if more else first.label
+        for says, (first, *rest) in runs:
+            last = rest[-1] if rest else first
+            start = percent_of(first.lowest)
+            end = min(percent_of((last.highest or 0) + CENT), 100)
+            label = f"từ {viet(first.lowest)} điểm" if rest else first.label
             is_won = unit in top_award(stake, first).units
             yield BandDrawn(start, round(end - start, 2), label, says, is_won)
 
-    def spaced(figures: Iterable[Decimal]) -> list[AxisFigure]:
+    def spaced_ticks(figures: Iterable[Decimal]) -> list[AxisFigure]:
         ticks: list[AxisFigure] = []
         for points in figures:
-            if all(abs(at(points) - other.at) >= _ROOM for other in ticks):
-                ticks.append(AxisFigure(at(points), points))
+            if all(abs(percent_of(points) - other.at) >= _ROOM for other in ticks):
+                ticks.append(AxisFigure(percent_of(points), points))
         return ticks
 
-    rows = [(one, [*stretches(one)]) for one in stake.distinct]
-    starts = {stretch.start for _, found in rows for stretch in found[1:]}
-    named = (option.points for option in sheet.consequences.options if not option.refused)
-    tips = spaced(points for points in stake.tips if at(points) in starts)
-    return StakeChart(spaced((lowest, highest, *named)), tips, rows)
+    rows = [(case, [*stretches(case)]) for case in stake.distinct]
+    starts = {stretch.start for _, bands in rows for stretch in bands[1:]}
+    option_points = (option.points for option in sheet.consequences.options if not option.refused)
+    tips = spaced_ticks(points for points in stake.tips if percent_of(points) in starts)
+    return StakeChart(spaced_ticks((lowest, highest, *option_points)), tips, rows)

@@ -1,4 +1,4 @@
-"""The paper of an uploaded file on pages: the form that cites it, and its signed copy."""
+"""Link uploaded files to forms: prefill the form that cites a file, and attach signed copies."""
 
 from collections.abc import Collection, Mapping
 
@@ -34,8 +34,10 @@ def paper_of(hat: Hat, act: str) -> str:
     """Return the field in which a role's form of an act cites its paper; empty if it has none."""
     fields = ACTIONS[act].body.model_fields
     papers = [name for name, field in fields.items() if plain(field.annotation) is DocumentRef]
-    own = sorted((name for name in papers if name != "source"), key=lambda n: n != "document")
-    return own[0] if own else "source" if papers and not hat.may(act) else ""
+    own_papers = sorted(
+        (name for name in papers if name != "source"), key=lambda n: n != "document"
+    )
+    return own_papers[0] if own_papers else "source" if papers and not hat.may(act) else ""
 
 
 def hand_form(
@@ -50,73 +52,75 @@ def hand_form(
     papers = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source", POSITION: "source"}
     paper = papers.get(act) or (act not in SHEETS and paper_of(hat, act)) or "document"
     day = day_held(head) or head.day
-    given: dict[str, str | None] = {f"{paper}.printed": head.paper or head.document}
+    presets: dict[str, str | None] = {f"{paper}.printed": head.paper or head.document}
     if act != reprimands.ACT:
-        given[DAY] = viet_day(day) if day else None
+        presets[DAY] = viet_day(day) if day else None
     elif not head.paper:  # the act's day is that of forwarding, which a reprimand does not state
-        given[f"{paper}.date"] = viet_day(day) if day else None
-    given[f"{paper}.issuer"] = head.paper and issuer_name(head.issuer, names.values(), head.lines)
-    given |= {LETTER: f"{paper}.upload:{file}"} if file else {}
-    return hat.form_of(act, **{**place, **given})
+        presets[f"{paper}.date"] = viet_day(day) if day else None
+    presets[f"{paper}.issuer"] = head.paper and issuer_name(head.issuer, names.values(), head.lines)
+    presets |= {LETTER: f"{paper}.upload:{file}"} if file else {}
+    return hat.form_of(act, **{**place, **presets})
 
 
 def ballot_form(ledger: Ledger, hat: Hat, minutes: DroppedFile, level: str) -> str:
     """Return the address of a ballot in the council's name, filled in from its waiting minutes."""
     head, season = minutes.glance.head, minutes.place["season"]
-    given = {"season": season, "level": level, "on_behalf_of": council_of(ledger, season)}
-    given |= attendance_in(head.lines)
-    return hand_form(hat, proposals.BALLOT, given, head, names_now(ledger), minutes.id)
+    presets = {"season": season, "level": level, "on_behalf_of": council_of(ledger, season)}
+    presets |= attendance_in(head.lines)
+    return hand_form(hat, proposals.BALLOT, presets, head, names_now(ledger), minutes.id)
 
 
-def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFile]:
+def letter_in(ledger: Ledger, hat: Hat, parameters: Mapping[str, str]) -> list[SentFile]:
     """Return the waiting file that an address or a sent form names, if it can be kept."""
-    field, _, id_ = given.get(LETTER, "").partition(":")
+    field, _, id_ = parameters.get(LETTER, "").partition(":")
     is_named = _UPLOAD.fullmatch(field) and id_.isalnum()
     file = office_file(ledger, id_, hat.actor) if is_named else None
     return [paper] if file and (paper := as_letter(file, field)) else []
 
 
-def is_of_letter(ledger: Ledger, hat: Hat, sent: Sent) -> bool:
+def is_of_letter(ledger: Ledger, hat: Hat, submission: Sent) -> bool:
     """Return whether a slip began from a waiting file. It then stays out of any shared draft."""
-    if not (id_ := sent.own.get("_form")):
-        return LETTER in sent.own
-    begun = forms.form(ledger, id_, hat.actor.person)
-    return bool(begun and begun.owner is None and begun.recorded is None)
+    if not (id_ := submission.own.get("_form")):
+        return LETTER in submission.own
+    draft = forms.form(ledger, id_, hat.actor.person)
+    return bool(draft and draft.owner is None and draft.recorded is None)
 
 
 def has_letter(ledger: Ledger, form: Form, letter: SentFile) -> bool:
     """Return whether a form holds a file."""
-    return any(kept.sha256 == letter.sha256 for kept in uploads.listed(ledger, form))
+    return any(upload.sha256 == letter.sha256 for upload in uploads.listed(ledger, form))
 
 
-def with_letter(ledger: Ledger, hat: Hat, typed: forms.Typed, given: Mapping[str, str]) -> Filled:
+def with_letter(
+    ledger: Ledger, hat: Hat, inputs: forms.Typed, parameters: Mapping[str, str]
+) -> Filled:
     """Return a new form's fields with the waiting file that its address names."""
-    files = letter_in(ledger, hat, given)
+    files = letter_in(ledger, hat, parameters)
     return Filled(
-        typed, files=[uploads.Upload(f.field, f.name, f.kind, "", len(f.body)) for f in files]
+        inputs, files=[uploads.Upload(f.field, f.name, f.kind, "", len(f.body)) for f in files]
     )
 
 
-def keep_letters(ledger: Ledger, form: Form, unwanted: str) -> None:
+def keep_letters(ledger: Ledger, form: Form, removed_field: str) -> None:
     """Give each paper without a file the dropped letter that it cites, unless that was removed."""
     for field in letters_miscited(ledger, form, uploads.listed(ledger, form)):
         uploads.remove(ledger, form, field)
     for paper, file in letters_cited(ledger, form).items():
         field, has_file = f"{paper}.upload", bool(dict(form.typed).get(f"{paper}.file"))
-        has_file |= any(kept.field == field for kept in uploads.listed(ledger, form))
-        if field == unwanted:
+        has_file |= any(upload.field == field for upload in uploads.listed(ledger, form))
+        if field == removed_field:
             explain(ledger, file, {**file.answers, KEEPS: ""}, file.meanings)
         elif file.answers.get(KEEPS, "1") and not has_file and (copy := as_letter(file)):
             uploads.keep(ledger, form, field, copy.name, copy.kind, copy.body)
 
 
 def keep_papers(
-    ledger: Ledger, holder: Form, sent: Sent, fields: Collection[str]
+    ledger: Ledger, holder: Form, submission: Sent, fields: Collection[str]
 ) -> dict[str, list[str]]:
     """Store or remove the files in some fields of a preview; return why any is refused."""
-    if (unwanted := sent.own.get("_remove", "")) in fields:
-        uploads.remove(ledger, holder, unwanted)
-    files = [file for file in sent.files if file.field in fields]
+    if (removed_field := submission.own.get("_remove", "")) in fields:
+        uploads.remove(ledger, holder, removed_field)
+    files = [file for file in submission.files if file.field in fields]
     for file in files:
         if file.fault is None:
             uploads.keep(

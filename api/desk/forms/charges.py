@@ -23,38 +23,39 @@ def charged(ledger: Ledger, act: str, place: Mapping[str, str]) -> ChargedCard |
 
 
 def with_tariff(
-    typed: list[tuple[str, str]], act: str, card: ChargedCard | None, choices: Choices
+    inputs: list[tuple[str, str]], act: str, card: ChargedCard | None, choices: Choices
 ) -> list[tuple[str, str]]:
     """Return a new form's fields, with what the tariffs propose."""
-    given = dict(typed)
-    proposed = _proposed(given, act, card, choices) if card else ()
-    return [*typed, *((name, value) for name, value in proposed if name not in given)]
+    values = dict(inputs)
+    proposals = _tariff_proposals(values, act, card, choices) if card else ()
+    return [*inputs, *((name, value) for name, value in proposals if name not in values)]
 
 
-def _proposed(
-    given: Mapping[str, str], act: str, card: ChargedCard, choices: Choices
+def _tariff_proposals(
+    values: Mapping[str, str], act: str, card: ChargedCard, choices: Choices
 ) -> Iterator[tuple[str, str]]:
     """Yield a reprimand's amount, or what the chosen line for deductions keeps."""
     if act == _APPLY:
         waiting = next(
-            (one.points for one in card.charges if one.paper and not one.application), NOTHING
+            (charge.points for charge in card.charges if charge.paper and not charge.application),
+            NOTHING,
         )
         amount = waiting if card.room is None else min(waiting, card.room)
-        if amount and "points" not in given:
+        if amount and "points" not in values:
             yield "amount", viet_whole(amount)
         return
     lines = {
         name.removesuffix("criterion"): code
-        for name, code in given.items()
+        for name, code in values.items()
         if name.rpartition(".")[2] == "criterion" and code in choices.leaves
         if choices.leaves[code].type == "penalty"
     }
     if not card.to_apply or len(lines) != 1:
         return
-    ((at, code),) = lines.items()
+    ((prefix, code),) = lines.items()
     lowest, highest = choices.leaves[code].span()
-    kept = max(choices.figures.get(code, highest) - card.to_apply, lowest)
-    yield f"{at}points", str(kept).replace(".", ",")
+    points_left = max(choices.figures.get(code, highest) - card.to_apply, lowest)
+    yield f"{prefix}points", str(points_left).replace(".", ",")
 
 
 def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[ReprimandTold]:
@@ -63,7 +64,9 @@ def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[Repr
     The words of an adjustment or a determination do not tell that.
     """
     cards = [
-        r.stream for r in events if type(r.facts) in {CriterionAdjusted, CouncilScoreDetermined}
+        event.stream
+        for event in events
+        if type(event.facts) in {CriterionAdjusted, CouncilScoreDetermined}
     ]
     if not cards:
         return []
@@ -71,10 +74,15 @@ def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[Repr
     season = Scorecard.part(cards[0], "season")
     units = {Scorecard.part(stream, "unit") for stream in cards}
     before = {
-        (p.unit, p.forwarded, p.code): p.standing for p in reprimands_in(reckoning, season, units)
+        (paper.unit, paper.forwarded, paper.code): paper.standing
+        for paper in reprimands_in(reckoning, season, units)
     }
     after = reprimands_in(reckoning.supposing(events), season, units) if before else ()
-    return [p for p in after if before.get((p.unit, p.forwarded, p.code)) != p.standing]
+    return [
+        paper
+        for paper in after
+        if before.get((paper.unit, paper.forwarded, paper.code)) != paper.standing
+    ]
 
 
 def doubtful_lines(papers: Sequence[ReprimandTold]) -> list[tuple[str, str]]:

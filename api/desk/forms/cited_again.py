@@ -14,38 +14,40 @@ _DETAILS = ("printed", "number", "symbol", "issuer", "date", "subject", "sha256"
 
 
 def with_details(
-    ledger: Ledger, actor: Actor, typed: Typed, uploads: Mapping[str, Upload]
+    ledger: Ledger, actor: Actor, inputs: Typed, uploads: Mapping[str, Upload]
 ) -> Typed:
     """Return what was typed, with the details that the chosen documents had where they were sent.
 
     Only where nothing was typed about the document: what somebody typed always counts.
     """
-    filled = Filled(typed)
-    chosen = {name: value for name, value in typed if name.endswith(".file") and value}
-    chosen = {
+    form_data = Filled(inputs)
+    chosen_files = {name: value for name, value in inputs if name.endswith(".file") and value}
+    chosen_files = {
         name.removesuffix("file"): address
-        for name, address in chosen.items()
-        if not any(filled.value(name.removesuffix("file") + detail).strip() for detail in _DETAILS)
+        for name, address in chosen_files.items()
+        if not any(
+            form_data.value(name.removesuffix("file") + detail).strip() for detail in _DETAILS
+        )
     }
-    if not chosen:
-        return typed
-    known = known_documents(ledger, actor)
-    here = {file.sha256: name.removesuffix("upload") for name, file in uploads.items()}
-    added: dict[str, str] = {}
-    for begins, address in chosen.items():
+    if not chosen_files:
+        return inputs
+    documents = known_documents(ledger, actor)
+    upload_prefixes = {file.sha256: name.removesuffix("upload") for name, file in uploads.items()}
+    details: dict[str, str] = {}
+    for prefix, address in chosen_files.items():
         for detail in _DETAILS:
-            if address in here:
-                value = filled.value(here[address] + detail)
+            if address in upload_prefixes:
+                value = form_data.value(upload_prefixes[address] + detail)
                 if detail == "printed":
-                    value = value or uploads[f"{here[address]}upload"].line
+                    value = value or uploads[f"{upload_prefixes[address]}upload"].line
             else:
-                value = _written(known.get(address), detail)
+                value = _format_detail(documents.get(address), detail)
             if value:
-                added[begins + detail] = value
-    return with_values(typed, added)
+                details[prefix + detail] = value
+    return with_values(inputs, details)
 
 
-def _written(document: DocumentRef | None, detail: str) -> str:
+def _format_detail(document: DocumentRef | None, detail: str) -> str:
     """Return a detail of a document as people type it; empty if it has none."""
     value = getattr(document, detail, None)
     return "" if value is None else viet_day(value) if detail == "date" else str(value)

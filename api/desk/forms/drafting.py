@@ -31,18 +31,18 @@ def draft_of(ledger: Ledger, form: Form, day: date | None = None) -> Drafted | F
     if field is None or form.recorded is not None:
         raise Unknown("phiếu này không có dự thảo văn bản, hoặc đã được ghi vào sổ")
     files = uploads.listed(ledger, form)
-    typed = Filled(form.typed)
+    form_data = Filled(form.typed)
     paper = dict(typed_from(STAND_IN.model_copy(update={"date": day}), field))
-    if typed.value(f"{field}.printed").strip():
+    if form_data.value(f"{field}.printed").strip():
         paper = {f"{field}.file": paper[f"{field}.file"]}
-    lacking = {name: value for name, value in paper.items() if not typed.value(name).strip()}
+    lacking = {name: value for name, value in paper.items() if not form_data.value(name).strip()}
     ahead = ledger.expecting([str(STAND_IN.file), *(file.sha256 for file in files)])
-    found = tried(ahead, form._replace(typed=with_values(form.typed, lacking)), files)
-    faults = {**found.faults, **missing_order(ledger, form, for_draft=True)}
-    if faults or found.body is None:
+    trial = tried(ahead, form._replace(typed=with_values(form.typed, lacking)), files)
+    faults = {**trial.faults, **missing_order(ledger, form, for_draft=True)}
+    if faults or trial.body is None:
         return Filled(form.typed, faults, files)
     try:
-        return drafted(ahead, form.act, form.place, found.body, form.by)
+        return drafted(ahead, form.act, form.place, trial.body, form.by)
     except Refused as refusal:
         return Filled(form.typed, {"": [refusal.says]}, files)
 
@@ -53,8 +53,8 @@ def to_draft(request: Request, ledger: Ledger, hat: Hat, form: Form) -> Response
     season = form.place.get("season")
     if isinstance(draft, Filled):
         return slip(request, ledger, hat.about(season), form, draft)
-    kind, about = draft.wanted
-    page = hat.link(f"/seasons/{season}/papers/{kind.value}/{about}")
+    kind, subject = draft.wanted
+    page = hat.link(f"/seasons/{season}/papers/{kind.value}/{subject}")
     return RedirectResponse(f"{page}?form={form.id}", 303)
 
 
@@ -63,7 +63,7 @@ def with_signed(ledger: Ledger, hat: Hat, form: Form, paper: DocumentRef) -> Res
     field = str(paper_field(form.act))
     uploads.remove(ledger, form, f"{field}.upload")
     others = [(name, value) for name, value in form.typed if not name.startswith(f"{field}.")]
-    kept = forms.keep(
+    saved_form = forms.keep(
         ledger,
         by=form.by,
         act=form.act,
@@ -72,4 +72,4 @@ def with_signed(ledger: Ledger, hat: Hat, form: Form, paper: DocumentRef) -> Res
         id=form.id,
         opened=form.opened,
     )
-    return RedirectResponse(hat.link(f"/forms/{kept.id}"), 303)
+    return RedirectResponse(hat.link(f"/forms/{saved_form.id}"), 303)

@@ -1,4 +1,4 @@
-"""The reason that an author gives on a check page, when it tells of a signal beforehand."""
+"""Record the reason that an author volunteers when the check page warns of an audit signal."""
 
 from collections.abc import Callable, Sequence
 
@@ -19,16 +19,16 @@ WHY = "_why"
 """The name of its field."""
 
 
-def fault_of(why: str) -> str | None:
+def fault_of(reason: str) -> str | None:
     """Return in Vietnamese why a reason cannot be recorded; None if it can, or if there is none."""
     try:
-        return damage_typed(text(why)) if why else None
+        return damage_typed(text(reason)) if reason else None
     except Invalid as invalid:
         return invalid.says
 
 
 def reasons_given(
-    ledger: Ledger, form: Form, files: Sequence[Upload], why: str
+    ledger: Ledger, form: Form, files: Sequence[Upload], reason: str
 ) -> list[Act[Inquiries]]:
     """Return the decisions that record a reason for each signal that a form raises.
 
@@ -43,12 +43,12 @@ def reasons_given(
     if not by_stream:
         raise Conflict("dữ liệu vừa thay đổi, nên việc này không còn gây dấu hiệu")
     return [
-        Act(Inquiries, stream, _volunteering(signals, why), caused_by=0)
+        Act(Inquiries, stream, _volunteering(signals, reason), caused_by=0)
         for stream, signals in by_stream.items()
     ]
 
 
 def _volunteering(
-    signals: Sequence[SignalView], why: str
+    signals: Sequence[SignalView], reason: str
 ) -> Callable[[Inquiries], list[ReasonVolunteered]]:
-    return lambda state: [state.volunteer(one.key, one.title, why) for one in signals]
+    return lambda state: [state.volunteer(signal.key, signal.title, reason) for signal in signals]

@@ -1,7 +1,8 @@
-"""The registers' forms on a ledger that began with its first page: no code is asked for.
+"""Generate codes for new units, bodies and seasons, if the ledger was set up in the browser.
 
-The code comes from the name when the form is checked, unless one was typed; that of a season is
-the year in which it begins. Other ledgers go on with their numbered codes, which are on papers.
+Their forms then ask for no code. It is derived from the name when the form is checked, unless one
+was typed; a season's code is the year in which it begins. Other ledgers keep their numbered codes,
+which appear on documents.
 """
 
 from collections.abc import Mapping, Sequence
@@ -35,16 +36,16 @@ _HINT = "Bỏ trống thì sổ tự đặt mã. Viết liền, không dấu."
 
 
 def as_proposed(
-    ledger: Ledger, act: str, season: str, typed: Typed, asked: Mapping[str, str]
+    ledger: Ledger, act: str, season: str, inputs: Typed, query: Mapping[str, str]
 ) -> Typed:
     """Return a new form without a numbered code, and beginning on the season's first day."""
     if act not in _FOR_THE_SEASON | _CODED or not started_by_page(ledger):
-        return typed
-    typed = [(name, value) for name, value in typed if name != "code" or name in asked]
+        return inputs
+    inputs = [(name, value) for name, value in inputs if name != "code" or name in query]
     first = next((s.starts_on for s in directory(ledger).seasons if s.season == season), None)
-    if "from_day" in asked or act == _OPENING:
-        return typed
-    return [*typed, ("from_day", viet_day(first or first_entry_day(ledger)))]
+    if "from_day" in query or act == _OPENING:
+        return inputs
+    return [*inputs, ("from_day", viet_day(first or first_entry_day(ledger)))]
 
 
 def with_code_folded(
@@ -59,58 +60,60 @@ def with_code_folded(
 
 
 def with_row_codes_folded(
-    ledger: Ledger, act: str, fields: Sequence[FormField], filled: Filled
+    ledger: Ledger, act: str, fields: Sequence[FormField], form_data: Filled
 ) -> tuple[FormField, ...]:
     """Return a reorganisation's fields with numbered codes hidden, and a fold for an own one."""
     if act not in _REORGANISING or not started_by_page(ledger):
         return tuple(fields)
 
-    def folded(row: FormRow) -> FormRow:
+    def fold_code(row: FormRow) -> FormRow:
         code = next(field for field in row.fields if field.name.endswith(".code"))
         name = f"new.{row.number}.own_code"
-        own = replace(code, name=name, value=filled.value(name), required=False, hint=_HINT)
-        fold = FormField(f"{name}-fold", "fold", "Tự đặt mã", parts=(own,))
+        own_code = replace(code, name=name, value=form_data.value(name), required=False, hint=_HINT)
+        fold = FormField(f"{name}-fold", "fold", "Tự đặt mã", parts=(own_code,))
         others = (field for field in row.fields if field is not code)
         return row._replace(fields=(replace(code, kind="hidden", faults=()), *others, fold))
 
     return tuple(
-        replace(field, rows=tuple(map(folded, field.rows))) if field.name == "new" else field
+        replace(field, rows=tuple(map(fold_code, field.rows))) if field.name == "new" else field
         for field in fields
     )
 
 
-def _with_row_codes(ledger: Ledger, typed: Typed) -> Typed:
+def _with_row_codes(ledger: Ledger, inputs: Typed) -> Typed:
     """Return a reorganisation with each numbered code replaced by the own one, or by a made one."""
-    filled = Filled(typed)
-    rows = [f"new.{n}." for n in filled.rows("new") if filled.is_filled(f"new.{n}.")]
-    own = {row: filled.value(f"{row}own_code").strip() for row in rows}
-    codes = NewCodes(ledger, own.values())
-    made = {
-        filled.value(f"{row}code"): own[row] or codes.of(filled.value(f"{row}name")) for row in rows
+    form_data = Filled(inputs)
+    rows = [f"new.{n}." for n in form_data.rows("new") if form_data.is_filled(f"new.{n}.")]
+    own_codes = {row: form_data.value(f"{row}own_code").strip() for row in rows}
+    codes = NewCodes(ledger, own_codes.values())
+    final_codes = {
+        form_data.value(f"{row}code"): own_codes[row] or codes.of(form_data.value(f"{row}name"))
+        for row in rows
     }
-    made.pop("", None)
-    coded = (".code", ".under", ".predecessor", ".successor", "continuing")
+    final_codes.pop("", None)
+    code_suffixes = (".code", ".under", ".predecessor", ".successor", "continuing")
     return [
-        (name, made.get(value, value) if name.endswith(coded) else value) for name, value in typed
+        (name, final_codes.get(value, value) if name.endswith(code_suffixes) else value)
+        for name, value in inputs
     ]
 
 
-def with_code(ledger: Ledger, act: str, typed: Typed) -> Typed:
+def with_code(ledger: Ledger, act: str, inputs: Typed) -> Typed:
     """Return what was typed, with a code made from the name if it has none."""
     if act in _REORGANISING and started_by_page(ledger):
-        return _with_row_codes(ledger, typed)
-    given = dict(typed)
-    if act not in _CODED or given.get("code", "").strip() or not started_by_page(ledger):
-        return typed
+        return _with_row_codes(ledger, inputs)
+    values = dict(inputs)
+    if act not in _CODED or values.get("code", "").strip() or not started_by_page(ledger):
+        return inputs
     if act == _OPENING:
-        code = free_season_code(ledger, given.get("starts_on", ""))
+        code = free_season_code(ledger, values.get("starts_on", ""))
     else:
-        code = NewCodes(ledger).of(given.get("name", ""))
-    return with_values(typed, {"code": code})
+        code = NewCodes(ledger).of(values.get("name", ""))
+    return with_values(inputs, {"code": code})
 
 
 def renumbered(ledger: Ledger, form: Form) -> Form:
-    """Return a form with free numbers in place of those that the desk gave it unseen."""
+    """Return a form whose automatically assigned codes are replaced by ones that are still free."""
     action = ACTIONS[form.act]
     choices, offer = Choices(ledger, form.by, action, form.place), action.offer
     if offer.holds_meeting and any(typed_rows(Filled(form.typed))):  # a council's roll

@@ -1,4 +1,4 @@
-"""Forms that were filled in on another page than their act's slip, and are mended there."""
+"""Forms embedded in other pages, such as the hearing sheet, and the way back to edit them."""
 
 from starlette.requests import Request
 
@@ -45,9 +45,12 @@ def reopened(ledger: Ledger, hat: Hat | None, act: str, request: Request) -> Fil
     form = shared.opened_by(ledger, hat.actor, id_) if hat and id_.isalnum() else None
     if form is None or form.act != act or form.recorded is not None:
         return Filled()
-    filled = as_stored(ledger, form._replace(typed=[*form.typed, ("_form", form.id)]))
+    form_data = as_stored(ledger, form._replace(typed=[*form.typed, ("_form", form.id)]))
     if "faults" in request.query_params:
         names = names_over_time(ledger, None, None)
-        faults = tried(ledger, form, [*filled.files.values()]).faults
-        filled.faults = {n: [for_officials(one, names) for one in of] for n, of in faults.items()}
-    return filled
+        faults = tried(ledger, form, [*form_data.files.values()]).faults
+        form_data.faults = {
+            name: [for_officials(says, names) for says in messages]
+            for name, messages in faults.items()
+        }
+    return form_data

@@ -1,7 +1,8 @@
-"""Places (đối tượng): what an act concerns, chosen by name before its form is drawn.
+"""Places (đối tượng): the subject of a command, chosen by name before its form is shown.
 
-These are the names in the act's path: a season, a unit, a cluster, a meeting. What follows from the
-role or is the only one there is stands already; what depends on another choice is asked after it.
+A place holds the command's path parameters: a season, a unit, a cluster, a meeting. A parameter is
+preset if it follows from the role or has only one choice. One that depends on another choice is
+asked for after it.
 """
 
 from collections.abc import Container, Iterable, Iterator, Mapping
@@ -59,16 +60,16 @@ def unfillable(fields: Iterable[FormField]) -> dict[str, Action | None]:
 
 
 def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
-    for one in fields:
+    for form_field in fields:
         if (
-            one.required
-            and one.kind in {"select", "radio", "checks", "ordered"}
-            and not one.choices
+            form_field.required
+            and form_field.kind in {"select", "radio", "checks", "ordered"}
+            and not form_field.choices
         ):
-            yield one
-        elif one.required:
-            yield from _without_choice(one.parts)
-            yield from _without_choice(part for row in one.rows for part in row.fields)
+            yield form_field
+        elif form_field.required:
+            yield from _without_choice(form_field.parts)
+            yield from _without_choice(part for row in form_field.rows for part in row.fields)
 
 
 def _maker(kinds: Iterable[str]) -> Action | None:
@@ -110,7 +111,7 @@ def chosen(
     ledger: Ledger,
     actor: Actor,
     action: Action,
-    given: Mapping[str, str],
+    parameters: Mapping[str, str],
     *,
     again: bool = False,
     whole: bool = False,
@@ -119,44 +120,53 @@ def chosen(
 
     `again` asks for everything once more; `whole` does not narrow an act on many lines to one unit.
     """
-    place = Place({n: code for n, code in entered_at(given).items() if n not in action.parameters})
-    for name in (*action.parameters, *(() if whole else _besides(action))):
+    place = Place(
+        {n: code for n, code in entered_at(parameters).items() if n not in action.parameters}
+    )
+    for name in (*action.parameters, *(() if whole else _fields_chosen_first(action))):
         if name not in _FIRST and place.asked:
             break  # it depends on what is still asked
         choices = Choices(ledger, actor, action, place.codes)
         part = _Part(name, action, choices, ledger.today())
-        names, code = part.names, given.get(name) or given.get(f"{NEW}{name}", "")
+        names, code = part.names, parameters.get(name) or parameters.get(f"{NEW}{name}", "")
         if (
             name == "cluster"
             and not code
-            and (unit := given.get("unit"))
+            and (unit := parameters.get("unit"))
             and "season" in place.codes
         ):
             reckoning, season = ledger.reckoning(), place.codes["season"]
-            code = next((one for one in names if unit in stages_in(reckoning, season, one)), "")
+            code = next(
+                (cluster for cluster in names if unit in stages_in(reckoning, season, cluster)), ""
+            )
         if part.is_batch and code:
             code = choices.free_batch(code)
         if not names and not part.is_new:
             place.lacking.append(part.label)
             place.made_by = _maker([name])
             break
-        stands = code in names or (part.is_new and bool(code))
+        is_valid = code in names or (part.is_new and bool(code))
         only = "" if code and name in MATTERS else part.only  # never another than was named
-        proposed = code if stands else only or ("" if names else part.proposed)
-        if again or not (stands or proposed):
+        proposal = code if is_valid else only or ("" if names else part.proposed)
+        if again or not (is_valid or proposal):
             if names:
-                place.asked.append(part.field(proposed or part.likely))
-            place.asked.extend(part.new_field(given.get(f"{NEW}{name}", "")))
-        if proposed:
-            place.codes[name] = proposed
+                place.asked.append(part.field(proposal or part.likely))
+            place.asked.extend(part.new_field(parameters.get(f"{NEW}{name}", "")))
+        if proposal:
+            place.codes[name] = proposal
         is_first_group = name == "group" and not names  # its code tells the reader nothing
         # The form's month decides which batch it becomes.
-        if proposed and not (part.is_batch or is_first_group):
-            unnamed = group_named(proposed) if name == "group" else batch_named(proposed)
-            said = names.get(proposed) or unnamed
+        if proposal and not (part.is_batch or is_first_group):
+            default_name = group_named(proposal) if name == "group" else batch_named(proposal)
+            display_name = names.get(proposal) or default_name
             # «Năm thi đua: 2024», not «Năm thi đua: Năm thi đua 2024»
             place.named.append(
-                (part.label, said.removeprefix(f"{part.label} ") if name == "season" else said)
+                (
+                    part.label,
+                    display_name.removeprefix(f"{part.label} ")
+                    if name == "season"
+                    else display_name,
+                )
             )
     return place
 
@@ -169,13 +179,13 @@ def place_field(name: str, action: Action, choices: Choices, code: str) -> FormF
     )
 
 
-def entered_at(given: Mapping[str, str]) -> dict[str, str]:
+def entered_at(values: Mapping[str, str]) -> dict[str, str]:
     """Return for whom a form is entered and in which cluster, if it is for somebody else."""
-    names = ("on_behalf_of", "cluster") if given.get("on_behalf_of") else ()
-    return {name: given[name] for name in names if given.get(name)}
+    names = ("on_behalf_of", "cluster") if values.get("on_behalf_of") else ()
+    return {name: values[name] for name in names if values.get(name)}
 
 
-def _besides(action: Action) -> tuple[str, ...]:
+def _fields_chosen_first(action: Action) -> tuple[str, ...]:
     """Return fields of the body that are chosen first, since the form shows what they have now."""
     fields = action.body.model_fields
     if {"criterion", "seen"} <= fields.keys():
@@ -189,15 +199,17 @@ def _besides(action: Action) -> tuple[str, ...]:
     return ()
 
 
-def about_one(action: Action, filled: Filled) -> dict[str, str]:
+def about_one(action: Action, form_data: Filled) -> dict[str, str]:
     """Return what a filled form is about besides the act's path, if it is one thing."""
-    found = {}
-    for name in _besides(action):
+    subjects = {}
+    for name in _fields_chosen_first(action):
         ends = f".{name}"
-        typed = {filled.value(n) for n in filled.typed if n == name or n.endswith(ends)} - {""}
-        if len(typed) == 1:
-            found[name] = typed.pop()
-    return found
+        values = {form_data.value(n) for n in form_data.typed if n == name or n.endswith(ends)} - {
+            ""
+        }
+        if len(values) == 1:
+            subjects[name] = values.pop()
+    return subjects
 
 
 def concerned(
@@ -213,37 +225,37 @@ def concerned(
             name == "meeting" and action.name in _GO_ON and names.get(code, code) == code
         )
         if not (is_only_group or is_new_meeting):
-            parts.append((_label(name, action), _named(name, code, names, choices)))
+            parts.append((_label(name, action), _display_name(name, code, names, choices)))
     return parts
 
 
 def about(
     ledger: Ledger, actor: Actor, form: Form, names: Mapping[str, str], season: str | None = None
 ) -> str:
-    """Return what tells a form from others of its act, such as the month or the unit.
+    """Return text that distinguishes a form from others of its command, such as month or unit.
 
-    `season` is that of the page; a form of another season says so.
+    `season` is that of the page; a form of another season names its own.
     """
     action = ACTIONS[form.act]
     choices = Choices(ledger, actor, action, form.place)
     place = {name: code for name, code in form.place.items() if name != "season" and code}
-    parts = [_named(n, place[n], names, choices) for n in action.parameters if n in place]
+    parts = [_display_name(n, place[n], names, choices) for n in action.parameters if n in place]
     if season and form.place.get("season", season) != season:
         parts.append(f"năm {form.place['season']}")
     return "; ".join(parts)
 
 
-def _named(name: str, code: str, names: Mapping[str, str], choices: Choices) -> str:
+def _display_name(name: str, code: str, names: Mapping[str, str], choices: Choices) -> str:
     """Return what people call a part of a place: its name, or what was recorded of it first."""
     if name == "batch":
         return batch_named(code)
     if name == "group":
         return group_named(code)
     if name in WITHIN_UNIT or name in {"person", "organisation"}:
-        known = (g.names[code] for g in choices.of(name) if code in g.names)
-        return next(known, member_called(code) or code)
-    if name in {"dispute", "complaint"} and (said := choices.names(name).get(code)):
-        return f"{said}, số {code}"
+        matches = (g.names[code] for g in choices.of(name) if code in g.names)
+        return next(matches, member_called(code) or code)
+    if name in {"dispute", "complaint"} and (display_name := choices.names(name).get(code)):
+        return f"{display_name}, số {code}"
     return called(code, names)
 
 
@@ -266,7 +278,7 @@ def _label(name: str, action: Action) -> str:
 
 
 def _marks(name: str, action: Action) -> list[object]:
-    """Return what the act says about a part of a place."""
+    """Return the annotations of a command's parameter or body field."""
     body = action.body.model_fields
     return [
         *(
@@ -292,7 +304,7 @@ class _Part:
         """Whether it is a new batch of documents."""
         if self.is_batch:
             self.groups = ()  # a batch is forwarded once; a second one of a month is another batch
-        self.names = {code: said for group in self.groups for code, said in group.names.items()}
+        self.names = {code: label for group in self.groups for code, label in group.names.items()}
         self.only = ""
         """What is taken without asking: the only choice, or the only season that is open."""
         if not self.is_new and len(self.names) == 1:
