@@ -40,7 +40,8 @@ def dispute_decision(
     Refused: the council has neither decided nor carried a motion.
     """
     row, ruling = sheet.matter, sheet.ruling or RulingView()
-    unit, decided = year.name(row.raised_by), _decided(sheet, year)
+    unit = year.name(row.raised_by)
+    decided = _decided(sheet, year)
     units = [row.raised_by, row.unit, row.instead, decided and decided.chosen]
     units += (effect.unit for effect in sheet.effects)
     units += (shift.unit for shift in ruling.shifts if shift.at_stake)
@@ -115,7 +116,8 @@ def _articles(
 ) -> list[list[Paragraph]]:
     """Return what is decided, what changes by it, who is asked to act, and what it replaces."""
     row, voted, ruling = sheet.matter, sheet.ballot, sheet.ruling or RulingView()
-    unit, decided = year.name(row.raised_by), _decided(sheet, year)
+    unit = year.name(row.raised_by)
+    decided = _decided(sheet, year)
     if decided:
         said = _ruling(year, sheet, decided.outcome, decided.effects)
     elif voted and voted.motion and voted.ballot.carried:

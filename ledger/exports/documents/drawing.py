@@ -136,10 +136,8 @@ class Drawing:
 
         Its laws have no dates yet, so that a paper can be compared with one of another day.
         """
-        paper, every = (
-            self._paper(paper_request, typed),
-            objections_at(self._ledger, self._read.cut),
-        )
+        paper = self._paper(paper_request, typed)
+        every = objections_at(self._ledger, self._read.cut)
         cited = {*positions_in(self._sources(paper_request))} if every or self._corrected else set()
         own = [
             note

@@ -42,7 +42,8 @@ def grade_decision(
     year: CouncilYear, cluster: str, letter: Letterhead, *, of_council: bool
 ) -> PrintedPaper:
     """Return the last decision on a cluster's grades. Refused: there is none."""
-    grades, name = last_grades(year, cluster), short_name(year.name(cluster))
+    grades = last_grades(year, cluster)
+    name = short_name(year.name(cluster))
     if not grades:
         raise Refused(
             f"chưa đơn vị nào của {name} được quyết định xếp loại; hãy lập dự thảo từ phiếu "

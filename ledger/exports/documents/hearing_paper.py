@@ -1,5 +1,7 @@
 """The page for each member of the council (phiếu hồ sơ giải quyết), with a ballot."""
 
+from collections.abc import Sequence
+
 from ledger.exports.documents.disagreement_report import (
     matter,
     orders,
@@ -23,6 +25,7 @@ from ledger.exports.documents.scores import ClusterNames
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.answer import EventTold
 from ledger.questions.disagreements.dispute import HearingFileTold
+from ledger.questions.disagreements.dispute_options import FigureOption
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.stake_words import answer_of, question_of
 from ledger.questions.plain_words import plainly, sentence
@@ -36,7 +39,6 @@ def hearing_paper(
     Once the disagreement has ended, it says how, and has no ballot.
     """
     options = [option for option in sheet.consequences.options if option.refused is None]
-    awards: dict[str, str] = {award.code: award.name for award in names.rules.awards}
     parts: list[Part] = [
         Heading("Nội dung"),
         Notes((matter(sheet, names), *_fact(sheet, names))),
@@ -56,39 +58,9 @@ def hearing_paper(
             Notes((count, *(f"{note}." for note in voted.notes))),
         ]
     if sheet.decision:
-        decided = f"{_decided(sheet, sheet.decision, names)}{names.attributed(sheet.decision)}"
-        lines = (
-            f"{plainly(f'Tiêu chí {e.criterion}')} của {names.names.get(e.unit, e.unit)}: "
-            f"{viet(e.after)} điểm."
-            for e in sheet.other_effects
-        )
-        does = sheet.ruling.does if sheet.ruling else ()
-        done = (sentence(names.within(sheet.matter.led(says))) for says in does)
-        parts += [
-            Heading("Hội đồng đã quyết định"),
-            Notes((decided, *lines, *orders(sheet, names), *done)),
-        ]
+        parts += [Heading("Hội đồng đã quyết định"), _decision_notes(sheet, sheet.decision, names)]
     elif options and sheet.matter.is_unresolved:
-        parts += [
-            Heading("Nếu Hội đồng quyết định"),
-            PrintedTable(
-                widths=(None, 17, 22, 19, 66),
-                head=head("Mức điểm", "Điểm", "Tổng điểm", "Xếp hạng", "Có thể đề nghị"),
-                rows=tuple(
-                    PrintedRow(
-                        (
-                            Cell("; ".join(option.why).capitalize()),
-                            Cell(viet(option.points), "right", bold=True),
-                            Cell(viet(option.total), "right"),
-                            Cell(str(option.rank or "—"), "center"),
-                            Cell(awards.get(option.award or "", names.within(option.says))),
-                        )
-                    )
-                    for option in options
-                ),
-                size=11,
-            ),
-        ]
+        parts += [Heading("Nếu Hội đồng quyết định"), _options_table(options, names)]
         if sheet.consequences.counted:
             parts.append(Notes(("Đã tính cả điểm Hội đồng vừa biểu quyết ở các ý kiến khác.",)))
     if owed := [sentence(names.within(f"{debt.says}: {debt.waits}")) for debt in sheet.owed]:
@@ -118,6 +90,41 @@ def hearing_paper(
             *([ballot] if sheet.matter.is_unresolved else []),
             *([frozen] if frozen else []),
         ),
+    )
+
+
+def _decision_notes(sheet: HearingSheet, decision: EventTold, names: ClusterNames) -> Notes:
+    """Return the council's decision, the other points that it set, and its further effects."""
+    summary = f"{_decided(sheet, decision, names)}{names.attributed(decision)}"
+    other_points = (
+        f"{plainly(f'Tiêu chí {effect.criterion}')} của "
+        f"{names.names.get(effect.unit, effect.unit)}: {viet(effect.after)} điểm."
+        for effect in sheet.other_effects
+    )
+    actions = sheet.ruling.does if sheet.ruling else ()
+    action_lines = (sentence(names.within(sheet.matter.led(says))) for says in actions)
+    return Notes((summary, *other_points, *orders(sheet, names), *action_lines))
+
+
+def _options_table(options: Sequence[FigureOption], names: ClusterNames) -> PrintedTable:
+    """Return the total, rank and award that follow from each score that the council may set."""
+    awards: dict[str, str] = {award.code: award.name for award in names.rules.awards}
+    return PrintedTable(
+        widths=(None, 17, 22, 19, 66),
+        head=head("Mức điểm", "Điểm", "Tổng điểm", "Xếp hạng", "Có thể đề nghị"),
+        rows=tuple(
+            PrintedRow(
+                (
+                    Cell("; ".join(option.why).capitalize()),
+                    Cell(viet(option.points), "right", bold=True),
+                    Cell(viet(option.total), "right"),
+                    Cell(str(option.rank or "—"), "center"),
+                    Cell(awards.get(option.award or "", names.within(option.says))),
+                )
+            )
+            for option in options
+        ),
+        size=11,
     )
 
 

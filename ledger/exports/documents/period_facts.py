@@ -118,7 +118,8 @@ def report_facts(
     ledger: Ledger, season: Season, cluster: str, period: Period, *, as_of: int, on: date
 ) -> ReportFacts:
     """Return what a report written on a day says. Unknown: there was no such cluster by then."""
-    code, cut = season.code(1), Cut(as_of, on)
+    code = season.code(1)
+    cut = Cut(as_of, on)
     if why := why_no_report(ledger, code, period, on, Cut(as_of)):
         raise Unknown(why)
     now = _period(ledger, season, cluster, period, cut)
@@ -154,6 +155,12 @@ def _period(ledger: Ledger, season: Season, cluster: str, period: Period, cut: C
     worked = year(ledger, code, cluster, as_of=cut.position, valid_on=on)
     papers = reprimands(ledger, code, cluster=cluster, as_of=cut.position, valid_on=on).papers
     raised = disputes(ledger, code, cluster=cluster, as_of=cut.position, valid_on=until).disputes
+
+    def counts_in_period(paper: ReprimandTold) -> bool:
+        if paper.belongs_to != code or paper.state in _NOT_COUNTED:
+            return False
+        return (paper.document.date or first) <= until
+
     return PeriodFacts(
         season.name,
         first,
@@ -162,13 +169,7 @@ def _period(ledger: Ledger, season: Season, cluster: str, period: Period, cut: C
         standings(ledger, code, cluster, as_of=cut.position, valid_on=until),
         tuple(_work(ledger, worked, until)),
         tuple(one for one in worked.meetings if one.held_on and one.held_on <= until),
-        tuple(
-            paper
-            for paper in papers
-            if paper.belongs_to == code
-            and paper.state not in _NOT_COUNTED
-            and (paper.document.date or first) <= until
-        ),
+        tuple(filter(counts_in_period, papers)),
         raised,
     )
 

@@ -68,13 +68,13 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
 
 def unchanged(scores: ClusterScores, *layers: str) -> str:
     """Return the sentence on the units whose figures nobody changed; empty if there are none."""
-    same = [
-        scores.unit(row.unit)
-        for row in scores.in_order()
-        if (card := scores.cards.get(row.unit))
-        and row.own is not None
-        and not any(changes(line, layers) for line in card.lines)
-    ]
+    same = []
+    for row in scores.in_order():
+        card = scores.cards.get(row.unit)
+        if not card or row.own is None:
+            continue
+        if not any(changes(line, layers) for line in card.lines):
+            same.append(scores.unit(row.unit))
     if not same:
         return ""
     if len(same) == len(scores.cards):

@@ -159,12 +159,8 @@ def own_total(row: Standing) -> str:
 
 def changes(line: LineExplained, layers: Collection[str] = LATER_LAYERS) -> list[FigureStep]:
     """Return the steps by which others than the unit changed a figure, in order."""
-    return [
-        step
-        for step in line.steps
-        if step.voided_by is None and step.layer in layers and step.before != step.after
-        if not step.is_first
-    ]
+    valid_steps = (step for step in line.steps if step.voided_by is None and step.layer in layers)
+    return [step for step in valid_steps if step.before != step.after and not step.is_first]
 
 
 def why(step: FigureStep, besides: DocumentRef | None = None) -> str:

@@ -170,12 +170,11 @@ def _notes(scores: ClusterScores, columns: Sequence[SummaryColumn], layer: str) 
             remarks.append(f"quy đổi từ {viet(card.reach)} về {viet(card.card_scale.total)} điểm")
         if remarks:
             yield f"{scores.unit(unit)}: {'; '.join(remarks)}"
-    groups = {
-        line.parent
-        for card in scores.cards.values()
-        for line in card.lines
-        if line.rest_of and line.parent and getattr(line, _field(scores, card, layer))
-    }
+    groups: set[str] = set()  # those with points that are not split by criterion
+    for card in scores.cards.values():
+        for line in card.lines:
+            if line.rest_of and line.parent and getattr(line, _field(scores, card, layer)):
+                groups.add(line.parent)
     if groups:
         codes = ", ".join(sorted(groups))
         yield f"Phần {_UNITEMISED.lower()} của nhóm {codes} đã tính trong điểm nhóm"

@@ -31,7 +31,8 @@ def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
             f"{letter.issuer} chưa đề nghị cấp trên khen thưởng tập thể nào; hãy lập dự thảo từ "
             "phiếu «Đề nghị khen thưởng nhiều đơn vị»"
         )
-    units, to = by_award(year, proposed), in_full(rules.name_of("CITY"))
+    units = by_award(year, proposed)
+    to = in_full(rules.name_of("CITY"))
     asked = []
     for level, named in units.items():
         grantor = rules.grantor(level)

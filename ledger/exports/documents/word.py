@@ -58,7 +58,8 @@ _ALIGNED = {
 
 def written(paper: PrintedPaper) -> bytes:
     """Return a letter as a Word file. The same letter has the same bytes."""
-    paper, template = relettered(paper, _NOT_IN_XML), DocxTemplate(str(_TEMPLATE))
+    paper = relettered(paper, _NOT_IN_XML)
+    template = DocxTemplate(str(_TEMPLATE))
     known = {
         "over": paper.over.upper(),
         "issuer": paper.issuer.upper(),

@@ -99,10 +99,8 @@ def read_page(ledger: Ledger, feed_request: FeedRequest) -> FeedPage:
     """
     if feed_request.is_snapshot:
         with read_whole(ledger, feed_request) as whole:
-            rows, day = (
-                tuple(whole.rows),
-                ledger.day_asked(feed_request.as_of, feed_request.valid_on),
-            )
+            rows = tuple(whole.rows)
+            day = ledger.day_asked(feed_request.as_of, feed_request.valid_on)
         return FeedPage(as_of=cut_view(whole.at), valid_on=day, feed=feed_request.name, rows=rows)
     after, cursor = _start(ledger, feed_request)
     page = feed(
