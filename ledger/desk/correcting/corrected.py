@@ -1,4 +1,4 @@
-"""What pages and the terminal tell of corrections in place (đã sửa)."""
+"""How pages and the terminal describe corrections in place (đã sửa)."""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -18,21 +18,23 @@ def corrections_said(ledger: Ledger, event: EventTold) -> list[str]:
         return []
     journal = ledger.journal
     names = names_over_time(ledger, None, None)
-    said = []
+    descriptions = []
     recorded = journal.at(event.position)
-    declared = [journal.at(event.voided_by)] if event.replaced_by and event.voided_by else []
-    for copy, what, _ in FactVersions([recorded, *declared], journal).revisions(recorded):
+    declarations = [journal.at(event.voided_by)] if event.replaced_by and event.voided_by else []
+    for copy, change, _ in FactVersions([recorded, *declarations], journal).revisions(recorded):
         body = (copy.corrects or copy).by.body
         first = journal.at(copy.act_from or copy.position)
-        why = reason_of(first.facts) if isinstance(first.facts, EnteredInError) else None
-        who = f"{names.get(body, body)}, {viet_moment(copy.recorded_at)}"
-        said.append(f"{for_officials(what, names)} ({who}{f', vì «{why}»' if why else ''})")
-    return said
+        reason = reason_of(first.facts) if isinstance(first.facts, EnteredInError) else None
+        byline = f"{names.get(body, body)}, {viet_moment(copy.recorded_at)}"
+        descriptions.append(
+            f"{for_officials(change, names)} ({byline}{f', vì «{reason}»' if reason else ''})"
+        )
+    return descriptions
 
 
-def replacement(ledger: Ledger, declared: int | None) -> AnyRecorded | None:
-    """Return what was put in the place of the event that a declaration voids, if anything."""
-    declaration = ledger.journal.at(declared) if declared else None
+def replacement(ledger: Ledger, declaration_position: int | None) -> AnyRecorded | None:
+    """Return the event that replaced the one which an error declaration voids, or None."""
+    declaration = ledger.journal.at(declaration_position) if declaration_position else None
     if declaration is None or declaration.corrects is None:
         return None
     return FactVersions((), ledger.journal).replacement(declaration)
@@ -51,9 +53,9 @@ class NetEffect(NamedTuple):
 def net_effect(ledger: Ledger, events: Sequence[AnyRecorded]) -> NetEffect:
     """Return the net effect of a correction, recorded or rehearsed."""
     net = NetEffect([], [], [])
-    for r in events:
-        if not isinstance(r.facts, EnteredInError):
-            (net.carried if carried_from(r) or r.makes_room else net.changed).append(r)
-        elif not r.corrects:
-            net.dropped.append(ledger.journal.at(r.facts.position))
+    for event in events:
+        if not isinstance(event.facts, EnteredInError):
+            (net.carried if carried_from(event) or event.makes_room else net.changed).append(event)
+        elif not event.corrects:
+            net.dropped.append(ledger.journal.at(event.facts.position))
     return net

@@ -1,4 +1,7 @@
-"""«Sửa sai»: which entry a correction is about, and who is led to it. The act decides the rest."""
+"""«Sửa sai»: which entry a correction is about, and in which role a person may make it.
+
+Pages use this to offer a correction to the right people. The act itself decides the rest.
+"""
 
 from itertools import chain
 from typing import NamedTuple, Protocol
@@ -74,7 +77,7 @@ def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
     """Return the position of the first valid event of a stream that has these facts, if any."""
     events = ledger.kept.cached(("events", stream), lambda: ledger.journal.history(stream))
     for recorded in standing(events):
-        if all(getattr(recorded.facts, name, None) == one for name, one in facts.items()):
+        if all(getattr(recorded.facts, name, None) == expected for name, expected in facts.items()):
             return recorded.position
     return None
 
@@ -93,44 +96,59 @@ def meant_by(ledger: Ledger, position: int) -> tuple[EventTold, bool]:
 
 def undone_by(ledger: Ledger, position: int) -> str:
     """Return the changes of the correction that a declaration undoes; empty if it undoes none."""
-    meant, restores = meant_by(ledger, position)
-    if restores or not meant.corrects:
+    target, restores = meant_by(ledger, position)
+    if restores or not target.corrects:
         return ""
     act = ledger.journal.with_its_act(ledger.journal.at(position))
-    declared = (meant_by(ledger, r.position) for r in act if isinstance(r.facts, EnteredInError))
-    return "; ".join(meant.corrects.changes) if any(back for _, back in declared) else ""
+    targets = (meant_by(ledger, r.position) for r in act if isinstance(r.facts, EnteredInError))
+    return (
+        "; ".join(target.corrects.changes) if any(is_restored for _, is_restored in targets) else ""
+    )
 
 
 def role_to_mend(
-    ledger: Ledger, person: str, stream: str, by: Author | None, *, in_place: bool = False
+    ledger: Ledger, person: str, stream: str, author: Author | None, *, in_place: bool = False
 ) -> PresentRole | None:
     """Return the role in which a person corrects an event; `in_place`, its author's comes first."""
     kind, _, rest = stream.partition("/")
     if kind in FINAL:
         return None
-    others: dict[str, tuple[Role, ...]] = {"role": (Role.ADMIN,), "objection": ()}
+    overriders_by_kind: dict[str, tuple[Role, ...]] = {"role": (Role.ADMIN,), "objection": ()}
     today = ledger.today()
-    above = others.get(kind, ABOVE_THE_LOCK)
+    overriding_roles = overriders_by_kind.get(kind, ABOVE_THE_LOCK)
     roles = at_work(ledger, person, today).roles
-    if by and by.role in {Role.HEAD, Role.DEPUTY} and "/" in rest:
+    if author and author.role in {Role.HEAD, Role.DEPUTY} and "/" in rest:
         roles = (*roles, *at_work(ledger, person, today, rest.partition("/")[0]).roles)
-    own = (r for r in roles if by and (r.body, r.role) == (by.body, by.role))
-    higher = (r for r in roles if r.role in above)
-    return next(chain(own, higher) if in_place else chain(higher, own), None)
+    author_roles = (r for r in roles if author and (r.body, r.role) == (author.body, author.role))
+    higher_roles = (r for r in roles if r.role in overriding_roles)
+    return next(
+        chain(author_roles, higher_roles) if in_place else chain(higher_roles, author_roles), None
+    )
 
 
-def may_only_void(ledger: Ledger, person: str, stream: str, by: Author) -> bool:
+def may_only_void(ledger: Ledger, person: str, stream: str, author: Author) -> bool:
     """Return whether an event in a season is another body's, which alone may change its content."""
-    held = role_to_mend(ledger, person, stream, by, in_place=True)
-    return "season" in named_by_stream(stream) and (held is None or held.body != by.body)
+    role = role_to_mend(ledger, person, stream, author, in_place=True)
+    return "season" in named_by_stream(stream) and (role is None or role.body != author.body)
 
 
 def role_to_restore(ledger: Ledger, person: str, declaration: int) -> PresentRole | None:
     """Return the role of a person whose own act a declaration of error has voided."""
-    if (own := taken_away(ledger, ledger.journal.at(declaration))) is None:
+    if (voided_event := taken_away(ledger, ledger.journal.at(declaration))) is None:
         return None
-    places = (at_work(ledger, person, ledger.today(), s) for s in (None, season_of(own.stream)))
-    return next((r for at in places for r in at.roles if is_author(r.body, r.role, own)), None)
+    workplaces = (
+        at_work(ledger, person, ledger.today(), season)
+        for season in (None, season_of(voided_event.stream))
+    )
+    return next(
+        (
+            role
+            for workplace in workplaces
+            for role in workplace.roles
+            if is_author(role.body, role.role, voided_event)
+        ),
+        None,
+    )
 
 
 def is_locked_for(ledger: Ledger, role: Role, stream: str, topic: str) -> bool:
@@ -148,7 +166,11 @@ def is_locked_for(ledger: Ledger, role: Role, stream: str, topic: str) -> bool:
 
 
 def may_correct_in_place(ledger: Ledger, role: Role, event: AnyRecorded) -> bool:
-    """Tell whether the lock lets a role correct its event; above it, only one copied from paper."""
+    """Return whether the lock lets a role correct its own event in place.
+
+    On a locked scorecard, a role above the lock may correct only an event that was entered for
+    another body or that cites a document.
+    """
     if role not in ABOVE_THE_LOCK:
         return not is_locked_for(ledger, role, event.stream, event.topic)
     if not Scorecard.owns(event.stream) or event.entered_for or event_view(event).documents:
@@ -156,19 +178,28 @@ def may_correct_in_place(ledger: Ledger, role: Role, event: AnyRecorded) -> bool
     return ledger.states_of(Scorecard, [event.stream])[0].stage not in LOCKED
 
 
-def main_event(ledger: Ledger, named: AnyRecorded) -> AnyRecorded:
+def main_event(ledger: Ledger, event: AnyRecorded) -> AnyRecorded:
     """Return an event, or the first rating of the list that founded its party organisation."""
-    act = ledger.journal.with_its_act(named) if PartyOrganisation.owns(named.stream) else ()
-    return next((r for r in act if PartyRating.owns(r.stream)), named)
+    act = ledger.journal.with_its_act(event) if PartyOrganisation.owns(event.stream) else ()
+    return next((r for r in act if PartyRating.owns(r.stream)), event)
 
 
-def still_misspelt(ledger: Ledger, mended: AnyRecorded) -> list[Spelling]:
+def still_misspelt(ledger: Ledger, correction: AnyRecorded) -> list[Spelling]:
     """Return the names of party organisations that end with a name as it was misspelt."""
-    if not isinstance(e := mended.facts, NameCorrected):
+    if not isinstance(facts := correction.facts, NameCorrected):
         return []
     histories = ledger.journal.below(PartyOrganisation.stream_prefix())
-    given = (one for s, h in histories.items() if s != mended.stream for one in spellings(h))
-    return [one for one in given if one.name.lower().endswith(e.before.lower())]
+    other_spellings = (
+        spelling
+        for stream, history in histories.items()
+        if stream != correction.stream
+        for spelling in spellings(history)
+    )
+    return [
+        spelling
+        for spelling in other_spellings
+        if spelling.name.lower().endswith(facts.before.lower())
+    ]
 
 
 def body_yet_to_object(ledger: Ledger, position: int) -> str | None:
@@ -187,8 +218,8 @@ def correcting_role(ledger: Ledger, person: str, position: int, *, along: bool) 
     recorded = ledger.journal.at(position)
     in_place = not along and not isinstance(recorded.facts, EnteredInError)
     role = role_to_mend(ledger, person, recorded.stream, recorded.by, in_place=in_place)
-    declared = voiding_of(ledger, recorded) or position
-    if (role := role or role_to_restore(ledger, person, declared)) is None:
+    declaration = voiding_of(ledger, recorded) or position
+    if (role := role or role_to_restore(ledger, person, declaration)) is None:
         body = names_now(ledger).get(recorded.by.body, recorded.by.body)
         raise NotAllowed(f"việc này do {body} ghi vào sổ, nên hãy nhờ nơi đó sửa")
     return role
@@ -203,17 +234,17 @@ def acts_to_mend(ledger: Ledger, person: str) -> list[list[AnyRecorded]]:
         acts.setdefault(entry_of(recorded), []).append(recorded)
 
     def may_mend(event: AnyRecorded) -> bool:
-        held = role_to_mend(ledger, person, event.stream, event.by)
-        return held is not None and not is_locked_for(ledger, held.role, event.stream, event.topic)
+        role = role_to_mend(ledger, person, event.stream, event.by)
+        return role is not None and not is_locked_for(ledger, role.role, event.stream, event.topic)
 
-    own = (act for act in reversed(acts.values()) if may_mend(act[0]))
-    return [act for act, _ in zip(own, range(_LISTED), strict=False)]
+    correctable_acts = (act for act in reversed(acts.values()) if may_mend(act[0]))
+    return [act for act, _ in zip(correctable_acts, range(_LISTED), strict=False)]
 
 
 def named_entry(ledger: Ledger, position: int, *, whole: bool = False) -> AnyRecorded:
     """Return the event that a correction names; for a `whole` act, its main event."""
-    named = ledger.journal.at(position)
-    return main_event(ledger, named) if whole else named
+    event = ledger.journal.at(position)
+    return main_event(ledger, event) if whole else event
 
 
 def entry_since(
@@ -223,26 +254,28 @@ def entry_since(
 
     Refused: the entry was voided.
     """
-    journal, named = ledger.journal, ledger.journal.at(position)
-    position = FactVersions.around(journal, [named], Cut(journal.head()[0])).present(named).position
+    journal, original = ledger.journal, ledger.journal.at(position)
+    position = (
+        FactVersions.around(journal, [original], Cut(journal.head()[0])).present(original).position
+    )
     present = entry_at(ledger, position, whole=whole)
-    seen: list[AnyRecorded] = []
+    seen_events: list[AnyRecorded] = []
     for event in present:
         versions = (event.position, *(event.corrects.replaced if event.corrects else ()))
-        if last := max((at for at in versions if at <= seen_at), default=None):
-            seen.append(journal.at(last))
-    return position, seen, present
+        if last := max((version for version in versions if version <= seen_at), default=None):
+            seen_events.append(journal.at(last))
+    return position, seen_events, present
 
 
-def voiding_of(ledger: Ledger, named: AnyRecorded) -> int | None:
+def voiding_of(ledger: Ledger, event: AnyRecorded) -> int | None:
     """Return the position of the declaration that voids an event; None if the event is valid."""
-    return voiders(ledger.journal.history(named.stream)).get(named.position)
+    return voiders(ledger.journal.history(event.stream)).get(event.position)
 
 
 def correction_at(ledger: Ledger, position: int) -> list[AnyRecorded]:
     """Return all events of the correction that has one at a position. Unknown: none has."""
-    named = ledger.journal.at(position)
-    events = entered_with(named, ledger.journal.with_its_act(named))
+    event = ledger.journal.at(position)
+    events = entered_with(event, ledger.journal.with_its_act(event))
     in_place = any(r.corrects and not r.makes_room for r in events)
     if not in_place and not isinstance(events[0].facts, EnteredInError | NameCorrected):
         raise Unknown(f"sự kiện số {position} không phải là một lần sửa sai")
@@ -259,12 +292,12 @@ class ActAround(NamedTuple):
     """Whether one of those has been corrected again."""
 
 
-def act_around(ledger: Ledger, named: AnyRecorded, along: Along) -> ActAround:
+def act_around(ledger: Ledger, event: AnyRecorded, along: Along) -> ActAround:
     """Return an event's act, and which corrections go if it is taken back with `along`."""
-    entry = entered_with(named, ledger.journal.with_its_act(named))
+    entry = entered_with(event, ledger.journal.with_its_act(event))
     events = [r for r in entry if not isinstance(r.facts, DERIVED)]
-    undoes = along == "ACT" and not (named.corrects and named.corrects.replaced)
+    undoes = along == "ACT" and not (event.corrects and event.corrects.replaced)
     copies = [r for r in events if r.corrects and undoes]
     histories = ledger.journal.histories([*{r.stream for r in copies}]).values()
-    replaced = successors([r for history in histories for r in standing(history)])
-    return ActAround(events, copies, any(r.position in replaced for r in copies))
+    replacements = successors([r for history in histories for r in standing(history)])
+    return ActAround(events, copies, any(r.position in replacements for r in copies))

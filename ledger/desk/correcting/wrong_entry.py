@@ -24,18 +24,18 @@ POSITION, WHOLE, REASON = "corrects.position", "corrects.whole", "corrects.reaso
 KEEP_SIZE, KEEP_FILES = "corrects.keep_size", "corrects.keep_files"
 
 
-def corrected_position(typed: Typed) -> int | None:
+def corrected_position(fields: Typed) -> int | None:
     """Return the position of the entry that a form corrects; None if it is no correction."""
-    return position_written(dict(typed).get(POSITION, ""))
+    return position_written(dict(fields).get(POSITION, ""))
 
 
-def is_correction(typed: Typed) -> bool:
+def is_correction(fields: Typed) -> bool:
     """Return whether a form is recorded in the place of a wrong entry."""
-    return bool(corrected_position(typed))
+    return bool(corrected_position(fields))
 
 
 def is_entry_replaced(ledger: Ledger, form: Form) -> bool:
-    """Tell whether any part of the entry that a form corrects was replaced or voided meanwhile."""
+    """Return whether any of the entry that a form corrects was replaced or voided meanwhile."""
     position = corrected_position(form.typed)
     if not position or not 0 < form.opened < ledger.journal.head()[0]:
         return False
@@ -64,18 +64,25 @@ class WrongEntry(NamedTuple):
         """Return whether its day is not simply that of the meeting which it records."""
         return self.events[0].on != getattr(self.events[0].facts, "held_on", None)
 
-    def completed(self, typed: Typed, place: Mapping[str, str]) -> Typed:
+    def completed(self, typed_fields: Typed, place: Mapping[str, str]) -> Typed:
         """Return a form with the details of its papers; an unchanged line gains and loses none."""
         papers = _papers(tuple(self.events))
-        same = {
+        unchanged_papers = {
             name.removesuffix(".printed"): papers[line]
-            for name, line in typed
+            for name, line in typed_fields
             if name.endswith(".printed") and line in papers
         }
-        fields = [*typed, *((f"{at}.sha256", p.sha256) for at, p in same.items() if p.sha256)]
-        for name, value in with_details_read(typed)[len(typed) :]:
-            at, _, detail = name.rpartition(".")
-            if at not in same or getattr(same[at], detail):
+        fields = [
+            *typed_fields,
+            *(
+                (f"{prefix}.sha256", paper.sha256)
+                for prefix, paper in unchanged_papers.items()
+                if paper.sha256
+            ),
+        ]
+        for name, value in with_details_read(typed_fields)[len(typed_fields) :]:
+            prefix, _, detail = name.rpartition(".")
+            if prefix not in unchanged_papers or getattr(unchanged_papers[prefix], detail):
                 fields.append((name, value))
         if self.is_units_own and "unit" in place:
             fields.append(("on_behalf_of", f"{place['unit']}:{Role.MEMBER.value}"))
@@ -83,42 +90,50 @@ class WrongEntry(NamedTuple):
 
     def dated(self, act: str, body: BaseModel) -> BaseModel:
         """Return a body with its paper's day, unless the entry had that paper and named no day."""
-        taken = paper_day(act, body)
+        paper_date = paper_day(act, body)
         days = {paper.date for paper in _papers(tuple(self.events)).values()}
-        stays = taken and taken.day in days and not self.events[0].dated
+        stays = paper_date and paper_date.day in days and not self.events[0].dated
         return body if stays else with_paper_day(act, body)
 
 
-def wrong_entry(ledger: Ledger, typed: Typed) -> WrongEntry | None:
+def wrong_entry(ledger: Ledger, fields: Typed) -> WrongEntry | None:
     """Return what a form corrects, if anything. Refused: that no longer counts."""
-    given = dict(typed)
-    if not (position := position_written(given.get(POSITION, ""))):
+    values = dict(fields)
+    if not (position := position_written(values.get(POSITION, ""))):
         return None
-    events = entry_at(ledger, position, whole=given.get(WHOLE) == "1")
+    events = entry_at(ledger, position, whole=values.get(WHOLE) == "1")
     past = Past(ledger)
     past.before = events[0].order
     past.ledger.regulations = ledger.regulations  # outside seasons, a form has today's words
     # A session stores its members' names after itself, and today's roles say who sees them.
-    present = (
-        s for k in (NameRegister, RoleBinding) for s in ledger.journal.streams(k.stream_prefix())
+    present_streams = (
+        stream
+        for kind in (NameRegister, RoleBinding)
+        for stream in ledger.journal.streams(kind.stream_prefix())
     )
-    past.rewritten = ledger.journal.histories([*present], whole=True)
+    past.rewritten = ledger.journal.histories([*present_streams], whole=True)
     return WrongEntry(events, past.ledger)
 
 
-def left_as_typed(ledger: Ledger, typed: Typed, changed: Sequence[AnyRecorded]) -> int:
+def left_as_typed(ledger: Ledger, fields: Typed, new_events: Sequence[AnyRecorded]) -> int:
     """Return how many other entries of the same act keep a paper or day that a form corrects."""
-    given = dict(typed)
-    right = successors(changed)
-    if given.get(WHOLE) or not (position := position_written(given.get(POSITION, ""))):
+    values = dict(fields)
+    replacements = successors(new_events)
+    if values.get(WHOLE) or not (position := position_written(values.get(POSITION, ""))):
         return 0
 
     def grounds(recorded: AnyRecorded) -> set[object]:
         return {recorded.on, *_papers(recorded).values()}
 
-    act = {r.position: grounds(r) for r in entry_at(ledger, position, whole=True)}
-    wrong = {one for at in act.keys() & right for one in act[at] - grounds(right[at])}
-    return sum(bool(act[at] & wrong) for at in act.keys() - right)
+    grounds_at = {r.position: grounds(r) for r in entry_at(ledger, position, whole=True)}
+    wrong_grounds = {
+        ground
+        for wrong_at in grounds_at.keys() & replacements
+        for ground in grounds_at[wrong_at] - grounds(replacements[wrong_at])
+    }
+    return sum(
+        bool(grounds_at[other_at] & wrong_grounds) for other_at in grounds_at.keys() - replacements
+    )
 
 
 def _papers(value: object) -> dict[str, DocumentRef]:
@@ -126,5 +141,5 @@ def _papers(value: object) -> dict[str, DocumentRef]:
     if isinstance(value, DocumentRef):
         return {value.printed: value}
     parts = tuple(vars(value).values()) if isinstance(value, BaseModel) else value
-    within = map(_papers, parts) if isinstance(parts, tuple) else ()
-    return {line: paper for papers in within for line, paper in papers.items()}
+    papers_of_parts = map(_papers, parts) if isinstance(parts, tuple) else ()
+    return {line: paper for papers in papers_of_parts for line, paper in papers.items()}

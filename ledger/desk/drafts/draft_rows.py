@@ -31,22 +31,22 @@ def row_of(name: str) -> str:
     return row[0] if row else ""
 
 
-def subjects(typed: Typed) -> dict[str, Subject]:
+def subjects(fields: Typed) -> dict[str, Subject]:
     """Return what each row is about."""
-    values = dict(typed)
+    values = dict(fields)
     return {row: _subject_of(row, values) for row in dict.fromkeys(map(row_of, values)) if row}
 
 
 def _subject_of(row: str, values: Mapping[str, str]) -> Subject:
-    prefilled = values.get(f"{row}_", _TICKED.get(_list_of(row), "")).split()
+    set_by_desk = values.get(f"{row}_", _TICKED.get(_list_of(row), "")).split()
     return tuple(
         (name, values[row + name])
         for name in _SUBJECTS
-        if name in prefilled and values.get(row + name)
+        if name in set_by_desk and values.get(row + name)
     )
 
 
-def renumbering(sent: Typed, stored: Typed) -> dict[str, str]:
+def renumbering(page_fields: Typed, draft_fields: Typed) -> dict[str, str]:
     """Return the rows of a page that have another number in the stored draft, or need a new one.
 
     >>> def row(n, unit):
@@ -54,20 +54,24 @@ def renumbering(sent: Typed, stored: Typed) -> dict[str, str]:
     >>> renumbering([*row(0, "A"), *row(1, "B")], row(0, "B"))
     {'lines.1.': 'lines.0.', 'lines.0.': 'lines.2.'}
     """
-    ours, theirs = subjects(sent), subjects(stored)
-    moved = [row for row, subject in ours.items() if theirs.get(row) != subject]
-    free: dict[tuple[str, Subject], list[str]] = defaultdict(list)
-    for row, subject in theirs.items():
-        if subject and ours.get(row) != subject:
-            free[_list_of(row), subject].append(row)
-    moves = {row: same.pop(0) for row in moved if (same := free[_list_of(row), ours[row]])}
-    last: dict[str, int] = defaultdict(int)
-    for row in (*ours, *theirs):
-        last[_list_of(row)] = max(last[_list_of(row)], int(row.split(".")[1]))
-    for row in moved:
-        if row not in moves and theirs.get(row):
-            last[_list_of(row)] += 1
-            moves[row] = f"{_list_of(row)}.{last[_list_of(row)]}."
+    page_rows, draft_rows = subjects(page_fields), subjects(draft_fields)
+    differing_rows = [row for row, subject in page_rows.items() if draft_rows.get(row) != subject]
+    free_rows: dict[tuple[str, Subject], list[str]] = defaultdict(list)
+    for row, subject in draft_rows.items():
+        if subject and page_rows.get(row) != subject:
+            free_rows[_list_of(row), subject].append(row)
+    moves = {
+        row: matches.pop(0)
+        for row in differing_rows
+        if (matches := free_rows[_list_of(row), page_rows[row]])
+    }
+    last_number: dict[str, int] = defaultdict(int)
+    for row in (*page_rows, *draft_rows):
+        last_number[_list_of(row)] = max(last_number[_list_of(row)], int(row.split(".")[1]))
+    for row in differing_rows:
+        if row not in moves and draft_rows.get(row):
+            last_number[_list_of(row)] += 1
+            moves[row] = f"{_list_of(row)}.{last_number[_list_of(row)]}."
     return moves
 
 

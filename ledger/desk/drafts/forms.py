@@ -41,7 +41,7 @@ COLUMNS = (
     "id, person, body, role, act, place, typed, version, changed, recorded, opened, marks, notices,"
     " owner"
 )
-_KEEP = (
+_UPSERT = (
     "insert into desk.forms (id, person, body, role, act, place, typed, opened)"  # noqa: S608 — constants
     " values (%s, %s, %s, %s, %s, %s::jsonb, %s::jsonb, %s)"
     " on conflict (id) do update set typed = excluded.typed, place = excluded.place,"
@@ -54,28 +54,28 @@ _KEEP = (
     f" returning {COLUMNS}"
 )
 _IS_TYPED = f"place ->> '{BESIDE_TABLE}' is null"
-_KEPT = (
+_IS_UNEXPIRED = (
     f"(changed > clock_timestamp() - case when owner is null then interval '{KEPT_DAYS} days'"  # noqa: S608
     f" else interval '{SHARED_DAYS} days' end"
     " or owner is not null and exists (select from reading.season s"
     f" where s.season = place ->> 'season' and s.ends_on > current_date - {SHARED_DAYS}))"
     f" and ({_IS_TYPED} or id in (select id from desk.office_files))"
 )
-CLEAR = f"delete from desk.forms where not ({_KEPT}) and not {DOUBTED}"  # noqa: S608 — constants
+CLEAR = f"delete from desk.forms where not ({_IS_UNEXPIRED}) and not {DOUBTED}"  # noqa: S608 — constants
 """Removes forms whose time is over. It runs whenever anybody signs in, or works on a form."""
-_UNTIL = (
+_LAST_DAY_KEPT = (
     "select greatest(coalesce(%s::date, current_date), max(ends_on)) + %s"
     " from reading.season where season = %s"
 )
-_ONE = (
+_FORM_BY_ID = (
     f"select {COLUMNS} from desk.forms where id = %s"  # noqa: S608 — constants
-    f" and (person = %s or owner = any(%s)) and {_KEPT} and {_IS_TYPED}"
+    f" and (person = %s or owner = any(%s)) and {_IS_UNEXPIRED} and {_IS_TYPED}"
 )
 _WAITING = (
     f"select {COLUMNS} from desk.forms where recorded is null and {_IS_TYPED}"  # noqa: S608
     " and (person = %s and owner is null or owner = any(%s)) order by changed desc"
 )
-_SHOWN = (
+_SET_MARKS = (
     "update desk.forms set marks = %s,"  # noqa: S608 — constants
     " version = version + (marks is not null and marks <> %s)::int"
     f" where id = %s and version = %s and recorded is null returning {COLUMNS}"
@@ -84,13 +84,13 @@ _HAND_OVER = (
     "update desk.forms set person = %s, version = version + 1, changed = clock_timestamp()"
     " where person = %s and owner is null and recorded is null and body || ':' || role = any(%s)"
 )
-_RECORDED = "select desk.record_form(%s, %s, %s, %s, %s)"
+_MARK_RECORDED = "select desk.record_form(%s, %s, %s, %s, %s)"
 _REMEMBER = (
     "insert into desk.saves (form, n, field, typed, page, person)"
     " select id, 0, '_recorded', %s, '', '' from desk.forms where id = %s on conflict do nothing"
 )
 _REMEMBERED = "select true from desk.saves where form = %s and field = '_recorded' and typed = %s"
-_SAVES_GONE = "delete from desk.saves where form = %s"
+_DELETE_SAVES = "delete from desk.saves where form = %s"
 
 
 class _ErasedAuthor(Actor):
@@ -133,9 +133,9 @@ class Form(NamedTuple):
     @classmethod
     def of(cls, row: Sequence[Any]) -> Self:
         """Return the form in a row."""
-        id, person, body, role, act, place, typed, *rest = row  # noqa: A001 — the word that fits
-        by = (Actor if person else _ErasedAuthor)(person=person, body=body, role=Role(role))
-        return cls(id, by, act, place, [(n, v) for n, v in typed], *rest)
+        id, person, body, role, act, place, fields, *rest = row  # noqa: A001 — the word that fits
+        author = (Actor if person else _ErasedAuthor)(person=person, body=body, role=Role(role))
+        return cls(id, author, act, place, [(n, v) for n, v in fields], *rest)
 
 
 def keep(
@@ -149,22 +149,28 @@ def keep(
     opened: int = 0,
 ) -> Form:
     """Store what was typed; without an id, or if that form is recorded already, as a new form."""
-    fields = json.dumps(dict(place)), json.dumps([*typed])
-    given = (by.person, by.body, by.role.value, act, *fields, opened)
+    json_columns = json.dumps(dict(place)), json.dumps([*typed])
+    parameters = (by.person, by.body, by.role.value, act, *json_columns, opened)
     with ledger.glancing() as connection:
         connection.execute(CLEAR)
-        row = connection.execute(_KEEP, (id or new_id(), *given)).fetchone()
+        row = connection.execute(_UPSERT, (id or new_id(), *parameters)).fetchone()
         if row is None:
-            row = connection.execute(_KEEP, (new_id(), *given)).fetchone()
+            row = connection.execute(_UPSERT, (new_id(), *parameters)).fetchone()
     if row is None:
         raise RuntimeError("a new form was not stored")
     return Form.of(row)
 
 
-def retyped(ledger: Ledger, form: Form, typed: Typed, opened: int) -> Form:
+def retyped(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
     """Store a form of one person with other content, and return it with its present version."""
     return keep(
-        ledger, by=form.by, act=form.act, place=form.place, typed=typed, id=form.id, opened=opened
+        ledger,
+        by=form.by,
+        act=form.act,
+        place=form.place,
+        typed=fields,
+        id=form.id,
+        opened=opened_at,
     )
 
 
@@ -180,7 +186,7 @@ def form(
     owners: Sequence[str] = (),
 ) -> Form | None:
     """Return a form of a person, or of bodies and clusters that share it; None: there is none."""
-    row = ledger.row(_ONE, (id, person, [*owners]))
+    row = ledger.row(_FORM_BY_ID, (id, person, [*owners]))
     return None if row is None else Form.of(row)
 
 
@@ -196,11 +202,11 @@ def waiting(ledger: Ledger, person: str, owners: Sequence[str] = ()) -> list[For
 
 def kept_until(ledger: Ledger, form: Form) -> date:
     """Return the last day on which a shared form is kept, if nobody changes it from now on."""
-    last = form.changed.astimezone(VIETNAM).date() if form.id else None
-    given = (last, SHARED_DAYS - 1, form.place.get("season"))
-    [(day,)] = ledger.rows(_UNTIL, given)
-    kept: date = day
-    return kept
+    changed_on = form.changed.astimezone(VIETNAM).date() if form.id else None
+    parameters = (changed_on, SHARED_DAYS - 1, form.place.get("season"))
+    [(day,)] = ledger.rows(_LAST_DAY_KEPT, parameters)
+    last_day: date = day
+    return last_day
 
 
 def remove(ledger: Ledger, form: Form) -> None:
@@ -213,8 +219,8 @@ def shown(ledger: Ledger, form: Form, marks: Marks) -> Form | None:
 
     The version goes up if these are others than before, so an older page cannot confirm them.
     """
-    given = ([*marks], [*marks], form.id, form.version)
-    row = ledger.row(_SHOWN, given)
+    parameters = ([*marks], [*marks], form.id, form.version)
+    row = ledger.row(_SET_MARKS, parameters)
     return None if row is None else Form.of(row)
 
 
@@ -223,7 +229,7 @@ def recording(form: Form) -> list[Write]:
 
     The act is refused as a conflict if the form was changed or recorded since it was read.
     """
-    return [(_RECORDED, (form.id, form.version, *_author(form)))]
+    return [(_MARK_RECORDED, (form.id, form.version, *_author(form)))]
 
 
 def remember_content(ledger: Ledger, form: Form) -> None:
@@ -231,19 +237,19 @@ def remember_content(ledger: Ledger, form: Form) -> None:
     ledger.execute(_REMEMBER, ([_digest(form.typed)], form.id))
 
 
-def was_recorded_with(ledger: Ledger, form: Form, typed: Typed) -> bool:
+def was_recorded_with(ledger: Ledger, form: Form, fields: Typed) -> bool:
     """Return whether a form was recorded with just this content, so that saving it adds nothing."""
-    return bool(ledger.row(_REMEMBERED, (form.id, [_digest(typed)])))
+    return bool(ledger.row(_REMEMBERED, (form.id, [_digest(fields)])))
 
 
-def _digest(typed: Typed) -> str:
+def _digest(fields: Typed) -> str:
     """Return a digest of what a person typed, without the fields that the desk adds."""
-    own = [
+    user_fields = [
         (name, value)
-        for name, value in typed
+        for name, value in fields
         if value and not name.startswith("_") and not name.endswith(("._", "seen"))
     ]
-    return sha256(json.dumps(sorted(own)).encode()).hexdigest()
+    return sha256(json.dumps(sorted(user_fields)).encode()).hexdigest()
 
 
 def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] = ()) -> None:
@@ -257,7 +263,7 @@ def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] =
             " person = %s, body = %s, role = %s where id = %s and version = %s",
             (position, [*notices], *_author(form), form.id, form.version),
         )
-        connection.execute(_SAVES_GONE, (form.id,))
+        connection.execute(_DELETE_SAVES, (form.id,))
 
 
 def passing_on(person: str, successor: str, roles: Sequence[tuple[str, Role]]) -> Write:
@@ -269,9 +275,9 @@ def _author(form: Form) -> tuple[str, str, str]:
     return form.by.person, form.by.body, form.by.role.value
 
 
-def with_values(typed: Typed, values: Mapping[str, str]) -> Typed:
+def with_values(fields: Typed, values: Mapping[str, str]) -> Typed:
     """Return the fields with some values put in, replacing what was typed there."""
-    return [*((name, value) for name, value in typed if name not in values), *values.items()]
+    return [*((name, value) for name, value in fields if name not in values), *values.items()]
 
 
 def new_id() -> str:

@@ -39,12 +39,14 @@ _KEEP = (
     "insert into desk.office_files (id, person, body, role, act, place, name, content, meanings,"
     " answers) values (%s, %s, %s, %s, %s, %s::jsonb, %s, %s, %s::jsonb, %s::jsonb)"
 )
-_FOUND = f"select {_COLUMNS} from desk.office_files where id = %s and person = %s"  # noqa: S608
+_FILE_BY_ID = f"select {_COLUMNS} from desk.office_files where id = %s and person = %s"  # noqa: S608
 _IN_FORM = (
     f"select {_COLUMNS} from desk.office_files"  # noqa: S608 — constants
     " where exists (select from unnest(%s::text[]) key where answers ->> key = %s)"
 )
-_EXPLAINED = "update desk.office_files set answers = %s::jsonb, meanings = %s::jsonb where id = %s"
+_SET_ANSWERS = (
+    "update desk.office_files set answers = %s::jsonb, meanings = %s::jsonb where id = %s"
+)
 _WITH_KEY = (
     "select id, name, answers ->> %(key)s, exists (select from desk.forms f"  # noqa: S608 — constants
     f" where f.id = answers ->> '{TAKEN_BY}' and f.recorded is not null) from desk.office_files"
@@ -55,16 +57,16 @@ _RECORDED_SINCE = (
     f"select {COLUMNS} from desk.forms where person = %s and act = any(%s)"  # noqa: S608
     " and recorded is not null and changed > (select sent from desk.office_files where id = %s)"
 )
-_TAKEN = (
+_SET_ACT = (
     "update desk.office_files f set act = %(act)s, place = %(place)s::jsonb, meanings = (select"
     " coalesce(jsonb_object_agg(heading, means), '{}') from desk.column_meanings m"
     " where m.body = f.body and m.act = %(act)s) where id = %(id)s"
 )
-_LAST = (
+_LAST_FILE = (
     "select id from desk.office_files where person = %s"
     " and sent > clock_timestamp() - interval '1 hour' order by sent desc limit 1"
 )
-_KNOWN = "select heading, means from desk.column_meanings where body = %s and act = %s"
+_KNOWN_MEANINGS = "select heading, means from desk.column_meanings where body = %s and act = %s"
 _REMEMBER = (
     "insert into desk.column_meanings (body, act, heading, means, person)"
     " values (%s, %s, %s, %s, %s) on conflict (body, act, heading)"
@@ -94,7 +96,7 @@ class OfficeFile:
 
 def known_meanings(ledger: Ledger, actor: Actor, act: str) -> dict[str, str]:
     """Return what an office has said that the headings in its files for an act mean."""
-    return dict(ledger.rows(_KNOWN, (actor.body, act)))
+    return dict(ledger.rows(_KNOWN_MEANINGS, (actor.body, act)))
 
 
 def keep_file(
@@ -109,12 +111,14 @@ def keep_file(
 ) -> str:
     """Store a file, with what its office said about such columns before; return its id."""
     id_ = new_id()
-    known = known_meanings(ledger, by, act)
+    meanings = known_meanings(ledger, by, act)
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
-        where, meanings, said = (json.dumps(dict(one)) for one in (place, known, answers))
-        given = (act, where, name, content, meanings, said)
-        connection.execute(_KEEP, (id_, by.person, by.body, by.role.value, *given))
+        place_json, meanings_json, answers_json = (
+            json.dumps(dict(mapping)) for mapping in (place, meanings, answers)
+        )
+        columns = (act, place_json, name, content, meanings_json, answers_json)
+        connection.execute(_KEEP, (id_, by.person, by.body, by.role.value, *columns))
     return id_
 
 
@@ -122,16 +126,16 @@ def office_file(ledger: Ledger, id: str, actor: Actor) -> OfficeFile | None:  # 
     """Return a file that somebody sent in a role; None: there is none, or its days are over."""
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
-        row = connection.execute(_FOUND, (id, actor.person)).fetchone()
+        row = connection.execute(_FILE_BY_ID, (id, actor.person)).fetchone()
     return file if row and (file := _file_of(row)).by == actor else None
 
 
 def _file_of(row: Sequence[Any]) -> OfficeFile:
-    id_, person, body, role, act, place, name, content, answers, meanings, sent = row
+    id_, person, body, role, act, place, name, content, answers, meanings, sent_at = row
     sender = Actor(person=person, body=body, role=Role(role))
     return OfficeFile(
         id=id_, by=sender, act=act, place=place, name=name, content=bytes(content),
-        answers=answers, meanings=meanings, sent=sent,
+        answers=answers, meanings=meanings, sent=sent_at,
     )  # fmt: skip
 
 
@@ -149,7 +153,7 @@ def forms_recorded_since(
 
 def file_at_hand(ledger: Ledger, actor: Actor) -> OfficeFile | None:
     """Return the last file that somebody sent within the hour, unless a form has taken it."""
-    row = ledger.row(_LAST, (actor.person,))
+    row = ledger.row(_LAST_FILE, (actor.person,))
     file = office_file(ledger, row[0], actor) if row else None
     return file if file and not file.answers.get(TAKEN_BY) else None
 
@@ -164,7 +168,7 @@ def unfinished_file(ledger: Ledger, actor: Actor) -> OfficeFile | None:
 
 def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:
     """Give a file its act and place, with what its office said about such columns before."""
-    ledger.execute(_TAKEN, {"id": id_, "act": act, "place": json.dumps(dict(place))})
+    ledger.execute(_SET_ACT, {"id": id_, "act": act, "place": json.dumps(dict(place))})
 
 
 def supposed_in(ledger: Ledger, form: str) -> list[str]:
@@ -195,13 +199,13 @@ def explain(
     ledger: Ledger, file: OfficeFile, answers: Mapping[str, str], meanings: Mapping[str, str]
 ) -> None:
     """Store what its author said about a file, and remember the columns for the next one."""
-    new = {
+    new_meanings = {
         heading: means for heading, means in meanings.items() if file.meanings.get(heading) != means
     }
     with ledger.glancing() as connection:
-        given = (json.dumps(dict(answers)), json.dumps(dict(meanings)), file.id)
-        connection.execute(_EXPLAINED, given)
-        for heading, means in new.items():
+        parameters = (json.dumps(dict(answers)), json.dumps(dict(meanings)), file.id)
+        connection.execute(_SET_ANSWERS, parameters)
+        for heading, means in new_meanings.items():
             connection.execute(_REMEMBER, (file.by.body, file.act, heading, means, file.by.person))
 
 

@@ -64,10 +64,10 @@ def overtaking_changes(ledger: Ledger, form: Form, *, refused: bool = False) -> 
 
 
 def changes_since(
-    ledger: Ledger, opened: int, place: Mapping[str, str], codes: Sequence[str] = ()
+    ledger: Ledger, opened_at: int, place: Mapping[str, str], codes: Sequence[str] = ()
 ) -> list[LedgerChange]:
     """Return the changes after a position on a place and on further `codes`, the latest first."""
-    if opened >= ledger.journal.head()[0]:
+    if opened_at >= ledger.journal.head()[0]:
         return []
     season = place.get("season", "")
     subjects = {*codes, *(code for name, code in place.items() if name != "season")}
@@ -75,7 +75,7 @@ def changes_since(
         members = rosters(ledger.reckoning(), season).get(place["cluster"], ())
         subjects |= {member.unit for member in members}
     filters = {
-        "opened": opened,
+        "opened": opened_at,
         "season": season,
         "season_stream": Season.stream_id(season) if season else "",
         "codes": sorted(subjects - {""}),
@@ -84,12 +84,15 @@ def changes_since(
     return _changes(ledger, ledger.journal.chosen(sorted(positions))) if positions else []
 
 
-def changes_to_entry(ledger: Ledger, position: int, opened: int) -> list[LedgerChange]:
-    """Return the acts on an entry's streams after `opened`, whole: one may have moved the entry."""
+def changes_to_entry(ledger: Ledger, position: int, opened_at: int) -> list[LedgerChange]:
+    """Return the acts on an entry's streams after `opened_at`.
+
+    Whole acts are read, since one of them may have moved the entry to another stream.
+    """
     journal = ledger.journal
     streams = {event.stream for event in journal.with_its_act(journal.at(position))}
     histories = journal.histories(sorted(streams)).values()
-    later = [event for history in histories for event in history if event.position > opened]
+    later = [event for history in histories for event in history if event.position > opened_at]
     return _changes(ledger, journal.with_their_acts(later))
 
 

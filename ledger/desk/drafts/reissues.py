@@ -25,7 +25,7 @@ REMARK = "reissued"
 
 _ABOUT = frozenset({"_", "unit", "criterion", "seen"})
 """The fields of a row that nobody types."""
-_LAST = (
+_LAST_ISSUE = (
     "select coalesce(max(notification_id), 0) from ledger.events"
     " where originator_id ^@ %s or originator_id ^@ 'cluster/'"
     " or originator_id ^@ %s and topic = %s and originator_version > 1"
@@ -37,12 +37,12 @@ def last_issue(ledger: Ledger, act: str, place: Mapping[str, str]) -> int:
     if "season" not in place or not _names_criteria(act):
         return 0
     season = place["season"]
-    given = (
+    parameters = (
         CriteriaSet.stream_prefix(season),
         Scorecard.stream_prefix(season),
         SelfScoreSubmitted.topic,
     )
-    [(position,)] = ledger.rows(_LAST, given)
+    [(position,)] = ledger.rows(_LAST_ISSUE, parameters)
     return int(position)
 
 
@@ -61,7 +61,7 @@ def followed(
     actor: Actor,
     act: str,
     place: Mapping[str, str],
-    typed: Typed,
+    fields: Typed,
     *,
     opened: int,
     saved: datetime | None = None,
@@ -75,51 +75,63 @@ def followed(
     def was_known(event: AnyRecorded) -> bool:
         return event.position <= opened or bool(saved and event.recorded_at <= saved)
 
-    known = KnownPlace(ledger, actor, ACTIONS[act], place)
-    values = dict(typed)
+    known_place = KnownPlace(ledger, actor, ACTIONS[act], place)
+    values = dict(fields)
     units = {
-        row: values.get(f"{row}unit") or values.get("unit") or known.unit_meant
+        row: values.get(f"{row}unit") or values.get("unit") or known_place.unit_meant
         for row in dict.fromkeys(map(row_of, values))
         if values.get(f"{row}criterion")
     }
-    changed = {
-        unit: (then, now, successors(then, now))
-        for unit in {*units.values(), *known.units_meant}
-        if (then := known.titles(unit, was_known)) and then != (now := known.titles(unit))
+    reissues = {
+        unit: (old_titles, new_titles, successors(old_titles, new_titles))
+        for unit in {*units.values(), *known_place.units_meant}
+        if (old_titles := known_place.titles(unit, was_known))
+        and old_titles != (new_titles := known_place.titles(unit))
     }
-    if not changed:
+    if not reissues:
         return None
     codes: dict[str, str | None] = {}
     remarks = []
     for row, unit in units.items():
         code = values[f"{row}criterion"]
-        if unit not in changed or code not in changed[unit][0]:
+        if unit not in reissues or code not in reissues[unit][0]:
             continue
-        then, now, became = changed[unit]
-        codes[row] = became.get(code)
-        whose = "" if unit == known.unit_meant else f"{known.names_of_units.get(unit, unit)}: "
-        was = f"{whose}{code} «{then[code][0]}»"
-        written = "; ".join(_written(typed, row))
-        if row and not written:
+        old_titles, new_titles, new_codes = reissues[unit]
+        codes[row] = new_codes.get(code)
+        unit_prefix = (
+            ""
+            if unit == known_place.unit_meant
+            else f"{known_place.names_of_units.get(unit, unit)}: "
+        )
+        old_label = f"{unit_prefix}{code} «{old_titles[code][0]}»"
+        typed_text = "; ".join(_typed_values(fields, row))
+        if row and not typed_text:
             continue
-        if code not in became:
-            remarks.append(f"{was} không còn phải chấm" + (row and f"; bản nháp đã ghi: {written}"))
-        elif became[code] != code:
-            remarks.append(f"{was} nay là {became[code]}; nội dung đã ghi chuyển theo")
-        elif then[code][0] != now[code][0]:
-            remarks.append(f"{was} nay là «{now[code][0]}»; hãy xem lại nội dung đã ghi")
-    return [*_on(typed, codes), *((REMARK, says) for says in dict.fromkeys(remarks))]
+        if code not in new_codes:
+            remarks.append(
+                f"{old_label} không còn phải chấm" + (row and f"; bản nháp đã ghi: {typed_text}")
+            )
+        elif new_codes[code] != code:
+            remarks.append(f"{old_label} nay là {new_codes[code]}; nội dung đã ghi chuyển theo")
+        elif old_titles[code][0] != new_titles[code][0]:
+            remarks.append(
+                f"{old_label} nay là «{new_titles[code][0]}»; hãy xem lại nội dung đã ghi"
+            )
+    return [*_with_new_codes(fields, codes), *((REMARK, says) for says in dict.fromkeys(remarks))]
 
 
-def _written(typed: Typed, row: str) -> Iterator[str]:
-    for name, value in typed:
+def _typed_values(fields: Typed, row: str) -> Iterator[str]:
+    for name, value in fields:
         if row_of(name) == row and value.strip() and name.rpartition(".")[2] not in _ABOUT:
             yield value
 
 
-def _on(typed: Typed, codes: Mapping[str, str | None]) -> Iterator[tuple[str, str]]:
-    """Yield the fields with new codes. A row goes with its criterion; a slip asks for another."""
-    for name, value in typed:
+def _with_new_codes(fields: Typed, codes: Mapping[str, str | None]) -> Iterator[tuple[str, str]]:
+    """Yield the fields with the new codes of their criteria.
+
+    If a criterion is gone, its row is dropped; a form without rows only loses that one field.
+    """
+    for name, value in fields:
         row = row_of(name)
         if row not in codes:
             yield name, value

@@ -41,7 +41,7 @@ _SAVES = (
     " where form = %s and (n <= %s or page = %s) order by field, n desc"
 )
 _ERASED_SINCE = "select field from desk.saves where form = %s and n > %s and field ^@ %s"
-_LAST = "select distinct on (field) field, person from desk.saves where form = %s order by field, n desc"  # noqa: E501
+_LAST_AUTHORS = "select distinct on (field) field, person from desk.saves where form = %s order by field, n desc"  # noqa: E501
 _SAVE = (
     "insert into desk.saves (form, n, field, typed, page, person, over, over_person)"
     " values (%s, %s, %s, %s, %s, %s, %s, %s)"
@@ -50,27 +50,27 @@ _PRESENT = (
     "insert into desk.saves (form, n, field, typed, page, person)"
     " select %s, coalesce(max(n), 0) + 1, %s, '{}', '', %s from desk.saves where form = %s"
 )
-_PRESENTED = (
+_READY_MARKS = (
     "select distinct on (form) form, person, at from desk.saves"
     " where form = any(%s) and field = %s order by form, n desc"
 )
 _MARK = "_presented"
 """The field of the mark that a form is ready; the act's own fields never begin like this."""
-_CHANGED = (
+_SET_FIELDS = (
     "update desk.forms set typed = %s::jsonb, person = %s, body = %s, role = %s,"  # noqa: S608
     " version = version + (typed is distinct from %s::jsonb)::int, changed = clock_timestamp()"
     f" where id = %s returning {COLUMNS}"
 )
-_FOLLOWED = (
+_SET_OPENED = (
     "update desk.forms set opened = %s"
     " where id = %s and opened = %s and version = %s and recorded is null"
 )
 _REISSUE = "reissue"
 """Stands for the page in the saves by which a form followed its criteria."""
-_FILES_GONE = "delete from desk.uploads where form = %s and field ^@ any(%s)"
+_DELETE_FILES = "delete from desk.uploads where form = %s and field ^@ any(%s)"
 _Changes = dict[str, tuple[list[str], list[str] | None]]
 """By field: what it has now, and what that replaces unseen."""
-_TWICE = (
+_TYPED_TWICE = (
     "select field, typed, over, person, over_person from (select distinct on (field) *"
     " from desk.saves where form = %s order by field, n desc) last"
     " where over is not null order by field"
@@ -119,10 +119,10 @@ def present(ledger: Ledger, form: Form, actor: Actor) -> None:
         connection.execute(_PRESENT, (form.id, _MARK, actor.person, form.id))
 
 
-def presented(ledger: Ledger, found: Sequence[Form]) -> dict[str, Presented]:
+def presented(ledger: Ledger, shared_forms: Sequence[Form]) -> dict[str, Presented]:
     """Return the latest such mark of each form that has one, by the form's id."""
-    rows = ledger.rows(_PRESENTED, ([form.id for form in found], _MARK))
-    return {form: Presented(person, at) for form, person, at in rows}
+    rows = ledger.rows(_READY_MARKS, ([form.id for form in shared_forms], _MARK))
+    return {form: Presented(person, marked_at) for form, person, marked_at in rows}
 
 
 def owner(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> str | None:
@@ -143,16 +143,18 @@ def owners(ledger: Ledger, actor: Actor, season: str | None = None) -> tuple[str
     """Return whose shared forms somebody may open in a role today, by default in any season."""
     if actor.role not in _LEADERS:
         return (f"{actor.body}:{actor.role.value}",)
-    held = at_work(ledger, actor.person, ledger.today(), season).roles
+    roles = at_work(ledger, actor.person, ledger.today(), season).roles
     return tuple(
-        r.cluster for r in held if r.cluster and (r.body, r.role) == (actor.body, actor.role)
+        role.cluster
+        for role in roles
+        if role.cluster and (role.body, role.role) == (actor.body, actor.role)
     )
 
 
 def drafts(ledger: Ledger, actor: Actor) -> list[Form]:
     """Return the unrecorded forms of somebody in a role: their own, and those shared with them."""
-    found = forms.waiting(ledger, actor.person, owners(ledger, actor))
-    return [form for form in found if is_open_to(ledger, form, actor)]
+    waiting_forms = forms.waiting(ledger, actor.person, owners(ledger, actor))
+    return [form for form in waiting_forms if is_open_to(ledger, form, actor)]
 
 
 def begun(ledger: Ledger, actor: Actor) -> list[Form]:
@@ -185,25 +187,29 @@ def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> F
 
 def _up_to_date(ledger: Ledger, form: Form) -> Form:
     """Return a form after it has followed what became of its criteria since it began."""
-    issued = reissues.last_issue(ledger, form.act, form.place)
-    if issued <= form.opened:
+    issued_at = reissues.last_issue(ledger, form.act, form.place)
+    if issued_at <= form.opened:
         return form
-    typed = reissues.followed(
+    fields = reissues.followed(
         ledger, form.by, form.act, form.place, form.typed, opened=form.opened, saved=form.changed
     )
-    if typed is None:
+    if fields is None:
         return form
     if form.owner is None:
-        return _own(ledger, form, typed, issued)
-    before, after = _by_field(form.typed), _by_field(typed)
+        return _own(ledger, form, fields, issued_at)
+    before, after = _by_field(form.typed), _by_field(fields)
     changes: _Changes = {
         field: (after.get(field, []), None)
         for field in before | after
         if before.get(field) != after.get(field)
     }
     with ledger.glancing() as connection, connection.transaction():
-        if connection.execute(_FOLLOWED, (issued, form.id, form.opened, form.version)).rowcount:
-            return _stored(connection, form._replace(opened=issued), changes, form.by, _REISSUE)
+        if connection.execute(
+            _SET_OPENED, (issued_at, form.id, form.opened, form.version)
+        ).rowcount:
+            return _store_changes(
+                connection, form._replace(opened=issued_at), changes, form.by, _REISSUE
+            )
     return forms.form(ledger, form.id, "", [form.owner or ""]) or form  # a colleague was faster
 
 
@@ -221,21 +227,25 @@ def keep_own(
     if id and (before := forms.form(ledger, id, by.person)):
         typed = [*typed, *((OVERRULED, says) for says in before.rulings)]
     form = Form(id or "", by, act, place, typed, 0, datetime.min, None, opened)  # noqa: DTZ901
-    issued = reissues.last_issue(ledger, act, place)
-    now = (
+    issued_at = reissues.last_issue(ledger, act, place)
+    new_fields = (
         reissues.followed(ledger, by, act, place, typed, opened=opened)
-        if 0 < opened < issued
+        if 0 < opened < issued_at
         else None
     )
-    return _own(ledger, form, typed, opened) if now is None else _own(ledger, form, now, issued)
+    return (
+        _own(ledger, form, typed, opened)
+        if new_fields is None
+        else _own(ledger, form, new_fields, issued_at)
+    )
 
 
-def _own(ledger: Ledger, form: Form, typed: Typed, opened: int) -> Form:
+def _own(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
     """Return a form of one person with other content; the files of a row go with it."""
-    kept = forms.retyped(ledger, form, typed, opened)
-    if gone := [*subjects(form.typed).keys() - subjects(typed).keys()]:
-        ledger.execute(_FILES_GONE, (kept.id, gone))
-    return kept
+    stored_form = forms.retyped(ledger, form, fields, opened_at)
+    if removed_rows := [*subjects(form.typed).keys() - subjects(fields).keys()]:
+        ledger.execute(_DELETE_FILES, (stored_form.id, removed_rows))
+    return stored_form
 
 
 def save(  # noqa: PLR0913 — each is a part of what was sent
@@ -255,107 +265,118 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     `begun_with` gives what a new form has filled in already. `opened` is the position of the ledger
     that the page showed.
     """
-    if issued := reissues.last_issue(ledger, act, place):
+    if issued_at := reissues.last_issue(ledger, act, place):
         waiting(ledger, owner, act, place)  # the draft follows the criteria before the page does
-        if 0 < opened < issued:
-            now = reissues.followed(ledger, by, act, place, typed, opened=opened)
-            typed, opened = (typed, opened) if now is None else (now, issued)
+        if 0 < opened < issued_at:
+            new_fields = reissues.followed(ledger, by, act, place, typed, opened=opened)
+            typed, opened = (typed, opened) if new_fields is None else (new_fields, issued_at)
     with ledger.glancing() as connection, connection.transaction():
         connection.execute(CLEAR)
-        form = _begun(connection, by, owner, act, place, opened or issued, begun_with)
+        form = _lock_or_begin(connection, by, owner, act, place, opened or issued_at, begun_with)
         moves = renumbering(typed, form.typed)
         typed = [(renamed(name, moves), value) for name, value in typed]
         page = page._replace(parts=[renamed(part, moves) for part in page.parts])
-        return _stored(connection, form, _changes(connection, form, typed, page), by, page.id)
+        return _store_changes(
+            connection, form, _changes(connection, form, typed, page), by, page.id
+        )
 
 
-def stored_name(ledger: Ledger, form: Form, typed: Typed, opened: int, name: str) -> str:
+def stored_name(ledger: Ledger, form: Form, fields: Typed, opened_at: int, name: str) -> str:
     """Return what a page's field is called in the form that it saved; empty if its row has gone."""
-    if 0 < opened < reissues.last_issue(ledger, form.act, form.place):
-        now = reissues.followed(ledger, form.by, form.act, form.place, typed, opened=opened)
-        if now is not None and row_of(name) in subjects(typed).keys() - subjects(now).keys():
+    if 0 < opened_at < reissues.last_issue(ledger, form.act, form.place):
+        new_fields = reissues.followed(
+            ledger, form.by, form.act, form.place, fields, opened=opened_at
+        )
+        if (
+            new_fields is not None
+            and row_of(name) in subjects(fields).keys() - subjects(new_fields).keys()
+        ):
             return ""
-        typed = typed if now is None else now
+        fields = fields if new_fields is None else new_fields
     if form.owner is None:
         return name
-    return renamed(name, renumbering(typed, form.typed))
+    return renamed(name, renumbering(fields, form.typed))
 
 
-def _stored(
+def _store_changes(
     connection: Connection[Any], form: Form, changes: _Changes, actor: Actor, page: str
 ) -> Form:
-    """Return a locked form after one more save; the files of a row go with it."""
+    """Store one more save of a locked form and return the form; delete removed rows' files."""
     if not changes:
         return form
-    last = dict(connection.execute(_LAST, (form.id,)).fetchall())
-    number = _number(connection, form.id) + 1
+    last_authors = dict(connection.execute(_LAST_AUTHORS, (form.id,)).fetchall())
+    number = _last_save_number(connection, form.id) + 1
     connection.cursor().executemany(
         _SAVE,
         [
             (
                 form.id, number, field, now, page, actor.person,
-                *((over, last.get(field, "")) if over is not None else (None, None)),
+                *((over, last_authors.get(field, "")) if over is not None else (None, None)),
             )
             for field, (now, over) in changes.items()
         ],
     )  # fmt: skip
-    typed = _merged(form.typed, {field: now for field, (now, _) in changes.items()})
-    left = {row_of(name) for name, _ in typed}
-    if gone := [row for row, about in subjects(form.typed).items() if about and row not in left]:
-        connection.execute(_FILES_GONE, (form.id, gone))
-    merged = json.dumps(typed)
-    given = (merged, actor.person, actor.body, actor.role.value, merged, form.id)
-    return Form.of(connection.execute(_CHANGED, given).fetchone() or ())
+    fields = _merge_fields(form.typed, {field: now for field, (now, _) in changes.items()})
+    remaining_rows = {row_of(name) for name, _ in fields}
+    if removed_rows := [
+        row
+        for row, subject in subjects(form.typed).items()
+        if subject and row not in remaining_rows
+    ]:
+        connection.execute(_DELETE_FILES, (form.id, removed_rows))
+    fields_json = json.dumps(fields)
+    parameters = (fields_json, actor.person, actor.body, actor.role.value, fields_json, form.id)
+    return Form.of(connection.execute(_SET_FIELDS, parameters).fetchone() or ())
 
 
 def typed_twice(ledger: Ledger, form: Form) -> list[TypedTwice]:
     """Return the fields in which the last author replaced what somebody else had just typed."""
     return [
         TypedTwice(field, "; ".join(now), "; ".join(over), *people)
-        for field, now, over, *people in ledger.rows(_TWICE, (form.id,))
+        for field, now, over, *people in ledger.rows(_TYPED_TWICE, (form.id,))
     ]
 
 
 def saves(ledger: Ledger, form: Form) -> int:
     """Return the number of a form's last save."""
     with ledger.glancing() as connection:
-        return _number(connection, form.id)
+        return _last_save_number(connection, form.id)
 
 
-def _number(connection: Connection[Any], form: str) -> int:
+def _last_save_number(connection: Connection[Any], form: str) -> int:
     row = connection.execute(
         "select coalesce(max(n), 0) from desk.saves where form = %s", (form,)
     ).fetchone()
     return int(row[0]) if row else 0
 
 
-def _begun(
+def _lock_or_begin(
     connection: Connection[Any],
     actor: Actor,
     owner: str,
     act: str,
     place: Mapping[str, str],
-    opened: int,
+    opened_at: int,
     begun_with: Callable[[], Typed],
 ) -> Form:
     """Return the form that waits, locked until the transaction ends; begin one if there is none."""
     key = (owner, act, json.dumps(dict(place)))
     row = connection.execute(f"{_WAITING} for update", key).fetchone()
     if row is None:
-        filled = [*begun_with()]
-        made = connection.execute(
+        initial_fields = [*begun_with()]
+        new_row = connection.execute(
             _BEGIN,
             (
-                new_id(), actor.person, actor.body, actor.role.value, act, key[2], json.dumps(filled),
-                opened, owner,
+                new_id(), actor.person, actor.body, actor.role.value, act, key[2],
+                json.dumps(initial_fields), opened_at, owner,
             ),
         ).fetchone()  # fmt: skip
-        if made:
+        if new_row:
             connection.cursor().executemany(
                 _SAVE,
                 [
-                    (made[0], 0, field, now, "", "", None, None)
-                    for field, now in _by_field(filled).items()
+                    (new_row[0], 0, field, now, "", "", None, None)
+                    for field, now in _by_field(initial_fields).items()
                 ],
             )
         row = connection.execute(f"{_WAITING} for update", key).fetchone()
@@ -364,67 +385,89 @@ def _begun(
     return Form.of(row)
 
 
-def _changes(connection: Connection[Any], form: Form, typed: Typed, page: OpenedPage) -> _Changes:
+def _changes(connection: Connection[Any], form: Form, fields: Typed, page: OpenedPage) -> _Changes:
     """Return the fields that a page changed; not those in which it still shows an erased name."""
-    shown = dict(connection.execute(_SAVES, (form.id, page.seen_of(form), page.id)).fetchall())
+    shown_values = dict(
+        connection.execute(_SAVES, (form.id, page.seen_of(form), page.id)).fetchall()
+    )
     if page.id:
         marks = connection.execute(_ERASED_SINCE, (form.id, page.seen_of(form), ERASED))
-        erased = {mark.removeprefix(ERASED) for (mark,) in marks} & {field for field, _ in typed}
-        if emptied := {field: shown[field] for field in erased if "" in shown.get(field, ())}:
-            typed = _merged(typed, emptied)
-    sent, standing = _by_field(typed), _by_field(form.typed)
-    found: _Changes = {}
-    for field in dict.fromkeys((*sent, *standing)):
+        erased_fields = {mark.removeprefix(ERASED) for (mark,) in marks} & {
+            field for field, _ in fields
+        }
+        if blank_fields := {
+            field: shown_values[field]
+            for field in erased_fields
+            if "" in shown_values.get(field, ())
+        }:
+            fields = _merge_fields(fields, blank_fields)
+    sent_values, draft_values = _by_field(fields), _by_field(form.typed)
+    changes: _Changes = {}
+    for field in dict.fromkeys((*sent_values, *draft_values)):
         if page.parts and not field.startswith(tuple(page.parts)):
             continue
-        if field == OVERRULED and field not in sent:
+        if field == OVERRULED and field not in sent_values:
             continue
-        now = sent.get(field, [])
-        was = shown.get(field, [])
-        there = standing.get(field, [])
-        if _same(field, now, was) or _same(field, now, there):
+        on_page = sent_values.get(field, [])
+        on_opening = shown_values.get(field, [])
+        in_draft = draft_values.get(field, [])
+        if _is_same_text(field, on_page, on_opening) or _is_same_text(field, on_page, in_draft):
             continue
-        found[field] = (now, None if _same(field, there, was) else there)
-    return _of_whole_rows(found, typed, form.typed, _merged((), shown))
+        changes[field] = (on_page, None if _is_same_text(field, in_draft, on_opening) else in_draft)
+    return _of_whole_rows(changes, fields, form.typed, _merge_fields((), shown_values))
 
 
-def _of_whole_rows(changes: _Changes, sent: Typed, stored: Typed, shown: Typed) -> _Changes:
-    """Return changes that part no row from what it is about.
+def _of_whole_rows(
+    changes: _Changes, page_fields: Typed, draft_fields: Typed, shown_fields: Typed
+) -> _Changes:
+    """Return the changes, adjusted so that no row loses the fields that say what it is about.
 
-    A row that the draft lacks comes whole. One that the page lacks stays whole if the page never
+    A row that the draft lacks is added whole. One that the page lacks stays whole if the page never
     showed it, or if a colleague has typed in it since.
     """
-    ours, theirs, seen = subjects(sent), subjects(stored), subjects(shown)
-    typed_in = {row_of(name) for name, value in stored if value and name not in changes}
-    missing_rows = {row: about for row, about in theirs.items() if about and row not in ours}
-    staying = {
-        row for row, about in missing_rows.items() if row in typed_in or seen.get(row) != about
+    page_rows, draft_rows, shown_rows = (
+        subjects(page_fields),
+        subjects(draft_fields),
+        subjects(shown_fields),
+    )
+    typed_in = {row_of(name) for name, value in draft_fields if value and name not in changes}
+    missing_rows = {
+        row: subject for row, subject in draft_rows.items() if subject and row not in page_rows
     }
-    coming = {row for row in map(row_of, changes) if ours.get(row) and row not in theirs}
-    whole: _Changes = {
+    staying = {
+        row
+        for row, subject in missing_rows.items()
+        if row in typed_in or shown_rows.get(row) != subject
+    }
+    coming = {row for row in map(row_of, changes) if page_rows.get(row) and row not in draft_rows}
+    new_rows_fields: _Changes = {
         field: (values, None)
-        for field, values in _by_field(sent).items()
+        for field, values in _by_field(page_fields).items()
         if row_of(field) in coming
     }
-    return whole | {field: one for field, one in changes.items() if row_of(field) not in staying}
+    return new_rows_fields | {
+        field: change for field, change in changes.items() if row_of(field) not in staying
+    }
 
 
-def _same(field: str, one: Sequence[str], other: Sequence[str]) -> bool:
+def _is_same_text(field: str, first: Sequence[str], second: Sequence[str]) -> bool:
     """Return whether two texts of a field are equal; an empty field is like none.
 
     But the hidden field of a row, whose name ends with `_`, is there as long as the row is.
     """
-    return [*one] == [*other] or not (field.endswith("._") or any(one) or any(other))
+    return [*first] == [*second] or not (field.endswith("._") or any(first) or any(second))
 
 
-def _by_field(typed: Iterable[tuple[str, str]]) -> dict[str, list[str]]:
-    found: dict[str, list[str]] = {}
-    for field, value in typed:
-        found.setdefault(field, []).append(value)
-    return found
+def _by_field(fields: Iterable[tuple[str, str]]) -> dict[str, list[str]]:
+    values_by_field: dict[str, list[str]] = {}
+    for field, value in fields:
+        values_by_field.setdefault(field, []).append(value)
+    return values_by_field
 
 
-def _merged(typed: Typed, changes: Mapping[str, Sequence[str]]) -> list[tuple[str, str]]:
+def _merge_fields(
+    typed_fields: Typed, changes: Mapping[str, Sequence[str]]
+) -> list[tuple[str, str]]:
     """Return what was typed with some fields changed, in the same order; new ones come last."""
-    fields = _by_field(typed) | dict(changes)
+    fields = _by_field(typed_fields) | dict(changes)
     return [(field, value) for field, values in fields.items() for value in values]

@@ -17,19 +17,19 @@ from ledger.text.unreadable import UnreadableFile
 READING_TURN = ContextVar[Callable[[], AbstractContextManager[None]]]("turn", default=nullcontext)
 """Waits for a turn of heavy work. Any form may have a Word file, but most are light."""
 
-_CHANGED = (
+_BUMP_VERSION = (
     "update desk.forms set version = version + 1 where id = %s and recorded is null returning id"
 )
 """A form with another file is another form to confirm."""
 _KEEP = (
-    f"with changed as ({_CHANGED})"  # noqa: S608 — constants
+    f"with changed as ({_BUMP_VERSION})"  # noqa: S608 — constants
     " insert into desk.uploads (form, field, name, media_type, sha256, body)"
     " select id, %s, %s, %s, %s, %s from changed on conflict (form, field) do update set"
     " name = excluded.name, media_type = excluded.media_type, sha256 = excluded.sha256,"
     " body = excluded.body"
 )
 _REMOVE = (
-    f"with changed as ({_CHANGED})"  # noqa: S608 — constants
+    f"with changed as ({_BUMP_VERSION})"  # noqa: S608 — constants
     " delete from desk.uploads where form = %s and field = %s"
 )
 _TABLES = (
@@ -67,8 +67,8 @@ def keep(ledger: Ledger, form: Form, field: str, name: str, media_type: str, bod
 def copy_all(ledger: Ledger, holder: Form, form: Form, into: str = "") -> None:
     """Give a form the files of another one, in the same fields or `into` one."""
     with ledger.glancing() as connection:
-        asked = "select field, name, media_type, body from desk.uploads where form = %s"
-        files = connection.execute(asked, (holder.id,), binary=True).fetchall()
+        query = "select field, name, media_type, body from desk.uploads where form = %s"
+        files = connection.execute(query, (holder.id,), binary=True).fetchall()
     for field, *file in files:
         keep(ledger, form, into or field, *file)
 
@@ -80,8 +80,8 @@ def listed(ledger: Ledger, form: Form) -> list[Upload]:
     lines = {file: report.head.line for file, report in reports.items()}
     for file in files:
         if file.name.lower().endswith(".docx"):
-            read = partial(_word_line, ledger, form, file)
-            lines[file.sha256] = ledger.kept.cached(("paper line", file.sha256), read)
+            read_line = partial(_word_line, ledger, form, file)
+            lines[file.sha256] = ledger.kept.cached(("paper line", file.sha256), read_line)
     return [file._replace(line=lines.get(file.sha256, "")) for file in files]
 
 

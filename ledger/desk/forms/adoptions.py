@@ -12,40 +12,40 @@ from ledger.rulebook.validity import out_of_date
 
 def regulations_named(ledger: Ledger, season: str = "") -> dict[str, str]:
     """Return regulations by title, the latest first; for a season, those that it can adopt."""
-    offered = _offered(ledger, _season(ledger, season).council if season else "")
-    replaced = {rules.replaces for rules in offered}
-    titles = Counter(rules.title for rules in offered)
-    named = {}
-    for rules in offered:
+    regulations = _adoptable_regulations(ledger, _season(ledger, season).council if season else "")
+    replaced_ids = {rules.replaces for rules in regulations}
+    titles = Counter(rules.title for rules in regulations)
+    labels = {}
+    for rules in regulations:
         remark = "" if rules.paper and rules.paper.is_real else f"; {rules.status}"
-        remark += "; đã có bản thay thế" if rules.id in replaced else ""
+        remark += "; đã có bản thay thế" if rules.id in replaced_ids else ""
         title = ledger.regulations.title(rules.id)
         if rules.paper and title == rules.title and titles[title] > 1:
             title += f", {rules.paper.number_and_day}"
-        named[rules.id] = f"{title} (từ {viet_day(rules.valid_from)}{remark})"
-    return named
+        labels[rules.id] = f"{title} (từ {viet_day(rules.valid_from)}{remark})"
+    return labels
 
 
-def proposed_adoption(ledger: Ledger, season: str, wanted: str = "") -> tuple[str, date] | None:
+def proposed_adoption(ledger: Ledger, season: str, wanted_id: str = "") -> tuple[str, date] | None:
     """Return the regulation that a season most likely adopts, and from which day.
 
-    It is the one `wanted`, or else the latest issued one that serves the season. A first regulation
+    It is `wanted_id`, or else the latest issued one that serves the season. A first regulation
     applies from the season's first day, a later one from today.
     """
     state = _season(ledger, season)
     if state.starts_on is None or state.ends_on is None:
         return None
     first = state.within(ledger.today()) if state.regulations else state.starts_on
-    for rules in _offered(ledger, state.council):
+    for rules in _adoptable_regulations(ledger, state.council):
         day = max(first, rules.valid_from)
         serves = not rules.is_shipped and day <= state.ends_on and not out_of_date(rules, day)
-        if rules.id == wanted or (serves and not wanted):
+        if rules.id == wanted_id or (serves and not wanted_id):
             in_force = state.regulation(day)
             return None if in_force and in_force.regulation == rules.id else (rules.id, day)
     return None
 
 
-def _offered(ledger: Ledger, council: str) -> list[Regulation]:
+def _adoptable_regulations(ledger: Ledger, council: str) -> list[Regulation]:
     foreign = {
         state.code(1)
         for state in ledger.regulations.issued()

@@ -24,10 +24,10 @@ def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
     if not month or batch.startswith(month) or batch_named(batch) == batch:
         return form.place
     wrong = wrong_entry(ledger, form.typed)
-    replaced = [r.stream.rpartition("/")[2] for r in (wrong.events if wrong else ())]
-    papers = reprimands(ledger, form.place["season"]).papers if replaced == [batch] else ()
-    if any(one.batch == batch and one.state != "UNAPPLIED" for one in papers):
+    replaced_batches = [r.stream.rpartition("/")[2] for r in (wrong.events if wrong else ())]
+    papers = reprimands(ledger, form.place["season"]).papers if replaced_batches == [batch] else ()
+    if any(paper.batch == batch and paper.state != "UNAPPLIED" for paper in papers):
         return form.place
-    own = next((code for code in replaced if code.startswith(month)), None)
+    same_month_batch = next((code for code in replaced_batches if code.startswith(month)), None)
     choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
-    return {**form.place, "batch": own or choices.free_batch(month)}
+    return {**form.place, "batch": same_month_batch or choices.free_batch(month)}
