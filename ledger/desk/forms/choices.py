@@ -331,11 +331,16 @@ class Choices(KnownPlace):
         """
         units = {} if self._place.get("unit") else self.names("unit")
         cluster = self._place.get("cluster")
+
+        def is_in_scope(stream: str) -> bool:
+            if units and stream.startswith(_OF_UNITS) and stream.split("/")[2] not in units:
+                return False
+            return not (cluster and ClusterYear.owns(stream)) or stream.split("/")[2] == cluster
+
         found = [
             recorded.position
             for stream, history in self._ledger.journal.below(*self._prefixes(topics)).items()
-            if not units or not stream.startswith(_OF_UNITS) or stream.split("/")[2] in units
-            if not (cluster and ClusterYear.owns(stream)) or stream.split("/")[2] == cluster
+            if is_in_scope(stream)
             for recorded in standing(history)
             if recorded.topic.startswith(topics)
         ]
@@ -347,7 +352,8 @@ class Choices(KnownPlace):
 
     def facts_against(self) -> tuple[ChoiceGroup, ...]:
         """Return by unit what a disagreement on eligibility can be about; the own unit's first."""
-        reckoning, units = self._ledger.reckoning(), self.names("unit")
+        reckoning = self._ledger.reckoning()
+        units = self.names("unit")
         own = self._place.get("on_behalf_of", self._by.body).partition(":")[0]
         said: dict[str, dict[str, str]] = {unit: {} for unit in (own, *units) if unit in units}
         for fact in (
@@ -396,14 +402,14 @@ class Choices(KnownPlace):
     def _clusters_of_organisations(self) -> Names:
         """Return for each party organisation the cluster of a unit that it covers or covered."""
         clusters, units = self._members
-        return {
-            code: clusters[cluster][0]
-            for code, organisation in self._ledger.states(PartyOrganisation).items()
-            for covered in organisation.coverages
-            if covered.what in units
-            for cluster in units[covered.what].clusters
-            if cluster in clusters
-        }
+        cluster_names = {}
+        for code, organisation in self._ledger.states(PartyOrganisation).items():
+            for coverage in organisation.coverages:
+                unit = units.get(coverage.what)
+                for cluster in () if unit is None else unit.clusters:
+                    if cluster in clusters:
+                        cluster_names[code] = clusters[cluster][0]
+        return cluster_names
 
     def _about(self, recorded: AnyRecorded, units: Names) -> str:
         kind, *codes = recorded.stream.split("/")
@@ -599,12 +605,14 @@ class Choices(KnownPlace):
         _, units = self._members
         names = {u: one.name for u, one in units.items()} | self._registers["body"]
         names |= self._registers["council"]
-        return {
-            one.person: with_official(self._ledger, "; ".join(roles), one.person, self._by.person)
-            for one in people(self._ledger)
-            if one.roles and (role is None or any(r.role is role for r in one.roles))
-            for roles in [{role_at(r.role.viet, names.get(r.body, r.body)): 0 for r in one.roles}]
-        }
+        labels = {}
+        for holder in people(self._ledger):
+            if holder.roles and (role is None or any(r.role is role for r in holder.roles)):
+                titles = (role_at(r.role.viet, names.get(r.body, r.body)) for r in holder.roles)
+                labels[holder.person] = with_official(
+                    self._ledger, "; ".join(dict.fromkeys(titles)), holder.person, self._by.person
+                )
+        return labels
 
     def _council_members(self) -> list[ChoiceGroup]:
         """Return who can be a member of the council: persons, or the bodies that they come from."""
@@ -641,7 +649,9 @@ class Choices(KnownPlace):
             return self._batches_of_unit() or found
         if kind == "batch" or self._by.role not in {Role.MEMBER, *LEADS}:
             return found
-        of_season, mine, today = {"season": self.season}, self._clusters(), self._ledger.today()
+        of_season = {"season": self.season}
+        mine = self._clusters()
+        today = self._ledger.today()
         return {
             code: said
             for code, said in found.items()
@@ -714,7 +724,8 @@ class Choices(KnownPlace):
         sets_points = any("itemises" in model.model_fields for model in (body, *rows))
         if not (sets_points or self.act == "dispute.raise") or is_total_only(self.leaves):
             return {}
-        card, names = self.card_with_groups(self.one_unit) if self.one_unit else None, {}
+        card = self.card_with_groups(self.one_unit) if self.one_unit else None
+        names = {}
         for code, group in self.groups_of(self.one_unit).items():
             figure = card.figure(code, Layer.COUNCIL) if card else None
             now = "" if figure is None else f" ({self.has} {viet(figure)})"

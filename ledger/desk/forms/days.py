@@ -95,14 +95,15 @@ def overdue(ledger: Ledger, form: Form) -> date | None:
         return None
     act = "scorecard.submit" if form.act == "cluster.submit-scores" else form.act
     cluster, unit = form.place.get("cluster"), form.place.get("unit")
-    passed = [
-        one.due
-        for one in (*work.own, *work.others)
-        if one.act == act and one.due and one.due < work.on
-        if not (cluster and one.cluster) or cluster == one.cluster
-        if not (unit and one.units) or unit in one.units
-    ]
-    return min(passed, default=None)
+    missed_days = []
+    for duty in (*work.own, *work.others):
+        if duty.act != act or not duty.due or duty.due >= work.on:
+            continue
+        is_other_cluster = cluster and duty.cluster and cluster != duty.cluster
+        is_other_unit = unit and duty.units and unit not in duty.units
+        if not is_other_cluster and not is_other_unit:
+            missed_days.append(duty.due)
+    return min(missed_days, default=None)
 
 
 def is_dated_by_paper(act: str, fields: Sequence[FormField]) -> bool:
@@ -142,7 +143,8 @@ class DaySaid(NamedTuple):
 
 def day_said(ledger: Ledger, form: Form, body: BaseModel) -> DaySaid:
     """Return what the check page says of a form's day."""
-    day, taken = dict(body)[DAY], paper_day(form.act, body)
+    day = dict(body)[DAY]
+    taken = paper_day(form.act, body)
     if day is None:
         missed = None if own_days(body) else overdue(ledger, form)
         return DaySaid(ledger.today(), "là hôm nay, vì phiếu không ghi ngày", missed)

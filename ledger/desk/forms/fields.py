@@ -101,12 +101,18 @@ def drawn(
     `only`: those of these names, by default all.
     """
     draw = _Drawing(filled, choices)
+
+    def is_asked_for(name: str, field: FieldInfo) -> bool:
+        if name in _LEFT_OUT and not (name == SEEN and field.is_required()):
+            return False
+        if only and name not in only:
+            return False
+        return bool(within) or name not in (choices.needless if choices else _OF_CLERKS)
+
     fields = (
         draw.field(f"{within}{name}", field)
         for name, field in model.model_fields.items()
-        if name not in _LEFT_OUT or (name == SEEN and field.is_required())
-        if not only or name in only
-        if within or name not in (choices.needless if choices else _OF_CLERKS)
+        if is_asked_for(name, field)
     )
     asks_kind = "claimed" in model.model_fields and filled.value("kind") != "SCORE"
     # That form gives the disputed fact other choices.
@@ -176,7 +182,9 @@ class _Drawing:
 
     def field(self, name: str, field: FieldInfo) -> FormField:
         """Return one field of a model with everything within it."""
-        words, bare, last = words_of(field), plain(field.annotation), name.rpartition(".")[2]
+        words = words_of(field)
+        bare = plain(field.annotation)
+        last = name.rpartition(".")[2]
         needed = field.is_required() or any(isinstance(m, Needed) for m in field.metadata)
         needed = needed or (self._choices is not None and name == self._choices.paper_needed)
         groups = self._groups(name, field)
@@ -184,7 +192,8 @@ class _Drawing:
         label = _PRINTED if last == "printed" else words.label if words else last
         if label in _CODE_LABELS and groups is not None:
             label = _CODE_LABELS[label]
-        label, hint = _OF_EVERY_ACT.get(name, label), hint.replace(", nếu có.", ".")
+        label = _OF_EVERY_ACT.get(name, label)
+        hint = hint.replace(", nếu có.", ".")
         said = self._worded({"label": label, "hint": hint})
         cases = [mark.description for mark in field.metadata if isinstance(mark, NeededWhen)]
         cases = [] if name == "source" or needed else cases
@@ -355,7 +364,8 @@ class _Drawing:
         """Return the field for a file, with the name and the head of the one that was sent."""
         begins = given["name"].rpartition(".")[0]
         name = f"{begins}.upload"
-        sent, chosen = self._filled.files.get(name), self._filled.value(given["name"])
+        sent = self._filled.files.get(name)
+        chosen = self._filled.value(given["name"])
         if self._choices and f"{begins}.printed" not in self._filled.typed:
             chosen = chosen or self._choices.likely_entry.get(given["name"], "")
         offered = self._sent_before
