@@ -248,24 +248,24 @@ class _Listing:
     def _ruled_out(self) -> list[SheetRow]:
         """Return the rows that a person has taken out; they may still name the next cluster."""
         preview, sheet = self.reading.answers.preview, self.sheet
-        return [
-            row
-            for row in (preview.sheets[self.reading.file, sheet.name].rows if preview else ())
-            if sheet.grid.ruled_rows.get(row.number) in {"out", "heading"}
-            and row.number > sheet.rows[self.header.last].number
-            and row.cells
-            and not (self.header.again(row.cells) or split_by_comma(sheet, self.header, row))
-        ]
+        if not preview:
+            return []
+        rows = []
+        for row in preview.sheets[self.reading.file, sheet.name].rows:
+            is_out = sheet.grid.ruled_rows.get(row.number) in {"out", "heading"}
+            if not is_out or row.number <= sheet.rows[self.header.last].number or not row.cells:
+                continue
+            if not (self.header.again(row.cells) or split_by_comma(sheet, self.header, row)):
+                rows.append(row)
+        return rows
 
     def _role(self, row: SheetRow, cells: Mapping[str, str], *, has_numbers: bool) -> str:
         """Return what a row is; one that may be a title or a remark is asked about."""
         if _names_a_cluster(cells):
             return "group"
-        text, own, is_counted = (
-            cells["unit"] or cells["number"],
-            cells["cluster"],
-            _is_counted(cells["number"]),
-        )
+        text = cells["unit"] or cells["number"]
+        own = cells["cluster"]
+        is_counted = _is_counted(cells["number"])
         is_filled = any(cells[name] for name in cells.keys() - {"number", "note"})
         if any(is_total(one) or _A_REMARK.match(one) for one in (text, own, cells["number"])):
             return "out"

@@ -146,7 +146,8 @@ class RowComparison:
 
     def _places_of_unlisted(self) -> dict[object, tuple[int, int]]:
         """Return, for each fact without a row, its place behind the row that it followed."""
-        places, last_turns = dict[object, tuple[int, int]](), dict[object, int]()
+        places: dict[object, tuple[int, int]] = {}
+        last_turns: dict[object, int] = {}
         for nth, fact in enumerate(sorted(self.entries, key=lambda fact: fact.event.order), 1):
             group = fact["unit"], fact.file, fact.day
             if row := self._row_of.get(fact.key):

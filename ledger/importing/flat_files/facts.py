@@ -212,7 +212,8 @@ class RecordedFacts:
         entry_of = entry_keys(events)  # It knows the rows of the loads that have no mark, too.
         self._loaded = {e.position for e in events if was_loaded(e) or entry_of(e) != e.act}
         for history in histories:
-            void, by_act = voided(history), voided_on_purpose(history)
+            void = voided(history)
+            by_act = voided_on_purpose(history)
             self.add(
                 e for e in history if e.position not in void and e.topic != EnteredInError.topic
             )

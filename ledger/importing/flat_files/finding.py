@@ -29,6 +29,7 @@ from ledger.tables.answers import Answers
 from ledger.tables.candidates import NO, choose, column_of
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import (
+    Column,
     FileTable,
     Layout,
     TablePart,
@@ -84,13 +85,15 @@ class NamedFiles:
         A file in the place of `folder` stands for a folder that holds nothing else.
         """
         self.file, self.answers, self._layouts = "", answers, layouts
-        self.faults, self.remarks = list[FileFault](), list[str]()
+        self.faults: list[FileFault] = []
+        self.remarks: list[str] = []
         self.unread = list[tuple[str, str]]()
         """The files that hold something unread, each with the remark on that."""
         self.of_units = list[Content]()
         """Further self-scores, such as `self_scores-OAK.xlsx`."""
         self._contents: dict[str, list[Content]] = {}
-        usual, strays = {_stem(layout.file): layout.file for layout in layouts}, list[_Stray]()
+        usual = {_stem(layout.file): layout.file for layout in layouts}
+        strays: list[_Stray] = []
         for path in [folder] if folder.is_file() else sorted(folder.rglob("*")):
             parts = path.relative_to(folder).parts or (path.name,)
             if not path.is_file() or any(part.startswith((".", "~$", "__")) for part in parts):
@@ -130,8 +133,10 @@ class NamedFiles:
 
     def _strays(self, file: str, path: Path) -> Iterator[_Stray]:
         """Yield the sheets of a file that look like tables, and report a file without any."""
-        suffix, named = path.suffix.lower(), self._named(PurePath(file).name)
-        is_nested, is_season = "/" in file, re.fullmatch(r"(?i)season.*\.toml.*", path.name)
+        suffix = path.suffix.lower()
+        named = self._named(PurePath(file).name)
+        is_nested = "/" in file
+        is_season = re.fullmatch(r"(?i)season.*\.toml.*", path.name)
         source, tables, is_table = stray_file(file, path)
         if source is None or is_season:
             is_usual = any(plain(path.name.partition(".")[0]) == _stem(n) for n in named)
@@ -243,13 +248,7 @@ def _read_incomplete(layout: Layout, reading: TableReading, sheet: Sheet, header
         fault = _lacking(layout, reading.file, sheet, header, [column.name for column in missing])
         # Columns of figures, days and listed values were offered above.
         column = next((column for column in missing if not is_choice(column)), None)
-        places = {
-            letters(at): at
-            for at, heading in enumerate(header.headings)
-            if column and heading and at not in header.places.values()
-            if (cells := [*filter(None, column_of(sheet, header, at))])
-            and all(accepts(column.reader, cell) and not cell.isdecimal() for cell in cells)
-        }
+        places = _columns_readable_as(column, sheet, header) if column else {}
         if column and places:
             name, labels = column.name, {key: header.label(at) for key, at in places.items()}
             asks = both(f"Cột nào là {name}?", f"Which column is «{name}»?")
@@ -263,6 +262,18 @@ def _read_incomplete(layout: Layout, reading: TableReading, sheet: Sheet, header
         break
     if any(not column.optional for column in reading.columns):  # They tell rows from notes.
         reading.read(sheet, header)
+
+
+def _columns_readable_as(column: Column, sheet: Sheet, header: Header) -> dict[str, int]:
+    """Return the index, by letter, of each unread column whose cells all suit `column`."""
+    indexes = {}
+    for index, heading in enumerate(header.headings):
+        if not heading or index in header.places.values():
+            continue
+        cells = [*filter(None, column_of(sheet, header, index))]
+        if cells and all(accepts(column.reader, cell) and not cell.isdecimal() for cell in cells):
+            indexes[letters(index)] = index
+    return indexes
 
 
 def _lacking(

@@ -180,7 +180,8 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
     clusters = reading.listed_clusters()
     units = reading.units(clusters)
     clusters = reading.clusters(clusters, units)
-    leaders, criteria = reading.leaders(units, clusters), reading.criteria(clusters)
+    leaders = reading.leaders(units, clusters)
+    criteria = reading.criteria(clusters)
     facts = fact_tables.read_tables(
         files,
         answers,

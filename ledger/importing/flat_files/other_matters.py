@@ -28,13 +28,11 @@ def is_other_matter(row: Row, rows: Iterable[Row]) -> bool:
     if not row["reprimand"]:
         return is_no(row.source["reprimand"])
     reprimand = DocumentRef(printed=row["reprimand"])
-    answers = [
-        is_no(other.source["reprimand"])
-        for other in rows
-        if other.sets_points and not other["reprimand"]
-        if other.day <= row.day and other["document"]
-        if PointCut(
-            "", None, None, other["reason"], [DocumentRef(printed=other["document"])]
-        ).names(reprimand)
-    ]
+    answers = []
+    for other in rows:
+        sets_points_freely = other.sets_points and not other["reprimand"]
+        if sets_points_freely and other.day <= row.day and other["document"]:
+            documents = [DocumentRef(printed=other["document"])]
+            if PointCut("", None, None, other["reason"], documents).names(reprimand):
+                answers.append(is_no(other.source["reprimand"]))
     return bool(answers) and all(answers)

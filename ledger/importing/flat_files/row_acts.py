@@ -277,7 +277,8 @@ class RowActs:
 
     def _adjustment(self, row: Row, wrong: RecordedFact | None) -> _Request:
         card, line = self._line(row, wrong, Layer.AGREED)
-        leaf, paper = card.leaves.get(row["criterion"]), _paper(row)
+        leaf = card.leaves.get(row["criterion"])
+        paper = _paper(row)
         row = row.completed_by(wrong)
         if wrong:
             is_first = isinstance(wrong.event.facts, CriterionScored)
@@ -414,12 +415,12 @@ class RowActs:
         if kind in self._bodies:
             return self._bodies[kind]
         council, first_day = self._season.council, self._season.starts_on
-        codes = [
-            code
-            for code, body in self._ledger.states(Body).items()
-            if body.kind is kind and not body.to_day
-            if kind is BodyKind.CITY or any(one.what == council for one in body.councils)
-        ]
+        codes = []
+        for code, body in self._ledger.states(Body).items():
+            if body.kind is not kind or body.to_day:
+                continue
+            if kind is BodyKind.CITY or any(term.what == council for term in body.councils):
+                codes.append(code)
         if codes[1:]:
             says = both(
                 f"sổ có nhiều {kind.viet} ({', '.join(codes)}); hãy ghi bằng «thidua act»",

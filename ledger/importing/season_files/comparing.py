@@ -102,7 +102,8 @@ def compare_summary(
     units = {row.unit: unit_named(row.unit, names) for row in summary.rows if row.figures}
     equal = missing = 0
     differences: list[FigureDifference] = []
-    for row, at, figure in ((one, *cell) for one in summary.rows for cell in one.figures.items()):
+    cells = ((row, *cell) for row in summary.rows for cell in row.figures.items())
+    for row, at, figure in cells:
         group, layer = row.table.columns.sums.get(at, ("", None))
         is_rank = at in row.table.columns.all_of("rank")
         if not is_rank and at not in row.table.columns.sums:

@@ -626,17 +626,24 @@ def _differing_totals(criteria: FileTable) -> Iterator[str]:
         before = sum(row.line < total.line for row in rows)
         near = [(row["cluster"], row["group"]) for row in rows[max(before - 1, 0) : before + 1]]
         sums = [
-            sum(
-                (Decimal(r["cap"] or r["max"] or 0) for r in rows
-                 if (r["cluster"], r["group"]) == table
-                 and not r["parent"] and r["type"] not in outside),
-                Decimal("0.00"),
-            )
+            _top_level_sum(rows, table, excluded_types)
             for table in near
-            for outside in ({"penalty"}, {"bonus", "penalty"})
-        ]  # fmt: skip
+            for excluded_types in ({"penalty"}, {"bonus", "penalty"})
+        ]
         if sums and total["max"] not in {None, *sums}:
             yield differs(total.part.sheet, total.line, "tổng cộng", total["max"], sums[0])
+
+
+def _top_level_sum(
+    rows: Sequence[FileRow], table: tuple[str | None, str | None], excluded_types: set[str]
+) -> Decimal:
+    """Return the points of the top-level criteria in one table, given as cluster and group."""
+    total = Decimal("0.00")
+    for row in rows:
+        is_in_table = (row["cluster"], row["group"]) == table
+        if is_in_table and not row["parent"] and row["type"] not in excluded_types:
+            total += Decimal(row["cap"] or row["max"] or 0)
+    return total
 
 
 def _issued(units: FileTable, criteria: FileTable) -> Issued:
