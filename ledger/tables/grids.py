@@ -1,6 +1,7 @@
-"""The grid of a sheet: what a person has overruled in it, and what the reader took each part for.
+"""The grid of a sheet: a person's corrections to it, and how the reader interpreted it.
 
-Every copy of a sheet shares one grid, so readers write to it wherever they decide something.
+A ruling is a person's correction of the role of a row, the heading of a column or the text of a
+cell. Every copy of a sheet shares one grid, so readers write to it wherever they decide something.
 Rows have their numbers; columns count from 0.
 """
 

@@ -11,7 +11,7 @@ from ledger.tables.cells import words
 from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters
 from ledger.tables.grids import IGNORED
 
-_Accepted = Mapping[str, tuple[int, str]]
+_HeadingLookup = Mapping[str, tuple[int, str]]
 """The rank and the column of each known heading."""
 
 LOOKED_AT = 200
@@ -141,21 +141,21 @@ def row_number(number: Cell, name: Cell = "") -> RowNumber:
     >>> row_number("", "Tiêu chí 2: Thu")[:], row_number("(1)", "Thu")[:], row_number("+")[:]
     (('2', 'tieuchi', 'Thu'), ('1', '(', 'Thu'), ('', '+', ''))
     """
-    written, says = words(number), words(name)
-    text = unicodedata.normalize("NFC", written or says).translate(_ROMAN_SIGNS)
-    if labelled := _LABELLED.fullmatch(text):
-        label, figure, ordinal, sign, rest = labelled.groups()
-        if (sign or rest[0].isupper()) and not (written and says) if rest else written:
+    number_text, says = words(number), words(name)
+    text = unicodedata.normalize("NFC", number_text or says).translate(_ROMAN_SIGNS)
+    if label_match := _LABELLED.fullmatch(text):
+        label, figure, ordinal, sign, rest = label_match.groups()
+        if (sign or rest[0].isupper()) and not (number_text and says) if rest else number_text:
             figure = figure or str([*map(plain, _ORDINALS)].index(plain(ordinal)) + 1)
             return RowNumber(figure, plain(label).replace(" ", ""), rest or says)
-    signed = _SIGNED_NUMBER.fullmatch(re.sub(r"[.,] ?", ".", text))
-    if signed and written:  # a spreadsheet keeps (1) as -1
-        return RowNumber(signed[2], "(" if signed[1] else signed[3].strip(".:"), says)
-    is_alone = not (signed or (written and says) or is_figure(text))
+    sign_match = _SIGNED_NUMBER.fullmatch(re.sub(r"[.,] ?", ".", text))
+    if sign_match and number_text:  # a spreadsheet keeps (1) as -1
+        return RowNumber(sign_match[2], "(" if sign_match[1] else sign_match[3].strip(".:"), says)
+    is_alone = not (sign_match or (number_text and says) or is_figure(text))
     if is_alone and (both := _NUMBER_AND_WORDS.fullmatch(text)):
         return row_number(both[1], both[2])
-    if any(map(str.isalnum, written)):
-        return RowNumber(written.replace(",", ".").strip(".) "), "", says)
+    if any(map(str.isalnum, number_text)):
+        return RowNumber(number_text.replace(",", ".").strip(".) "), "", says)
     return RowNumber("", _BULLETS.get(text[:1], ""), says)
 
 
@@ -185,8 +185,8 @@ def number_and_words(number: Cell, name: Cell) -> tuple[str, str]:
     >>> number_and_words("", "1.000 hộ dân"), number_and_words("", "Y tế")
     (('', '1.000 hộ dân'), ('', 'Y tế'))
     """
-    read = row_number(number, name)
-    return read.number, read.words
+    parts = row_number(number, name)
+    return parts.number, parts.words
 
 
 def is_total(cell: Cell) -> bool:
@@ -251,164 +251,197 @@ class Header(NamedTuple):
     declined: frozenset[int] = frozenset()
     """The columns among which it was chosen already, so that none is asked about again."""
 
-    def heading(self, at: int) -> str:
+    def heading(self, index: int) -> str:
         """Return the heading of a column; nothing if it has none."""
-        return self.headings[at] if at < len(self.headings) else ""
+        return self.headings[index] if index < len(self.headings) else ""
 
-    def named(self, at: int) -> str:
+    def named(self, index: int) -> str:
         """Return the heading of a column in quotes, with the one above it if it is not unique."""
-        heading = self.headings[at]
-        if self.blocks.get(at) and self.headings.count(heading) > 1:
-            heading = f"{self.blocks[at]}: {heading}"
+        heading = self.headings[index]
+        if self.blocks.get(index) and self.headings.count(heading) > 1:
+            heading = f"{self.blocks[index]}: {heading}"
         return f"«{' '.join(heading.split())}»"
 
-    def label(self, at: int) -> str:
+    def label(self, index: int) -> str:
         """Return a column as a question names it: its letter and its heading."""
-        name = self.named(at) if self.heading(at) else both("không có tiêu đề", "(no heading)")
-        return joined(" ", [both("cột", "column"), letters(at), name])
+        name = (
+            self.named(index) if self.heading(index) else both("không có tiêu đề", "(no heading)")
+        )
+        return joined(" ", [both("cột", "column"), letters(index), name])
 
     def again(self, cells: Sequence[Cell]) -> Literal["same", "moved"] | None:
         """Return whether a row is the header once more, and whether its columns have moved."""
-        if _filled(cells) in self.printed or ("max" in self.places and _counts(self, cells)):
+        if _filled_cells(cells) in self.printed or (
+            "max" in self.places and _is_column_numbering(self, cells)
+        ):
             return "same"
         headings = [heading.casefold() for heading in self.headings]
         texts = enumerate(words(cell).casefold() for cell in cells)
-        met = [headings[at : at + 1] == [text] for at, text in texts if text and text in headings]
-        if len(met) < _HEADINGS or any(map(is_figure, cells)):
+        is_in_place = [
+            headings[index : index + 1] == [text]
+            for index, text in texts
+            if text and text in headings
+        ]
+        if len(is_in_place) < _HEADINGS or any(map(is_figure, cells)):
             return None
-        return "same" if all(met) else "moved"
+        return "same" if all(is_in_place) else "moved"
 
-    def with_place(self, column: str, at: int) -> Header:
+    def with_place(self, column: str, index: int) -> Header:
         """Return the header once it is decided where a column stands."""
         return self._replace(
-            places={name: n for name, n in self.places.items() if n != at} | {column: at},
-            headings=[*self.headings, *[""] * (at + 1 - len(self.headings))],
+            places={name: n for name, n in self.places.items() if n != index} | {column: index},
+            headings=[*self.headings, *[""] * (index + 1 - len(self.headings))],
             twice=tuple(name for name in self.twice if name != column),
             rivals={name: places for name, places in self.rivals.items() if name != column},
-            declined=self.declined | {*self.rivals.get(column, ()), self.places.get(column, at)},
+            declined=self.declined | {*self.rivals.get(column, ()), self.places.get(column, index)},
         )
 
     def unknown(self) -> list[str]:
         """Return the headings of columns that nobody asked for."""
-        known = set(self.places.values())
-        return [h for n, h in enumerate(self.headings) if h and n not in known]
+        known_places = set(self.places.values())
+        return [h for n, h in enumerate(self.headings) if h and n not in known_places]
 
 
 def header_of(
-    sheet: Sheet, known: Mapping[str, Sequence[str]], needed: frozenset[str], *, guess: bool = False
+    sheet: Sheet,
+    headings_by_column: Mapping[str, Sequence[str]],
+    required_names: frozenset[str],
+    *,
+    guess: bool = False,
 ) -> Header | None:
     """Return a sheet's header as `find_header` does, but as a person has overruled it.
 
     `guess`: if there is none, take the row that looks most like one, so that it can be asked about.
     """
     grid = sheet.grid
-    accepted = _accepted(known)
+    lookup = _heading_lookup(headings_by_column)
     roles = [grid.ruled_rows.get(row.number) for row in sheet.rows[:LOOKED_AT]]
     rows = [
         row if role in {None, "heading"} else row._replace(cells=())
         for row, role in zip(sheet.rows, roles, strict=False)
     ]
-    header = find_header(rows, known, needed)
-    ruled = [at for at, role in enumerate(roles) if role == "heading"]
-    if ruled and not (
-        header and (needed <= {*header.places} or header.last + 1 >= ruled[0] >= header.first)
+    header = find_header(rows, headings_by_column, required_names)
+    ruled_rows = [index for index, role in enumerate(roles) if role == "heading"]
+    if ruled_rows and not (
+        header
+        and (required_names <= {*header.places} or header.last + 1 >= ruled_rows[0] >= header.first)
     ):
-        header = _likeliest(rows, ruled[:1], accepted, least=1)
+        header = _likeliest_header(rows, ruled_rows[:1], lookup, least=1)
     elif header is None and (guess or grid.ruled_columns):
-        header = _likeliest(rows, range(len(rows)), accepted)
-    called = {c: next((h for h in headings if h != c), c) for c, headings in known.items()}
-    grid.offered |= dict.fromkeys(called.values())
+        header = _likeliest_header(rows, range(len(rows)), lookup)
+    usual_headings = {
+        name: next((h for h in headings if h != name), name)
+        for name, headings in headings_by_column.items()
+    }
+    grid.offered |= dict.fromkeys(usual_headings.values())
     if header is None:
         return None
-    header = _as_ruled(header, sheet, ruled, accepted)
-    own = sheet.rows[header.first : header.last + 1]
-    header = header._replace(called=called, printed=tuple(_filled(r.cells or ()) for r in own))
+    header = _apply_rulings(header, sheet, ruled_rows, lookup)
+    header_rows = sheet.rows[header.first : header.last + 1]
+    header = header._replace(
+        called=usual_headings, printed=tuple(_filled_cells(r.cells or ()) for r in header_rows)
+    )
     show_header(sheet, header)
     return header
 
 
-def _filled(cells: Sequence[Cell]) -> dict[int, str]:
+def _filled_cells(cells: Sequence[Cell]) -> dict[int, str]:
     texts = (" ".join(words(cell).casefold().split()) for cell in cells)
-    return {at: text for at, text in enumerate(texts) if text}
+    return {index: text for index, text in enumerate(texts) if text}
 
 
 def show_header(sheet: Sheet, header: Header) -> None:
     """Note in a sheet's grid which rows are its header, and what each column was taken for."""
     sheet.grid.header_rows = tuple(row.number for row in sheet.rows[header.first : header.last + 1])
-    sheet.grid.meanings = {at: header.called.get(name, name) for name, at in header.places.items()}
+    sheet.grid.meanings = {
+        index: header.called.get(name, name) for name, index in header.places.items()
+    }
 
 
-def _likeliest(
-    rows: Sequence[SheetRow], among: Iterable[int], accepted: _Accepted, least: int = _HEADINGS
+def _likeliest_header(
+    rows: Sequence[SheetRow], indexes: Iterable[int], lookup: _HeadingLookup, least: int = _HEADINGS
 ) -> Header | None:
     """Return the first row without figures that has most known headings, and then most words."""
     headers = []
-    for at in among:
-        texts = [*map(words, rows[at].cells or ())]
+    for index in indexes:
+        texts = [*map(words, rows[index].cells or ())]
         if sum(map(bool, texts)) < least:
             continue
         if least == 1 or not (any(map(is_figure, texts)) or is_stationery(texts)):
-            headers.append(_header(at, texts, accepted))
+            headers.append(_header(index, texts, lookup))
     best = max(headers, key=lambda h: (len(h.places), sum(map(bool, h.headings))), default=None)
     return with_numbers(best, rows) if best else None
 
 
-def _as_ruled(header: Header, sheet: Sheet, rows: Sequence[int], accepted: _Accepted) -> Header:
+def _apply_rulings(
+    header: Header, sheet: Sheet, rows: Sequence[int], lookup: _HeadingLookup
+) -> Header:
     """Return a header with the rows that a person added to it, and the columns that they named."""
     last = header.last
     headings = dict(enumerate(header.headings))
-    ruled = sheet.grid.ruled_columns
+    rulings = sheet.grid.ruled_columns
     while last + 1 in rows:
         last += 1
-        under = enumerate(map(words, sheet.rows[last].cells or ()))
-        headings |= {at: h for at, h in under if _meaning(h, accepted)[1] or not headings.get(at)}
-    if last == header.last and not ruled:
+        lower_cells = enumerate(map(words, sheet.rows[last].cells or ()))
+        headings |= {
+            index: heading
+            for index, heading in lower_cells
+            if _meaning(heading, lookup)[1] or not headings.get(index)
+        }
+    if last == header.last and not rulings:
         return header
-    named = {_meaning(heading, accepted)[1] for heading in ruled.values()} - {""}
-    headings |= {at: IGNORED for at, h in headings.items() if _meaning(h, accepted)[1] in named}
-    texts = [(headings | ruled).get(at, "") for at in range(max(headings | ruled) + 1)]
-    blocks = {at: block for at, block in header.blocks.items() if at not in ruled}
-    return _header(header.first, texts, accepted, last)._replace(blocks=blocks)
+    ruled_names = {_meaning(heading, lookup)[1] for heading in rulings.values()} - {""}
+    headings |= {
+        index: IGNORED
+        for index, heading in headings.items()
+        if _meaning(heading, lookup)[1] in ruled_names
+    }
+    texts = [(headings | rulings).get(index, "") for index in range(max(headings | rulings) + 1)]
+    blocks = {index: block for index, block in header.blocks.items() if index not in rulings}
+    return _header(header.first, texts, lookup, last)._replace(blocks=blocks)
 
 
-def _accepted(known: Mapping[str, Sequence[str]]) -> _Accepted:
+def _heading_lookup(headings_by_column: Mapping[str, Sequence[str]]) -> _HeadingLookup:
+    """Return the rank and the column of each accepted heading, by its lookup keys."""
     return {
         spelt: (rank, column)
-        for column, headings in reversed(list(known.items()))
+        for column, headings in reversed(list(headings_by_column.items()))
         for rank, heading in reversed(list(enumerate(headings)))
-        for spelt in (plain(heading), _spelt(heading))
+        for spelt in (plain(heading), _lookup_key(heading))
     }
 
 
-def _spelt(heading: str) -> str:
+def _lookup_key(heading: str) -> str:
     """Return a heading as it is looked up. A single word keeps its marks: «Mức» is not «Mục»."""
     heading = heading.replace("#", "STT")
     if " " in (text := plain(heading)) or not text:
         return text
-    marked = unicodedata.normalize("NFC", _IN_BRACKETS.sub(" ", heading)).casefold()
-    return _NOT_WORDS.sub("", marked)
+    with_marks = unicodedata.normalize("NFC", _IN_BRACKETS.sub(" ", heading)).casefold()
+    return _NOT_WORDS.sub("", with_marks)
 
 
 def find_header(
-    rows: Sequence[SheetRow], known: Mapping[str, Sequence[str]], needed: frozenset[str]
+    rows: Sequence[SheetRow],
+    headings_by_column: Mapping[str, Sequence[str]],
+    required_names: frozenset[str],
 ) -> Header | None:
-    """Return the first header with all needed columns, or else the one with most known columns.
+    """Return the first header with all required columns, or else the one with most known columns.
 
-    `known` has the accepted headings of each column, the best one first. None: no row has two known
-    headings, or the only one that is needed.
+    `headings_by_column` has the accepted headings of each column, the best one first. None: no row
+    has two known headings, or the only one that is needed.
     """
-    accepted = _accepted(known)
+    lookup = _heading_lookup(headings_by_column)
     best: Header | None = None
-    for at, row in enumerate(rows[:LOOKED_AT]):
+    for index, row in enumerate(rows[:LOOKED_AT]):
         if row.cells is None:
             continue
-        header = _header(at, [words(cell) for cell in row.cells], accepted)
+        header = _header(index, [words(cell) for cell in row.cells], lookup)
         if not header.places:
             continue
-        header = with_numbers(_with_lower_rows(header, rows, accepted), rows)
-        if len(header.places) < min(2, len(known)):
+        header = with_numbers(_with_lower_rows(header, rows, lookup), rows)
+        if len(header.places) < min(2, len(headings_by_column)):
             continue
-        if needed <= header.places.keys():
+        if required_names <= header.places.keys():
             return header
         if best is None or len(header.places) > len(best.places):
             best = header
@@ -416,7 +449,7 @@ def find_header(
 
 
 def _header(
-    at: int, headings: Sequence[str], accepted: Mapping[str, tuple[int, str]], last: int = 0
+    first: int, headings: Sequence[str], lookup: Mapping[str, tuple[int, str]], last: int = 0
 ) -> Header:
     """Return the known columns of a row, with all places of those that stand more than once."""
     places: dict[str, int] = {}
@@ -424,52 +457,54 @@ def _header(
     twice: list[str] = []
     fitting: dict[str, list[int]] = {}
     rank, column = 0, ""
-    for n, heading in enumerate(headings):
+    for index, heading in enumerate(headings):
         if not (column in YEARLY and _OF_A_YEAR.fullmatch(f" {plain(heading)}")):
-            rank, column = _meaning(heading, accepted)  # a bare year is the last column once more
+            rank, column = _meaning(heading, lookup)  # a bare year is the last column once more
         if not heading or not column:
             continue
-        fitting.setdefault(column, []).append(n)
+        fitting.setdefault(column, []).append(index)
         if column in places and rank == ranks[column]:
             twice.append(column)
         elif column not in places or rank < ranks[column]:
-            places[column], ranks[column] = n, rank
-    rivals = {column: tuple(found) for column, found in fitting.items() if len(found) > 1}
-    return Header(at, max(at, last), places, headings, tuple(twice), rivals)
+            places[column], ranks[column] = index, rank
+    rivals = {column: tuple(indexes) for column, indexes in fitting.items() if len(indexes) > 1}
+    return Header(first, max(first, last), places, headings, tuple(twice), rivals)
 
 
-def _meaning(heading: str, accepted: Mapping[str, tuple[int, str]]) -> tuple[int, str]:
+def _meaning(heading: str, lookup: Mapping[str, tuple[int, str]]) -> tuple[int, str]:
     """Return the rank of a heading and the column that it names; no column if it is unknown."""
-    text = _spelt(heading)
-    rank, column = accepted.get(_OF_A_YEAR.sub("", text), (0, ""))
-    return accepted.get(text) or ((rank, column) if column in YEARLY else (0, ""))
+    text = _lookup_key(heading)
+    rank, column = lookup.get(_OF_A_YEAR.sub("", text), (0, ""))
+    return lookup.get(text) or ((rank, column) if column in YEARLY else (0, ""))
 
 
 def with_numbers(header: Header, rows: Sequence[SheetRow]) -> Header:
     """Return a header with the rows below it that only number the columns, or say «(điểm)»."""
     for row in rows[header.last + 1 : header.last + 3]:
-        texts = _filled(row.cells or ()).values()
-        if not texts or not (all(map(_MEASURE.fullmatch, texts)) or _counts(header, [*texts])):
+        texts = _filled_cells(row.cells or ()).values()
+        if not texts or not (
+            all(map(_MEASURE.fullmatch, texts)) or _is_column_numbering(header, [*texts])
+        ):
             break
         header = header._replace(last=header.last + 1)
     return header
 
 
-def _counts(header: Header, cells: Sequence[Cell]) -> bool:
+def _is_column_numbering(header: Header, cells: Sequence[Cell]) -> bool:
     """Return whether a row numbers the columns, as in A, B, 1, 2. Spreadsheets keep (1) as -1."""
-    texts = _filled(cells).values()
-    given = [text.partition("=")[0].removeprefix("cột").strip(" ()[]-") for text in texts]
-    letters = sum(not text.isdigit() for text in given)
-    counted = [*ascii_lowercase[:letters], *map(str, range(1, len(given) - letters + 1))]
-    if given != counted:
+    texts = _filled_cells(cells).values()
+    labels = [text.partition("=")[0].removeprefix("cột").strip(" ()[]-") for text in texts]
+    letters = sum(not text.isdigit() for text in labels)
+    expected_labels = [*ascii_lowercase[:letters], *map(str, range(1, len(labels) - letters + 1))]
+    if labels != expected_labels:
         return False
     is_printed = "name" in header.places or bool({"stt", "tt"} & {*map(plain, header.headings)})
-    is_full = is_printed and len(given) >= sum(map(bool, header.headings))
+    is_full = is_printed and len(labels) >= sum(map(bool, header.headings))
     is_plain = is_full or all(text[0] in "([-" for text in texts)
-    return len(given) >= (_HEADINGS if is_plain else _NUMBERED)
+    return len(labels) >= (_HEADINGS if is_plain else _NUMBERED)
 
 
-def _with_lower_rows(header: Header, rows: Sequence[SheetRow], accepted: _Accepted) -> Header:
+def _with_lower_rows(header: Header, rows: Sequence[SheetRow], lookup: _HeadingLookup) -> Header:
     """Return a header with a second and a third row, down to the last that names a known column.
 
     Such a row has only words. They divide a merged cell, or end a heading: «Điểm» above «chuẩn».
@@ -481,26 +516,29 @@ def _with_lower_rows(header: Header, rows: Sequence[SheetRow], accepted: _Accept
             break
         parts: dict[int, str] = {}
         headings = dict.fromkeys(range(len(row.cells or ())), "") | headings
-        for n, under in enumerate(map(words, row.cells or ())):
-            above = headings.get(n, "")
-            if under in {"", above} or (above and _IN_BRACKETS.fullmatch(under)):
+        for index, lower in enumerate(map(words, row.cells or ())):
+            above = headings.get(index, "")
+            if lower in {"", above} or (above and _IN_BRACKETS.fullmatch(lower)):
                 continue
-            if "" in {above, headings.get(n + 1)}:
-                parts[n] = under
-                blocks[n] = next(filter(None, map(headings.get, range(n, -1, -1))), "")
-            elif plain(under) and _meaning(f"{above} {under}", accepted)[1]:
-                parts[n] = f"{above} {under}"
-            elif (named := _meaning(under, accepted)[1]) and _meaning(above, accepted)[1] in {
+            if "" in {above, headings.get(index + 1)}:
+                parts[index] = lower
+                blocks[index] = next(filter(None, map(headings.get, range(index, -1, -1))), "")
+            elif plain(lower) and _meaning(f"{above} {lower}", lookup)[1]:
+                parts[index] = f"{above} {lower}"
+            elif (column := _meaning(lower, lookup)[1]) and _meaning(above, lookup)[1] in {
                 "",
-                named,
+                column,
             }:
-                parts[n], blocks[n] = under, above  # a heading that is repeated instead of merged
+                parts[index], blocks[index] = (
+                    lower,
+                    above,
+                )  # a heading that is repeated instead of merged
             else:
                 return header
         if not parts:
             break
         headings |= parts
-        if any(_meaning(heading, accepted)[1] for heading in parts.values()):
-            header = _header(header.first, [*headings.values()], accepted, last)
+        if any(_meaning(heading, lookup)[1] for heading in parts.values()):
+            header = _header(header.first, [*headings.values()], lookup, last)
             header = header._replace(blocks={**blocks})
     return header

@@ -220,8 +220,8 @@ def _xlsx_looks(package: ZipFile) -> dict[str, _Looks]:
             parts = ((index, part) for index, font in enumerate(section) for part in font)
             fonts = {
                 index
-                for index, p in parts
-                if _local(p.tag) == "strike" and p.get("val") not in _OFF
+                for index, part in parts
+                if _local(part.tag) == "strike" and part.get("val") not in _OFF
             }
         elif tag == "cellXfs":
             format_ids = ids

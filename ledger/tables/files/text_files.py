@@ -20,8 +20,8 @@ def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
     """Return the rows of a text file. UnreadableFile: it is no text, or too large."""
     text, remark = decode(raw)
     first_line, delimiter = 1, None
-    if named := _SEP.match(text):
-        text, delimiter, first_line = text[named.end() :], named[1], 2
+    if declaration := _SEP.match(text):
+        text, delimiter, first_line = text[declaration.end() :], declaration[1], 2
     delimiter = delimiter or _delimiter(text)
     check_cells(text.count(delimiter))  # before the memory for them is taken
     if max(text.count("\n"), text.count("\r")) > most_rows:  # likewise; some lines may be empty
@@ -50,14 +50,14 @@ def _rows(text: str, delimiter: str, first_line: int, counting: Counting) -> Ite
             return
         except csv.Error as error:
             counting.add(0)
-            yield SheetRow(begins, None, _broken(error))
+            yield SheetRow(begins, None, _describe_csv_error(error))
             continue
         if "".join(cells).strip():
             counting.add(len(cells))
             yield SheetRow(begins, tuple(cells))
 
 
-def _broken(error: csv.Error) -> str:
+def _describe_csv_error(error: csv.Error) -> str:
     says = str(error)
     if "field larger" in says:
         return both(

@@ -93,11 +93,11 @@ class _Run(NamedTuple):
 
 def main_part(package: zipfile.ZipFile) -> str | None:
     """Return the name of the part with the text, if there is one; programs name it differently."""
-    name = _related(package, "", "officeDocument", "word/document.xml")
+    name = _related_part(package, "", "officeDocument", "word/document.xml")
     return name if name in package.namelist() else None
 
 
-def _related(package: zipfile.ZipFile, source: str, kind: str, usual: str) -> str:
+def _related_part(package: zipfile.ZipFile, source: str, kind: str, usual: str) -> str:
     """Return the name of the part of some kind that a part, or the package, refers to."""
     folder, name = posixpath.split(source)
     for link in _part(package, posixpath.join(folder, "_rels", f"{name}.rels")):
@@ -112,61 +112,64 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
             body = _part(package, document)
             numbering, styles = (
-                _part(package, _related(package, document, kind, f"word/{kind}.xml"))
+                _part(package, _related_part(package, document, kind, f"word/{kind}.xml"))
                 for kind in ("numbering", "styles")
             )
-        parts = _by_table(body, _Text(numbering, styles), Counting(most_rows=most_rows))
+        parts = _rows_by_sheet(body, _Text(numbering, styles), Counting(most_rows=most_rows))
     except (
         zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, RecursionError,
         LookupError, OSError,
     ):  # fmt: skip
-        raise _damaged() from None
+        raise _damaged_error() from None
     parts[0] = [*_with_letterhead(parts[0])]
     rows = [*takewhile(lambda r: r.is_paragraph or r.is_stationery, parts[0])]
-    whole = _prose_sheet(rows)
+    prose_sheet = _prose_sheet(rows)
     has_tables = any(not (row.is_paragraph or row.is_stationery) for row in parts[0])
     texts = {
-        at: "- " * row.is_bulleted + normalize("NFC", row.cells[0])
-        for at, row in enumerate(rows)
+        index: "- " * row.is_bulleted + normalize("NFC", row.cells[0])
+        for index, row in enumerate(rows)
         if row.is_paragraph
     }
-    table = prose_table(texts, head := paper_head(whole))
+    table = prose_table(texts, head := paper_head(prose_sheet))
     if has_tables:
         sheets = tuple(_sheet(f"Bảng {n}", rows) for n, rows in enumerate(parts, start=1))
         # A decision that forms a cluster may have the criteria as its annex.
-        has_unit_table = any(map(_heads_units, chain(*parts)))
+        has_unit_table = any(map(_has_unit_heading, chain(*parts)))
         if not (table and table.rows and table.listed == "units") or has_unit_table:
             return Sheets(file, sheets)
-        return Sheets(file, (_listing(rows, table), *sheets), (*table.remarks, _HAS_ANNEX))
+        return Sheets(file, (_sheet_with_lists(rows, table), *sheets), (*table.remarks, _HAS_ANNEX))
     if table:
-        return Sheets(file, (_listing(rows, table),), tuple(table.remarks))
+        return Sheets(file, (_sheet_with_lists(rows, table),), tuple(table.remarks))
     if not (head.paper or head.issuer or any(row.is_stationery for row in rows)):
         accepts = "gửi tệp có bảng gõ trong Word hoặc Excel; ảnh chụp bảng thì không đọc được"
         raise UnreadableFile("là văn bản Word không có bảng nào", accepts)
-    return Sheets(file, (whole,))
+    return Sheets(file, (prose_sheet,))
 
 
-def _heads_units(row: _Row) -> bool:
+def _has_unit_heading(row: _Row) -> bool:
     cells = () if row.is_paragraph or row.is_stationery else map(plain, row.cells)
     return any(
-        re.match("(?:ten |cac )?(?:don vi|thanh vien|co quan|truong)(?! tinh)", c) for c in cells
+        re.match("(?:ten |cac )?(?:don vi|thanh vien|co quan|truong)(?! tinh)", cell)
+        for cell in cells
     )
 
 
-def _listing(rows: Sequence[_Row], table: ProseTable) -> Sheet:
+def _sheet_with_lists(rows: Sequence[_Row], table: ProseTable) -> Sheet:
     """Return a paper's letterhead and text, and below them the table of its lists."""
-    first = next(at for at, row in enumerate(rows) if row.is_paragraph)
+    first = next(index for index, row in enumerate(rows) if row.is_paragraph)
     text = (
-        r for at, r in enumerate(rows) if at < first or (r.is_paragraph and at not in table.items)
+        row
+        for index, row in enumerate(rows)
+        if index < first or (row.is_paragraph and index not in table.items)
     )
-    listed = (_Row(cells, rows[at].struck, rows[at].hidden) for at, cells in table.rows)
-    return _prose_sheet([*text, _Row(table.header), *listed], table)
+    list_rows = (_Row(cells, rows[index].struck, rows[index].hidden) for index, cells in table.rows)
+    return _prose_sheet([*text, _Row(table.header), *list_rows], table)
 
 
 def _prose_sheet(rows: Sequence[_Row], table: ProseTable | None = None) -> Sheet:
     sheet = _sheet("Lời văn", rows)
-    listed, prose = (table.listed, table.prose) if table else (None, None)
-    return replace(sheet, marks=sheet.marks._replace(is_prose=True, listed=listed, prose=prose))
+    subject, prose = (table.listed, table.prose) if table else (None, None)
+    return replace(sheet, marks=sheet.marks._replace(is_prose=True, listed=subject, prose=prose))
 
 
 def _with_letterhead(rows: Sequence[_Row]) -> Sequence[_Row]:
@@ -195,12 +198,12 @@ def _columns(line: str) -> tuple[str, str]:
     return line, ""
 
 
-def _damaged() -> UnreadableFile:
+def _damaged_error() -> UnreadableFile:
     says = "không đọc được: văn bản Word bị hỏng"
     return UnreadableFile(says, "mở bằng Word rồi lưu lại thành .docx")
 
 
-def _too_long() -> UnreadableFile:
+def _too_long_error() -> UnreadableFile:
     return UnreadableFile("là văn bản Word quá dài", "chép riêng bảng cần nạp sang một tệp mới")
 
 
@@ -214,7 +217,7 @@ def _part(package: zipfile.ZipFile, name: str) -> Element:
     with package.open(name) as part:
         markup = part.read(MOST_MARKUP + 1)
     if len(markup) > MOST_MARKUP or markup.count(b"<") + markup.count(b"=") > MOST_TAGS:
-        raise _too_long()
+        raise _too_long_error()
     tree = TreeBuilder()
     parser = ParserCreate()
 
@@ -223,7 +226,7 @@ def _part(package: zipfile.ZipFile, name: str) -> Element:
 
     def doctype(*_: object) -> None:
         """Refuse entities: Word never declares any, and they can expand without limit."""
-        raise _damaged()
+        raise _damaged_error()
 
     parser.StartElementHandler, parser.StartDoctypeDeclHandler = start, doctype
     parser.EndElementHandler = lambda tag: tree.end(_local(tag))
@@ -231,7 +234,7 @@ def _part(package: zipfile.ZipFile, name: str) -> Element:
     try:
         parser.Parse(markup, True)  # noqa: FBT003 — takes no keywords
     except ExpatError, LookupError, ValueError:  # also a code page that the parser does not know
-        raise _damaged() from None
+        raise _damaged_error() from None
     return tree.close()
 
 
@@ -240,8 +243,8 @@ def _local(name: str) -> str:
 
 
 def _value(element: Element | None, path: str, default: str = "") -> str:
-    found = None if element is None else element.find(path)
-    return default if found is None else found.get("val", "on")
+    setting = None if element is None else element.find(path)
+    return default if setting is None else setting.get("val", "on")
 
 
 def _count(element: Element | None, path: str, default: int) -> int:
@@ -269,15 +272,15 @@ def _runs(element: Element) -> Iterator[Element]:
         yield from (before, *_runs(child), after)
 
 
-def _nearest(formats: Sequence[Element], path: str, default: str = "") -> str:
-    return next(filter(None, (_value(one, path) for one in formats)), default)
+def _nearest_value(formats: Sequence[Element], path: str, default: str = "") -> str:
+    return next(filter(None, (_value(source, path) for source in formats)), default)
 
 
-def _chosen(field: Element) -> str:
+def _selected_entry(field: Element) -> str:
     """Return the entry that a drop-down form field shows."""
     entries = field.findall("listEntry")
-    at = _count(field, "result", _count(field, "default", 0))
-    return "".join(entry.get("val", "") for entry in entries[at : at + 1])
+    index = _count(field, "result", _count(field, "default", 0))
+    return "".join(entry.get("val", "") for entry in entries[index : index + 1])
 
 
 def _without_hidden(runs: Sequence[_Run]) -> Sequence[_Run]:
@@ -286,7 +289,7 @@ def _without_hidden(runs: Sequence[_Run]) -> Sequence[_Run]:
     return visible if any(run.text.strip() for run in visible) else runs
 
 
-def _shown(runs: Sequence[_Run]) -> str:
+def _visible_text(runs: Sequence[_Run]) -> str:
     """Return a paragraph's text. Hidden or struck digits never join those beside them."""
     has_note = any(run.is_note for run in runs)
     runs = _without_hidden(runs)
@@ -308,15 +311,15 @@ class _Text:
     """Reads paragraphs in their order, and counts those that Word numbers by itself."""
 
     def __init__(self, numbering: Element, styles: Element) -> None:
-        self._styles = {one.get("styleId"): one for one in styles.findall("style")}
-        self._kinds = {one.get("abstractNumId"): one for one in numbering.findall("abstractNum")}
-        self._lists = {one.get("numId"): one for one in numbering.findall("num")}
+        self._styles = {style.get("styleId"): style for style in styles.findall("style")}
+        self._kinds = {kind.get("abstractNumId"): kind for kind in numbering.findall("abstractNum")}
+        self._lists = {entry.get("numId"): entry for entry in numbering.findall("num")}
         self._counts: dict[str, dict[int, int]] = {}
         self._begun: set[tuple[str, int]] = set()
         self._usual = {
-            one.get("type"): one.get("styleId", "")
-            for one in styles.findall("style")
-            if one.get("default", "0") not in _OFF
+            style.get("type"): style.get("styleId", "")
+            for style in styles.findall("style")
+            if style.get("default", "0") not in _OFF
         }
         self._until = time.thread_time() + SECONDS
 
@@ -332,12 +335,12 @@ class _Text:
                 if part.tag == "p":
                     text += f"\n{self.of(part, (), met)}\n"
                 elif part.tag == "ddList":
-                    text += _chosen(part)
+                    text += _selected_entry(part)
                 else:
                     text += _SIGNS.get(part.tag, part.text or "")
             runs.append(self._run(text, run, styles, table))
         met += (run for run in _without_hidden(runs) if run.text.strip())
-        return f"{self._number(element, styles)} {_shown(runs)}".strip()
+        return f"{self._number(element, styles)} {_visible_text(runs)}".strip()
 
     def _run(
         self, text: str, run: Element, paragraph: Sequence[Element], table: Sequence[Element]
@@ -360,7 +363,7 @@ class _Text:
     def styles(self, name: str) -> list[Element]:
         """Return a style and those that it is based on, the nearest first."""
         if time.thread_time() > self._until:
-            raise _too_long()
+            raise _too_long_error()
         styles: list[Element] = []
         while name in self._styles and len(styles) < _MOST_BASES:
             styles.append(self._styles[name])
@@ -370,65 +373,72 @@ class _Text:
     def is_bulleted(self, paragraph: Element) -> bool:
         """Return whether a paragraph is in one of Word's lists, but shows no number."""
         formats = [paragraph, *self.styles(_value(paragraph, "pPr/pStyle"))]
-        own = self._lists.get(_nearest(formats, _LIST))
-        levels = self._kinds.get(self._kind(own), Element("none")).findall("lvl")
+        word_list = self._lists.get(_nearest_value(formats, _LIST))
+        levels = self._kinds.get(self._kind(word_list), Element("none")).findall("lvl")
         depth = str(_depth(formats, levels))
-        return any(_value(one, "numFmt") == "bullet" for one in levels if one.get("ilvl") == depth)
+        return any(
+            _value(level, "numFmt") == "bullet" for level in levels if level.get("ilvl") == depth
+        )
 
-    def _kind(self, own: Element | None) -> str:
+    def _kind(self, word_list: Element | None) -> str:
         """Return which definition has the levels of a list; a list style stands for another."""
-        kind = _value(own, "abstractNumId")
+        kind = _value(word_list, "abstractNumId")
         style = self._styles.get(_value(self._kinds.get(kind), "numStyleLink"))
         return _value(self._lists.get(_value(style, _LIST)), "abstractNumId", kind)
 
     def _number(self, paragraph: Element, styles: Sequence[Element]) -> str:
         formats = [paragraph, *styles]
-        name = _nearest(formats, _LIST)
-        own = self._lists.get(name)
-        kind = self._kind(own)
-        if own is None or kind not in self._kinds or paragraph.find("pPr/rPr/del") is not None:
+        name = _nearest_value(formats, _LIST)
+        word_list = self._lists.get(name)
+        kind = self._kind(word_list)
+        if (
+            word_list is None
+            or kind not in self._kinds
+            or paragraph.find("pPr/rPr/del") is not None
+        ):
             return ""
-        found = (*self._kinds[kind].findall("lvl"), *own.findall("lvlOverride/lvl"))
-        levels = {level.get("ilvl"): level for level in found}
-        depth = _depth(formats, found)
+        definitions = (*self._kinds[kind].findall("lvl"), *word_list.findall("lvlOverride/lvl"))
+        levels = {level.get("ilvl"): level for level in definitions}
+        depth = _depth(formats, definitions)
         level = levels.get(str(depth))
         if _value(level, "numFmt") in {"bullet", "none"}:
             return ""
         counts = {
-            d: n
-            for d, n in self._counts.get(kind, {}).items()
-            if depth >= min(d, _count(levels.get(str(d)), "lvlRestart", d))
+            level_depth: count
+            for level_depth, count in self._counts.get(kind, {}).items()
+            if depth
+            >= min(level_depth, _count(levels.get(str(level_depth)), "lvlRestart", level_depth))
         }
         counts[depth] = counts[depth] + 1 if depth in counts else _count(level, "start", 1)
         if (name, depth) not in self._begun:
             restart = f"lvlOverride[@ilvl='{depth}']/startOverride"
-            counts[depth] = _count(own, restart, counts[depth])
+            counts[depth] = _count(word_list, restart, counts[depth])
             self._begun.add((name, depth))
-        for skipped in range(depth):  # a level that was skipped has used up its first number
-            counts.setdefault(skipped, _count(levels.get(str(skipped)), "start", 1))
+        for skipped_depth in range(depth):  # a level that was skipped has used up its first number
+            counts.setdefault(skipped_depth, _count(levels.get(str(skipped_depth)), "start", 1))
         self._counts[kind] = counts
 
-        def written(place: re.Match[str]) -> str:
-            above = levels.get(str(at := int(place[1]) - 1))
+        def fill_placeholder(place: re.Match[str]) -> str:
+            above = levels.get(str(level_depth := int(place[1]) - 1))
             style = (
                 "decimal" if _value(level, "isLgl", "0") not in _OFF else _value(above, "numFmt")
             )
-            return _written(counts.get(at, _count(above, "start", 1)), style)
+            return _format_number(counts.get(level_depth, _count(above, "start", 1)), style)
 
-        return re.sub(r"%([1-9])", written, _value(level, "lvlText")[:_MOST_COLUMNS])
+        return re.sub(r"%([1-9])", fill_placeholder, _value(level, "lvlText")[:_MOST_COLUMNS])
 
 
 def _depth(formats: Sequence[Element], levels: Sequence[Element]) -> int:
     """Return a paragraph's level in its list: the one that names its style, or that it names."""
-    of_style = {_value(level, "pStyle"): level.get("ilvl", "") for level in levels}
-    for one in formats:
-        depth = of_style.get(one.get("styleId", "?")) or _value(one, "pPr/numPr/ilvl")
+    depth_by_style = {_value(level, "pStyle"): level.get("ilvl", "") for level in levels}
+    for source in formats:
+        depth = depth_by_style.get(source.get("styleId", "?")) or _value(source, "pPr/numPr/ilvl")
         if re.fullmatch(r"[0-8]", depth):
             return int(depth)
     return 0
 
 
-def _written(number: int, style: str) -> str:
+def _format_number(number: int, style: str) -> str:
     text = f"{number:02}" if style == "decimalZero" else str(number)
     if style.endswith("Roman"):
         text = "X" * min(number // 10, 9) + _ROMAN[number % 10]
@@ -444,19 +454,19 @@ def _rows(table: Element, text: _Text, counting: Counting) -> Iterator[_Row]:
         if row.find("trPr/del") is not None:
             continue
         cells = [""] * min(_count(row, "trPr/gridBefore", 0), _MOST_COLUMNS)
-        continued, runs = [], list[_Run]()
+        merged_columns, runs = [], list[_Run]()
         for cell in _children(row, "tc"):
             if _value(cell, "tcPr/vMerge", "restart") == "restart":
                 cells.append(text.of(cell, styles, runs))
             else:
-                continued.append(len(cells))
+                merged_columns.append(len(cells))
                 cells.append("")
             cells += [""] * (min(_count(cell, "tcPr/gridSpan", 1), _MOST_COLUMNS) - 1)
             if len(cells) > _MOST_COLUMNS * _MOST_COLUMNS:
-                raise _damaged()
+                raise _damaged_error()
         counting.add(len(cells), blank=not any(cells))
         struck, hidden = any(run.struck for run in runs), any(run.hidden for run in runs)
-        yield _Row(cells, struck, hidden, continued)
+        yield _Row(cells, struck, hidden, merged_columns)
 
 
 @dataclass
@@ -495,7 +505,7 @@ def _is_stationery(rows: Sequence[_Row]) -> bool:
     return is_small and is_narrow and (not any(cells) or is_stationery(cells))
 
 
-def _by_table(body: Element, text: _Text, counting: Counting) -> list[list[_Row]]:
+def _rows_by_sheet(body: Element, text: _Text, counting: Counting) -> list[list[_Row]]:
     """Return the rows of each sheet. Short tables without figures are letterheads or signatures."""
     parts, tables = [_Part()], 0
     between: list[_Row] = []
@@ -526,32 +536,36 @@ def _by_table(body: Element, text: _Text, counting: Counting) -> list[list[_Row]
 
 
 def _sheet(name: str, rows: Sequence[_Row]) -> Sheet:
-    numbered = dict(enumerate(rows, start=1))
+    by_number = dict(enumerate(rows, start=1))
     begins: dict[tuple[int, int], int] = {}
     """The first row of each cell that is merged downwards, by its column and last row."""
-    for number, row in numbered.items():
-        for at in row.continued:
-            begins[at, number] = begins.pop((at, number - 1), number - 1)
+    for number, row in by_number.items():
+        for column in row.continued:
+            begins[column, number] = begins.pop((column, number - 1), number - 1)
     below: set[int] = set()
     width = max((len(row.cells) for row in rows), default=0)
-    for is_paragraph, block in groupby(numbered, key=lambda n: numbered[n].is_paragraph):
-        own = {n: numbered[n].cells for n in block}
+    for is_paragraph, block in groupby(
+        by_number, key=lambda number: by_number[number].is_paragraph
+    ):
+        block_cells = {number: by_number[number].cells for number in block}
         if is_paragraph:
-            below.update(own)
-        elif any(is_figure(cell) for cells in own.values() for cell in cells) or (
-            len(top := own[min(own)]) == width and not is_foot(top)
+            below.update(block_cells)
+        elif any(is_figure(cell) for cells in block_cells.values() for cell in cells) or (
+            len(top := block_cells[min(block_cells)]) == width and not is_foot(top)
         ):
             below.clear()  # the table goes on, so these were headings within it
     marks = SheetMarks(
-        in_word={n: row.place for n, row in numbered.items()},
+        in_word={number: row.place for number, row in by_number.items()},
         paragraphs_below=frozenset(below),
         struck_rows=frozenset(
-            n for n, row in numbered.items() if row.struck and not row.is_paragraph
+            number for number, row in by_number.items() if row.struck and not row.is_paragraph
         ),
         hidden_rows=frozenset(
-            n for n, row in numbered.items() if row.hidden and not row.is_paragraph
+            number for number, row in by_number.items() if row.hidden and not row.is_paragraph
         ),
-        merged=tuple((at, first, last) for (at, last), first in begins.items()),
+        merged=tuple((column, first, last) for (column, last), first in begins.items()),
     )
-    filled = (SheetRow(n, tuple(row.cells)) for n, row in numbered.items() if any(row.cells))
-    return Sheet(name, tuple(filled), marks=marks)
+    filled_rows = (
+        SheetRow(number, tuple(row.cells)) for number, row in by_number.items() if any(row.cells)
+    )
+    return Sheet(name, tuple(filled_rows), marks=marks)

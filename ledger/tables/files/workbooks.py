@@ -68,7 +68,7 @@ _NO_SHEETS = {
 }
 _UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA)
 """No office program packs so, and `zipfile` unpacks such a part whole, however little is read."""
-_NAMED = 10
+_MOST_NAMED = 10
 """So many rounded cells of a sheet are named; the rest are counted."""
 _LONG_PART = 2 * MEGABYTE
 _ROW_END = re.compile(rb"</(?:\w+:)?(?:row|tr|table-row)>")
@@ -105,11 +105,13 @@ def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
         finally:
             feeding.join()
     if process.returncode:
-        raise _damaged()
+        raise _damaged_error()
     if raw.startswith(ZIP) and _has_unread_merges(raw):
         says = "ô gộp nhiều dòng của tệp này chỉ tính cho dòng đầu; lưu thành .xlsx để đọc đủ"
-        marked = (replace(s, marks=s.marks._replace(hides_merges=True)) for s in sheets.sheets)
-        return Sheets(file, tuple(marked), (*sheets.remarks, says))
+        marked_sheets = (
+            replace(sheet, marks=sheet.marks._replace(hides_merges=True)) for sheet in sheets.sheets
+        )
+        return Sheets(file, tuple(marked_sheets), (*sheets.remarks, says))
     return sheets
 
 
@@ -118,14 +120,16 @@ def with_comments_marked(sheets: Sheets, raw: bytes) -> Sheets:
     if not raw.startswith(ZIP):
         return sheets
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
-        if not any(map(_COMMENTS.match, package.namelist())) and not _has(package, _ANNOTATION):
+        if not any(map(_COMMENTS.match, package.namelist())) and not _ods_contains(
+            package, _ANNOTATION
+        ):
             return sheets
         comments = (*_comments_in(package),)
-    marked = (
-        replace(s, marks=s.marks._replace(has_comments=True, comments=comments))
-        for s in sheets.sheets
+    marked_sheets = (
+        replace(sheet, marks=sheet.marks._replace(has_comments=True, comments=comments))
+        for sheet in sheets.sheets
     )
-    return Sheets(sheets.file, tuple(marked), sheets.remarks)
+    return Sheets(sheets.file, tuple(marked_sheets), sheets.remarks)
 
 
 def _comments_in(package: zipfile.ZipFile) -> Iterator[tuple[str, str]]:
@@ -140,10 +144,10 @@ def _comments_in(package: zipfile.ZipFile) -> Iterator[tuple[str, str]]:
 def _has_unread_merges(raw: bytes) -> bool:
     """Return whether an .ods may have merged cells, which the library does not report."""
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
-        return _has(package, _SPANNED)
+        return _ods_contains(package, _SPANNED)
 
 
-def _has(package: zipfile.ZipFile, markup: re.Pattern[bytes]) -> bool:
+def _ods_contains(package: zipfile.ZipFile, markup: re.Pattern[bytes]) -> bool:
     """Return whether a package is an .ods with some markup in its content."""
     if "content.xml" not in package.namelist():
         return False
@@ -151,7 +155,7 @@ def _has(package: zipfile.ZipFile, markup: re.Pattern[bytes]) -> bool:
         return any(map(markup.search, iter(lambda: part.read(MEGABYTE), b"")))
 
 
-def _damaged() -> UnreadableFile:
+def _damaged_error() -> UnreadableFile:
     says = both(
         "không đọc được: sổ tính bị hỏng, hoặc cần quá nhiều bộ nhớ",
         "The workbook is damaged, or needs too much memory.",
@@ -177,7 +181,7 @@ def _checked_package(raw: bytes, most_rows: int) -> str | None:
             parts = package.infolist()
             names = package.namelist()
             if any(part.compress_type in _UNBOUNDED for part in parts):
-                raise _damaged()
+                raise _damaged_error()
             kind, manifest = (_beginning(package, n) for n in ("mimetype", "META-INF/manifest.xml"))
             if b"encryption-data" in manifest or any(part.flag_bits & 1 for part in parts):
                 raise UnreadableFile(*_NO_SHEETS["password"])
@@ -195,7 +199,7 @@ def _checked_package(raw: bytes, most_rows: int) -> str | None:
             check_unpacked(sum(part.file_size for part in parts))
             _count_ahead(package, document, most_rows)
     except zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, OSError:
-        raise _damaged() from None
+        raise _damaged_error() from None
     return document
 
 
@@ -206,8 +210,8 @@ def _count_ahead(package: zipfile.ZipFile, document: str | None, most_rows: int)
         if part.file_size > _LONG_PART and part.filename.startswith(tables):
             with package.open(part) as markup:
                 while markup.tell() < MOST_BYTES and (piece := markup.read(MEGABYTE)):
-                    ended = _ROW_END.split(piece)[:-1] if _FILLED.search(piece) else ()
-                    rows += sum(1 for row in ended if _FILLED.search(row))
+                    complete_rows = _ROW_END.split(piece)[:-1] if _FILLED.search(piece) else ()
+                    rows += sum(1 for row in complete_rows if _FILLED.search(row))
                     check_rows(rows, most_rows)
 
 
@@ -222,47 +226,56 @@ def _beginning(package: zipfile.ZipFile, name: str) -> bytes:
 def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
     first = lines.readline()
     if not first:
-        raise _damaged()
-    listed = json.loads(first)
-    if isinstance(listed, str):
-        raise UnreadableFile(*_NO_SHEETS[listed])
-    check_sheets(len(listed))
-    rows: list[list[SheetRow]] = [[] for _ in listed]
-    rounded: list[list[str]] = [[] for _ in listed]
-    rounded_rows: list[set[int]] = [set() for _ in listed]
-    shortened: list[list[str]] = [[] for _ in listed]
-    marks = [SheetMarks() for _ in listed]
+        raise _damaged_error()
+    sheet_list = json.loads(first)
+    if isinstance(sheet_list, str):
+        raise UnreadableFile(*_NO_SHEETS[sheet_list])
+    check_sheets(len(sheet_list))
+    rows: list[list[SheetRow]] = [[] for _ in sheet_list]
+    rounding_notes: list[list[str]] = [[] for _ in sheet_list]
+    rounded_rows: list[set[int]] = [set() for _ in sheet_list]
+    shortened_cells: list[list[str]] = [[] for _ in sheet_list]
+    marks = [SheetMarks() for _ in sheet_list]
     for line in lines:
         try:
             nth, number, cells = json.loads(line)
         except ValueError:
-            raise _damaged() from None  # the process ended in the middle of a line
+            raise _damaged_error() from None  # the process ended in the middle of a line
         if not number:
             marks[nth] = _marks(rows[nth], *cells)
             continue
         counting.add(len(cells), len(line))
-        for n, cell in enumerate(cells):
+        for column, cell in enumerate(cells):
             if isinstance(cell, list) and len(cell) > 1:
-                cells[n], stored, shown = cell
-                says = f"ô {letters(n)}{number} lưu {stored}, đọc là {shown}"
+                cells[column], stored_text, shown_text = cell
+                says = f"ô {letters(column)}{number} lưu {stored_text}, đọc là {shown_text}"
                 rounded_rows[nth].add(number)
-                rounded[nth].append(says.replace(".", ","))
+                rounding_notes[nth].append(says.replace(".", ","))
             elif isinstance(cell, dict) and "rounded" in cell:
-                cells[n] = cell["number"]
-                shortened[nth].append(f"{letters(n)}{number} ({cell['shown']}: {cells[n]:.15g})")
+                cells[column] = cell["number"]
+                shortened_cells[nth].append(
+                    f"{letters(column)}{number} ({cell['shown']}: {cells[column]:.15g})"
+                )
         rows[nth].append(SheetRow(number, tuple(map(_cell, cells))))
     sheets = tuple(
-        Sheet(name, tuple(found), hidden, marks=marked._replace(rounded_rows=frozenset(own)))
-        for (name, hidden), found, marked, own in zip(
-            listed, rows, marks, rounded_rows, strict=True
+        Sheet(
+            name,
+            tuple(sheet_rows),
+            hidden,
+            marks=sheet_marks._replace(rounded_rows=frozenset(numbers)),
+        )
+        for (name, hidden), sheet_rows, sheet_marks, numbers in zip(
+            sheet_list, rows, marks, rounded_rows, strict=True
         )
     )
     remarks = (
-        _as_shown(s, of) for s, of in zip(sheets, rounded, strict=True) if of and not s.hidden
+        _rounding_remark(sheet, notes)
+        for sheet, notes in zip(sheets, rounding_notes, strict=True)
+        if notes and not sheet.hidden
     )
     warnings = (
-        _as_stored(sheet, cells)
-        for sheet, cells in zip(sheets, shortened, strict=True)
+        _hidden_decimals_warning(sheet, cells)
+        for sheet, cells in zip(sheets, shortened_cells, strict=True)
         if cells and not sheet.hidden
     )
     return Sheets(file, sheets, (*remarks, *warnings))
@@ -270,12 +283,14 @@ def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
 
 def _marks(rows: list[SheetRow], *marks: list[Any]) -> SheetMarks:
     """Return the marks of a sheet, as far as they concern its filled rows and columns."""
-    struck, hidden_rows, hidden_columns, merged = marks
+    struck, hidden_rows, hidden_columns, merged_ranges = marks
     cells = {row.number: row.cells or () for row in rows}
     numbers, width = [*cells], max(map(len, cells.values()), default=0)
     return SheetMarks(
         frozenset(
-            r + 1 for r, c in struck if any(x != "" for x in cells.get(r + 1, ())[c : c + 1])
+            row + 1
+            for row, column in struck
+            if any(x != "" for x in cells.get(row + 1, ())[column : column + 1])
         ),
         frozenset(
             number
@@ -283,37 +298,43 @@ def _marks(rows: list[SheetRow], *marks: list[Any]) -> SheetMarks:
             for number in numbers[bisect_left(numbers, first + 1) : bisect_right(numbers, last + 1)]
         ),
         frozenset(n for first, last in hidden_columns for n in range(first, min(last + 1, width))),
-        tuple((at, first + 1, last + 1) for (first, at), (last, _) in merged if last > first),
+        tuple(
+            (column, first + 1, last + 1)
+            for (first, column), (last, _) in merged_ranges
+            if last > first
+        ),
     )
 
 
-def _as_shown(sheet: Sheet, cells: list[str]) -> str:
-    more = f"; và {len(cells) - _NAMED} ô khác" if len(cells) > _NAMED else ""
-    return f"trang «{sheet.name}», số được đọc như ô hiển thị: {'; '.join(cells[:_NAMED])}{more}"
+def _rounding_remark(sheet: Sheet, cells: list[str]) -> str:
+    rest = f"; và {len(cells) - _MOST_NAMED} ô khác" if len(cells) > _MOST_NAMED else ""
+    return (
+        f"trang «{sheet.name}», số được đọc như ô hiển thị: {'; '.join(cells[:_MOST_NAMED])}{rest}"
+    )
 
 
-def _as_stored(sheet: Sheet, cells: list[str]) -> str:
+def _hidden_decimals_warning(sheet: Sheet, cells: list[str]) -> str:
     """Return the warning about numbers whose format hides decimals that points can have."""
-    named = ", ".join(cells[:_NAMED]) + (", …" if len(cells) > _NAMED else "")
+    cell_list = ", ".join(cells[:_MOST_NAMED]) + (", …" if len(cells) > _MOST_NAMED else "")
     return both(
         f"trang «{sheet.name}», ô hiển thị số đã làm tròn được đọc theo số đã gõ, hãy xem lại: "
-        f"{named}",
+        f"{cell_list}",
         f"Sheet «{sheet.name}»: These cells show a rounded number, and are read with all their "
-        f"decimals: {named}.",
+        f"decimals: {cell_list}.",
     )
 
 
-def _cell(given: Any) -> Cell:  # noqa: ANN401 — what JSON can hold
+def _cell(raw_cell: Any) -> Cell:  # noqa: ANN401 — what JSON can hold
     """Return a cell; dates and times come as lists with one ISO text."""
-    if isinstance(given, dict) and "runs" in given:
-        return joined_runs(given["runs"])
-    if isinstance(given, dict):
-        number = PaddedNumber(given["number"])
-        number.shown = given["shown"]
+    if isinstance(raw_cell, dict) and "runs" in raw_cell:
+        return joined_runs(raw_cell["runs"])
+    if isinstance(raw_cell, dict):
+        number = PaddedNumber(raw_cell["number"])
+        number.shown = raw_cell["shown"]
         return number
-    if not isinstance(given, list):
-        return given  # type: ignore[no-any-return]
-    (text,) = given
+    if not isinstance(raw_cell, list):
+        return raw_cell  # type: ignore[no-any-return]
+    (text,) = raw_cell
     if "T" in text:
         moment = datetime.fromisoformat(text)
         return moment.date() if moment.time() == time() else moment
