@@ -132,16 +132,26 @@ def _names_units(sheet: Sheet, header: Header, at: int, units: Mapping[str, str]
     cells, owners = (column_of(sheet, header, place) for place in (at, header.places["unit"]))
     is_author = "by" in plain(header.heading(at)).split()
     units = units or {owner: owner for owner in owners if owner}
-    return any(
-        (unit := unit_named(cell, units)) and (is_author or unit != unit_named(owner, units))
-        for cell, owner in {*zip(cells, owners, strict=True)}
-        if cell and owner and not is_figure(cell)
-    )
+    for cell, owner in {*zip(cells, owners, strict=True)}:
+        if not cell or not owner or is_figure(cell):
+            continue
+        unit = unit_named(cell, units)
+        if unit and (is_author or unit != unit_named(owner, units)):
+            return True
+    return False
+
+
+def _states_result(text: str, choices: Sequence[Reader]) -> bool:
+    """Return whether a cell gives an award or a status, or a value that one of `choices` reads."""
+    if _RESULT.match(plain(text)) or _LISTED.fullmatch(plain(text)) or overturns(text):
+        return True
+    return text.isascii() and text[0].isalpha() and any(accepts(reader, text) for reader in choices)
 
 
 def _statement_in(sheet: Sheet, header: Header, at: int, layout: Layout) -> str | None:
     """Return what an unread column holds; None if it cannot change a result."""
-    cells, heading = column_of(sheet, header, at), plain(header.heading(at))
+    cells = column_of(sheet, header, at)
+    heading = plain(header.heading(at))
     below = zip(cells, sheet.rows[header.last + 1 :], strict=True)
     values = {cell for cell, row in below if cell and not header.again(row.cells or ())}
     values -= {"-", "0", header.heading(at)}
@@ -160,13 +170,7 @@ def _statement_in(sheet: Sheet, header: Header, at: int, layout: Layout) -> str 
     if has_figures and not (is_label or _is_running([*filter(None, cells)])):
         return _FIGURES
     choices = [column.reader for column in layout.columns if is_choice(column)]
-    if _OF_A_STATE.search(heading) or any(
-        _RESULT.match(plain(value))
-        or _LISTED.fullmatch(plain(value))
-        or overturns(value)
-        or (value.isascii() and value[0].isalpha() and any(accepts(r, value) for r in choices))
-        for value in values
-    ):
+    if _OF_A_STATE.search(heading) or any(_states_result(value, choices) for value in values):
         return _RESULTS
     if _names_units(sheet, header, at, layout.units):
         return _UNITS
@@ -226,7 +230,8 @@ def with_unread_asked(
             continue
         if not (holds := _statement_in(sheet, header, at, layout)):
             continue
-        label, meanings = header.label(at), _meanings(sheet, header, at, layout, holds)
+        label = header.label(at)
+        meanings = _meanings(sheet, header, at, layout, holds)
         says = both(
             f"{label} có {holds} chưa được đọc",
             f"The {prefer_english(holds)} in {prefer_english(label)} are not read, and may change "
@@ -262,12 +267,14 @@ def holds_table(sheet: Sheet) -> bool:
     """Return whether a sheet has a row of headings with figures, days or results below it."""
     rows = ([*filter(None, map(words, row.cells or ()))] for row in sheet.rows)
     wide = [cells for cells in rows if len(cells) >= _FEWEST_CELLS]
-    return not sheet.marks.is_prose and any(
-        is_figure(cell) or _LISTED.fullmatch(plain(cell)) or _RESULT.match(plain(cell))
-        or (cell[0].isdigit() and _is_day(cell))
-        for cells in wide[1:]
-        for cell in cells
-    )  # fmt: skip
+    return not sheet.marks.is_prose and any(_is_data(cell) for cells in wide[1:] for cell in cells)
+
+
+def _is_data(cell: str) -> bool:
+    """Return whether a filled cell has a figure, a status, an award or a day."""
+    if is_figure(cell) or _LISTED.fullmatch(plain(cell)) or _RESULT.match(plain(cell)):
+        return True
+    return cell[0].isdigit() and _is_day(cell)
 
 
 def sheets_left_out(
@@ -311,12 +318,15 @@ def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
     show_header(sheet, header)
     width = width_of(sheet.rows[header.last + 1 :])
     headings = [*header.headings, *[""] * (width - len(header.headings))]
-    names = [
-        header.named(at) if heading else both(f"{letters(at)} (không có tiêu đề)", letters(at))
-        for at, heading in enumerate(headings)
-        if at not in header.places.values()
-        and (plain(heading) or (heading != IGNORED and any(column_of(sheet, header, at))))
-    ]
+    names = []
+    for at, heading in enumerate(headings):
+        if at in header.places.values():
+            continue
+        if plain(heading) or (heading != IGNORED and any(column_of(sheet, header, at))):
+            if heading:
+                names.append(header.named(at))
+            else:
+                names.append(both(f"{letters(at)} (không có tiêu đề)", letters(at)))
     if names and not sheet.marks.listed:  # a table made from prose has only our own columns
         yield both(
             f"bỏ qua cột {', '.join(names)}",

@@ -52,10 +52,8 @@ def meant_rows(
     `years` are those of the season, if they are known. In `coded` columns, «NT» is a code.
     The `listed` columns hold days or listed values, which a merged cell states for each row.
     """
-    head, rows = (
-        sheet.rows[: header.last + 1],
-        with_merged(sheet, header, {*map(header.places.get, (*_SHARED, *listed))}),
-    )
+    head = sheet.rows[: header.last + 1]
+    rows = with_merged(sheet, header, {*map(header.places.get, (*_SHARED, *listed))})
     rows = [*_with_dittos(reading, sheet, header, rows, coded)]
     if ruled := sheet.grid.ruled_rows:
         for row in (row for row in rows if ruled.get(row.number, "line") != "line"):
@@ -138,7 +136,8 @@ def _with_dittos(
     for row in rows:
         cells = [*(row.cells or ())]
         for at, cell in enumerate(cells):
-            name, text = names.get(at), words(cell)
+            name = names.get(at)
+            text = words(cell)
             if not is_ditto(cell) or (text.rstrip(".").isalpha() and (not name or name in coded)):
                 above |= {at: cell} if text not in {"", header.heading(at)} else {}
             elif at in above and name not in AS_WRITTEN:

@@ -172,12 +172,12 @@ def prose_of(sheet: Sheet) -> list[str]:
     rows = [_texts([row]) for row in sheet.rows]
     table = [n for n, texts in enumerate(rows) if any(map(is_figure, texts))] or [0]
     alone = ((n, " ".join(texts[0].split())) for n, texts in enumerate(rows) if len(texts) == 1)
-    return [
-        text
-        for n, text in alone
-        if text.endswith(".") or not (table[0] <= n <= table[-1] or text.isupper())
-        if not is_signing([text])
-    ]
+    paragraphs = []
+    for n, text in alone:
+        is_prose = text.endswith(".") or not (table[0] <= n <= table[-1] or text.isupper())
+        if is_prose and not is_signing([text]):
+            paragraphs.append(text)
+    return paragraphs
 
 
 def is_signing(cells: Sequence[Cell]) -> bool:

@@ -134,7 +134,8 @@ def settle_awards(table: TableReading) -> None:
 
 def _granted_in(line: str) -> str:
     """Return the award in a sentence or a numbered heading; the whole line if it has several."""
-    text, gives = plain(line), _GIVES.fullmatch(line[:500])
+    text = plain(line)
+    gives = _GIVES.fullmatch(line[:500])
     is_named = _AN_AWARD.search(text) or _A_TITLE.search(text)
     match = gives or (is_named and _NUMBERED.fullmatch(line))
     if not match or _DENIED.search(text):
@@ -256,7 +257,8 @@ class _List:
     def read(self, row: RowReading) -> None:
         """Read a row as a heading, a person or a collective, or say that it is none of these."""
         texts = [text for cell in row.cells if (text := words(cell))]
-        name, both = row.text("name"), filter(None, map(row.said, ("title", "award")))
+        name = row.text("name")
+        both = filter(None, map(row.said, ("title", "award")))
         name = without_own_place(name, self.units, self.bodies)
         award = "; ".join(both) or row.text("award") or row.text("title")
         if not row.is_usable():
@@ -291,7 +293,8 @@ class _List:
         return award_named(self.of_paper, "", self.awards) or ""
 
     def _heading(self, row: RowReading, text: str) -> None:
-        section, is_award = _SECTION.match(plain(text)), self._names_award(text)
+        section = _SECTION.match(plain(text))
+        is_award = self._names_award(text)
         self.award_above = text
         if is_award and award_named(text, "", self.awards) != self._level_of_paper:
             self.of_paper = ""
@@ -307,7 +310,8 @@ class _List:
 
     def _listed(self, row: RowReading, name: str, award: str) -> None:
         """Read the row of a person or of a collective; a collective may have a workplace too."""
-        unit, stated = unit_named(name, self.units), plain(row.text("kind"))
+        unit = unit_named(name, self.units)
+        stated = plain(row.text("kind"))
         by_header = plain(row.part.header.heading(row.part.places["name"])).startswith("ho")
         kind = next((kind for kind in ("ca nhan", "tap the") if kind in stated), None)
         if kind is None and (is_collective(name) or name == self.units.get(unit or "")):

@@ -104,12 +104,12 @@ class UnitFinder:
         is_part = after.istitle() or (before.istitle() and first == last)
         if is_part or not any(token.text[0].isupper() for token in tokens[first : last + 1]):
             return {}
-        return {
-            code: name
-            for code, name in self._short.get(key, {}).items()
-            if first < last or spelling(tokens[last].text) in spelling(name).split()
-            if before.lower() not in _PLACES or before.lower() in name.lower()
-        }
+        units = {}
+        for code, name in self._short.get(key, {}).items():
+            is_spelt_alike = first < last or spelling(tokens[last].text) in spelling(name).split()
+            if is_spelt_alike and (before.lower() not in _PLACES or before.lower() in name.lower()):
+                units[code] = name
+        return units
 
 
 def _key(spelt: str) -> str:
