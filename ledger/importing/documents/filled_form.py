@@ -24,7 +24,7 @@ _WIDTH = 26
 class FileDifference(NamedTuple):
     """A value that the ledger or the form already has, and that differs in the file.
 
-    If the present command cannot change it, `act` names one that can, and `given` prefills its form.
+    If this command cannot change it, `act` names one that can, and `given` prefills that form.
     """
 
     what: str

@@ -1,4 +1,4 @@
-"""Two recordings of one paper at the same time: the later one must see what the earlier entered.
+"""Detect concurrent recordings of one document: the later must see the earlier's events.
 
 A plan is made outside the transaction. The transaction then checks that nothing it read has grown.
 """

@@ -1,8 +1,8 @@
-"""The plan of a file (so với lần đã ghi): its rows beside those that its paper has entered.
+"""Compare a re-uploaded file with what its document has recorded (so với lần đã ghi).
 
 A row is the same, added, changed or gone; or it says what a correction has since replaced. Only
-added rows go into the act's form unasked. The page and the command show the plan, and take its
-steps. What a row is in each kind of file stands in `resent`.
+added rows go into the command's form unasked. The page and the command line show this plan, and
+carry out its steps. The package `resent` defines what a row is in each kind of file.
 
 People fix a typo by correcting the file and sending it again. So a document is identified by its
 issuer, number, symbol and year, never by the file's hash. The user says whether changed rows are a
@@ -79,12 +79,14 @@ class PlannedAct(NamedTuple):
 class FilePlan:
     """How a file differs from its paper's entries, and what its author has said about that."""
 
-    def __init__(self, ledger: Ledger, file: OfficeFile, stated: Mapping[str, str]) -> None:
+    def __init__(self, ledger: Ledger, file: OfficeFile, stated_fields: Mapping[str, str]) -> None:
         """Take the fields that the file's heading and its author's answers fill."""
-        self.ledger, self.by, self.place, self.stated = ledger, file.by, file.place, stated
-        self.paper = _paper_in(stated)
-        self.day = typed_day(stated.get(DAY, "")) or (self.paper.date if self.paper else None)
-        self.reason = stated.get(REASON, "").strip()
+        self.ledger, self.by, self.place, self.stated = ledger, file.by, file.place, stated_fields
+        self.paper = _paper_in(stated_fields)
+        self.day = typed_day(stated_fields.get(DAY, "")) or (
+            self.paper.date if self.paper else None
+        )
+        self.reason = stated_fields.get(REASON, "").strip()
         self.same, self.added, self.changed = set[Key](), set[Key](), set[Key]()
         self.gone, self.replaced = set[Key](), set[Key]()
         self.apart = set[Key]()
@@ -106,7 +108,7 @@ class FilePlan:
     def compare(  # noqa: PLR0913 — each tells what a kind of file may be
         self,
         rows: Mapping[Key, Values],
-        entered: Mapping[Key, Values],
+        entered_rows: Mapping[Key, Values],
         former: Iterable[tuple[Key, Values]],
         name: Callable[[Key], str],
         *,
@@ -127,13 +129,22 @@ class FilePlan:
         A file of which nothing stands is new, unless its entry `was_corrected` into other rows.
         If it `has_grown` since, its author says whether the void rows come back.
         """
-        result = compare(rows, entered, former if entered or was_corrected or has_grown else ())
+        result = compare(
+            rows, entered_rows, former if entered_rows or was_corrected or has_grown else ()
+        )
         self.same, self.changed, self.added = result.same, result.changed, result.added
         self.replaced, self.gone = result.former, {*may_go} - rows.keys()
-        found = {key: _shown(name(key), result.differences.get(key)) for key in rows}
-        papers = (k for k in rows.keys() & entered if k[0] == HEAD or k in self.changed)
-        is_one = any(_is_surely(entered[k].get(PAPER), rows[k].get(PAPER)) for k in papers)
-        offered = {
+        differences = {
+            key: _describe_differences(name(key), result.differences.get(key)) for key in rows
+        }
+        papers = (
+            key for key in rows.keys() & entered_rows if key[0] == HEAD or key in self.changed
+        )
+        is_one = any(
+            _is_surely_same_paper(entered_rows[key].get(PAPER), rows[key].get(PAPER))
+            for key in papers
+        )
+        offers = {
             CORRECT: self.changed or self.gone,
             AGAIN: self.replaced,
             NEW: (self.changed or self.gone) and not is_one
@@ -143,49 +154,57 @@ class FilePlan:
             KEEP: self.changed or self.replaced,
         }
         if instead := barred(self.changed | self.gone):
-            offered |= {CORRECT: False, AGAIN: False, PART: False, KEEP: True}
+            offers |= {CORRECT: False, AGAIN: False, PART: False, KEEP: True}
             self.notes.append(instead)
-        self.options = [answer for answer, is_offered in offered.items() if is_offered]
-        renumbered = {k for k in self.changed if any(d.what.endswith(NUMBER) for d in found[k])}
-        self._is_doubtful = any(self._doubts(rows, entered, renumbered))
-        self._take_answer(entered)
+        self.options = [answer for answer, is_offered in offers.items() if is_offered]
+        renumbered_keys = {
+            key for key in self.changed if any(d.what.endswith(NUMBER) for d in differences[key])
+        }
+        self._is_doubtful = any(self._doubts(rows, entered_rows, renumbered_keys))
+        self._take_answer(entered_rows)
         if self.answer == NEW:
             return
-        shown = (key for key in rows if self.options or key not in self.added)
-        self.differences = [*{one[:3]: one for key in shown for one in found[key]}.values()]
-        self.differences += (FileDifference(name(k), _THERE, _ABSENT) for k in sorted(self.gone))
+        shown_keys = (key for key in rows if self.options or key not in self.added)
+        self.differences = [
+            *{change[:3]: change for key in shown_keys for change in differences[key]}.values()
+        ]
+        self.differences += (
+            FileDifference(name(key), _THERE, _ABSENT) for key in sorted(self.gone)
+        )
         self._note("tệp còn ghi như trước lần sửa sai, nên giữ như sổ", self.replaced, name)
         left = {*omitted} - rows.keys() - self.gone
         self._note("tệp không nêu, sổ vẫn giữ như đã ghi", left, name, _TO_DROP)
 
     def _doubts(
-        self, rows: Collection[Key], entered: Collection[Key], renumbered: set[Key]
+        self, rows: Collection[Key], entered_keys: Collection[Key], renumbered_keys: set[Key]
     ) -> Iterator[object]:
         """Yield something true for each sign that a correction may not be what is meant."""
         yield self.replaced  # an older file, or one that goes back to an earlier value
         yield self.gone & self.apart
-        yield self.gone and all(key[0] == HEAD for key in {*rows}.intersection(entered))  # an annex
-        yield SEVERAL in self.stated and (renumbered or self.gone)
-        is_other = any(key[0] == HEAD for key in renumbered)
-        yield is_other and (self.changed - renumbered or self.gone)
+        yield self.gone and all(
+            key[0] == HEAD for key in {*rows}.intersection(entered_keys)
+        )  # an annex
+        yield SEVERAL in self.stated and (renumbered_keys or self.gone)
+        is_other = any(key[0] == HEAD for key in renumbered_keys)
+        yield is_other and (self.changed - renumbered_keys or self.gone)
 
-    def _take_answer(self, entered: Collection[Key]) -> None:
+    def _take_answer(self, entered_keys: Collection[Key]) -> None:
         """Take the answer, if it is among the options. A reason alone asks for a correction."""
-        if (said := self.stated.get(ANSWER, "")) in self.options:
-            self.answer = said
-        elif self.reason and CORRECT in self.options and (said == AGAIN or not self._is_doubtful):
+        if (answer := self.stated.get(ANSWER, "")) in self.options:
+            self.answer = answer
+        elif self.reason and CORRECT in self.options and (answer == AGAIN or not self._is_doubtful):
             self.answer = CORRECT  # `AGAIN` is no option once its first steps are recorded
         if self.answer == AGAIN:
-            self.changed |= {key for key in self.replaced if key in entered}
+            self.changed |= {key for key in self.replaced if key in entered_keys}
             self.added |= self.replaced - self.changed
             self.replaced = set()
 
     def _note(
-        self, says: str, keys: Collection[Key], name: Callable[[Key], str], then: str = ""
+        self, says: str, keys: Collection[Key], name: Callable[[Key], str], suffix: str = ""
     ) -> None:
         if names := [*dict.fromkeys(map(name, sorted(keys)))]:
-            more = f" và {len(names) - _NAMED} dòng khác" if names[_NAMED:] else ""
-            self.notes.append(f"{says}: {'; '.join(names[:_NAMED])}{more}{then}")
+            remainder = f" và {len(names) - _NAMED} dòng khác" if names[_NAMED:] else ""
+            self.notes.append(f"{says}: {'; '.join(names[:_NAMED])}{remainder}{suffix}")
 
     @property
     def dropped(self) -> set[Key]:
@@ -227,8 +246,8 @@ class FilePlan:
     def lines(self) -> list[str]:
         """Return the differences in Vietnamese."""
         return [
-            f"{what}: sổ {_has(before)}, tệp {_has(after)}"
-            for what, before, after, *_ in self.differences
+            f"{label}: sổ {_has(before)}, tệp {_has(after)}"
+            for label, before, after, *_ in self.differences
         ]
 
     @property
@@ -245,33 +264,35 @@ def _has(value: str) -> str:
     return value if value in {_THERE, _ABSENT, UNSTATED} else f"ghi {value}"
 
 
-def _is_surely(one: object, other: object) -> bool:
+def _is_surely_same_paper(paper: object, other: object) -> bool:
     """Return whether a number and a day leave no doubt that two references mean one paper."""
-    if not (isinstance(one, DocumentRef) and isinstance(other, DocumentRef)):
+    if not (isinstance(paper, DocumentRef) and isinstance(other, DocumentRef)):
         return False
-    return is_one_paper(one, other) and len({day_of(one), day_of(other)} - {None}) <= 1
+    return is_one_paper(paper, other) and len({day_of(paper), day_of(other)} - {None}) <= 1
 
 
-def _paper_in(stated: Mapping[str, str]) -> DocumentRef | None:
+def _paper_in(fields: Mapping[str, str]) -> DocumentRef | None:
     """Return the paper that some fields name, unless the form will refuse it."""
-    own = {"document.printed": line} if (line := stated.get(f"{DEFAULT}van-ban")) else {}
-    typed = [*{**stated, **own}.items()]
-    return as_stored(typed, "source.") or as_stored(typed)
+    chosen_paper = {"document.printed": line} if (line := fields.get(f"{DEFAULT}van-ban")) else {}
+    typed_fields = [*{**fields, **chosen_paper}.items()]
+    return as_stored(typed_fields, "source.") or as_stored(typed_fields)
 
 
-def as_stored(typed: Typed, begins: str = "document.") -> DocumentRef | None:
+def as_stored(typed_fields: Typed, begins: str = "document.") -> DocumentRef | None:
     """Return the document that a form stores for some fields; None if it refuses them."""
     with suppress(ValidationError):
-        filled = Filled(with_details_read(typed))
-        return DocumentRef.model_validate(body_of(DocumentRef, filled, begins))
+        form = Filled(with_details_read(typed_fields))
+        return DocumentRef.model_validate(body_of(DocumentRef, form, begins))
     return None
 
 
-def _shown(row: str, differing: Sequence[ValueMismatch] | None) -> list[FileDifference]:
+def _describe_differences(
+    row: str, differing: Sequence[ValueMismatch] | None
+) -> list[FileDifference]:
     """Return a row's differences in words; None stands for a row that the ledger lacks."""
     if differing is None:
         return [FileDifference(row, _ABSENT, _THERE)]
     return [
-        FileDifference(", ".join(filter(None, (row, label))), as_text(recorded), as_text(stated))
-        for label, recorded, stated in differing
+        FileDifference(", ".join(filter(None, (row, label))), as_text(in_ledger), as_text(in_file))
+        for label, in_ledger, in_file in differing
     ]

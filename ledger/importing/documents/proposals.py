@@ -40,39 +40,46 @@ _NOT_PROPOSED = re.compile(
 
 
 def has_rulings(sheet: Sheet) -> bool:
-    """Tell whether a sheet is the council's minutes or conclusions, and speaks of disagreements."""
+    """Return whether a sheet is the council's minutes or conclusions and mentions disputes."""
     cells = (plain(words(cell)) for row in sheet.rows for cell in row.cells or ())
     return is_minutes(paper_head(sheet)) and any(map(RULING.search, cells))
 
 
-def _read(
+def _read_proposals(
     table: TableReading,
     choices: Choices,
-    meant: Callable[[ProposalList], list[Proposal]] = lambda read: read.proposals,
+    select: Callable[[ProposalList], list[Proposal]] = lambda read: read.proposals,
 ) -> tuple[ProposalList, list[Proposal]]:
-    """Return what a file has, and of the rows that are `meant` each award of a unit once."""
+    """Return a file's content, and the rows that `select` picks, one per unit and award."""
     settle_awards(table)
     table.name_ignored()
     names = choices.named_in_season(*choices.names("unit"))
-    read = proposals_in(table, names, choices.names("award"), [*choices.names("body").values()])
-    name_prose_grants(table, read, names, choices.names("award"))
-    rows = meant(read)
-    listed = list({(one.unit, one.level): one for one in rows}.values())
-    if twice := [str(one.line) for one in rows if one not in listed]:
+    content = proposals_in(table, names, choices.names("award"), [*choices.names("body").values()])
+    name_prose_grants(table, content, names, choices.names("award"))
+    rows = select(content)
+    unique_rows = list({(row.unit, row.level): row for row in rows}.values())
+    if twice := [str(row.line) for row in rows if row not in unique_rows]:
         table.remarks.append(f"bỏ qua dòng {', '.join(twice)}: đề nghị này được ghi lại ở dưới")
-    return read, listed
+    return content, unique_rows
 
 
-def _told(
-    form: FilledForm, read: ProposalList, listed: list[Proposal], new: list[Proposal], what: str
+def _add_summary(
+    form: FilledForm,
+    content: ProposalList,
+    file_rows: list[Proposal],
+    new: list[Proposal],
+    row_noun: str,
 ) -> FilledForm:
-    """Return a form that says what is left out of it; `what` is the ledger's word for a row."""
-    if same := len(listed) - len(new):
-        form.read.append(f"{same} đơn vị sổ đã có đúng {what} này, không ghi lại")
-    if read.left_out:
-        form.read.append(f"cá nhân không ghi vào sổ này: {', '.join(read.left_out)}")
+    """Note on the form which rows were left out, and return it.
+
+    `row_noun` is what the notes call a row, such as «đề nghị».
+    """
+    if known_count := len(file_rows) - len(new):
+        form.read.append(f"{known_count} đơn vị sổ đã có đúng {row_noun} này, không ghi lại")
+    if content.left_out:
+        form.read.append(f"cá nhân không ghi vào sổ này: {', '.join(content.left_out)}")
     form.is_empty = not new
-    form.is_known = bool(listed) and not new and not read.faults
+    form.is_known = bool(file_rows) and not new and not content.faults
     return form
 
 
@@ -80,143 +87,169 @@ def _not_proposed(table: TableReading, units: Mapping[str, str]) -> Iterator[tup
     """Yield each unit that a sentence of the paper declines to propose, with the reason."""
     cells = (c for sheet in table.sheets.visible for row in sheet.rows for c in row.cells or ())
     for text in (" ".join(words(cell).split()) for cell in cells):
-        for said in filter(None, map(_NOT_PROPOSED.fullmatch, _SENTENCE_ENDS.split(text))):
-            named = (unit_named(n, units, whole=True) for n in names_in_row(said["whom"]).bodies)
-            yield from ((unit, said["reason"].rstrip("./;")) for unit in named if unit)
+        for match in filter(None, map(_NOT_PROPOSED.fullmatch, _SENTENCE_ENDS.split(text))):
+            named_units = (
+                unit_named(name, units, whole=True) for name in names_in_row(match["whom"]).bodies
+            )
+            yield from ((unit, match["reason"].rstrip("./;")) for unit in named_units if unit)
 
 
 def fill(
-    table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
+    table: TableReading, choices: Choices, typed_fields: Typed, plan: FilePlan | None = None
 ) -> FilledForm:
     """Return the form of many proposals with the units in a file, without those known already."""
-    read, listed = _read(table, choices)
-    names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels
-    form = FilledForm(typed)
+    content, file_rows = _read_proposals(table, choices)
+    names, proposed_levels = (
+        choices.named_in_season(*choices.names("unit")),
+        choices.proposed_levels,
+    )
+    form = FilledForm(typed_fields)
     awards = choices.names("award")
-    if any(one.in_favour is not None for one in listed):
+    if any(entry.in_favour is not None for entry in file_rows):
         table.remarks.append("số phiếu trong tệp không đưa vào phiếu này")
-    new = [one for one in listed if one.level not in proposed.get(one.unit, ())]
+    new = [entry for entry in file_rows if entry.level not in proposed_levels.get(entry.unit, ())]
     if plan:
-        keys = [(one.unit, one.level) for one in listed]
-        taken = decisions.compare_proposals(plan, choices, keys, is_whole=not table.faults)
-        corrected = [one for one in new if (one.unit, one.level) not in taken]
-        listed, new = ([one for one in rows if one not in corrected] for rows in (listed, new))
-    reasons, present = [], Filled(typed)
-    rows = {present.value(f"lines.{n}.unit"): n for n in present.rows("lines")}
+        keys = [(entry.unit, entry.level) for entry in file_rows]
+        new_keys = decisions.compare_proposals(plan, choices, keys, is_whole=not table.faults)
+        corrections = [entry for entry in new if (entry.unit, entry.level) not in new_keys]
+        file_rows, new = (
+            [entry for entry in rows if entry not in corrections] for rows in (file_rows, new)
+        )
+    reasons, present = [], Filled(typed_fields)
+    rows = {present.value(f"lines.{index}.unit"): index for index in present.rows("lines")}
     free = max(rows.values()) + 1
     fields: dict[str, str] = {}
-    for n, one in enumerate(new):
-        row = f"lines.{rows.pop(one.unit, free + n)}."
-        given = {GIVEN: "unit about", "unit": one.unit, "about": "", "level": one.level}
-        fields |= {f"{row}{part}": value for part, value in given.items()}
+    for index, entry in enumerate(new):
+        row = f"lines.{rows.pop(entry.unit, free + index)}."
+        cells = {GIVEN: "unit about", "unit": entry.unit, "about": "", "level": entry.level}
+        fields |= {f"{row}{part}": value for part, value in cells.items()}
         titles = choices.rules.titles
-        before = [level for level in proposed.get(one.unit, ()) if level not in titles]
-        if before and one.level not in titles:
-            was = ", ".join(awards.get(level, level) for level in before)
-            form.sent.append(FileDifference(names[one.unit], was, awards[one.level]))
+        before = [level for level in proposed_levels.get(entry.unit, ()) if level not in titles]
+        if before and entry.level not in titles:
+            old_awards = ", ".join(awards.get(level, level) for level in before)
+            form.sent.append(FileDifference(names[entry.unit], old_awards, awards[entry.level]))
             reasons.append(f"{row}reason")
-    form.read.append(f"{len({one.unit for one in listed})} đơn vị được đề nghị khen thưởng")
-    declined = dict(_not_proposed(table, names)) if new else {}
-    for n, (unit, reason) in enumerate(declined.items(), free + len(new)):
-        given = {GIVEN: "unit about", "unit": unit, "about": "", "reason": reason}
-        fields |= {f"lines.{n}.{part}": value for part, value in given.items()}
+    form.read.append(f"{len({entry.unit for entry in file_rows})} đơn vị được đề nghị khen thưởng")
+    refusals = dict(_not_proposed(table, names)) if new else {}
+    for index, (unit, reason) in enumerate(refusals.items(), free + len(new)):
+        cells = {GIVEN: "unit about", "unit": unit, "about": "", "reason": reason}
+        fields |= {f"lines.{index}.{part}": value for part, value in cells.items()}
         form.read.append(f"lý do không đề nghị {names[unit]}: {reason}")
-    form.typed = with_values(typed, fields)
-    if declined:
+    form.typed = with_values(typed_fields, fields)
+    if refusals:
         form.typed = with_reasons_moved(choices.ledger, choices.season, form.typed)
     form.reason_in = reasons
-    return _told(form, read, listed, new, "đề nghị")
+    return _add_summary(form, content, file_rows, new, "đề nghị")
 
 
-def fill_ballot(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+def fill_ballot(table: TableReading, choices: Choices, typed_fields: Typed) -> FilledForm:
     """Return the form of the council's ballot on one award; a file with more waits for the next."""
-    read, listed = _read(table, choices)
-    new = [one for one in listed if not choices.has_ballot(one.unit, one.level, one.in_favour)]
-    form = FilledForm([field for field in typed if not field[0].startswith("results.")])
+    content, file_rows = _read_proposals(table, choices)
+    new = [
+        entry
+        for entry in file_rows
+        if not choices.has_ballot(entry.unit, entry.level, entry.in_favour)
+    ]
+    form = FilledForm([field for field in typed_fields if not field[0].startswith("results.")])
     if any(has_rulings(part.sheet) for part in table.parts):
         form.doubts.append("biên bản còn nói về kiến nghị; phiếu này chỉ ghi số phiếu khen thưởng")
     if not new:
-        return _told(form, read, listed, new, "số phiếu")
+        return _add_summary(form, content, file_rows, new, "số phiếu")
     fields = {"level": new[0].level}
-    counted = [one for one in new if one.level == new[0].level]
-    for n, one in enumerate(counted):
-        votes = "" if one.in_favour is None else str(one.in_favour)
-        row = {GIVEN: "unit", "unit": one.unit, "in_favour": votes}
-        fields |= {f"results.{n}.{part}": value for part, value in row.items()}
-    form.read.append(f"{len(counted)} đơn vị được bỏ phiếu {choices.names('award')[new[0].level]}")
+    ballot_rows = [entry for entry in new if entry.level == new[0].level]
+    for index, entry in enumerate(ballot_rows):
+        votes = "" if entry.in_favour is None else str(entry.in_favour)
+        row = {GIVEN: "unit", "unit": entry.unit, "in_favour": votes}
+        fields |= {f"results.{index}.{part}": value for part, value in row.items()}
+    form.read.append(
+        f"{len(ballot_rows)} đơn vị được bỏ phiếu {choices.names('award')[new[0].level]}"
+    )
     above = (line for part in table.parts for line in paper_head(part.sheet, part.header).lines)
-    voters = {one.voters for one in counted if one.voters}
+    voters = {entry.voters for entry in ballot_rows if entry.voters}
     if came := attendance_in(above):
         fields |= came
         form.read.append(f"có mặt {came['present']} trên {came['members']} thành viên")
-    elif len(voters) == 1 and not dict(typed).get("members"):
+    elif len(voters) == 1 and not dict(typed_fields).get("members"):
         fields["members"] = str(*voters)
         form.doubts.append(f"lấy số sau dấu «/», {fields['members']}, làm tổng số thành viên")
-    form.waits = counted != new
+    form.waits = ballot_rows != new
     if form.waits:
         form.read.append("các mức khen thưởng khác: ghi xong mức này, hãy mở lại tệp")
     form.typed = with_values(form.typed, fields)
-    return _told(form, read, listed, new, "số phiếu")
+    return _add_summary(form, content, file_rows, new, "số phiếu")
 
 
 def fill_decision(
-    table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
+    table: TableReading, choices: Choices, typed_fields: Typed, plan: FilePlan | None = None
 ) -> FilledForm:
     """Return the form of many decisions, in which the year's awards in a file are granted."""
-    form = FilledForm(typed)
+    form = FilledForm(typed_fields)
     early = partial(is_early, plan.ledger.state(Season, choices.season) if plan else None)
     day = plan.day if plan and early(plan.day) else None
-    read, listed = _read(table, choices, lambda read: of_the_year(table, form, read, choices, day))
-    units, same = {one.unit for one in listed}, list[Proposal]()
+    content, file_rows = _read_proposals(
+        table, choices, lambda content: of_the_year(table, form, content, choices, day)
+    )
+    units, known_rows = {entry.unit for entry in file_rows}, list[Proposal]()
     if plan:
-        keys = [(one.unit, one.level) for one in listed]
+        keys = [(entry.unit, entry.level) for entry in file_rows]
         is_whole = not (table.faults or form.leaves_out)
-        taken, held = decisions.compare(plan, choices, keys, is_whole=is_whole, is_early=early)
+        new_keys, held_awards = decisions.compare(
+            plan, choices, keys, is_whole=is_whole, is_early=early
+        )
         if not plan.unanswered:
-            ask_which_stands(table, form, plan, choices, held)
+            ask_which_stands(table, form, plan, choices, held_awards)
         if plan.has_rows and not any(key[0] == HEAD for key in plan.changed):
-            same = [one for one in listed if (one.unit, one.level) in plan.same]
-        if same and not plan.paper:
+            known_rows = [entry for entry in file_rows if (entry.unit, entry.level) in plan.same]
+        if known_rows and not plan.paper:
             says = "nếu tệp là quyết định khác thì ghi số của nó ở đầu tệp, rồi gửi lại"
-            form.leave_out(f"{len(same)} dòng sổ đã có, không ghi lại; {says}")
-            same = []
-        plan.is_unfinished |= any(not choices.is_granted(*key) for key in taken)
-        listed = [o for o in listed if (o.unit, o.level) in taken and not plan.goes_on]
-    new = [one for one in listed if not choices.is_granted(one.unit, one.level)]
-    present = Filled(typed)
+            form.leave_out(f"{len(known_rows)} dòng sổ đã có, không ghi lại; {says}")
+            known_rows = []
+        plan.is_unfinished |= any(not choices.is_granted(*key) for key in new_keys)
+        file_rows = [
+            entry
+            for entry in file_rows
+            if (entry.unit, entry.level) in new_keys and not plan.goes_on
+        ]
+    new = [entry for entry in file_rows if not choices.is_granted(entry.unit, entry.level)]
+    present = Filled(typed_fields)
     fields: dict[str, str] = {}
     rows = {
-        (present.value(f"lines.{n}.unit"), present.value(f"lines.{n}.level")): n
-        for n in present.rows("lines")
+        (present.value(f"lines.{index}.unit"), present.value(f"lines.{index}.level")): index
+        for index in present.rows("lines")
     }
-    for n, one in enumerate(new, max(rows.values()) + 1):
-        row = {GIVEN: "unit about level", "unit": one.unit, "outcome": "GRANTED"}
-        row |= {"about": one.level, "level": one.level}
-        at = rows.get((one.unit, one.level), n)
-        fields |= {f"lines.{at}.{part}": value for part, value in row.items()}
-    form.typed = with_values(typed, fields)
+    for index, entry in enumerate(new, max(rows.values()) + 1):
+        row = {GIVEN: "unit about level", "unit": entry.unit, "outcome": "GRANTED"}
+        row |= {"about": entry.level, "level": entry.level}
+        row_index = rows.get((entry.unit, entry.level), index)
+        fields |= {f"lines.{row_index}.{part}": value for part, value in row.items()}
+    form.typed = with_values(typed_fields, fields)
     form.read[:0] = [f"{len(units)} đơn vị được tặng"] if units else []
-    form.doubts += _in_place_of_proposed(new, read.proposals, choices)
-    _told(form, read, [*same, *new], new, "quyết định")
-    form.is_known = bool(read.proposals) and not new and not read.faults
+    form.doubts += _in_place_of_proposed(new, content.proposals, choices)
+    _add_summary(form, content, [*known_rows, *new], new, "quyết định")
+    form.is_known = bool(content.proposals) and not new and not content.faults
     return form
 
 
 def _in_place_of_proposed(
-    new: list[Proposal], listed: list[Proposal], choices: Choices
+    new: list[Proposal], file_rows: list[Proposal], choices: Choices
 ) -> Iterator[str]:
     """Yield the awards that go to a unit without a proposal, while a proposed unit is left out."""
-    proposed, names = choices.proposed_levels, choices.named_in_season(*choices.names("unit"))
-    waiting = proposed.keys() - {one.unit for one in listed}
+    levels_by_unit, names = choices.proposed_levels, choices.named_in_season(*choices.names("unit"))
+    waiting = levels_by_unit.keys() - {entry.unit for entry in file_rows}
     for level, award in choices.names("award").items():
-        added = [names[o.unit] for o in new if o.level == level and o.unit not in proposed]
-        left = [
-            u for u in sorted(waiting) if level in proposed[u] and not choices.is_granted(u, level)
+        newcomers = [
+            names[row.unit] for row in new if row.level == level and row.unit not in levels_by_unit
         ]
-        if added and left:
+        left = [
+            unit
+            for unit in sorted(waiting)
+            if level in levels_by_unit[unit] and not choices.is_granted(unit, level)
+        ]
+        if newcomers and left:
             yield (
-                f"{award}: tệp tặng cho {', '.join(added)}, mà sổ không có đề nghị; "
-                f"lần này không ghi cho {', '.join(names.get(u, u) for u in left)}, đã được đề nghị"
+                f"{award}: tệp tặng cho {', '.join(newcomers)}, mà sổ không có đề nghị; "
+                f"lần này không ghi cho {', '.join(names.get(unit, unit) for unit in left)}, "
+                "đã được đề nghị"
             )
 
 

@@ -81,7 +81,7 @@ _NAMED = 10
 def fill(
     table: TableReading,
     choices: Choices,
-    typed: Typed,
+    typed_fields: Typed,
     *,
     by: str = "organisation",
     plan: FilePlan | None = None,
@@ -89,58 +89,67 @@ def fill(
     """Return the form of many ratings with the levels in a file; its rows are `by` unit or not."""
     table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
     table.name_ignored()
-    known = choices.names(by)
-    levels, new_names = _read(table, choices, by)
-    listed, filled = {*levels}, Filled(typed)
-    of = {
+    names = choices.names(by)
+    levels, new_names = _read_levels(table, choices, by)
+    file_codes, form_values = {*levels}, Filled(typed_fields)
+    party_of = {
         code: choices.organisation_of.get(code, f"/{code}") if by == "unit" else code
         for code in levels
     }
-    same = 0
+    known_count = 0
     if plan:
-        rated = {of[code]: level for code, level in levels.items()}
-        named = {of[code]: known[code] for code in levels} | choices.names("organisation")
-        taken = resent.compare(plan, rated, named, is_whole=not table.faults)
-        same = sum((of[code],) in plan.same for code in levels if of[code] not in taken)
-        plan.notes += (
-            f"{known[code]} nay được xếp loại «{PARTY_LEVELS[held.level]}», theo văn bản sau"
-            for code, level in levels.items()
-            if (of[code],) in plan.same
-            and (held := choices.ratings.get(of[code]))
-            and held.level != level
+        party_levels = {party_of[code]: level for code, level in levels.items()}
+        party_names = {party_of[code]: names[code] for code in levels} | choices.names(
+            "organisation"
         )
-        levels = {code: level for code, level in levels.items() if of[code] in taken}
-    rows = {filled.value(f"ratings.{n}.{by}"): n for n in filled.rows("ratings")}
-    new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
-    founded = {
-        f"ratings.{rows[u]}.organisation_name": n
-        for u in levels
-        if (n := new_names.get(u)) and u in rows
+        new_parties = resent.compare(plan, party_levels, party_names, is_whole=not table.faults)
+        known_count = sum(
+            (party_of[code],) in plan.same for code in levels if party_of[code] not in new_parties
+        )
+        plan.notes += (
+            f"{names[code]} nay được xếp loại «{PARTY_LEVELS[rating.level]}», theo văn bản sau"
+            for code, level in levels.items()
+            if (party_of[code],) in plan.same
+            and (rating := choices.ratings.get(party_of[code]))
+            and rating.level != level
+        )
+        levels = {code: level for code, level in levels.items() if party_of[code] in new_parties}
+    rows = {
+        form_values.value(f"ratings.{index}.{by}"): index for index in form_values.rows("ratings")
     }
-    form = FilledForm(with_values(typed, new | founded))
-    form.read.append(f"{len(listed)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ")
+    new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
+    name_fields = {
+        f"ratings.{rows[unit]}.organisation_name": name
+        for unit in levels
+        if (name := new_names.get(unit)) and unit in rows
+    }
+    form = FilledForm(with_values(typed_fields, new | name_fields))
+    form.read.append(
+        f"{len(file_codes)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ"
+    )
     if by == "unit" and levels.keys() - choices.organisation_of.keys():
         form.asks = ["covered_from"]
     ask_as_of(form, table)
     for code, level in levels.items():
         if code in rows:
             continue
-        now = choices.ratings[of[code]].level
-        same += now == level
+        now = choices.ratings[party_of[code]].level
+        known_count += now == level
         if now != level:
-            differs = FileDifference(known[code], PARTY_LEVELS[now], PARTY_LEVELS[level])
+            differs = FileDifference(names[code], PARTY_LEVELS[now], PARTY_LEVELS[level])
             if not (
-                plan and resent.revises(plan, partial(form.ask, table), of[code], level, differs)
+                plan
+                and resent.revises(plan, partial(form.ask, table), party_of[code], level, differs)
             ):
-                given = {"organisation": of[code], "level": level}
-                form.sent.append(differs._replace(act=resent.REVISE, given=given))
-    if same:
-        form.read.append(f"{same} tổ chức đảng sổ đã có đúng mức này, không ghi lại")
-    if left := [known[code] for code in rows if code and code not in {*listed, *new_names}]:
-        more = f" và {len(left) - _NAMED} tổ chức đảng khác" if len(left) > _NAMED else ""
-        form.read.append(f"lần này không ghi xếp loại của {', '.join(left[:_NAMED])}{more}")
+                prefill = {"organisation": party_of[code], "level": level}
+                form.sent.append(differs._replace(act=resent.REVISE, given=prefill))
+    if known_count:
+        form.read.append(f"{known_count} tổ chức đảng sổ đã có đúng mức này, không ghi lại")
+    if left := [names[code] for code in rows if code and code not in {*file_codes, *new_names}]:
+        remainder = f" và {len(left) - _NAMED} tổ chức đảng khác" if len(left) > _NAMED else ""
+        form.read.append(f"lần này không ghi xếp loại của {', '.join(left[:_NAMED])}{remainder}")
     form.is_empty = not new
-    form.is_known = bool(listed) and not new and not table.faults
+    form.is_known = bool(file_codes) and not new and not table.faults
     return form
 
 
@@ -148,45 +157,50 @@ def _with_one_block(table: TableReading, part: SheetLayout) -> SheetLayout | Non
     """Return a table with only the columns of the rating that counts; None while that is asked."""
     header, blocks = part.header, {letters(min(b.values())): b for b in _blocks(part)}
     candidates = {key: _label(part, block) for key, block in blocks.items()}
-    chosen = next(iter(blocks), None)
-    if chosen is None:
+    choice = next(iter(blocks), None)
+    if choice is None:
         return part
-    at = blocks[chosen].get("level")
-    is_known = at is None or at in _stated(header)
-    if len(blocks) > 1 or not is_known or _OWN.search(plain(candidates[chosen])):
+    column = blocks[choice].get("level")
+    is_known = column is None or column in _level_columns(header)
+    if len(blocks) > 1 or not is_known or _OWN.search(plain(candidates[choice])):
         says = f"có {len(blocks)} kết quả xếp loại"
         says = says if len(blocks) > 1 else "không rõ có phải kết quả xếp loại chính thức"
-        fault = at_header(table, part.sheet, header, min(blocks[chosen].values()), says)
+        fault = at_header(table, part.sheet, header, min(blocks[choice].values()), says)
         candidates[NO] = "không ghi bảng này"
-        chosen = choose(table, fault, "Kết quả xếp loại nào cần ghi vào sổ?", candidates)
-    if chosen not in blocks:
+        choice = choose(table, fault, "Kết quả xếp loại nào cần ghi vào sổ?", candidates)
+    if choice not in blocks:
         return None
-    places = {"organisation": header.places["organisation"], **blocks[chosen]}
-    declined = frozenset(at for block in blocks.values() for at in block.values())
-    return part.with_header(header._replace(places=places, declined=declined))
+    places = {"organisation": header.places["organisation"], **blocks[choice]}
+    block_columns = frozenset(column for block in blocks.values() for column in block.values())
+    return part.with_header(header._replace(places=places, declined=block_columns))
 
 
 def _blocks(part: SheetLayout) -> Iterator[dict[str, int]]:
     """Yield the places of each rating: columns of marks side by side, or a column of levels."""
     header, marks = part.header, dict[str, int]()
-    stated = _stated(header)
+    level_columns = _level_columns(header)
     names = column_of(part.sheet, header, header.places["organisation"])
-    for at, heading in enumerate(header.headings):
-        beside = zip(names, column_of(part.sheet, header, at), strict=True)
-        level, cells = _named(heading), [cell for name, cell in beside if name not in {"", cell}]
-        above = header.blocks.get(at)
-        if marks and (not level or level in marks or above != header.blocks.get(at - 1)):
+    for column, heading in enumerate(header.headings):
+        pairs = zip(names, column_of(part.sheet, header, column), strict=True)
+        level, cells = (
+            _level_named(heading),
+            [cell for name, cell in pairs if name not in {"", cell}],
+        )
+        above = header.blocks.get(column)
+        if marks and (not level or level in marks or above != header.blocks.get(column - 1)):
             yield marks
             marks = {}
         if level:
-            marks[level] = at
-        elif heading != IGNORED and (any(map(_named, cells)) or (at in stated and any(cells))):
-            yield {"level": at}
+            marks[level] = column
+        elif heading != IGNORED and (
+            any(map(_level_named, cells)) or (column in level_columns and any(cells))
+        ):
+            yield {"level": column}
     if marks:
         yield marks
 
 
-def _stated(header: Header) -> tuple[int | None, ...]:
+def _level_columns(header: Header) -> tuple[int | None, ...]:
     """Return the columns whose headings say that they have levels in words."""
     return header.rivals.get("level", (header.places.get("level"),))
 
@@ -201,61 +215,68 @@ def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
     return f"cột {letters(first)}–{letters(last)}" + (f" «{above}»" if above else "")
 
 
-def _read(
-    table: TableReading, choices: Choices, by: str
+def _read_levels(
+    table: TableReading, choices: Choices, row_kind: str
 ) -> tuple[dict[str, PartyLevel], dict[str, str]]:
     """Return the level of each organisation or unit in a file; other rows are checks, or left out.
 
-    In a list `by` unit, an organisation's name stands for the units that it covers. The second
+    If `row_kind` is "unit", an organisation's name stands for the units that it covers. The second
     result has the file's names of the organisations that the ledger lacks, by unit.
     """
-    names = choices.names(by)
+    names = choices.names(row_kind)
     bodies = choices.names("body").values()
     levels: dict[str, PartyLevel] = {}
     new_names: dict[str, str] = {}
     unclear: set[str] = set()
     for part in table.parts:
-        totals, counted = [], Counter[str]()
+        totals, counts = [], Counter[str]()
         for row in _under_headings(table, part):
             name = without_own_place(row.text("organisation"), names, bodies)
             code = unit_named(name, names, whole=True)
             others: list[str] = []
-            if by == "unit" and not code:
-                covered = _covered(name, choices)
+            if row_kind == "unit" and not code:
+                units = _covered_units(name, choices)
                 name = _OF_UNIT.sub("", name)
-                code = covered[0] if covered else unit_named(name, names, whole=True)
-                others = covered[1:]
-            filled = [c for c in ("level", *PARTY_LEVELS) if row.said(c).lower() not in _NO_MARKS]
+                code = units[0] if units else unit_named(name, names, whole=True)
+                others = units[1:]
+            marked_columns = [
+                column
+                for column in ("level", *PARTY_LEVELS)
+                if row.said(column).lower() not in _NO_MARKS
+            ]
             if not (code or row.ruled) and any(map(is_total, row.cells)):
                 row.took("total")
                 totals.append(row)
-            elif not filled or (
-                not (code or row.ruled) and not any(_level(row, c) for c in filled)
+            elif not marked_columns or (
+                not (code or row.ruled)
+                and not any(_level(row, column) for column in marked_columns)
             ):
                 table.leave_out(row, "không ghi mức xếp loại")
             elif not (code := code or _listed_as(row, name, names)):
                 continue
             elif code in levels:
                 table.fault(row, "organisation", "ghi hai lần")
-                is_same = {_level(row, column) for column in filled} == {levels[code]}
+                is_same = {_level(row, column) for column in marked_columns} == {levels[code]}
                 unclear.update(() if is_same else (code, *others))
-            elif level := _only_level(row, filled):
+            elif level := _only_level(row, marked_columns):
                 levels = dict.fromkeys(others, level) | levels | {code: level}
-                counted[level] += 1
-                is_new = by == "unit" and code not in choices.organisation_of
+                counts[level] += 1
+                is_new = row_kind == "unit" and code not in choices.organisation_of
                 new_names[code] = _name(row) if is_new else ""
-                row.records("organisation", "; ".join(names[one] for one in (code, *others)))
-                row.records(filled[0], PARTY_LEVELS[level])
+                row.records("organisation", "; ".join(names[member] for member in (code, *others)))
+                row.records(marked_columns[0], PARTY_LEVELS[level])
         for row in totals:
-            _compare(row, counted)
-    table.remarks += [f"chưa ghi {names[c]}: có hai mức khác nhau" for c in levels if c in unclear]
+            _check_totals(row, counts)
+    table.remarks += [
+        f"chưa ghi {names[code]}: có hai mức khác nhau" for code in levels if code in unclear
+    ]
     return {code: level for code, level in levels.items() if code not in unclear}, new_names
 
 
 def _listed_as(row: RowReading, name: str, names: Mapping[str, str]) -> str | None:
     """Return the code that a person gave to an unknown name, if any."""
-    at = row.at("organisation", _UNKNOWN)
-    if (code := listed_unit(row.table, at, name, names, row.text("organisation"))) == "":
+    fault = row.at("organisation", _UNKNOWN)
+    if (code := listed_unit(row.table, fault, name, names, row.text("organisation"))) == "":
         row.took("out", OUTSIDE)
     return code
 
@@ -267,9 +288,9 @@ def _under_headings(table: TableReading, part: SheetLayout) -> Iterator[RowReadi
     """
     has_column, level = bool(part.places.keys() & {"level", *PARTY_LEVELS}), None
     for row in table.rows(part):
-        named = None if has_column else level_heading(row.cells)
-        if named or (level and not row.ruled and _is_heading(row)):
-            level = named
+        heading_level = None if has_column else level_heading(row.cells)
+        if heading_level or (level and not row.ruled and _is_heading(row)):
+            level = heading_level
             row.took("group")
         elif level and row.text("organisation"):
             yield row._replace(part=replace(part, stated={"level": PARTY_LEVELS[level]}))
@@ -291,7 +312,7 @@ def level_heading(cells: Sequence[Cell]) -> PartyLevel | None:
     >>> level_heading(["II. Các chi bộ hoàn thành tốt nhiệm vụ (12 chi bộ)"])
     'GOOD'
     """
-    return _named(_AROUND_LEVEL.sub("", plain(_line(cells))))
+    return _level_named(_AROUND_LEVEL.sub("", plain(_line(cells))))
 
 
 def _line(cells: Sequence[Cell]) -> str:
@@ -310,16 +331,16 @@ def _name(row: RowReading) -> str:
     return f"{kind} {name}" if kind else ""
 
 
-def _covered(name: str, choices: Choices) -> list[str]:
+def _covered_units(name: str, choices: Choices) -> list[str]:
     """Return the units of the party organisation that has a name, if one has."""
     organisation = unit_named(name, choices.names("organisation"), whole=True)
     units = choices.names("unit") if organisation else {}
     return [unit for unit in units if choices.organisation_of.get(unit) == organisation]
 
 
-def _only_level(row: RowReading, filled: Sequence[str]) -> PartyLevel | None:
+def _only_level(row: RowReading, marked_columns: Sequence[str]) -> PartyLevel | None:
     """Return the level of a row; add an error if it has several, or something else."""
-    column, *others = filled
+    column, *others = marked_columns
     level = _level(row, column)
     if others:
         row.table.fault(row, others[0], "dòng này đã đánh dấu một mức khác")
@@ -333,27 +354,27 @@ def _level(row: RowReading, column: str) -> PartyLevel | None:
     """Return the level that a cell states, in words or by a mark under its name."""
     text = row.text(column)
     if column == "level":
-        return _named(text)
-    level = _named(column)
-    return level if _MARK.fullmatch(text.lower()) or _named(text) == level else None
+        return _level_named(text)
+    level = _level_named(column)
+    return level if _MARK.fullmatch(text.lower()) or _level_named(text) == level else None
 
 
-def _named(text: str) -> PartyLevel | None:
+def _level_named(text: str) -> PartyLevel | None:
     return _BY_WORDS.get(plain(text).replace(" ", ""))
 
 
-def _compare(row: RowReading, counted: Mapping[str, int]) -> None:
+def _check_totals(row: RowReading, counts: Mapping[str, int]) -> None:
     """Remark on each printed count of a level that is not that of the rows."""
-    printed = {level: figure(row.text(level)) for level in PARTY_LEVELS}
-    if not any(printed.values()):
+    printed_counts = {level: figure(row.text(level)) for level in PARTY_LEVELS}
+    if not any(printed_counts.values()):
         row.table.leave_out(row, "không ghi mức xếp loại")
-    for level, many in printed.items():
-        if many is not None and many != counted[level]:
-            says = f"«{PARTY_LEVELS[level]}» in {row.text(level)}, {DIFFERS} {counted[level]}"
+    for level, count in printed_counts.items():
+        if count is not None and count != counts[level]:
+            says = f"«{PARTY_LEVELS[level]}» in {row.text(level)}, {DIFFERS} {counts[level]}"
             row.table.remarks.append(on_line(row.part.sheet.name, row.number, says))
 
 
-def _listed(kind: str, choices: Choices) -> list[tuple[str]]:
+def _template_rows(kind: str, choices: Choices) -> list[tuple[str]]:
     return [(name,) for name in choices.names(kind).values()]
 
 
@@ -364,7 +385,7 @@ KINDS[ACT] = FileKind(
     COLUMNS,
     fill,
     ("Tổ chức đảng", *_LEVELS),
-    partial(_listed, "organisation"),
+    partial(_template_rows, "organisation"),
     is_planned=True,
 )
 KINDS[OF_UNITS] = FileKind(
@@ -373,6 +394,6 @@ KINDS[OF_UNITS] = FileKind(
     COLUMNS,
     partial(fill, by="unit"),
     ("Đơn vị", *_LEVELS),
-    partial(_listed, "unit"),
+    partial(_template_rows, "unit"),
     is_planned=True,
 )

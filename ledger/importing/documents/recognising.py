@@ -1,4 +1,4 @@
-"""Tell what a file is (nhận dạng tệp) from its headings and title, without asking the ledger."""
+"""Recognise the kind of a file (nhận dạng tệp) by headings and title, without the ledger."""
 
 import json
 from collections.abc import Sequence
@@ -111,8 +111,8 @@ class FileGlance(NamedTuple):
         """Return the act whose form is filled in by hand for it; empty if none is known."""
         says = "" if self.kind else plain(" ".join([self.head.paper, *self.head.lines]))
         proposes = re.search("(?<!khong )de nghi (?:tang|khen)", says) and is_minutes(self.head)
-        known = (act for act, (_, told) in LETTERS.items() if re.search(told, says))
-        return next(known, proposals.ACT if proposes else "")
+        matches = (act for act, (_, pattern) in LETTERS.items() if re.search(pattern, says))
+        return next(matches, proposals.ACT if proposes else "")
 
     @property
     def turn(self) -> tuple[int, date, bool]:
@@ -133,9 +133,9 @@ class FileGlance(NamedTuple):
         return json.dumps(self._asdict() | {"head": self.head._asdict()}, default=str)
 
     @classmethod
-    def of(cls, written: str) -> Self:
+    def of(cls, text: str) -> Self:
         """Return it from JSON."""
-        fields = json.loads(written)
+        fields = json.loads(text)
         head = fields.pop("head")
         head["day"] = head["day"] and date.fromisoformat(head["day"])
         return cls(head=TableHead(**head), **fields)
@@ -146,20 +146,20 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     unread = []
     for sheet in sheets.visible:
         head = paper_head(sheet)
-        if listed := sheet.marks.listed:  # a complaint or a regulation only speaks of its lists
+        if subject := sheet.marks.listed:  # a complaint or a regulation only speaks of its lists
             by_hand = FileGlance(head=head).by_hand
             is_letter = by_hand in {DISAGREEMENT, REGULATION}
             # A letter that only blames one unit has a form of its own.
             is_of_one = sheet.marks.prose and len(sheet.marks.prose.rows) <= 1
-            is_letter |= bool(is_of_one) and by_hand == _OF_PROSE[listed] == reprimands.ACT
-            kind = "" if is_letter else _OF_PROSE[listed]
+            is_letter |= bool(is_of_one) and by_hand == _OF_PROSE[subject] == reprimands.ACT
+            kind = "" if is_letter else _OF_PROSE[subject]
         else:
-            kind = _guessed(sheet, head, sheets.file)
+            kind = _guess_kind(sheet, head, sheets.file)
         if kind == ratings.OF_UNITS and _is_of_grades(sheet):
             kind = ""
         head = head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]])
         unread.append(FileGlance(head=head, has_rulings=proposals.has_rulings(sheet)))
-        if kind and (listed or not (kind == UNITS and unread[-1].by_hand)):
+        if kind and (subject or not (kind == UNITS and unread[-1].by_hand)):
             cells = (words(c) for row in sheet.rows[:_TEXTS] for c in row.cells or ())
             labels = [s.name for s in sheets.visible] + [c for c in cells if not is_figure(c)]
             return FileGlance(
@@ -172,7 +172,7 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     return unread[0] if unread else FileGlance()
 
 
-def _guessed(sheet: Sheet, head: TableHead, file: str) -> str:
+def _guess_kind(sheet: Sheet, head: TableHead, file: str) -> str:
     """Return the kind of a sheet by its headings and title; empty if it is of none."""
     kind = _kind(sheet, plain(" ".join([*head.lines, sheet.name, file])))
     if (by_hand := FileGlance(head=head).by_hand) == DISAGREEMENT:
@@ -230,11 +230,17 @@ def _step_to_award(sheet: Sheet, head: TableHead) -> str:
     is_councils = plain(head.issuer).startswith("hoi dong") and head.paper.startswith("Biên bản")
     if is_councils and not act and any(plain(line).endswith("de nghi") for line in head.lines):
         act = proposals.ACT
-    needed = {proposals.BALLOT: {"votes"}, proposals.ACT: {"name"}, proposals.DECISION: {"name"}}
-    if act not in needed or re.search("huy (?:bo|quyet)|thu hoi", plain(" ".join(head.lines))):
+    needed_columns = {
+        proposals.BALLOT: {"votes"},
+        proposals.ACT: {"name"},
+        proposals.DECISION: {"name"},
+    }
+    if act not in needed_columns or re.search(
+        "huy (?:bo|quyet)|thu hoi", plain(" ".join(head.lines))
+    ):
         return ""
     header = header_of(sheet, HEADINGS, frozenset({"name"}), guess=True)
-    return act if header and needed[act] <= header.places.keys() else ""
+    return act if header and needed_columns[act] <= header.places.keys() else ""
 
 
 def _kind(sheet: Sheet, above: str) -> str:
@@ -243,39 +249,51 @@ def _kind(sheet: Sheet, above: str) -> str:
     is_minutes = "bien ban" in above and OWN not in layers_in(above)
     if is_minutes and any(re.search("don vi .*tieu chi 1 .*tieu chi 2", row) for row in top):
         return reviews.ACT
-    listed, scored, issued = (_header(sheet, act) for act in (UNITS, ONE, criteria.ACT))
-    proposed = _header(sheet, proposals.ACT)
-    if table := issued or (not proposed and scored):
+    unit_header, score_header, criteria_header = (
+        _header(sheet, act) for act in (UNITS, ONE, criteria.ACT)
+    )
+    proposal_header = _header(sheet, proposals.ACT)
+    if table := criteria_header or (not proposal_header and score_header):
         headings = sheet.rows[table.first : table.last + 2]
-        filled = {
-            at for row in sheet.rows[table.last + 1 :]
-            for at, cell in enumerate(row.cells or ()) if is_figure(cell)
-        } - {at for name, at in table.places.items() if issued or name == "number"}  # fmt: skip
-        own = (c for row in headings for at, c in enumerate(row.cells or ()) if at in filled)
-        layers = layers_in(" ".join(map(words, own))) or layers_in(above)
-        if not filled or (not layers and len(filled) == 1 and "tieu chi" in above):
+        figure_columns = {
+            column
+            for row in sheet.rows[table.last + 1 :]
+            for column, cell in enumerate(row.cells or ())
+            if is_figure(cell)
+        } - {column for name, column in table.places.items() if criteria_header or name == "number"}
+        figure_headings = (
+            cell
+            for row in headings
+            for column, cell in enumerate(row.cells or ())
+            if column in figure_columns
+        )
+        layers = layers_in(" ".join(map(words, figure_headings))) or layers_in(above)
+        if not figure_columns or (not layers and len(figure_columns) == 1 and "tieu chi" in above):
             return criteria.ACT
         if REVIEWED in layers:
             return reviews.ACT
-        is_form = scored and not listed and "points" not in scored.rivals
-        return ONE if is_form else MANY if layers or listed else ""
-    if proposed and any(one.layer for one in read_summary(Sheets("", (sheet,))) or ()):
+        is_form = score_header and not unit_header and "points" not in score_header.rivals
+        return ONE if is_form else MANY if layers or unit_header else ""
+    if proposal_header and any(
+        summary.layer for summary in read_summary(Sheets("", (sheet,))) or ()
+    ):
         return ""  # a summary of scores; its awards may be only the cluster's wish
-    rated = _header(sheet, ratings.ACT)
+    rating_header = _header(sheet, ratings.ACT)
     is_grouped = any(ratings.level_heading(row.cells or ()) for row in sheet.rows[:_TEXTS])
     is_grouped &= bool(_OF_PARTY.search(" ".join(top)))
-    columns = plain(" ".join(listed.headings)) if listed else ""
+    columns = plain(" ".join(unit_header.headings)) if unit_header else ""
     is_other = re.search(r"(?<!du )\blich (?:truc|hop|cong tac|lam viec)|bien ban", above)
     fits = {
         results.ACT: _header(sheet, results.ACT) or re.search("cao thanh tich|nam truoc", above),
-        proposals.ACT: proposed,
+        proposals.ACT: proposal_header,
         reprimands.ACT: _header(sheet, reprimands.ACT),
-        ratings.OF_UNITS: is_grouped or (rated and rated.places.keys() & {"level", *PARTY_LEVELS}),
+        ratings.OF_UNITS: is_grouped
+        or (rating_header and rating_header.places.keys() & {"level", *PARTY_LEVELS}),
         reviews.ACT: REVIEWED in layers_in(f"{above} {columns}"),
         MANY: OWN in layers_in(above),
-        UNITS: listed
+        UNITS: unit_header
         and not re.search("diem|cham|tieu chi|phieu", columns)
-        and ("cluster" in listed.places or "danh sach" in above or not is_other),
+        and ("cluster" in unit_header.places or "danh sach" in above or not is_other),
     }
     return next((kind for kind, does in fits.items() if does), "")
 

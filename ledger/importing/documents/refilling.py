@@ -1,4 +1,4 @@
-"""Take back what a file has put into a shared draft, before it or another fills that draft."""
+"""Undo what a file has put into a shared draft, before a file fills that draft again."""
 
 import json
 
@@ -14,17 +14,17 @@ def rows_changed(before: Typed, after: Typed) -> str:
     return json.dumps({r: (old.get(r, []), new[r]) for r in new if old.get(r) != new[r]})
 
 
-def without_changes(typed: Typed, changed: str) -> Typed:
+def without_changes(draft: Typed, changes: str) -> Typed:
     """Return a draft with those rows as they were, unless somebody has typed in them since."""
-    rows = _rows(typed)
-    for row, (before, after) in json.loads(changed).items():
+    rows = _rows(draft)
+    for row, (before, after) in json.loads(changes).items():
         if all(field in after for field in rows.get(row, ()) if field[1] and field[0][-1] != "_"):
             rows[row] = before
     return [(name, value) for fields in rows.values() for name, value in fields]
 
 
-def _rows(typed: Typed) -> dict[str, list[list[str]]]:
+def _rows(typed_fields: Typed) -> dict[str, list[list[str]]]:
     rows: dict[str, list[list[str]]] = {}
-    for name, value in typed:
+    for name, value in typed_fields:
         rows.setdefault(row[0] if (row := _ROW.match(name)) else name, []).append([name, value])
     return rows

@@ -132,7 +132,7 @@ def nominees_in(
         sentences = [*filter(None, _SENTENCE.split(_MARK.sub("", paragraph)))]
         for sentence in sentences or [""]:
             reader.read(sentence.strip(" ;"))
-    return [one for one in reader.lists if one.nominees or one.count]
+    return [listing for listing in reader.lists if listing.nominees or listing.count]
 
 
 class _Reader:
@@ -140,15 +140,15 @@ class _Reader:
 
     def __init__(self, units: Mapping[str, str], awards: Mapping[str, str]) -> None:
         self._units, self._awards = units, awards
-        own = (re.escape(name.partition(" của ")[0]) for name in awards.values())
-        self._award = re.compile(rf"(?i)\b((?:{'|'.join((*own, _KINDS))})\b{_GIVER})")
+        award_names = (re.escape(name.partition(" của ")[0]) for name in awards.values())
+        self._award = re.compile(rf"(?i)\b((?:{'|'.join((*award_names, _KINDS))})\b{_GIVER})")
         self.lists: list[NomineeList] = []
         self._open: NomineeList | None = None
 
     def read(self, sentence: str) -> None:
         if self._award.search(sentence, _LONGEST) or _ANY_AWARD.search(sentence, _LONGEST):
             self._open = None
-            self._add(self._unclear(), sentence, sentence)
+            self._add(self._begin_unclear_list(), sentence, sentence)
         elif self._award.search(sentence) or _ANY_AWARD.search(sentence):
             # A part without an award goes on with the names of the part before it.
             first, *others = sentence.split(";")
@@ -165,10 +165,11 @@ class _Reader:
         elif not sentence.casefold().startswith("tập thể") or _names_in(sentence):
             self._open = None
 
-    def _goes_on(self, listed: NomineeList, sentence: str) -> bool:
+    def _goes_on(self, listing: NomineeList, sentence: str) -> bool:
         """Return whether a sentence adds to a list: any item below a heading, else bare names."""
         if not any(
-            self._award.search(n.says) or _ANY_AWARD.search(n.says) for n in listed.nominees
+            self._award.search(nominee.says) or _ANY_AWARD.search(nominee.says)
+            for nominee in listing.nominees
         ):
             return not _DISSENTS.search(sentence)
         return all(unit_named(name.strip(), self._units) for name in re.split("[,;]", sentence))
@@ -176,11 +177,11 @@ class _Reader:
     def _is_list(self, sentence: str) -> bool:
         """Return whether a sentence begins with a name, and is no statement about it."""
         first = re.split("[,;]", _AFTER_NAME.split(_names_in(sentence))[0])[0].strip()
-        said = _BRACKETS.sub("", _DENIED.sub("", sentence))
-        said = re.split(", đơn vị | vì ", _FIGURES.sub("", said))[0]
-        if _OTHER_MATTER.search(said) or _TELLS.search(re.split(r":| [-–] ", said)[0]):
+        text = _BRACKETS.sub("", _DENIED.sub("", sentence))
+        text = re.split(", đơn vị | vì ", _FIGURES.sub("", text))[0]
+        if _OTHER_MATTER.search(text) or _TELLS.search(re.split(r":| [-–] ", text)[0]):
             return False
-        return _is_name(first) or bool(self._mentioned(first))
+        return _is_name(first) or bool(self._units_in(first))
 
     def _read_awards(self, clause: str, *, is_decided: bool) -> None:
         text = _AND_PERSONS.sub("", clause)
@@ -192,64 +193,66 @@ class _Reader:
                 self._read_unnamed(clause, text[verb.end() :])
             return
         awards, tails = parts[::2], parts[1::2]
-        for n in reversed(range(len(tails) - 1)):  # «Cờ thi đua và Bằng khen cho …»
-            tails[n] = tails[n + 1] if tails[n].strip() == "và" else tails[n]
+        for index in reversed(range(len(tails) - 1)):  # «Cờ thi đua và Bằng khen cho …»
+            tails[index] = tails[index + 1] if tails[index].strip() == "và" else tails[index]
         lead = re.sub(r"(?i)danh hiệu|tặng|thưởng|về|đối với|[\W\d]", "", before)
         is_row = self._is_list(before) and before.rstrip().endswith((":", "-", "–"))
         is_decided = is_decided or bool(_NOMINATES.search(before))
         if lead and not (is_decided or is_row):
             return
-        if _DENIED.search(before) and not any(map(self._mentioned, tails[1:])):
+        if _DENIED.search(before) and not any(map(self._units_in, tails[1:])):
             return
         asked_of = _ASKED_OF.fullmatch(before)
         front = before[: asked_of.start(1)] if asked_of else before
-        is_after = bool(self._mentioned(front)) and not self._mentioned(tails[-1])
+        is_after = bool(self._units_in(front)) and not self._units_in(tails[-1])
         # «Thôn Đông đề nghị tặng …» may be only that member's wish.
         subject = _NOMINATES.split(before)[0]
-        is_wish = bool(self._mentioned(subject)) and not (is_row or subject.endswith("được "))
+        is_wish = bool(self._units_in(subject)) and not (is_row or subject.endswith("được "))
         doubtful = _FIGURES.sub("", _BRACKETS.sub("", before if is_decided else text))
         is_unclear = is_wish or _DENIED.search(before) or _OTHER_MATTER.search(doubtful)
         if is_after:
-            lists = [_RECEIVES.sub("", self._after_verb(one)) for one in (front, *tails[:-1])]
+            lists = [_RECEIVES.sub("", self._after_verb(part)) for part in (front, *tails[:-1])]
         else:
             lists = self._with_receivers(tails)
         first = len(self.lists)
         for award, names in zip(awards, lists, strict=True):
-            whose = f" của {asked_of[1]}" if asked_of and " của " not in award else ""
-            level = "" if is_unclear else self._level(award + whose)
+            giver = f" của {asked_of[1]}" if asked_of and " của " not in award else ""
+            level = "" if is_unclear else self._level(award + giver)
             count = _count(names) or (None if tails[1:] else _count(f"{before} đơn vị"))
             self._open = NomineeList(award.strip(), level, count)
             self.lists.append(self._open)
             self._add(self._open, names, clause)
         self._open = None if is_after else self._open
-        own = (award.partition(" của ")[0] for award in awards)
-        named = self._mentioned("; ".join(("" if is_wish else front, *own, *tails)))
-        named -= {one.unit for listed in self.lists[first:] for one in listed.nominees}
-        self._unclear().nominees += self._members(named, "", clause)
+        award_names = (award.partition(" của ")[0] for award in awards)
+        other_units = self._units_in("; ".join(("" if is_wish else front, *award_names, *tails)))
+        other_units -= {
+            nominee.unit for listing in self.lists[first:] for nominee in listing.nominees
+        }
+        self._begin_unclear_list().nominees += self._members(other_units, "", clause)
 
     def _is_other_matter(self, clause: str) -> bool:
         """Return whether a clause is only about points, posts or persons."""
-        said = _BRACKETS.sub("", clause)
-        if not (matter := _OTHER_MATTER.search(said)):
+        text = _BRACKETS.sub("", clause)
+        if not (matter := _OTHER_MATTER.search(text)):
             return False
-        head, rest = said[: matter.start()], said[matter.end() : _LONGEST]
+        head, rest = text[: matter.start()], text[matter.end() : _LONGEST]
         if not (award := self._award.search(head) or re.search("(?i)khen thưởng", head)):
-            return not (_ASKS_TO_GIVE.search(rest) and "cá nhân" not in said.casefold())
+            return not (_ASKS_TO_GIVE.search(rest) and "cá nhân" not in text.casefold())
         is_given = re.search(r"(?i)\b(?:suy tôn|tặng)\b", head)
-        return not self._mentioned(head if is_given else head[award.end() :])
+        return not self._units_in(head if is_given else head[award.end() :])
 
     def _with_receivers(self, tails: list[str]) -> list[str]:
         """Return each award's names; in «Cờ cho A, B nhận Giấy khen», B is the second award's."""
         lists = [*tails]
-        for n, tail in enumerate(tails[:-1]):
+        for index, tail in enumerate(tails[:-1]):
             names = _RECEIVES.sub("", tail)
-            if tail[len(names) :].startswith((" nhận", " được")) and not self._mentioned(
-                tails[n + 1]
+            if tail[len(names) :].startswith((" nhận", " được")) and not self._units_in(
+                tails[index + 1]
             ):
                 # Where the first list ends is clear only at its first name.
                 first, *others = names.split(",")
-                if others and self._mentioned(others[-1]):
-                    lists[n], lists[n + 1] = first, "" if others[1:] else others[0]
+                if others and self._units_in(others[-1]):
+                    lists[index], lists[index + 1] = first, "" if others[1:] else others[0]
         return lists
 
     def _after_verb(self, text: str) -> str:
@@ -257,56 +260,62 @@ class _Reader:
         parts = re.split(
             r"(?i)\b(?:suy tôn|nhất trí|đề nghị|đề xuất|bình (?:xét|chọn|bầu))\b", text
         )
-        return next(filter(self._mentioned, reversed(parts)), parts[-1])
+        return next(filter(self._units_in, reversed(parts)), parts[-1])
 
     def _read_unnamed(self, clause: str, names: str) -> None:
         """Read a nomination that names no award, or the heading above those that do."""
         if not _DENIED.search(clause):
             self._open = NomineeList("", "")
             self.lists.append(self._open)
-            self._add(self._open, names if self._mentioned(names) else "", clause)
+            self._add(self._open, names if self._units_in(names) else "", clause)
 
     def _level(self, award: str) -> str:
-        written = re.sub(r"(?i)^cờ(?! thi đua)", "Cờ thi đua", award)
-        level = award_named(written, awards=self._awards)
-        is_others = level and " của " in written and says_more(written, self._awards[level])
+        full_name = re.sub(r"(?i)^cờ(?! thi đua)", "Cờ thi đua", award)
+        level = award_named(full_name, awards=self._awards)
+        is_others = level and " của " in full_name and says_more(full_name, self._awards[level])
         return "" if is_others or not level else level
 
-    def _mentioned(self, text: str) -> set[str]:
+    def _units_in(self, text: str) -> set[str]:
         return units_mentioned(_PERSON.sub("", _BRACKETS.sub(" ", text)), self._units)
 
-    def _unclear(self) -> NomineeList:
+    def _begin_unclear_list(self) -> NomineeList:
         """Begin a list of names whose award is to be asked; they are in no other list's count."""
         self.lists.append(NomineeList("", ""))
         return self.lists[-1]
 
     def _members(self, units: set[str], level: str, says: str) -> list[Nominee]:
-        return [Nominee(n, u, level, _quoted(says)) for u, n in self._units.items() if u in units]
+        return [
+            Nominee(name, unit, level, _shorten_quote(says))
+            for unit, name in self._units.items()
+            if unit in units
+        ]
 
-    def _add(self, to: NomineeList, text: str, says: str) -> None:
+    def _add(self, listing: NomineeList, text: str, says: str) -> None:
         """Add the names in some words; one with too few votes, or a denial, is not clear."""
-        lost = any(2 * int(got) <= int(of) for got, of in _VOTES.findall(text))
+        is_outvoted = any(2 * int(votes) <= int(voters) for votes, voters in _VOTES.findall(text))
         is_withdrawn = _WITHDRAWN.search(" ".join(_BRACKETS.findall(text)))
-        level = "" if lost or is_withdrawn or _DENIED.search(text) else to.level
+        level = "" if is_outvoted or is_withdrawn or _DENIED.search(text) else listing.level
         names = _names_in(text)
-        says = _quoted(says)
-        found = self._mentioned(names)
-        listed = found & self._listed(names) if level else found
-        to.nominees += self._members(listed, level, says)
-        known = [plain(self._units[unit]) for unit in found]
+        says = _shorten_quote(says)
+        units = self._units_in(names)
+        sure_units = units & self._listed(names) if level else units
+        listing.nominees += self._members(sure_units, level, says)
+        unit_names = [plain(self._units[unit]) for unit in units]
         for item in dict.fromkeys(re.split(r"[,;]| và ", names)):
             name = _AFTER_NAME.split(_BEFORE_NAMES.sub("", item))[0].strip(" .")
-            is_part = any(plain(name) in whole for whole in known)  # of a name with «và»
-            if _is_name(name) and not (is_part or self._mentioned(item)):
-                to.nominees.append(Nominee(name, "", level, says))
-        if others := found - listed:
-            self._unclear().nominees += self._members(others, "", says)
+            is_part = any(
+                plain(name) in unit_name for unit_name in unit_names
+            )  # of a name with «và»
+            if _is_name(name) and not (is_part or self._units_in(item)):
+                listing.nominees.append(Nominee(name, "", level, says))
+        if others := units - sure_units:
+            self._begin_unclear_list().nominees += self._members(others, "", says)
 
     def _past_lead_in(self, names: str) -> str:
         """Return names without words such as «các trường có thành tích xuất sắc:» before them."""
         start = 0
         for lead in _LEAD_IN.finditer(names, 0, _LONGEST):
-            if _EXCEPTS.search(front := names[: lead.start()]) or self._mentioned(front):
+            if _EXCEPTS.search(front := names[: lead.start()]) or self._units_in(front):
                 break
             start = lead.end()
         return names[start:]
@@ -314,42 +323,44 @@ class _Reader:
     def _listed(self, names: str) -> set[str]:
         """Return the units at the start of some words, as far as only separators join them."""
         parts = _SEPARATOR.split(_FIGURES.sub("", self._past_lead_in(names)))
-        sure, joined, at = set[str](), set[str](), 0
-        while at < len(parts):
-            if at and parts[at - 1] == ";":
-                sure |= joined
+        sure, joined_units, index = set[str](), set[str](), 0
+        while index < len(parts):
+            if index and parts[index - 1] == ";":
+                sure |= joined_units
             for size in range(2 * _PARTS_OF_NAME - 1, 0, -2):
-                item = _BEFORE_NAMES.sub("", "".join(parts[at : at + size]))
+                item = _BEFORE_NAMES.sub("", "".join(parts[index : index + size]))
                 name = _AFTER_NAME.split(item)[0]
                 is_whole = size == 1 or not _SEPARATOR.search(item[len(name) :])
                 if unit := self._only_name(name) if is_whole else None:
                     break
             remark = item[len(name) :].rstrip(" .")
-            at += size + 1
+            index += size + 1
             is_body = begins_as_body(item, self._units)
-            if not name or (is_body and _is_name(item) and not self._mentioned(item)):
+            if not name or (is_body and _is_name(item) and not self._units_in(item)):
                 continue  # a body that is no member is asked about
             if not unit:
-                return sure if is_body or item[:1].isupper() else sure | joined
+                return sure if is_body or item[:1].isupper() else sure | joined_units
             if remark and (_WITHDRAWN.search(remark) or (sure and not _PRAISE.match(remark))):
                 return sure  # the names joined to it may be the subject of the same words
-            (joined if sure else sure).add(unit)
+            (joined_units if sure else sure).add(unit)
             if remark:
                 break
-        return sure | joined
+        return sure | joined_units
 
     def _only_name(self, text: str) -> str | None:
         """Return the unit that some words name, if they say nothing else."""
-        if len(text) > _LONGEST or len(found := self._mentioned(text)) != 1:
+        if len(text) > _LONGEST or len(units := self._units_in(text)) != 1:
             return None
-        (unit,) = found
-        own = {*plain(self._units[unit]).split(), "so", "truong"}
+        (unit,) = units
+        name_words = {*plain(self._units[unit]).split(), "so", "truong"}
         spelt_out = plain(" ".join(word for word in text.split() if not word.isupper()))
-        is_bare = own.issuperset(spelt_out.split()) or unit_named(text.strip(" ."), self._units)
+        is_bare = name_words.issuperset(spelt_out.split()) or unit_named(
+            text.strip(" ."), self._units
+        )
         return unit if is_bare else None
 
 
-def _quoted(says: str) -> str:
+def _shorten_quote(says: str) -> str:
     return (
         says if len(says) <= _LONGEST else shorten(says[: 2 * _LONGEST], _LONGEST, placeholder=" …")
     )
@@ -369,4 +380,10 @@ def _is_name(text: str) -> bool:
 
 
 def _count(text: str) -> int | None:
-    return next((int(one or other) for one, other in _COUNT.findall(" ".join(text.split()))), None)
+    return next(
+        (
+            int(count or bracketed_count)
+            for count, bracketed_count in _COUNT.findall(" ".join(text.split()))
+        ),
+        None,
+    )

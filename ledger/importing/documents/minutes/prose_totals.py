@@ -45,8 +45,8 @@ def totals_in_prose(
         start = 0
         for points in _POINTS.finditer(text):
             clause, start = text[start : points.start()].rpartition(";")[2], points.end()
-            if len(named := units_mentioned(clause, units)) == 1:
-                figures.append((named.pop(), _figure(points[1]), clause))
+            if len(named_units := units_mentioned(clause, units)) == 1:
+                figures.append((named_units.pop(), _figure(points[1]), clause))
         is_list = len(figures) > 1 and not _NO_TOTAL.search(text)
         for unit, total, clause in figures:
             if is_list or (_TOTAL.search(clause) and not _NO_TOTAL.search(clause)):
@@ -74,5 +74,5 @@ def _statements(paragraphs: Iterable[str]) -> Iterator[str]:
     yield "; ".join(listing)
 
 
-def _figure(written: str) -> Decimal:
-    return Decimal(re.sub(r"\.(?=\d{3})", "", written).replace(",", "."))
+def _figure(text: str) -> Decimal:
+    return Decimal(re.sub(r"\.(?=\d{3})", "", text).replace(",", "."))
