@@ -237,7 +237,8 @@ def _rows(
                 papers.stop(row, above)
                 continue
             named = without_own_place(row.said("units"), names, bodies)
-            own, units = row.text("printed"), list(_units(named, names))
+            own = row.text("printed")
+            units = list(_units(named, names))
             if row.is_signing() or not (row.ruled or _is_a_paper(row, units)):
                 table.leave_out(row, "không ghi số văn bản và đơn vị")
                 continue
@@ -246,12 +247,8 @@ def _rows(
                 continue
             printed = papers.title_of(row) if own else above
             paper = papers.get(printed)
-            other = [
-                column
-                for column in ("date", *(() if own else ("kind", "subject")))
-                if paper and _said(row, column) not in {"", _said(paper.row, column)}
-                if column == "date" or _said(row, column) != _said(read[-1][1], column)
-            ]
+            columns = ("date",) if own else ("date", "kind", "subject")
+            other = [column for column in columns if paper and _differs(row, column, paper, read)]
             if paper is None or (other and not own):
                 table.fault(row, "printed", "để trống, nên không rõ là văn bản nào")
                 printed = ""
@@ -260,6 +257,17 @@ def _rows(
                 paper.is_stopped = True
             read.append((printed, row, units))
     return read
+
+
+def _differs(row: RowReading, column: str, paper: _Paper, earlier_rows: Sequence[_Row]) -> bool:
+    """Return whether a filled cell differs from that in its document's first row.
+
+    A kind or a subject must also differ from that of the previous row.
+    """
+    content = _said(row, column)
+    if content in {"", _said(paper.row, column)}:
+        return False
+    return column == "date" or content != _said(earlier_rows[-1][1], column)
 
 
 def _kind(row: RowReading, above: str | None) -> str | None:

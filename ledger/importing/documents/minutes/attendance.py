@@ -221,6 +221,26 @@ def _nomination(
     return {part: value for part, value in row.items() if value}
 
 
+def _ask_for_chair(
+    table: TableReading, form: FilledForm, names: Mapping[str, str], roll: Roll
+) -> str:
+    chairs = {_UNSTATED: "Biên bản không ghi", **names}
+    return form.ask(table, "chu-tri", "Đơn vị chủ trì", chairs, "select", first=roll.chair or "")
+
+
+def _group_questions(
+    form: FilledForm, first: int, *, has_nominees: bool, meets: bool, is_shown: bool
+) -> None:
+    """Replace the form's questions from index `first` on with one field that holds them all."""
+    verb = "xem lại" if has_nominees else "chọn"
+    label = f"Theo phần lời của biên bản, hãy {verb} ai được suy tôn"
+    label += ", ai vắng" if meets else ""
+    parts = tuple(form.defaults[first:])
+    form.defaults[first:] = [
+        FormField("minutes", "fold" if is_shown else "preset", label, parts=parts)
+    ]
+
+
 def meeting_rows(
     table: TableReading,
     choices: Choices,
@@ -251,7 +271,8 @@ def meeting_rows(
     is_read = roll.came == len(names) - len(roll.absent) and not roll.is_unclear
     options = {YES: "Dự họp", NO: "Vắng"} if meets else {YES: "Chưa ghi suy tôn"}
     options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
-    kind, read_absent = "select" if len(options) > _FEW else "radio", roll.absent if meets else ()
+    kind = "select" if len(options) > _FEW else "radio"
+    read_absent = roll.absent if meets else ()
     options = ({_UNSTATED: "Biên bản không ghi"} if meets and not is_read else {}) | options
     answers = {
         unit: _ask_about_unit(
@@ -260,15 +281,10 @@ def meeting_rows(
         for unit, name in names.items()
         for ask in [partial(form.ask, table, f"hop-{unit}", name, kind=kind)]
     }
-    questions, chair = form.defaults[first:], None
-    _accept_former(
-        table, form, {code: n for code, n in choices.names_of_units.items() if code not in names}
-    )
-    if attendance_field:
-        chairs = {_UNSTATED: "Biên bản không ghi", **names}
-        chair = form.ask(
-            table, "chu-tri", "Đơn vị chủ trì", chairs, "select", first=roll.chair or ""
-        )
+    questions = form.defaults[first:]
+    former = {unit: name for unit, name in choices.names_of_units.items() if unit not in names}
+    _accept_former(table, form, former)
+    chair = _ask_for_chair(table, form, names, roll) if attendance_field else None
     absent = {
         unit
         for unit, answer in answers.items()
@@ -282,13 +298,8 @@ def meeting_rows(
     )
     is_assumed = not (is_answered or absent or roll.came)
 
-    label = f"Theo phần lời của biên bản, hãy {'xem lại' if nominees else 'chọn'} ai được suy tôn"
-    label += ", ai vắng" if meets else ""
     is_shown = is_minutes or any(answer not in {YES, _UNSTATED} for answer in answers.values())
-    parts = tuple(form.defaults[first:])
-    form.defaults[first:] = [
-        FormField("minutes", "fold" if is_shown else "preset", label, parts=parts)
-    ]
+    _group_questions(form, first, has_nominees=bool(nominees), meets=meets, is_shown=is_shown)
     count_note = f"biên bản ghi {roll.came} trên {len(names)} đơn vị có mặt"
     if unclear := [field for field in questions if field.value == _UNCLEAR]:
         form.unanswered += unclear

@@ -114,7 +114,8 @@ def compare_proposals(
 
 
 def _naming(choices: Choices, heading: str) -> Callable[[Key], str]:
-    names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
+    names = choices.named_in_season(*choices.names("unit"))
+    awards = choices.names("award")
     return lambda k: heading if k[0] == HEAD else f"{names.get(k[0], k[0])}, {awards.get(k[1])}"
 
 

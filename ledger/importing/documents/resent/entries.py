@@ -49,11 +49,13 @@ def entries_in(
     histories: Iterable[Sequence[AnyRecorded]], kinds: tuple[type, ...]
 ) -> list[PaperEntry]:
     """Return the entries that have events of some kinds, with only these; the oldest first."""
-    events, void = list[AnyRecorded](), set[int]()
+    events: list[AnyRecorded] = []
+    void: set[int] = set()
     for history in histories:
         events += history
         void |= voided(history)
-    act_of, found = first_acts(events), dict[object, PaperEntry]()
+    act_of = first_acts(events)
+    found: dict[object, PaperEntry] = {}
     for r in sorted((r for r in events if isinstance(r.facts, kinds)), key=attrgetter("order")):
         entry = found.setdefault(act_of(r), PaperEntry())
         (entry.void if r.position in void else entry.events).append(r)
@@ -95,13 +97,13 @@ def of_paper(
     if any(entry.events for entry in own):
         return [entry for entry in entries if entry in own]
     number = plan.paper and number_of(plan.paper)
-    return [
-        entry
-        for entry in standing
-        for paper in [paper_of(entry.lead)]
-        if is_probable(entry)
-        or (paper and number == number_of(paper) != "" and shares_a_row(entry.events))
-    ]
+    probable_entries = []
+    for entry in standing:
+        paper = paper_of(entry.lead)
+        has_number = paper and number == number_of(paper) != ""
+        if is_probable(entry) or (has_number and shares_a_row(entry.events)):
+            probable_entries.append(entry)
+    return probable_entries
 
 
 def headings(
@@ -151,7 +153,9 @@ def correction(
     """
     action, position = ACTIONS[act], entry.events[0].position
     events = entry_at(plan.ledger, position, whole=whole)
-    known, lead, fields = request_of(plan.ledger, action, events), leading(events), action.body
+    known = request_of(plan.ledger, action, events)
+    lead = leading(events)
+    fields = action.body
     own = next((name for name in OWN_PAPERS if name in fields.model_fields), "")
     is_own = isinstance(known.get(own), DocumentRef) and lead.source in {None, known[own]}
     known |= {"on_behalf_of": lead.on_behalf_of, "source": None if is_own else lead.source}

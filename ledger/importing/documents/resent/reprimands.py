@@ -73,16 +73,10 @@ def compare(
     `month` is the one that its title names. With further documents and another month, it is
     another list. A file that `is_letter` is itself the document, and no list.
     """
-    standing, void = list[_Copy](), list[_Copy]()
     prefix = ReprimandBatch.stream_prefix(plan.place["season"])
-    events = list[AnyRecorded]()
-    for history in plan.ledger.journal.below(prefix).values():
-        events += history
-        gone = voided(history)
-        for r in (r for r in history if isinstance(r.facts, ReprimandBatchForwarded)):
-            (void if r.position in gone else standing).extend(
-                _Copy(r, d) for d in r.facts.documents
-            )
+    histories = plan.ledger.journal.below(prefix).values()
+    events = [event for history in histories for event in history]
+    standing, void = _valid_and_void_copies(histories)
     copies, voids = _matched(listed, standing), _matched(listed, void)
     entered = {title: [copy.paper for copy in of] for title, of in copies.items()}
     more = {t: [u for u in _kinds(listed[t]) if u not in _kinds(entered[t])] for t in copies}
@@ -99,12 +93,7 @@ def compare(
     is_again &= not any(_is_other_list(r, number, plan.day) for r in batches.values())
     heads = {(HEAD, str(at)): r for at, r in batches.items() if is_again and not omitted}
     stated: Values = {_SENT: plan.day, _MONTH: month and batch_named(month), _LIST: number or None}
-    foreign = {  # an issuer that the ledger lacks matters only if it is another body
-        title: {ISSUER: listed[title][0].document.issuer}
-        for title, (first, *_) in entered.items()
-        if first.issued_by_district and not first.document.issuer
-        if listed[title][0].document.issuer and listed[title][0].is_of_another()
-    }
+    foreign = _foreign_issuers(listed, entered)
     former = [(t, version) for t, of in voids.items() for version in _by_batch(of).values()]
     void_batches = {of[0].batch.position: of[0].batch for _, of in former}.values()
     plan.compare(
@@ -146,6 +135,38 @@ def compare(
     return taken | {title: units for title, units in more.items() if units and is_part}
 
 
+def _valid_and_void_copies(
+    histories: Iterable[Sequence[AnyRecorded]],
+) -> tuple[list[_Copy], list[_Copy]]:
+    """Return the documents of the valid batches, and those of the voided ones."""
+    valid: list[_Copy] = []
+    void: list[_Copy] = []
+    for history in histories:
+        void_positions = voided(history)
+        for event in history:
+            if isinstance(event.facts, ReprimandBatchForwarded):
+                copies = void if event.position in void_positions else valid
+                copies.extend(_Copy(event, paper) for paper in event.facts.documents)
+    return valid, void
+
+
+def _foreign_issuers(
+    file_papers: Mapping[str, Sequence[ListedReprimand]],
+    ledger_papers: Mapping[str, Sequence[ReprimandDocument]],
+) -> dict[str, dict[str, str]]:
+    """Return, by title, the issuers that the file states and the ledger lacks.
+
+    Such an issuer matters only if it is another body than the organiser.
+    """
+    issuers = {}
+    for title, (first, *_) in ledger_papers.items():
+        if first.issued_by_district and not first.document.issuer:
+            part = file_papers[title][0]
+            if part.document.issuer and part.is_of_another():
+                issuers[title] = {ISSUER: part.document.issuer}
+    return issuers
+
+
 def _kinds(parts: _Parts) -> dict[str, str | None]:
     """Return a document's kind for each unit; of two copies, the earlier counts."""
     kinds = dict[str, str | None]()
@@ -161,7 +182,9 @@ def _completed(
 
     A kind that the list does not say stays. If the list `is_part`, so do the document's units.
     """
-    old, new, units = _kinds(entered), _kinds(listed), defaultdict[str | None, list[str]](list)
+    old = _kinds(entered)
+    new = _kinds(listed)
+    units = defaultdict[str | None, list[str]](list)
     for unit in old if is_part else new:
         units[new.get(unit) or old.get(unit, entered[0].kind)].append(unit)
     parts = {part.kind: part for part in listed}

@@ -73,7 +73,8 @@ def with_lines(
             continue
         card, read = past.ledger.state(Scorecard, season, unit), table.cards[unit]
         before = {c: n for c, n in card.figures(Layer.AGREED).items() if c in card.leaves}
-        groups, unstated = reader.groups_of(unit), list[str]()
+        groups = reader.groups_of(unit)
+        unstated: list[str] = []
         wanted = {code: read.lines[code] for code in codes}
         if row.get("first"):
             is_own = any(is_self_score(r) and r.stream == card.stream for r in entry.events)

@@ -79,12 +79,8 @@ class ResentReview:
         ours = (h for h in meetings if any(vars(r.facts).get("cluster") == cluster for r in h))
         awards = journal.histories([Award.stream_id(season, u) for u in self._names], whole=True)
         histories = *self._histories.values(), *ours, *awards.values()
-        self._entries = [
-            entry
-            for entry in entries_in(histories, (*_STEPS, LineRecomputed, AwardNominated))
-            for steps in [[r for r in entry.events or entry.void if isinstance(r.facts, _STEPS)]]
-            if steps and ACTIONS[ACT] in acts_that_record(steps)
-        ]
+        entries = entries_in(histories, (*_STEPS, LineRecomputed, AwardNominated))
+        self._entries = [entry for entry in entries if _is_review_entry(entry)]
         self.own: list[PaperEntry] = []
         self._of_unit: dict[str, PaperEntry] = {}
         self._of_nomination: dict[Key, PaperEntry] = {}
@@ -270,6 +266,12 @@ class ResentReview:
             yield from (
                 (key, {_POINTS: before}) for key, _ in self._moves([r]) if before is not None
             )
+
+
+def _is_review_entry(entry: PaperEntry) -> bool:
+    """Return whether the command for a cluster's table can have recorded this entry."""
+    events = [event for event in entry.events or entry.void if isinstance(event.facts, _STEPS)]
+    return bool(events) and ACTIONS[ACT] in acts_that_record(events)
 
 
 def _nominations(events: Sequence[AnyRecorded]) -> Iterator[Key]:

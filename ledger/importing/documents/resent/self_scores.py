@@ -24,10 +24,13 @@ def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> 
     Return the units that stay out of the act's own form. What a unit sends itself, sends after its
     card was returned, or scores under other criteria is a new submission, and is not asked about.
     """
-    rows, entered, former = dict[Key, Values](), dict[Key, Values](), list[tuple[Key, Values]]()
+    rows: dict[Key, Values] = {}
+    entered: dict[Key, Values] = {}
+    former: list[tuple[Key, Values]] = []
     copied: dict[str, AnyRecorded] = {}
     for unit, card in cards.items():
-        stream, codes = Scorecard.stream_id(choices.season, unit), choices.sent_as(unit)
+        stream = Scorecard.stream_id(choices.season, unit)
+        codes = choices.sent_as(unit)
         entries = entries_in([plan.ledger.journal.history(stream)], (SelfScoreSubmitted,))
         last = next((entry for entry in reversed(entries) if entry.events), None)
         if not last or card.is_stopped or not card.lines.keys() <= codes.keys():

@@ -55,19 +55,20 @@ def compare(
     )  # fmt: skip
     for entry, keys in lines.items() if plan.corrects else ():
         # A locked card cannot lose a line by a correction, so that line is taken back.
-        unmoved = [
-            event
-            for event in entry.events
-            if all(
-                key in plan.dropped or (key in plan.changed and stated[key] == line.before)
-                for key, line in _lines([event]).items()
-            )
-        ]
+        unmoved = [event for event in entry.events if _is_undone(plan, event, stated)]
         plan.acts += taking_back(plan, PaperEntry(unmoved))
         if (keys.keys() - _lines(unmoved).keys()) & plan.changed:
             plan.acts.append(correction(plan, entry, VERIFY, partial(_patch, plan, stated)))
     plan.goes_on = bool(plan.acts)
     return () if plan.answer == NEW else plan.changed
+
+
+def _is_undone(plan: FilePlan, event: AnyRecorded, points: Mapping[Key, Decimal | None]) -> bool:
+    """Return whether the file drops each of an event's lines, or restores its earlier points."""
+    return all(
+        key in plan.dropped or (key in plan.changed and points[key] == line.before)
+        for key, line in _lines([event]).items()
+    )
 
 
 def _lines(events: Iterable[AnyRecorded]) -> dict[Key, Figure]:
