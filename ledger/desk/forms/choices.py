@@ -123,37 +123,43 @@ class Choices(KnownPlace):
     def of(self, *kinds: str) -> tuple[ChoiceGroup, ...]:
         """Return what can be chosen, in groups; none if the ledger has nothing of these kinds."""
         if kinds not in self._found:
-            wanted = [kind for kind in kinds if len(kinds) == 1 or kind not in self._besides()]
+            wanted_kinds = [
+                kind for kind in kinds if len(kinds) == 1 or kind not in self._besides()
+            ]
             if self.records_session:
-                wanted.sort(key=lambda kind: kind != "member")
-            groups = (group for kind in wanted for group in self._of(kind) if group.names)
+                wanted_kinds.sort(key=lambda kind: kind != "member")
+            groups = (group for kind in wanted_kinds for group in self._of(kind) if group.names)
             self._found[kinds] = tuple(groups)
         return self._found[kinds]
 
-    def span_all_clusters(self, named: Collection[str]) -> bool:
+    def span_all_clusters(self, unit_codes: Collection[str]) -> bool:
         """Return whether several clusters have cards, and each has one of some units."""
-        homes = {unit: one.clusters[:1] for unit, one in self._members[1].items()}
-        scored = {cluster for unit in self._stages for cluster in homes.get(unit, ())}
-        return len(scored) > 1 and scored <= {c for unit in named for c in homes.get(unit, ())}
+        homes = {unit: member.clusters[:1] for unit, member in self._members[1].items()}
+        scored_clusters = {cluster for unit in self._stages for cluster in homes.get(unit, ())}
+        return len(scored_clusters) > 1 and scored_clusters <= {
+            home for unit in unit_codes for home in homes.get(unit, ())
+        }
 
     def criteria_for(self, unit: str, *, all_clusters: bool) -> tuple[ChoiceGroup, ...]:
         """Return the criteria for a row: of its unit's cluster, if the act takes outsiders."""
         _, units = self._members
-        own = units[unit].clusters[:1] if unit in units else ()
-        is_here = unit in self._cluster_units or not (own or all_clusters)
+        home_cluster = units[unit].clusters[:1] if unit in units else ()
+        is_here = unit in self._cluster_units or not (home_cluster or all_clusters)
         if is_here or not self._action.offer.outsiders:
             return self.of("criterion")
-        return tuple(group for code in own or self._clusters() for group in self._criteria_in(code))
+        return tuple(
+            group for code in home_cluster or self._clusters() for group in self._criteria_in(code)
+        )
 
     def _criteria_in(self, cluster: str) -> tuple[ChoiceGroup, ...]:
         if (key := ("criterion", cluster)) not in self._found:
-            there = Choices(
+            cluster_choices = Choices(
                 self._ledger, self._by, self._action, self._place | {"cluster": cluster}
             )
             name, _ = self._members[0][cluster]
             self._found[key] = tuple(
-                ChoiceGroup(", ".join(filter(None, (name, g.heading))), g.names)
-                for g in there.of("criterion")
+                ChoiceGroup(", ".join(filter(None, (name, group.heading))), group.names)
+                for group in cluster_choices.of("criterion")
             )
         return self._found[key]
 
@@ -171,56 +177,70 @@ class Choices(KnownPlace):
             ).values()
             for recorded in standing(history)
         }
-        within = {kind for kind, (_, topic) in WITHIN_UNIT.items() if topic not in topics}
-        streams = {
+        absent_in_units = {kind for kind, (_, topic) in WITHIN_UNIT.items() if topic not in topics}
+        absent_streams = {
             kind
             for kind, prefix in STREAMS.items()
             if not self._ledger.journal.streams(prefix.format(season=self.season))
         }
-        return frozenset(within | streams)
+        return frozenset(absent_in_units | absent_streams)
 
     def possible(
-        self, groups: Sequence[ChoiceGroup], given: Container[str] = ()
+        self, groups: Sequence[ChoiceGroup], chosen_units: Container[str] = ()
     ) -> tuple[ChoiceGroup, ...]:
         """Return groups of units without those whose scorecard is past the act, or not there yet.
 
-        Units that were `given` already stay, and if none is left, all do: the act says why not.
+        `chosen_units` always stay. If no unit is left, all stay: the act then says why it refuses.
         """
         if not self.season or not self.stages:
             return tuple(groups)
-        return _narrowed(groups, lambda unit: unit in given or self.takes(unit))
+        return _filter_groups(groups, lambda unit: unit in chosen_units or self.takes(unit))
 
     def fitting(self, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
         """Return a field's choices without those that an act on a register refuses on any day."""
-        act, here = self._action.name, self._place.get("cluster")
+        act, place_cluster = self._action.name, self._place.get("cluster")
         if act == "role.end":
-            return _narrowed(groups, {body for body, _ in self._roles_had}.__contains__)
-        if here is None or act not in {"cluster.admit", "cluster.merge"}:
+            return _filter_groups(groups, {body for body, _ in self._roles_had}.__contains__)
+        if place_cluster is None or act not in {"cluster.admit", "cluster.merge"}:
             return tuple(groups)
         clusters = self._ledger.states(Cluster)
         if act == "cluster.merge":
-            refused = {here, *(code for code, one in clusters.items() if one.to_day)}
+            refused_codes = {
+                place_cluster,
+                *(code for code, cluster in clusters.items() if cluster.to_day),
+            }
         else:
-            first = (here in clusters and clusters[here].from_day) or date.min
-            bound = (b for one in clusters.values() if not one.to_day for b in one.memberships)
-            refused = {b.what for b in bound if b.to_day is None and b.from_day <= first}
-        return _narrowed(groups, lambda code: code not in refused)
+            first_day = (place_cluster in clusters and clusters[place_cluster].from_day) or date.min
+            bindings = (
+                binding
+                for cluster in clusters.values()
+                if not cluster.to_day
+                for binding in cluster.memberships
+            )
+            refused_codes = {
+                binding.what
+                for binding in bindings
+                if binding.to_day is None and binding.from_day <= first_day
+            }
+        return _filter_groups(groups, lambda code: code not in refused_codes)
 
     @cached_property
     def _roles_had(self) -> list[tuple[str, str]]:
         """Return the roles that the person of the place has or had, as body and role."""
         state = self._ledger.state(RoleBinding, self._place.get("person", ""))
-        return [(one.what.body, one.what.role.value) for one in state.bindings]
+        return [(binding.what.body, binding.what.role.value) for binding in state.bindings]
 
     def open_to_act(self, name: str, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
         """Return the choices for a part of the act's place without those that its stage refuses."""
         if name == "unit":
             fit = self._units_concerned()
-            return self.possible(groups) if fit is None else _narrowed(groups, fit.__contains__)
+            return (
+                self.possible(groups) if fit is None else _filter_groups(groups, fit.__contains__)
+            )
         if name not in STREAMS and name not in WITHIN_UNIT:
             return tuple(groups)
         ledger, act = self._ledger, self._action.name
-        return _narrowed(groups, lambda code: takes(ledger, act, {**self._place, name: code}))
+        return _filter_groups(groups, lambda code: takes(ledger, act, {**self._place, name: code}))
 
     def _units_concerned(self) -> Container[str] | None:
         """Return the units that have what the act goes on with; None if any unit will do."""
@@ -237,14 +257,14 @@ class Choices(KnownPlace):
     def hindrance(self) -> str:
         """Return the stage of the place's scorecard if it refuses the act; else empty."""
         unit = self._place.get("unit", "") if "unit" in self._action.parameters else ""
-        refused = unit and self.stages and not self.takes(unit)
-        return self._stages.get(unit, "EMPTY") if refused else ""
+        is_refused = unit and self.stages and not self.takes(unit)
+        return self._stages.get(unit, "EMPTY") if is_refused else ""
 
     @cached_property
     def documents(self) -> Names:
         """Return the documents that the role's body sent with a file, by the file's SHA-256."""
-        known = known_documents(self._ledger, self._by)
-        return {address: document.printed for address, document in known.items()}
+        documents = known_documents(self._ledger, self._by)
+        return {address: document.printed for address, document in documents.items()}
 
     @property
     def scorers(self) -> Names:
@@ -254,9 +274,9 @@ class Choices(KnownPlace):
             del names["HEAD"]
         return names if self.rules.scoring.self else names | {"SELF": "Nơi chấm điểm đơn vị"}
 
-    def adoption(self, wanted: str) -> tuple[str, date] | None:
+    def adoption(self, wanted_id: str) -> tuple[str, date] | None:
         """Return the regulation that the season most likely adopts, and from which day."""
-        return proposed_adoption(self._ledger, self.season, wanted)
+        return proposed_adoption(self._ledger, self.season, wanted_id)
 
     def result_list(self) -> ResultList:
         """Return what judges a list of results that is entered today."""
@@ -267,21 +287,21 @@ class Choices(KnownPlace):
         return {"unit": ("body",), "body": ("unit",)}.get(self._action.name.partition(".")[0], ())
 
     def names(self, *kinds: str) -> dict[str, str]:
-        """Return the same without groups."""
+        """Return the choices of some kinds as names by code, without their groups."""
         return {code: name for group in self.of(*kinds) for code, name in group.names.items()}
 
     def codes(self, hint: Any) -> Names:  # noqa: ANN401 — any annotation
         """Return the names of the codes that a field takes, as far as the role can use them."""
         names = names_of(hint)
-        accepted = self._accepted(names)
+        accepted_codes = self._accepted(names)
         if names.keys() & {"DISTRICT", "CITY"}:
             names = {code: self._called(code, name) for code, name in names.items()}
-        return {code: name for code, name in names.items() if code in accepted} or names
+        return {code: name for code, name in names.items() if code in accepted_codes} or names
 
     def _called(self, code: str, name: str) -> str:
         """Return the name that the regulation gives to a role or a kind of body, if it has one."""
-        own = Role(code).called(self.rules.names) if code in Role.__members__ else name
-        return own if own in self.rules.names.values() else name
+        local_name = Role(code).called(self.rules.names) if code in Role.__members__ else name
+        return local_name if local_name in self.rules.names.values() else name
 
     def _accepted(self, names: Names) -> Container[str]:
         """Return the codes of a list that the act takes from this role, at this place."""
@@ -297,7 +317,9 @@ class Choices(KnownPlace):
             return {"CITY", "DISTRICT", *(award.granted_by for award in self.rules.awards)}
         if names == names_of(Role) and act in {"role.end", "erasure.order"}:
             approving = {right.role.value for right in APPROVES if right.role}
-            return {held for _, held in self._roles_had} if act == "role.end" else approving
+            return (
+                {past_role for _, past_role in self._roles_had} if act == "role.end" else approving
+            )
         if names == names_of(CouncilOrDistrict) and act == "award.return-proposal":
             return names.keys() - {role.value}
         dispute = self._place.get("dispute") if names == OUTCOMES else None
@@ -307,22 +329,34 @@ class Choices(KnownPlace):
     def _levels(self, *, requestable: bool = False) -> Names:
         """Return the awards of the regulation, without those that the unit's own steps rule out."""
         offer, rules = self._action.offer, self.rules
-        names = {c: rules.award_name(c) for c in (rules.requestable if requestable else rules.rank)}
+        names = {
+            code: rules.award_name(code)
+            for code in (rules.requestable if requestable else rules.rank)
+        }
         award = self._awards.get(self._place.get("unit", "")) if offer.levels else None
         if award is None or offer.levels is None:
             return names
-        recorded = {r.facts.level: r.facts.said.award(r.facts.level) for r in award.past}
-        known = recorded | names if offer.takes_back else names
-        fit = {
-            c for c in known if offer.levels(award, c) or (award.code(2), c) in self._owed_awards()
+        recorded_names = {r.facts.level: r.facts.said.award(r.facts.level) for r in award.past}
+        all_names = recorded_names | names if offer.takes_back else names
+        possible_codes = {
+            code
+            for code in all_names
+            if offer.levels(award, code) or (award.code(2), code) in self._owed_awards()
         }
-        return {c: known[c] for c in rules.in_order(fit)} or names
+        return {code: all_names[code] for code in rules.in_order(possible_codes)} or names
 
     def _owed_awards(self) -> set[tuple[str, str | None]]:
         """Return the units and awards for which a debt leads to the act."""
         ledger, action = self._ledger, self._action
-        owed = debts(ledger.reckoning(), self.season, self.today) if action.offer.as_debtors else ()
-        return {(d.unit, d.level) for d in owed for way in d.ways if way.act == action.name}
+        open_debts = (
+            debts(ledger.reckoning(), self.season, self.today) if action.offer.as_debtors else ()
+        )
+        return {
+            (debt.unit, debt.level)
+            for debt in open_debts
+            for way in debt.ways
+            if way.act == action.name
+        }
 
     def events(self, *topics: str) -> Names:
         """Return the events that can be named, told in words; the latest comes first.
@@ -337,42 +371,46 @@ class Choices(KnownPlace):
                 return False
             return not (cluster and ClusterYear.owns(stream)) or stream.split("/")[2] == cluster
 
-        found = [
+        positions = [
             recorded.position
             for stream, history in self._ledger.journal.below(*self._prefixes(topics)).items()
             if is_in_scope(stream)
             for recorded in standing(history)
             if recorded.topic.startswith(topics)
         ]
-        latest = self._ledger.journal.chosen(sorted(found)[-LATEST:])
+        latest = self._ledger.journal.chosen(sorted(positions)[-LATEST:])
         return {
-            str(r.position): self._about(r, units) + self._numbered(r) + self._quoted(r)
-            for r in sorted(latest, key=lambda r: -r.position)
+            str(event.position): self._about(event, units)
+            + self._numbered(event)
+            + self._quoted(event)
+            for event in sorted(latest, key=lambda event: -event.position)
         }
 
     def facts_against(self) -> tuple[ChoiceGroup, ...]:
         """Return by unit what a disagreement on eligibility can be about; the own unit's first."""
         reckoning = self._ledger.reckoning()
         units = self.names("unit")
-        own = self._place.get("on_behalf_of", self._by.body).partition(":")[0]
-        said: dict[str, dict[str, str]] = {unit: {} for unit in (own, *units) if unit in units}
+        own_unit = self._place.get("on_behalf_of", self._by.body).partition(":")[0]
+        labels: dict[str, dict[str, str]] = {
+            unit: {} for unit in (own_unit, *units) if unit in units
+        }
         for fact in (
             *adverse_facts(reckoning, self.season, units),
             *ratings_of(reckoning, self.season, units),
         ):
-            for unit in said.keys() & units_of(fact):
-                said[unit][str(fact.position)] = f"{units[unit]}: {self._said(fact)}"
+            for unit in labels.keys() & units_of(fact):
+                labels[unit][str(fact.position)] = f"{units[unit]}: {self._said(fact)}"
         for paper in self.reprimands_of(*units):
-            if paper.withdrawal is not None or paper.unit not in said:
+            if paper.withdrawal is not None or paper.unit not in labels:
                 continue
-            listed, at = said[paper.unit], str(paper.forwarded)
+            unit_labels, position = labels[paper.unit], str(paper.forwarded)
             before = (
-                f"{listed[at]}; "
-                if at in listed
+                f"{unit_labels[position]}; "
+                if position in unit_labels
                 else f"{units[paper.unit]}: phê bình, nhắc nhở tại "
             )
-            listed[at] = before + paper.document.printed
-        return tuple(ChoiceGroup(units[unit], facts) for unit, facts in said.items() if facts)
+            unit_labels[position] = before + paper.document.printed
+        return tuple(ChoiceGroup(units[unit], facts) for unit, facts in labels.items() if facts)
 
     def led(self, text: str) -> str:
         """Return a text with the leaders called as in the cluster or block of the place."""
@@ -383,17 +421,17 @@ class Choices(KnownPlace):
         units = {code: unit.name for code, unit in self._members[1].items()}
 
         def headings() -> Names:
-            found = {}
+            by_position = {}
             for recorded in self._ledger.journal.chosen([int(position) for position in events]):
                 kind, *codes = recorded.stream.split("/")
                 unit = units.get(codes[1]) if kind in _OF_UNITS else None
-                called = unit or recorded.facts.called_in_short
-                found[str(recorded.position)] = called[:1].upper() + called[1:]
-            return found
+                heading = unit or recorded.facts.called_in_short
+                by_position[str(recorded.position)] = heading[:1].upper() + heading[1:]
+            return by_position
 
-        own = units.get(self._place.get("unit", ""))
+        own_heading = units.get(self._place.get("unit", ""))
         groups = (ChoiceGroup(*part) for part in under_headings(events, headings))
-        return tuple(sorted(groups, key=lambda group: group.heading != own))
+        return tuple(sorted(groups, key=lambda group: group.heading != own_heading))
 
     def _party_organisations(self) -> list[ChoiceGroup]:
         parts = under_headings(self._organisations(), self._clusters_of_organisations)
@@ -420,14 +458,14 @@ class Choices(KnownPlace):
         return f": «{shorten(text, _QUOTED, placeholder='…')}»" if text else ""
 
     def event(self, position: str) -> Names:
-        """Return one event, told in words; nothing if this is not the number of one."""
-        found = self._ledger.journal.chosen([int(position)]) if position.isdecimal() else []
-        return {str(r.position): self._numbered(r) for r in found}
+        """Return one event's label by its position; empty if no event has that position."""
+        events = self._ledger.journal.chosen([int(position)]) if position.isdecimal() else []
+        return {str(event.position): self._numbered(event) for event in events}
 
     def _said(self, recorded: AnyRecorded) -> str:
         """Return an event in words, with names and its day."""
-        about = recorded.stream.split("/")[1:]
-        words = for_officials(recorded.facts.words(), self._names, recorded.on, about=about)
+        subjects = recorded.stream.split("/")[1:]
+        words = for_officials(recorded.facts.words(), self._names, recorded.on, about=subjects)
         day = viet_day(recorded.on)
         return words if day in words else f"{words}, {day}"
 
@@ -450,17 +488,17 @@ class Choices(KnownPlace):
                 unit = self._place.get("unit", "") if kind in _OF_UNITS else ""
                 yield f"{kind}/{season}/{unit}"
             else:
-                yield from (f"{one}/{season}/" for one in _OF_UNITS)
+                yield from (f"{unit_kind}/{season}/" for unit_kind in _OF_UNITS)
 
     def _of(self, kind: str) -> Sequence[ChoiceGroup]:
-        grouped = {
+        grouped_lists = {
             "unit": self._units,
             "reprimand": self._reprimands,
             "member": self._council_members,
             "organisation": self._party_organisations,
         }
-        if kind in grouped:
-            return grouped[kind]()
+        if kind in grouped_lists:
+            return grouped_lists[kind]()
         if kind == "criterion" and (groups := self.statable):
             return [ChoiceGroup("", self._criteria()), ChoiceGroup(_AS_A_WHOLE, groups)]
         if kind in WITHIN_UNIT:
@@ -509,34 +547,45 @@ class Choices(KnownPlace):
         clusters, units = self._members
         if self._reach == "unit":
             return [
-                ChoiceGroup("", {u: one.name for u, one in units.items() if u == self._by.body})
+                ChoiceGroup(
+                    "", {code: unit.name for code, unit in units.items() if code == self._by.body}
+                )
             ]
         if self._action.name == "dispute.notify" and "dispute" in self._place:
             return [
-                ChoiceGroup("", {u: units[u].name for u in self.members_of_dispute if u in units})
+                ChoiceGroup(
+                    "",
+                    {code: units[code].name for code in self.members_of_dispute if code in units},
+                )
             ]
-        allowed = self._clusters()
-        here = (
+        allowed_clusters = self._clusters()
+        own_cluster = (
             self._place.get("cluster")
-            or next((c for c in units[self._place["unit"]].clusters if c in clusters), None)
+            or next(
+                (cluster for cluster in units[self._place["unit"]].clusters if cluster in clusters),
+                None,
+            )
             if self._place.get("unit") in units
             else self._place.get("cluster")
         )
-        if here and here in allowed and self._is_on_members:
-            members = {u: one.name for u, one in units.items() if here in one.clusters}
+        if own_cluster and own_cluster in allowed_clusters and self._is_on_members:
+            members = {
+                code: unit.name for code, unit in units.items() if own_cluster in unit.clusters
+            }
             if "season" in self._action.parameters and self.season:
-                place = {"season": self.season, "cluster": here}
+                place = {"season": self.season, "cluster": own_cluster}
                 roster = resolve(self._ledger, place, self.today, strict=False).roster
                 members = {unit: name for unit, name in members.items() if unit in roster}
-            return [ChoiceGroup(clusters[here][0], members)]
-        order = sorted(allowed, key=lambda c: c != here)
+            return [ChoiceGroup(clusters[own_cluster][0], members)]
+        order = sorted(allowed_clusters, key=lambda cluster: cluster != own_cluster)
         groups = [
             ChoiceGroup(
-                clusters[c][0], {u: one.name for u, one in units.items() if c in one.clusters[:1]}
+                clusters[cluster][0],
+                {code: unit.name for code, unit in units.items() if cluster in unit.clusters[:1]},
             )
-            for c in order
+            for cluster in order
         ]
-        loose = {u: one.name for u, one in units.items() if not one.clusters}
+        loose = {code: unit.name for code, unit in units.items() if not unit.clusters}
         return [*groups, ChoiceGroup("Chưa thuộc cụm, khối nào", loose)]
 
     @property
@@ -572,23 +621,29 @@ class Choices(KnownPlace):
         if self.behalf is None or self.entered:
             return self.entered
         kinds = self.behalf.kinds or tuple(BodyKind)
-        found = bodies_of_kinds(self._ledger, kinds)
+        bodies = bodies_of_kinds(self._ledger, kinds)
         with_council = self.behalf.council or not self.behalf.kinds
-        found |= self._councils_named if with_council else {}
+        bodies |= self._councils_named if with_council else {}
         if self._is_heads and self._own_paper:  # the act of a head or a deputy needs their paper
-            found = represented(self._ledger, self._by, self._action.name, self._place) | found
-        return found
+            bodies = represented(self._ledger, self._by, self._action.name, self._place) | bodies
+        return bodies
 
     def _entries(self) -> Names:
         """Return the acts that were entered for the body or override it, unless it has objected."""
         acts = entered_for(self._ledger, self._by.body)
-        open_ = self._ledger.journal.chosen([a.event.position for a in acts if not a.objected])
-        reckoning, by = self._ledger.reckoning(), self._by
+        unopposed_events = self._ledger.journal.chosen(
+            [a.event.position for a in acts if not a.objected]
+        )
+        reckoning, actor = self._ledger.reckoning(), self._by
         return {
-            str(one.event.position): f"Ghi đè: {override_said(one)} (số {one.event.position})"
-            for one in overrides_of_body(reckoning, reckoning.states(Season), by.body, [by.role])
-            if all(r.by.body != by.body for r in one.objections)
-        } | {str(r.position): self._numbered(r) for r in reversed(open_)}
+            str(
+                override.event.position
+            ): f"Ghi đè: {override_said(override)} (số {override.event.position})"
+            for override in overrides_of_body(
+                reckoning, reckoning.states(Season), actor.body, [actor.role]
+            )
+            if all(r.by.body != actor.body for r in override.objections)
+        } | {str(r.position): self._numbered(r) for r in reversed(unopposed_events)}
 
     @property
     def _councils_named(self) -> dict[str, str]:
@@ -596,14 +651,14 @@ class Choices(KnownPlace):
 
     def _named(self) -> Names:
         """Return the persons whose names the council's register holds, with or without a role."""
-        to = seer(self._ledger, self._by.person, self._ledger.today())
-        held = stored_names(self._ledger, self._place.get("council", ""), to)
-        return {person: f"{name} ({person})" for person, name in held.items()}
+        viewer = seer(self._ledger, self._by.person, self._ledger.today())
+        names = stored_names(self._ledger, self._place.get("council", ""), viewer)
+        return {person: f"{name} ({person})" for person, name in names.items()}
 
     def _persons(self, role: Role | None = None) -> Names:
         """Return the persons by the roles that they have or had."""
         _, units = self._members
-        names = {u: one.name for u, one in units.items()} | self._registers["body"]
+        names = {code: unit.name for code, unit in units.items()} | self._registers["body"]
         names |= self._registers["council"]
         labels = {}
         for holder in people(self._ledger):
@@ -617,11 +672,16 @@ class Choices(KnownPlace):
     def _council_members(self) -> list[ChoiceGroup]:
         """Return who can be a member of the council: persons, or the bodies that they come from."""
         bodies = self._registers["body"] if self._councils else {}
-        to = seer(self._ledger, self._by.person, self._ledger.today())
-        stored = (stored_names(self._ledger, council, to) for council in self._councils)
-        named = {code: name for its in stored for code, name in its.items() if member_called(code)}
+        viewer = seer(self._ledger, self._by.person, self._ledger.today())
+        registers = (stored_names(self._ledger, council, viewer) for council in self._councils)
+        members = {
+            code: name
+            for register in registers
+            for code, name in register.items()
+            if member_called(code)
+        }
         return [
-            ChoiceGroup("Thành viên Hội đồng", {**named, **self._persons(Role.COUNCIL)}),
+            ChoiceGroup("Thành viên Hội đồng", {**members, **self._persons(Role.COUNCIL)}),
             ChoiceGroup("Cơ quan có người là thành viên Hội đồng", bodies),
         ]
 
@@ -629,53 +689,62 @@ class Choices(KnownPlace):
         """Return the duties of the cluster's year by the names that a reminder may use."""
         if "cluster" not in self._place:
             return {}
-        found = {}
+        names = {}
         for duty in calendar(self._ledger, self.season, self._place["cluster"]).duties:
             code = duty.duty.partition("/")[0] if duty.unit else duty.duty
-            found[code] = duty.name
-        return {**found, **{code: VIET_DUTY[code].capitalize() for code in sorted(UNDATED)}}
+            names[code] = duty.name
+        return {**names, **{code: VIET_DUTY[code].capitalize() for code in sorted(UNDATED)}}
 
     def _streams(self, kind: str) -> Names:
         """Return things with a stream of their own: those of the role's cluster, if it has one."""
         prefix = STREAMS[kind].format(season=self.season)
-        found = self._first(prefix, self._said)
+        labels = self._first(prefix, self._said)
         if kind == "meeting":
-            found = {code: found[code] for code in self._meetings_since if code in found}
+            labels = {code: labels[code] for code in self._meetings_since if code in labels}
         if kind == "meeting" and self.records_session:
-            of = self._first(prefix, lambda r: getattr(r.facts, "kind", ""))
+            kind_of = self._first(prefix, lambda r: getattr(r.facts, "kind", ""))
             is_own = any(right.role is self._by.role for right in self.rights)
-            return {code: said for code, said in found.items() if (of[code] == "COUNCIL") is is_own}
+            return {
+                code: label
+                for code, label in labels.items()
+                if (kind_of[code] == "COUNCIL") is is_own
+            }
         if kind == "batch" and self.one_unit and "amount" in self._action.body.model_fields:
-            return self._batches_of_unit() or found
+            return self._batches_of_unit() or labels
         if kind == "batch" or self._by.role not in {Role.MEMBER, *LEADS}:
-            return found
+            return labels
         of_season = {"season": self.season}
-        mine = self._clusters()
+        own_clusters = self._clusters()
         today = self._ledger.today()
         return {
-            code: said
-            for code, said in found.items()
-            if resolve(self._ledger, {**of_season, kind: code}, today, strict=False).cluster in mine
+            code: label
+            for code, label in labels.items()
+            if resolve(self._ledger, {**of_season, kind: code}, today, strict=False).cluster
+            in own_clusters
         }
 
     def _batches_of_unit(self) -> Names:
         """Return the batches that name the unit of the place, each with those papers."""
-        own: dict[str, list[str]] = {}
+        by_batch: dict[str, list[str]] = {}
         for paper in self.reprimands_of(self.one_unit):
             if paper.season == self.season:
-                own.setdefault(paper.batch, []).append(paper.document.printed)
-        return {code: f"{batch_named(code)} ({', '.join(its)})" for code, its in own.items()}
+                by_batch.setdefault(paper.batch, []).append(paper.document.printed)
+        return {
+            code: f"{batch_named(code)} ({', '.join(papers)})" for code, papers in by_batch.items()
+        }
 
     @property
     def _meetings_since(self) -> Iterable[str]:
         """Return the meetings that the act can name: no session before the matter it hears."""
         if self._action.offer.meetings != IN_SESSION or "dispute" not in self._place:
             return self._meetings
-        arose = arose_on(
+        first_day = arose_on(
             self._ledger, self._ledger.state(Dispute, self.season, self._place["dispute"])
         )
         return [
-            code for code, one in self._meetings.items() if one.held_on and one.held_on >= arose
+            code
+            for code, meeting in self._meetings.items()
+            if meeting.held_on and meeting.held_on >= first_day
         ]
 
     def _addresses(self) -> Names:
@@ -683,18 +752,20 @@ class Choices(KnownPlace):
         stream = CalendarFeed.stream_id(self.season, self._place.get("cluster"))
         history = self._ledger.journal.history(stream)
         in_use = dict(CalendarFeed.folded(stream, history).in_use)
-        issued = (r for r in standing(history) if isinstance(r.facts, CalendarAddressIssued))
+        issue_events = (
+            event for event in standing(history) if isinstance(event.facts, CalendarAddressIssued)
+        )
         return {
-            r.facts.secret_sha256: self._numbered(r)
-            for r in issued
-            if r.facts.secret_sha256 in in_use and may_revoke(self._by, r.facts.issued_to)
+            event.facts.secret_sha256: self._numbered(event)
+            for event in issue_events
+            if event.facts.secret_sha256 in in_use and may_revoke(self._by, event.facts.issued_to)
         }
 
     def _within(self, kind: str) -> Names:
-        where, topic = WITHIN_UNIT[kind]
+        template, topic = WITHIN_UNIT[kind]
         if "unit" not in self._place:
             return {}
-        stream = where.format(season=self.season, unit=self._place["unit"])
+        stream = template.format(season=self.season, unit=self._place["unit"])
         return {
             recorded.facts.code: self._said(recorded)
             for recorded in standing(self._ledger.journal.history(stream))
@@ -757,77 +828,91 @@ class Choices(KnownPlace):
         if act == "person":
             return person_code()
         if act == "season.open":
-            year, taken = self._ledger.today().year, {*self._taken("season")}
-            return next(code for n in count(year) if (code := str(n)) not in taken)
+            year, used_codes = self._ledger.today().year, {*self._taken("season")}
+            return next(code for number in count(year) if (code := str(number)) not in used_codes)
         offer = self._action.offer if act == "new" else offer_of(act)
-        own = (offer.numbered, offer.creates[0]) if offer.numbered else ("MOI", "")
-        begins, kind = _NUMBERED_PARTS.get(act, own)
-        if not (taken := {*self._taken(kind)}):  # each row of a long list asks
-            return f"{begins}-{nth + 1:02d}"
-        free = (c for n in count(1) if (c := f"{begins}-{n:02d}") not in taken)
-        return next(islice(free, nth, None))
+        default_numbering = (offer.numbered, offer.creates[0]) if offer.numbered else ("MOI", "")
+        prefix, kind = _NUMBERED_PARTS.get(act, default_numbering)
+        if not (used_codes := {*self._taken(kind)}):  # each row of a long list asks
+            return f"{prefix}-{nth + 1:02d}"
+        free_codes = (
+            new_code
+            for number in count(1)
+            if (new_code := f"{prefix}-{number:02d}") not in used_codes
+        )
+        return next(islice(free_codes, nth, None))
 
     def free_batch(self, code: str) -> str:
         """Return the code of a new batch: this one, or the next of its month if it is taken.
 
         What is forwarded later in a month is a batch of its own, such as 2024-11-2.
         """
-        taken = {*self._taken("batch")}
-        if code not in taken:
+        used_codes = {*self._taken("batch")}
+        if code not in used_codes:
             return code
-        return next(c for n in count(2) if (c := f"{code[:7]}-{n}") not in taken)
+        return next(
+            next_code
+            for number in count(2)
+            if (next_code := f"{code[:7]}-{number}") not in used_codes
+        )
 
     def _taken(self, kind: str) -> Iterable[str]:
         """Return the codes that things of a kind have, also those declared errors."""
         if kind in WITHIN_UNIT:
-            where, _ = WITHIN_UNIT[kind]
-            stream = where.format(season=self.season, unit=self._place.get("unit", ""))
+            template, _ = WITHIN_UNIT[kind]
+            stream = template.format(season=self.season, unit=self._place.get("unit", ""))
             for recorded in self._ledger.journal.history(stream):
                 yield getattr(recorded.facts, "code", "")
             return
         if not kind:
             return
         prefix = STREAMS.get(kind, f"{kind}/").format(season=self.season)
-        yield from (s.rpartition("/")[2] for s in self._ledger.journal.streams(prefix))
+        yield from (
+            stream_id.rpartition("/")[2] for stream_id in self._ledger.journal.streams(prefix)
+        )
 
     def _criteria_groups(self) -> Names:
         return {
-            one.code(3): _GROUP.format(len(one.sets[one.latest].criteria)) for one in self._sets
+            group.code(3): _GROUP.format(len(group.sets[group.latest].criteria))
+            for group in self._sets
         }
 
     def _reprimands(self) -> list[ChoiceGroup]:
         """Return the documents of criticism and reminder by batch."""
-        found = []
+        groups = []
         for batch in self._ledger.states(ReprimandBatch, self.season).values():
             if self._place.get("batch") in {None, batch.code(2)}:
-                papers = {code: one.document.printed for code, one in batch.documents.items()}
+                papers = {code: entry.document.printed for code, entry in batch.documents.items()}
                 titles = Counter(papers.values())  # a letter with two kinds stands twice
                 for code in (code for code in papers if titles[papers[code]] > 1):
                     papers[code] += f" ({names_of(ReprimandKind)[batch.documents[code].kind]})"
-                found.append(ChoiceGroup(_BATCH.format(batch_named(batch.code(2))), papers))
-        return found
+                groups.append(ChoiceGroup(_BATCH.format(batch_named(batch.code(2))), papers))
+        return groups
 
     def _conditions(self) -> Names:
         """Return what is asked about a unit, each with what it does and its clause, quoted."""
-        rules, found = self.rules, {}
-        for asked in to_confirm(rules):
-            effect, text = effect_of(asked, rules), rules.clause(asked.clause).text
-            said = f"{condition_name(asked)}{f': {effect}' if effect else ''}"
-            found[asked.code] = (
-                f"{said} ({rules.cited(asked.clause)}{f': «{text}»' if text else ''})"
+        rules, labels = self.rules, {}
+        for condition in to_confirm(rules):
+            effect, text = effect_of(condition, rules), rules.clause(condition.clause).text
+            summary = f"{condition_name(condition)}{f': {effect}' if effect else ''}"
+            labels[condition.code] = (
+                f"{summary} ({rules.cited(condition.clause)}{f': «{text}»' if text else ''})"
             )
-        return found
+        return labels
 
     def _dossier_items(self) -> Names:
         return {item.code: item.name for item in self.guidance.items}
 
 
-def _narrowed(
+def _filter_groups(
     groups: Sequence[ChoiceGroup], keep: Callable[[str], bool]
 ) -> tuple[ChoiceGroup, ...]:
     """Return groups with only some codes; if none is left, all are: the act then says why not."""
-    left = (ChoiceGroup(g.heading, {c: n for c, n in g.names.items() if keep(c)}) for g in groups)
-    return tuple(group for group in left if group.names) or tuple(groups)
+    reduced_groups = (
+        ChoiceGroup(group.heading, {c: n for c, n in group.names.items() if keep(c)})
+        for group in groups
+    )
+    return tuple(group for group in reduced_groups if group.names) or tuple(groups)
 
 
 _NUMBERED_PARTS = {

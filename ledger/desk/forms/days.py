@@ -23,65 +23,73 @@ DAY = "on"
 
 def with_paper_day(act: str, body: BaseModel) -> BaseModel:
     """Return a body whose blank day is that of its paper, or a later day on which that was sent."""
-    given = dict(body)
-    if given[DAY] or (taken := paper_day(act, body)) is None:
+    values = dict(body)
+    if values[DAY] or (paper_date := paper_day(act, body)) is None:
         return body
-    return body.model_copy(update={DAY: taken.act_day})
+    return body.model_copy(update={DAY: paper_date.act_day})
 
 
-def without_days_derived(act: str, typed: Typed) -> Typed:
+def without_days_derived(act: str, form_fields: Typed) -> Typed:
     """Return a recorded act's fields without the details, days and month that its papers give.
 
     They then follow a line that is mended, as they followed it when it was first typed.
     """
-    given = dict(typed)
-    read = {
+    values = dict(form_fields)
+    line_details = {
         name.removesuffix("printed") + part: value
-        for name, line in typed
+        for name, line in form_fields
         if name.endswith(".printed")
         for part, value in details_in(line).items()
     }
-    derived = {name for name, value in read.items() if _same(given.get(name, ""), value)}
-    days = [day for name in recorded_papers(act) if (day := given.get(f"{name}.date"))]
+    derived_names = {
+        name for name, value in line_details.items() if _is_same_detail(values.get(name, ""), value)
+    }
+    days = [day for name in recorded_papers(act) if (day := values.get(f"{name}.date"))]
     if act == "reprimand.forward":
-        batch = [v for n, v in typed if n.endswith(".document.date")]
-        if "sent_on" not in given:  # no paper states it
+        batch = [v for n, v in form_fields if n.endswith(".document.date")]
+        if "sent_on" not in values:  # no paper states it
             days += sorted(batch, key=lambda day: day.split("/")[::-1], reverse=True)
-            derived.update([DAY] if ("assumed", "sent_on") in typed else ())
-        if {"-".join(day.split("/")[:0:-1]) for day in batch} == {given.get("month")}:
-            derived.add("month")
+            derived_names.update([DAY] if ("assumed", "sent_on") in form_fields else ())
+        if {"-".join(day.split("/")[:0:-1]) for day in batch} == {values.get("month")}:
+            derived_names.add("month")
     fields = ACTIONS[act].body.model_fields
-    optional = [n for n in (DAY, *OWN_DAYS) if n in given and not fields[n].is_required()]
-    if days and all(given[name] == days[0] for name in (DAY, *OWN_DAYS) if name in given):
-        derived.update(optional)
+    optional = [n for n in (DAY, *OWN_DAYS) if n in values and not fields[n].is_required()]
+    if days and all(values[name] == days[0] for name in (DAY, *OWN_DAYS) if name in values):
+        derived_names.update(optional)
     if (
         act == "meeting.hold"
-        and given.get("kind") == "COUNCIL"
-        and given.get(DAY) == given.get("held_on")
+        and values.get("kind") == "COUNCIL"
+        and values.get(DAY) == values.get("held_on")
     ):
-        derived.add(DAY)
-    return [(name, value) for name, value in typed if name not in derived]
+        derived_names.add(DAY)
+    return [(name, value) for name, value in form_fields if name not in derived_names]
 
 
-def _same(stored: str, read: str) -> bool:
+def _is_same_detail(in_field: str, from_line: str) -> bool:
     """Return whether two details agree; a line may write a day without its leading zeros."""
-    return [p.lstrip("0") for p in stored.split("/")] == [p.lstrip("0") for p in read.split("/")]
+    return [part.lstrip("0") for part in in_field.split("/")] == [
+        part.lstrip("0") for part in from_line.split("/")
+    ]
 
 
-def batches_of(act: str, given: Mapping[str, Any]) -> dict[str, Any]:
+def batches_of(act: str, values: Mapping[str, Any]) -> dict[str, Any]:
     """Return what a form of reprimands leaves open.
 
     Without a month each goes into its own. Without a day of sending, that is marked as assumed.
     """
     if act != "reprimand.forward":
         return {}
-    sent_on = given.get("sent_on") or given.get(DAY) or given.get("source", {}).get("date")
-    assumed = [name for name in given.get("assumed", ()) if name != "sent_on"]
-    marks = {"assumed": assumed if sent_on or "documents" not in given else [*assumed, "sent_on"]}
-    if "month" in given:
+    sent_on = values.get("sent_on") or values.get(DAY) or values.get("source", {}).get("date")
+    assumed_names = [name for name in values.get("assumed", ()) if name != "sent_on"]
+    marks = {
+        "assumed": assumed_names
+        if sent_on or "documents" not in values
+        else [*assumed_names, "sent_on"]
+    }
+    if "month" in values:
         return marks
-    days = (row.get("document", {}).get("date", "") for row in given.get("documents", ()))
-    months = {found[0] for day in days if (found := re.match(r"20\d\d-(0[1-9]|1[0-2])", day))}
+    days = (row.get("document", {}).get("date", "") for row in values.get("documents", ()))
+    months = {match[0] for day in days if (match := re.match(r"20\d\d-(0[1-9]|1[0-2])", day))}
     if len(months) <= 1:
         return marks | ({"month": max(months)} if months else {})
     return marks | {"month": max(months), "by_month": True, "sent_on": sent_on}
@@ -144,15 +152,15 @@ class DaySaid(NamedTuple):
 def day_said(ledger: Ledger, form: Form, body: BaseModel) -> DaySaid:
     """Return what the check page says of a form's day."""
     day = dict(body)[DAY]
-    taken = paper_day(form.act, body)
+    paper_date = paper_day(form.act, body)
     if day is None:
-        missed = None if own_days(body) else overdue(ledger, form)
-        return DaySaid(ledger.today(), "là hôm nay, vì phiếu không ghi ngày", missed)
+        missed_day = None if own_days(body) else overdue(ledger, form)
+        return DaySaid(ledger.today(), "là hôm nay, vì phiếu không ghi ngày", missed_day)
     origin = (
         "là ngày của phiên họp"
         if day == session_day(ledger, form.act, form.place, body)
         else "như đã nhập"
     )
-    if taken is None or taken.day == day:
-        return DaySaid(day, f"theo «{taken.paper}»" if taken else origin)
-    return DaySaid(day, f"{origin}; văn bản đề ngày {viet_day(taken.day)}")
+    if paper_date is None or paper_date.day == day:
+        return DaySaid(day, f"theo «{paper_date.paper}»" if paper_date else origin)
+    return DaySaid(day, f"{origin}; văn bản đề ngày {viet_day(paper_date.day)}")

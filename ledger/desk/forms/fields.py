@@ -91,7 +91,7 @@ _FOLLOWING_THE_ROW = frozenset({"covers"})
 
 def drawn(
     model: type[BaseModel],
-    filled: Filled,
+    form_input: Filled,
     within: str = "",
     choices: Choices | None = None,
     only: Collection[str] = (),
@@ -100,7 +100,7 @@ def drawn(
 
     `only`: those of these names, by default all.
     """
-    draw = _Drawing(filled, choices)
+    drawing = _Drawing(form_input, choices)
 
     def is_asked_for(name: str, field: FieldInfo) -> bool:
         if name in _LEFT_OUT and not (name == SEEN and field.is_required()):
@@ -110,24 +110,24 @@ def drawn(
         return bool(within) or name not in (choices.needless if choices else _OF_CLERKS)
 
     fields = (
-        draw.field(f"{within}{name}", field)
+        drawing.field(f"{within}{name}", field)
         for name, field in model.model_fields.items()
         if is_asked_for(name, field)
     )
-    asks_kind = "claimed" in model.model_fields and filled.value("kind") != "SCORE"
+    asks_kind = "claimed" in model.model_fields and form_input.value("kind") != "SCORE"
     # That form gives the disputed fact other choices.
-    kept = [f for f in fields if not f.is_idle or (asks_kind and f.name == "disputed")]
-    shown = _with_rater_folded(kept)
+    active_fields = [f for f in fields if not f.is_idle or (asks_kind and f.name == "disputed")]
+    shown_fields = _with_rater_folded(active_fields)
     if within:
-        return shown
+        return shown_fields
     if choices and choices.file_needed:
-        shown = with_file_needed(shown, choices.paper_needed)
-    ranked = _with_day_placed(sorted(shown, key=_rank))
+        shown_fields = with_file_needed(shown_fields, choices.paper_needed)
+    ranked_fields = _with_day_placed(sorted(shown_fields, key=_rank))
     if "claimed" in model.model_fields and not asks_kind:
-        return as_objection(shown)
+        return as_objection(shown_fields)
     if asks_kind and choices and not only:
-        return by_kind(ranked, choices)
-    return with_reprimands(ranked, filled, choices) if choices else ranked
+        return by_kind(ranked_fields, choices)
+    return with_reprimands(ranked_fields, form_input, choices) if choices else ranked_fields
 
 
 def with_file_needed(fields: Sequence[FormField], paper: str) -> tuple[FormField, ...]:
@@ -152,29 +152,31 @@ def _can_wait(field: FormField) -> bool:
 def _with_day_placed(fields: Sequence[FormField]) -> tuple[FormField, ...]:
     """Return fields with the act's day after its paper, or else after the required ones."""
     others = [field for field in fields if field.name != "on"]
-    papers = [n for n, field in enumerate(others, 1) if field.kind == "document"]
-    needed = [n for n, field in enumerate(others, 1) if not _can_wait(field)]
-    at = papers[0] if papers else max(needed, default=0)
-    return (*others[:at], *(field for field in fields if field.name == "on"), *others[at:])
+    paper_positions = [n for n, field in enumerate(others, 1) if field.kind == "document"]
+    required_positions = [n for n, field in enumerate(others, 1) if not _can_wait(field)]
+    index = paper_positions[0] if paper_positions else max(required_positions, default=0)
+    return (*others[:index], *(field for field in fields if field.name == "on"), *others[index:])
 
 
 def _with_rater_folded(fields: Sequence[FormField]) -> tuple[FormField, ...]:
     """Return fields in which the body that rated is asked for once; more about it is folded."""
-    more = tuple(field for field in fields if field.name in _ABOUT_RATER)
-    shown: list[FormField] = []
+    rater_fields = tuple(field for field in fields if field.name in _ABOUT_RATER)
+    shown_fields: list[FormField] = []
     for field in fields:
         if field.name not in _ABOUT_RATER:
-            shown.append(field)
-        elif field is more[0]:
-            shown.append(FormField("rater", "fold", "Nơi xếp loại là cấp ủy nào", parts=more))
-    return tuple(shown)
+            shown_fields.append(field)
+        elif field is rater_fields[0]:
+            shown_fields.append(
+                FormField("rater", "fold", "Nơi xếp loại là cấp ủy nào", parts=rater_fields)
+            )
+    return tuple(shown_fields)
 
 
 class _Drawing:
     """Draws the fields of one form."""
 
-    def __init__(self, filled: Filled, choices: Choices | None) -> None:
-        self._filled = filled
+    def __init__(self, form_input: Filled, choices: Choices | None) -> None:
+        self._filled = form_input
         self._choices = choices
 
     def model(self, model: type[BaseModel], within: str) -> tuple[FormField, ...]:
@@ -185,8 +187,8 @@ class _Drawing:
         words = words_of(field)
         bare = plain(field.annotation)
         last = name.rpartition(".")[2]
-        needed = field.is_required() or any(isinstance(m, Needed) for m in field.metadata)
-        needed = needed or (self._choices is not None and name == self._choices.paper_needed)
+        is_needed = field.is_required() or any(isinstance(m, Needed) for m in field.metadata)
+        is_needed = is_needed or (self._choices is not None and name == self._choices.paper_needed)
         groups = self._groups(name, field)
         hint = _LIKE if last == "printed" else words.hint if words else ""
         label = _PRINTED if last == "printed" else words.label if words else last
@@ -194,41 +196,41 @@ class _Drawing:
             label = _CODE_LABELS[label]
         label = _OF_EVERY_ACT.get(name, label)
         hint = hint.replace(", nếu có.", ".")
-        said = self._worded({"label": label, "hint": hint})
+        wording = self._in_local_words({"label": label, "hint": hint})
         cases = [mark.description for mark in field.metadata if isinstance(mark, NeededWhen)]
-        cases = [] if name == "source" or needed else cases
-        label, hint = said["label"], " ".join([said["hint"], *cases]).strip()
+        cases = [] if name == "source" or is_needed else cases
+        label, hint = wording["label"], " ".join([wording["hint"], *cases]).strip()
         if groups is not None:
             hint = _ABOUT_CODES.sub("", f"{hint} ").strip()
-        given: dict[str, Any] = {
+        attributes: dict[str, Any] = {
             "name": name,
             "label": label,
             "hint": beyond_label(hint, label),
-            "required": needed and name != _MONTH,
+            "required": is_needed and name != _MONTH,
             "faults": tuple(self._filled.faults.get(name, ())),
-            "seldom": last in _SELDOM and not (needed or cases),
+            "seldom": last in _SELDOM and not (is_needed or cases),
             "sometimes": bool(cases) or "Bắt buộc" in hint,
             "names": _named_in(field),
         }
         if models := variants(field.annotation):
-            return self._union(models, name, given)
+            return self._union(models, name, attributes)
         if get_origin(bare) is tuple:
-            return self._several(plain(get_args(bare)[0]), field, groups, given)
+            return self._several(plain(get_args(bare)[0]), field, groups, attributes)
         if isinstance(bare, type) and issubclass(bare, BaseModel):
             kind = "document" if issubclass(bare, DocumentRef) else "record"
-            return FormField(kind=kind, parts=self.model(bare, f"{name}."), **given)
-        given["sometimes"] |= last in {"date", _MONTH}  # both are read from a paper's line
+            return FormField(kind=kind, parts=self.model(bare, f"{name}."), **attributes)
+        attributes["sometimes"] |= last in {"date", _MONTH}  # both are read from a paper's line
         if last == _ITEMISES:
-            return self._itemises(self._filled.value(name), given)
-        return self._single(bare, field, groups, given)
+            return self._itemises(self._filled.value(name), attributes)
+        return self._single(bare, field, groups, attributes)
 
     def _groups(self, name: str, field: FieldInfo) -> tuple[ChoiceGroup, ...] | None:
         """Return what can be chosen in a field; None if it is typed."""
         if names := names_of(field.annotation):
             never = {code for mark in marks_of(field, NeverChosen) for code in mark.codes}
             names = self._choices.codes(field.annotation) if self._choices else names
-            offered = {code: name for code, name in names.items() if code not in never}
-            return (ChoiceGroup("", self._worded(offered)),)
+            offered_names = {code: name for code, name in names.items() if code not in never}
+            return (ChoiceGroup("", self._in_local_words(offered_names)),)
         if self._choices is None:
             return None
         if topics := next(marks_of(field, Topics), None):
@@ -236,12 +238,12 @@ class _Drawing:
         code = names_something(field)
         if code is None:
             return None
-        found = self._in_row(self._choices, name[: name.rfind(".") + 1], code.kinds)
+        groups = self._in_row(self._choices, name[: name.rfind(".") + 1], code.kinds)
         if code.kinds == ("person",):
-            return (*found, self._outsider(name, found))
+            return (*groups, self._outsider(name, groups))
         if "unit" in code.kinds:
-            found = self._choices.possible(found, self._filled.given)
-        return (*found, self._begun()) if "transfer" in name or name == "continuing" else found
+            groups = self._choices.possible(groups, self._filled.given)
+        return (*groups, self._begun()) if "transfer" in name or name == "continuing" else groups
 
     def _in_row(self, choices: Choices, row: str, kinds: Sequence[str]) -> tuple[ChoiceGroup, ...]:
         """Return the choices of a field, whose codes may depend on the unit or batch beside it."""
@@ -254,104 +256,115 @@ class _Drawing:
             return choices.reprimands_from(value(f"{row}batch"))
         return choices.fitting(choices.of(*kinds))
 
-    def _worded(self, names: Mapping[str, str]) -> dict[str, str]:
+    def _in_local_words(self, names: Mapping[str, str]) -> dict[str, str]:
         """Return names as people say them in the cluster or block that the form is about."""
         kind = self._choices.cluster_kind if self._choices else ""
         return {code: leaders_called(name, kind) for code, name in names.items()}
 
-    def _outsider(self, name: str, known: Sequence[ChoiceGroup]) -> ChoiceGroup:
+    def _outsider(self, name: str, groups: Sequence[ChoiceGroup]) -> ChoiceGroup:
         """Return a new code for a person who has no role, as most who are disciplined have none."""
         code = self._filled.value(name)
-        if not code or any(code in group.names for group in known):
+        if not code or any(code in group.names for group in groups):
             code = person_code()
         return ChoiceGroup("", {code: "Người khác, không có vai trò trong sổ"})
 
     def _begun(self) -> ChoiceGroup:
         """Return what the same form is about to begin, which parts can be transferred to."""
-        codes = [n for n in self._filled.typed if re.fullmatch(r"new\.\d+\.code", n)]
-        named = {self._filled.value(n): self._filled.value(n[:-4] + "name") for n in codes}
-        if not codes and self._choices:
-            named = {self._choices.new_code("new"): ""}
-        said = {
-            code: name or f"Lập mới, dòng {n}" for n, (code, name) in enumerate(named.items(), 1)
+        code_fields = [key for key in self._filled.typed if re.fullmatch(r"new\.\d+\.code", key)]
+        new_names = {
+            self._filled.value(key): self._filled.value(key[:-4] + "name") for key in code_fields
         }
-        return ChoiceGroup("Lập mới trong phiếu này", said)
+        if not code_fields and self._choices:
+            new_names = {self._choices.new_code("new"): ""}
+        labels = {
+            code: name or f"Lập mới, dòng {row}"
+            for row, (code, name) in enumerate(new_names.items(), 1)
+        }
+        return ChoiceGroup("Lập mới trong phiếu này", labels)
 
     def _single(
         self,
         bare: Any,  # noqa: ANN401 — any annotation
         field: FieldInfo,
         groups: tuple[ChoiceGroup, ...] | None,
-        given: dict[str, Any],
+        attributes: dict[str, Any],
     ) -> FormField:
         """Return the field of a single value."""
-        name = given["name"]
+        name = attributes["name"]
         value = self._filled.value(name)
         if self._choices and name not in self._filled.typed:
             value = self._choices.likely_entry.get(name, "")
-        if (special := self._special(field, groups, value, given)) is not None:
+        if (special := self._special(field, groups, value, attributes)) is not None:
             return special
         is_new = NEW_CODE in marks_of(field, type(NEW_CODE)) and self._choices is not None
         if not value and is_new:
             value = self._proposed_code(name)
         if groups is None:
-            unseen = value and is_new and self._choices and self._choices.numbers_itself
-            kind = "hidden" if unseen else _kind(name, bare, field)
-            return FormField(kind=kind, value=value, **given)
-        many = len(groups) > 1 or any(len(group.names) > _RADIOS for group in groups)
+            is_hidden = value and is_new and self._choices and self._choices.numbers_itself
+            kind = "hidden" if is_hidden else _kind(name, bare, field)
+            return FormField(kind=kind, value=value, **attributes)
+        has_many = len(groups) > 1 or any(len(group.names) > _RADIOS for group in groups)
         code = names_something(field)
         is_award = code is not None and code.kinds[0].endswith("award")
-        chosen = (is_award or name == "entry" or bool(names_of(field.annotation))) and not many
-        known = [code for group in groups for code in group.names]
+        is_radio = (
+            is_award or name == "entry" or bool(names_of(field.annotation))
+        ) and not has_many
+        codes = [code for group in groups for code in group.names]
         # In a row or a record, a value says that the part applies: that is the author's choice.
         is_open = "." not in name and name not in self._filled.typed
-        if given["required"] and len(known) == 1 and is_open:
-            value = value or known[0]
-        if chosen and groups and not given["required"]:
+        if attributes["required"] and len(codes) == 1 and is_open:
+            value = value or codes[0]
+        if is_radio and groups and not attributes["required"]:
             blank = next((w.blank for w in marks_of(field, Called) if w.blank), "Không nêu")
             groups = (ChoiceGroup("", {"": blank, **groups[0].names}),)
-        return FormField(kind="radio" if chosen else "select", value=value, groups=groups, **given)
+        return FormField(
+            kind="radio" if is_radio else "select", value=value, groups=groups, **attributes
+        )
 
     def _special(
         self,
         field: FieldInfo,
         groups: tuple[ChoiceGroup, ...] | None,
         value: str,
-        given: dict[str, Any],
+        attributes: dict[str, Any],
     ) -> FormField | None:
         """Return a field that is filled in like no other, if this is one."""
-        name = given["name"]
+        name = attributes["name"]
         if KEPT_FILE in marks_of(field, type(KEPT_FILE)):
-            return self._upload(given)
+            return self._upload(attributes)
         if name == SEEN:
-            return FormField(kind="hidden", value=value, **given)
+            return FormField(kind="hidden", value=value, **attributes)
         if name == OWN_ADDRESS and groups is None:
-            shown = self._filled.value(f"{name}.shown")
-            return FormField(kind="address", value=value, values=(shown,), **given)
+            shown_address = self._filled.value(f"{name}.shown")
+            return FormField(kind="address", value=value, values=(shown_address,), **attributes)
         if name == "on_behalf_of" and self._choices:
             behalf = self._choices.behalf
-            given["required"] = bool(behalf and behalf.required)
+            attributes["required"] = bool(behalf and behalf.required)
             is_usual = bool(behalf and (behalf.required or behalf.council))
-            hint = _BEHALF if given["required"] or not is_usual else _BEHALF_OR_OWN
-            given |= {"seldom": not is_usual, "hint": hint, "sometimes": False}
+            hint = _BEHALF if attributes["required"] or not is_usual else _BEHALF_OR_OWN
+            attributes |= {"seldom": not is_usual, "hint": hint, "sometimes": False}
             if behalf is None:
-                return FormField(kind="hidden", value=value, **given)
+                return FormField(kind="hidden", value=value, **attributes)
         # An empty box could not tell «no» from «not said».
-        asked = field.is_required() or field.default is True or name == "bonus_inside"
-        if plain(field.annotation) is bool and asked:
+        needs_answer = field.is_required() or field.default is True or name == "bonus_inside"
+        if plain(field.annotation) is bool and needs_answer:
             value = value or ("1" if field.default is True else "")
-            return FormField(kind="radio", value=value, groups=(ChoiceGroup("", _YES_NO),), **given)
+            return FormField(
+                kind="radio", value=value, groups=(ChoiceGroup("", _YES_NO),), **attributes
+            )
         return None
 
-    def _itemises(self, value: str, given: dict[str, Any]) -> FormField:
+    def _itemises(self, value: str, attributes: dict[str, Any]) -> FormField:
         """Ask whether a change is in a figure stated above it, but only where there is one."""
-        row, choices = given["name"].removesuffix(_ITEMISES), self._choices
+        row, choices = attributes["name"].removesuffix(_ITEMISES), self._choices
         unit = self._filled.value(f"{row}unit") or (choices.one_unit if choices else "")
         asks = choices.itemising(unit, self._filled.value(f"{row}criterion")) if choices else ""
-        if not (asks or given["faults"]):
-            return FormField(given["name"], "hidden", "", value=value)
-        given |= {"label": asks or given["label"], "hint": "", "sometimes": True}
-        return FormField(kind="radio", value=value, groups=(ChoiceGroup("", ITEMISES),), **given)
+        if not (asks or attributes["faults"]):
+            return FormField(attributes["name"], "hidden", "", value=value)
+        attributes |= {"label": asks or attributes["label"], "hint": "", "sometimes": True}
+        return FormField(
+            kind="radio", value=value, groups=(ChoiceGroup("", ITEMISES),), **attributes
+        )
 
     def _proposed_code(self, name: str) -> str:
         """Return a code for a new thing in a row, such as VB-02; empty outside of rows."""
@@ -360,36 +373,38 @@ class _Drawing:
             return ""
         return self._choices.new_code(rows, nth=int(number))
 
-    def _upload(self, given: dict[str, Any]) -> FormField:
+    def _upload(self, attributes: dict[str, Any]) -> FormField:
         """Return the field for a file, with the name and the head of the one that was sent."""
-        begins = given["name"].rpartition(".")[0]
-        name = f"{begins}.upload"
-        sent = self._filled.files.get(name)
-        chosen = self._filled.value(given["name"])
-        if self._choices and f"{begins}.printed" not in self._filled.typed:
-            chosen = chosen or self._choices.likely_entry.get(given["name"], "")
-        offered = self._sent_before
-        if chosen and not any(chosen in group.names for group in offered):  # or it would be lost
-            offered += (ChoiceGroup("Đã chọn", {chosen: "Tệp đã gửi cho văn bản này"}),)
-        faults = (*given["faults"], *self._filled.faults.get(name, ()))
+        prefix = attributes["name"].rpartition(".")[0]
+        name = f"{prefix}.upload"
+        upload = self._filled.files.get(name)
+        chosen_hash = self._filled.value(attributes["name"])
+        if self._choices and f"{prefix}.printed" not in self._filled.typed:
+            chosen_hash = chosen_hash or self._choices.likely_entry.get(attributes["name"], "")
+        groups = self._sent_before
+        if chosen_hash and not any(
+            chosen_hash in group.names for group in groups
+        ):  # or it would be lost
+            groups += (ChoiceGroup("Đã chọn", {chosen_hash: "Tệp đã gửi cho văn bản này"}),)
+        faults = (*attributes["faults"], *self._filled.faults.get(name, ()))
         hint = "Tệp PDF, ảnh chụp, Word hoặc Excel, tối đa 10 MB."
         return FormField(
             name,
             "upload",
-            "Bản đã ký" if given["label"] == "Tệp" else given["label"],
+            "Bản đã ký" if attributes["label"] == "Tệp" else attributes["label"],
             hint,
-            value=sent.name if sent else "",
-            values=(chosen, sent.line if sent else ""),
-            groups=() if sent else offered,
+            value=upload.name if upload else "",
+            values=(chosen_hash, upload.line if upload else ""),
+            groups=() if upload else groups,
             faults=faults,
         )
 
     @cached_property
     def _sent_before(self) -> tuple[ChoiceGroup, ...]:
         """Return the files that can be chosen instead of sending them again."""
-        here = {file.sha256: file.name for file in self._filled.files.values()}
-        known = self._choices.documents if self._choices else {}
-        groups = (ChoiceGroup("Trong phiếu này", here), ChoiceGroup("Đã ghi vào sổ", known))
+        in_form = {file.sha256: file.name for file in self._filled.files.values()}
+        in_ledger = self._choices.documents if self._choices else {}
+        groups = (ChoiceGroup("Trong phiếu này", in_form), ChoiceGroup("Đã ghi vào sổ", in_ledger))
         return tuple(group for group in groups if group.names)
 
     def _several(
@@ -397,57 +412,78 @@ class _Drawing:
         item: Any,  # noqa: ANN401 — any annotation
         field: FieldInfo,
         groups: tuple[ChoiceGroup, ...] | None,
-        given: dict[str, Any],
+        attributes: dict[str, Any],
     ) -> FormField:
         """Return the field of a list."""
-        name = given["name"]
+        name = attributes["name"]
         if isinstance(item, type) and issubclass(item, BaseModel):
             within_row = any(step.isdecimal() for step in name.split("."))
-            shown = self._filled.below(f"{name}.") or given["required"] or not within_row
-            numbers = self._filled.rows(name) if shown else []
+            has_rows = self._filled.below(f"{name}.") or attributes["required"] or not within_row
+            numbers = self._filled.rows(name) if has_rows else []
             rows = tuple(self._row(item, f"{name}.{n}.", n) for n in numbers)
-            return FormField(kind="rows", rows=rows, **given)
-        typed = tuple(self._filled.typed.get(name, ()))
+            return FormField(kind="rows", rows=rows, **attributes)
+        values = tuple(self._filled.typed.get(name, ()))
         items = (says for n, says in self._filled.faults.items() if _is_item(n, name))
-        given["faults"] += tuple(one for says in items for one in says)
+        attributes["faults"] += tuple(message for says in items for message in says)
         if groups is None:
-            return FormField(kind="lines", value="\n".join(typed), **given)
+            return FormField(kind="lines", value="\n".join(values), **attributes)
         if self._choices and any(marks_of(field, Topics)):  # only the latest events are offered
-            others = (at for at in typed if not any(at in group.names for group in groups))
-            chosen = {at: says for one in others for at, says in self._choices.event(one).items()}
-            groups = (ChoiceGroup("Đã chọn", chosen), *groups) if chosen else groups
+            others = (
+                value for value in values if not any(value in group.names for group in groups)
+            )
+            chosen_events = {
+                position: says
+                for missing in others
+                for position, says in self._choices.event(missing).items()
+            }
+            groups = (ChoiceGroup("Đã chọn", chosen_events), *groups) if chosen_events else groups
         kind = "ordered" if ORDERED in marks_of(field, type(ORDERED)) else "checks"
-        return FormField(kind=kind, groups=groups, values=typed, **given)
+        return FormField(kind=kind, groups=groups, values=values, **attributes)
 
-    def _row(self, item: type[BaseModel], begins: str, number: int) -> FormRow:
-        fields = self.model(item, begins)
-        marker = f"{begins}{GIVEN}"
-        given = self._filled.value(marker)
-        if not any(name != marker for name in self._filled.below(begins)):
-            given = " ".join(f.name[len(begins) :] for f in every(fields) if f.value)
-        known = {f"{begins}{name}" for name in given.split()}
+    def _row(self, item: type[BaseModel], prefix: str, number: int) -> FormRow:
+        fields = self.model(item, prefix)
+        marker = f"{prefix}{GIVEN}"
+        preset = self._filled.value(marker)
+        if not any(name != marker for name in self._filled.below(prefix)):
+            preset = " ".join(field.name[len(prefix) :] for field in every(fields) if field.value)
+        preset_names = {f"{prefix}{name}" for name in preset.split()}
         ends = ".unit" if item is RatedUnit else _ABOUT
-        about = [f for f in fields if f.name in known and f.name.endswith(ends)]
-        if not about or any(f.faults for f in about):
-            return FormRow(number, fields, given, faults=self._faults_of(begins))
+        subjects = [
+            field for field in fields if field.name in preset_names and field.name.endswith(ends)
+        ]
+        if not subjects or any(field.faults for field in subjects):
+            return FormRow(number, fields, preset, faults=self._faults_of(prefix))
         left_out = (
-            self._left_out(about[-1].value) if "key" in item.model_fields else _FOLLOWING_THE_ROW
+            self._left_out(subjects[-1].value) if "key" in item.model_fields else _FOLLOWING_THE_ROW
         )
-        if item is RatedUnit and self._choices and about[-1].value in self._choices.organisation_of:
+        if (
+            item is RatedUnit
+            and self._choices
+            and subjects[-1].value in self._choices.organisation_of
+        ):
             left_out |= {"organisation_name"}
-        shown = tuple(
-            FormField(f.name, "hidden", f.label, value=f.value)
-            if f.name in known and not f.faults
-            else _short(f)
-            for f in fields
-            if f.name.rpartition(".")[2] not in left_out
+        row_fields = tuple(
+            FormField(field.name, "hidden", field.label, value=field.value)
+            if field.name in preset_names and not field.faults
+            else _short(field)
+            for field in fields
+            if field.name.rpartition(".")[2] not in left_out
         )
-        named = [f for f in fields if f.name in known and f.choices]
+        title_fields = [field for field in fields if field.name in preset_names and field.choices]
         if self._choices and self._choices.one_unit:  # the page's heading names it
-            named = [f for f in named if f.name != f"{begins}unit"]
-        title = ": ".join(self._said(f, self._filled.value(f"{begins}unit")) for f in named)
-        unit = next((f.choices.get(f.value, "") for f in named if f.name == f"{begins}unit"), "")
-        return FormRow(number, shown, given, title, self._faults_of(begins), unit)
+            title_fields = [field for field in title_fields if field.name != f"{prefix}unit"]
+        title = ": ".join(
+            self._said(field, self._filled.value(f"{prefix}unit")) for field in title_fields
+        )
+        unit = next(
+            (
+                field.choices.get(field.value, "")
+                for field in title_fields
+                if field.name == f"{prefix}unit"
+            ),
+            "",
+        )
+        return FormRow(number, row_fields, preset, title, self._faults_of(prefix), unit)
 
     def _said(self, field: FormField, unit: str) -> str:
         """Return the name of what a field holds; a criterion as the card of a unit has it."""
@@ -474,24 +510,26 @@ class _Drawing:
                 return frozenset({"points", "key"})
 
     def _union(
-        self, models: Sequence[type[BaseModel]], name: str, given: dict[str, Any]
+        self, models: Sequence[type[BaseModel]], name: str, attributes: dict[str, Any]
     ) -> FormField:
         """Return a record that is of one of several kinds: the kind, and the fields of each."""
         kinds: dict[str, str] = {"": "Không nêu"}
         parts = []
         for model in models:
-            own = names_of(model.model_fields["kind"].annotation)
-            kinds |= own
+            model_kinds = names_of(model.model_fields["kind"].annotation)
+            kinds |= model_kinds
             fields = tuple(f for f in self.model(model, f"{name}.") if not f.name.endswith(".kind"))
             if fields:
-                label = f"Khi {', '.join(own.values())}"
-                parts.append(FormField(f"{name}.of-{next(iter(own))}", "fold", label, parts=fields))
+                label = f"Khi {', '.join(model_kinds.values())}"
+                parts.append(
+                    FormField(f"{name}.of-{next(iter(model_kinds))}", "fold", label, parts=fields)
+                )
         kind = FormField(
-            f"{name}.kind", "radio", given["label"], given["hint"],
+            f"{name}.kind", "radio", attributes["label"], attributes["hint"],
             value=self._filled.value(f"{name}.kind"), groups=(ChoiceGroup("", kinds),),
             faults=tuple(self._filled.faults.get(f"{name}.kind", ())),
         )  # fmt: skip
-        return FormField(kind="union", parts=(kind, *parts), **given)
+        return FormField(kind="union", parts=(kind, *parts), **attributes)
 
 
 def _named_in(field: FieldInfo) -> tuple[str, ...]:
@@ -510,13 +548,13 @@ def _short(field: FormField) -> FormField:
     )
 
 
-def _is_item(name: str, of: str) -> bool:
+def _is_item(name: str, list_name: str) -> bool:
     """Return whether a name is that of an item in a list of plain values.
 
     >>> _is_item("units.3", "units"), _is_item("units.3.code", "units")
     (True, False)
     """
-    return name.rpartition(".")[0] == of and name.rpartition(".")[2].isdecimal()
+    return name.rpartition(".")[0] == list_name and name.rpartition(".")[2].isdecimal()
 
 
 def _kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — any annotation
@@ -541,10 +579,12 @@ def variants(hint: Any) -> tuple[type[BaseModel], ...]:  # noqa: ANN401 — any 
         return variants(get_args(hint)[0])
     if get_origin(hint) not in {Union, UnionType}:
         return ()
-    of = [one for one in get_args(hint) if one is not type(None)]
-    if len(of) == 1:
-        return variants(of[0])
-    return tuple(one for one in of if isinstance(one, type) and issubclass(one, BaseModel))
+    members = [member for member in get_args(hint) if member is not type(None)]
+    if len(members) == 1:
+        return variants(members[0])
+    return tuple(
+        member for member in members if isinstance(member, type) and issubclass(member, BaseModel)
+    )
 
 
 def wrong_fields(fields: Sequence[FormField], row: str = "") -> Iterator[tuple[str, FormField]]:
@@ -553,17 +593,17 @@ def wrong_fields(fields: Sequence[FormField], row: str = "") -> Iterator[tuple[s
         if field.faults:
             yield row, field
         yield from wrong_fields(field.parts, row)
-        for one in field.rows:
-            yield from wrong_fields(one.fields, one.title or row)
+        for form_row in field.rows:
+            yield from wrong_fields(form_row.fields, form_row.title or row)
 
 
-def elsewhere(fields: Sequence[FormField], filled: Filled) -> dict[str, str]:
-    """Return what is wrong with no single field, each once, with the row that it is about."""
+def elsewhere(fields: Sequence[FormField], form_input: Filled) -> dict[str, str]:
+    """Return the errors that belong to no single field, each with its row's name or ""."""
     at_fields = {says for field in every(fields) for says in field.faults}
     rows = {f"{field.name}.{row.number}" for field in every(fields) for row in field.rows}
-    found: dict[str, str] = {}
-    for name, messages in filled.faults.items():
+    row_by_message: dict[str, str] = {}
+    for name, messages in form_input.faults.items():
         for says in messages:
             if says not in at_fields:
-                found.setdefault(says, name if name in rows else "")
-    return found
+                row_by_message.setdefault(says, name if name in rows else "")
+    return row_by_message

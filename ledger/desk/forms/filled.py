@@ -21,84 +21,86 @@ from ledger.kernel.values import TYPED_DAY, DayMark, typed_points, viet_day, wit
 _MONTH = re.compile(r"(\d{1,2})\s*[/.-]\s*(\d{4})")
 
 
-def body_of(model: type[BaseModel], filled: Filled, within: str = "") -> dict[str, Any]:
+def body_of(model: type[BaseModel], form_input: Filled, prefix: str = "") -> dict[str, Any]:
     """Return the JSON value of a body; what was left empty is left out, or null.
 
     Nothing is judged here: what cannot be read goes on as it was typed, and the act refuses it in
     its own words.
     """
-    found = {}
+    body = {}
     for name, field in model.model_fields.items():
-        path = f"{within}{name}"
+        path = f"{prefix}{name}"
         value: Any
         if models := variants(field.annotation):
-            value = _one_of(models, path, filled)
+            value = _one_of(models, path, form_input)
         else:
-            value = _value(plain(field.annotation), path, filled)
+            value = _value(plain(field.annotation), path, form_input)
         if isinstance(value, str):
             value = _as_text(field, value)
         if value not in (None, "", [], {}):
-            found[name] = value
-    if "represented" in model.model_fields and ":" in found.get("on_behalf_of", ""):
-        found["on_behalf_of"], _, found["represented"] = found["on_behalf_of"].partition(":")
-    return found and {**blank_counts(model), **found}
+            body[name] = value
+    if "represented" in model.model_fields and ":" in body.get("on_behalf_of", ""):
+        body["on_behalf_of"], _, body["represented"] = body["on_behalf_of"].partition(":")
+    return body and {**blank_counts(model), **body}
 
 
 def as_typed(record: BaseModel) -> list[tuple[str, str]]:
     """Return a record of texts as somebody would type it."""
     return [
-        (name, one)
+        (name, text)
         for name, value in record
         if value
-        for one in (value if isinstance(value, tuple) else (value,))
+        for text in (value if isinstance(value, tuple) else (value,))
     ]
 
 
-def _one_of(models: tuple[type[BaseModel], ...], name: str, filled: Filled) -> dict[str, Any]:
+def _one_of(models: tuple[type[BaseModel], ...], name: str, form_input: Filled) -> dict[str, Any]:
     """Return the record of the chosen kind; what was typed for other kinds is left out."""
-    kind = filled.value(f"{name}.kind")
+    kind = form_input.value(f"{name}.kind")
     for model in models:
         if kind in names_of(model.model_fields["kind"].annotation):
-            return body_of(model, filled, f"{name}.")
+            return body_of(model, form_input, f"{name}.")
     return {"kind": kind} if kind else {}
 
 
-def of_other_kinds(model: type[BaseModel], filled: Filled, within: str = "") -> Iterator[str]:
+def of_other_kinds(model: type[BaseModel], form_input: Filled, prefix: str = "") -> Iterator[str]:
     """Yield the fields that are filled in for another kind of record than the chosen one."""
     for name, field in model.model_fields.items():
-        path = f"{within}{name}"
+        path = f"{prefix}{name}"
         if models := variants(field.annotation):
-            taken = _one_of(models, path, filled)
+            chosen_record = _one_of(models, path, form_input)
             for other in models:
-                for part, value in body_of(other, filled, f"{path}.").items():
+                for part, value in body_of(other, form_input, f"{path}.").items():
                     # A radio button cannot be unticked, so only what is typed counts.
                     is_tick = type(value) is bool or names_of(other.model_fields[part].annotation)
-                    if part not in taken and not is_tick:
+                    if part not in chosen_record and not is_tick:
                         yield f"{path}.{part}"
         elif (item := row_model(field.annotation)) and any(
-            variants(f.annotation) for f in item.model_fields.values()
+            variants(row_field.annotation) for row_field in item.model_fields.values()
         ):
-            for n in filled.rows(path):
-                yield from of_other_kinds(item, filled, f"{path}.{n}.")
+            for number in form_input.rows(path):
+                yield from of_other_kinds(item, form_input, f"{path}.{number}.")
 
 
-def _value(bare: Any, name: str, filled: Filled) -> Any:  # noqa: ANN401 — any JSON value
+def _value(bare: Any, name: str, form_input: Filled) -> Any:  # noqa: ANN401 — any JSON value
     if get_origin(bare) is tuple:
         item = plain(get_args(bare)[0])
         if isinstance(item, type) and issubclass(item, BaseModel):
-            rows = (n for n in filled.rows(name) if filled.is_filled(f"{name}.{n}."))
-            return [body_of(item, filled, f"{name}.{n}.") for n in rows]
-        typed = (line.strip() for given in filled.typed.get(name, ()) for line in given.split("\n"))
-        return [_typed(item, line) for line in typed if line]
+            rows = (n for n in form_input.rows(name) if form_input.is_filled(f"{name}.{n}."))
+            return [body_of(item, form_input, f"{name}.{n}.") for n in rows]
+        lines = (
+            line.strip() for entry in form_input.typed.get(name, ()) for line in entry.split("\n")
+        )
+        return [_parse_text(item, line) for line in lines if line]
     if isinstance(bare, type) and issubclass(bare, BaseModel):
-        return body_of(bare, filled, f"{name}.")
-    text = filled.value(name).replace("\r\n", "\n").strip()
+        return body_of(bare, form_input, f"{name}.")
+    text = form_input.value(name).replace("\r\n", "\n").strip()
     if bare is Decimal and name.endswith("amount"):  # no maximum would catch «1.500» as thousands
         return with_point(text.replace(" ", ""))
-    return _typed(bare, text)
+    return _parse_text(bare, text)
 
 
-def _typed(bare: Any, text: str) -> Any:  # noqa: ANN401 — any JSON value
+def _parse_text(bare: Any, text: str) -> Any:  # noqa: ANN401 — any JSON value
     """Return one value: a day as JSON has it, a number, a yes or no, or the text itself."""
     if bare is bool:
         return text == "1" if text else None
@@ -106,8 +108,8 @@ def _typed(bare: Any, text: str) -> Any:  # noqa: ANN401 — any JSON value
         return int(text)
     if bare is Decimal:
         return typed_points(text)
-    if _is_day(bare) and (found := TYPED_DAY.fullmatch(text)):
-        day, month, year = found.groups()
+    if _is_day(bare) and (match := TYPED_DAY.fullmatch(text)):
+        day, month, year = match.groups()
         return f"{year}-{int(month):02d}-{int(day):02d}"
     return text
 
@@ -116,8 +118,8 @@ def _as_text(field: FieldInfo, value: str) -> str:
     """Return a month or a number in the one way in which acts take it as text."""
     if NUMBER in marks_of(field, type(NUMBER)):
         return with_point(value)
-    if any(marks_of(field, DayMark)) and (found := _MONTH.fullmatch(value)):
-        return f"{found[2]}-{int(found[1]):02d}"
+    if any(marks_of(field, DayMark)) and (match := _MONTH.fullmatch(value)):
+        return f"{match[2]}-{int(match[1]):02d}"
     return value
 
 
@@ -135,23 +137,25 @@ def typed_from(value: object, name: str) -> Iterator[tuple[str, str]]:
         for part in type(value).model_fields:
             yield from typed_from(getattr(value, part), f"{name}.{part}")
     elif isinstance(value, tuple):
-        for n, one in enumerate(value):
-            yield from typed_from(one, f"{name}.{n}" if isinstance(one, BaseModel) else name)
+        for index, element in enumerate(value):
+            yield from typed_from(
+                element, f"{name}.{index}" if isinstance(element, BaseModel) else name
+            )
     elif value is not None:
         yield name, _as_typed(value)
 
 
 def typed_fields(
-    model: type[BaseModel], known: Known, begins: str = ""
+    model: type[BaseModel], known_values: Known, begins: str = ""
 ) -> Iterator[tuple[str, str]]:
     """Yield the fields of a request as read back; a sheet's line is titled by its criterion."""
     if issubclass(model, SelfScored):
         yield begins + GIVEN, "unit criterion"
-    for name, value in typed_into(model, known).items():
+    for name, value in typed_into(model, known_values).items():
         field = model.model_fields[name]
         if (item := row_model(field.annotation)) and not variants(field.annotation):
-            for n, row in enumerate(value):
-                yield from typed_fields(item, dict(row), f"{begins}{name}.{n}.")
+            for index, row in enumerate(value):
+                yield from typed_fields(item, dict(row), f"{begins}{name}.{index}.")
         else:
             yield from typed_from(value, begins + name)
 
@@ -175,15 +179,15 @@ def left_empty(model: type[BaseModel], path: Path) -> str:
     return "còn để trống"
 
 
-def names_of_faults(faults: Iterable[tuple[Path, str]], filled: Filled) -> dict[str, list[str]]:
+def names_of_faults(faults: Iterable[tuple[Path, str]], form_input: Filled) -> dict[str, list[str]]:
     """Return faults by the name of the field that each is about; "" for the whole form."""
-    found: dict[str, list[str]] = {}
+    by_field: dict[str, list[str]] = {}
     for path, says in faults:
-        found.setdefault(name_of(path, filled), []).append(says)
-    return found
+        by_field.setdefault(name_of(path, form_input), []).append(says)
+    return by_field
 
 
-def name_of(path: Path, filled: Filled) -> str:
+def name_of(path: Path, form_input: Filled) -> str:
     """Return the name of the field at a place in the body.
 
     A row that was left empty is not in the body, so the numbers there are those of the filled rows.
@@ -192,7 +196,7 @@ def name_of(path: Path, filled: Filled) -> str:
     for step in path:
         place = step
         if isinstance(place, int):
-            rows = [n for n in filled.rows(name) if filled.is_filled(f"{name}.{n}.")]
+            rows = [n for n in form_input.rows(name) if form_input.is_filled(f"{name}.{n}.")]
             place = rows[place] if place < len(rows) else place
         name = f"{name}.{place}" if name else str(place)
     return name
