@@ -463,13 +463,15 @@ class KnownPlace:
     def without_ballot(self, level: str) -> list[str]:
         """Return the units that are up for an award on which the council has not voted yet."""
         awaited = awaited_awards(self._ledger, self.season)
-        nominated = [
-            unit
-            for unit, award in self._awards.items()
-            if award.is_nominated(level)
-            and (unit in awaited or level in award.titles)
-            and "COUNCIL" not in award.procedure.of(level).ballots
-        ]
+
+        def awaits_ballot(unit: str, award: Award) -> bool:
+            return (
+                award.is_nominated(level)
+                and (unit in awaited or level in award.titles)
+                and "COUNCIL" not in award.procedure.of(level).ballots
+            )
+
+        nominated = [unit for unit, award in self._awards.items() if awaits_ballot(unit, award)]
         if not level:
             return []
         register = award_register(self._ledger, self.season)

@@ -34,7 +34,8 @@ def open_turns(ledger: Ledger, season: str, by: Actor, clerk: Actor | None = Non
 
     Until its season is closed, a debt stays all the same, and leads to its page.
     """
-    waiting, who = [], {"season": season, "on_behalf_of": clerk and by.body}
+    waiting = []
+    who = {"season": season, "on_behalf_of": clerk and by.body}
     for turn in turns(ledger, season, by):
         place = {"cluster": turn.cluster, **who, **turn.asked}
         if not turn.act or allows(ledger, clerk or by, turn.act, place):
@@ -57,7 +58,8 @@ def duty_step(
     later = "cluster.introduce-leadership" if code == "NEXT" else act
     if later not in {"cluster.introduce-leadership", "year.report-agreed-scores"}:
         return act, {}
-    rules, meetings = rules_at_hand(ledger, season), ledger.reckoning().states(Meeting, season)
+    rules = rules_at_hand(ledger, season)
+    meetings = ledger.reckoning().states(Meeting, season)
     held = [m for m in meetings.values() if m.cluster == cluster and offered(later, m, rules)]
     if code != "NEXT":  # that report is due before the conference
         held = [m for m in held if m.kind == scoring_meeting(rules)]
@@ -69,7 +71,8 @@ def duty_step(
 
 def working_bodies(ledger: Ledger, person: str, season: str) -> Iterator[tuple[Actor, str]]:
     """Yield the bodies that have work of their own in a season, and what each is called."""
-    year, names = ledger.state(Season, season), names_now(ledger)
+    year = ledger.state(Season, season)
+    names = names_now(ledger)
     has_heads = rules_at_hand(ledger, season).scoring.review
     for code in clusters_of(ledger, season) if has_heads else ():
         cluster = ledger.state(Cluster, code)

@@ -62,5 +62,6 @@ def _read(typed: Typed) -> Iterator[tuple[str, str, dict[str, str]]]:
     given = {name for name, value in typed if value.strip()}
     for name, line in typed:
         if name.endswith(".printed"):
-            begins, found = name.removesuffix("printed"), details_in(line)
+            begins = name.removesuffix("printed")
+            found = details_in(line)
             yield begins, line, {p: value for p, value in found.items() if begins + p not in given}

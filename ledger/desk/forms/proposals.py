@@ -150,10 +150,10 @@ def without_what_stands(
     # A debt's link fills `complaint`, and files fill the rest.
     elsewhere = {"persons", "papers", "table", "listing", "complaint", "assumed"}
     needless |= {field.name for field in fields if field.name in elsewhere and not field.filled}
+    needed_fields = (field for field in fields if field.name not in needless or field.faults)
     return tuple(
         replace(field, kind="hidden") if field.name in besides and not field.faults else field
-        for field in fields
-        if field.name not in needless or field.faults
+        for field in needed_fields
     )
 
 
