@@ -1,8 +1,8 @@
-"""The list of units (danh sách đơn vị) as offices keep it: one row a unit, or a cluster.
+"""Read the list of units (danh sách đơn vị) as offices keep it: a row per unit or cluster.
 
-The cluster stands in a column, perhaps merged or written only once, or in a row of its own above
-its units. «Khối trưởng» stands in a column, among the notes, or beside the name; or heads and
-deputies have columns of their own.
+The cluster is named in a column, perhaps merged or written only once, or in a row of its own above
+its units. «Khối trưởng» (the cluster's head) is in a column, among the notes, or beside the name;
+or heads and deputies have columns of their own.
 """
 
 import unicodedata
@@ -173,12 +173,12 @@ def read_unit_list(
         sheets = open_sheets(file, raw, most_rows=_MOST_ROWS + _OTHER_ROWS)
     except UnreadableFile as unreadable:
         return unreadable_table(UNIT_LIST, file, unreadable)
-    sheets, unconfirmed = confirmed(sheets, answers, units)
+    sheets, open_questions = confirmed(sheets, answers, units)
     sheets = overruled(sheets, answers)
     columns = (c._replace(asked=c.name not in {"number", "note"}) for c in UNIT_LIST.columns)
-    table = find_table(Layout(UNIT_LIST.file, tuple(columns)), sheets, answers, read=_read)
-    if unconfirmed:
-        table.faults[:0] = unconfirmed
+    table = find_table(Layout(UNIT_LIST.file, tuple(columns)), sheets, answers, read=_read_sheet)
+    if open_questions:
+        table.faults[:0] = open_questions
     elif not table.readable and not table.questions:
         says, accepts = "không thấy bảng đơn vị", "bảng có hai cột «Tên đơn vị» và «Cụm, khối»"
         table.faults[-1] = table.faults[-1]._replace(says=says, accepts=accepts)
@@ -190,17 +190,17 @@ def read_unit_list(
     return table
 
 
-def _read(reading: TableReading, sheet: Sheet, header: Header) -> None:
+def _read_sheet(reading: TableReading, sheet: Sheet, header: Header) -> None:
     headings = {column.name: column.headings[0] for column in _READ}
     if "cluster" not in header.places and not _has_group_rows(sheet, header):
-        before = len(reading.faults)
+        fault_count = len(reading.faults)
         header = with_named_column(reading, sheet, header, "cluster", headings["cluster"])
-        if len(reading.faults) > before:
+        if len(reading.faults) > fault_count:
             reading.whole = False
             return
-    header = _with_telling_columns(reading, sheet, header, headings)
+    header = _with_inferred_columns(reading, sheet, header, headings)
     header = with_unread_asked(reading, sheet, header)
-    headings |= {name: header.headings[at] for name, at in header.places.items()}
+    headings |= {name: header.headings[index] for name, index in header.places.items()}
     part = TablePart(sheet.name, header.places, headings)
     for unread in around_left_out(sheet, header):
         reading.remark(unread)
@@ -227,19 +227,21 @@ class _Listing:
         for row in sheet.rows[: header.first]:
             if sheet.grid.ruled_rows.get(row.number) == "group":
                 self._title_row(row)
-        every = sorted([*sheet.rows, *self._ruled_out()], key=lambda row: row.number)
-        for met in self.reading.walk(SheetLayout.of(replace(sheet, rows=every), header), sums=True):
-            row, ruled = SheetRow(met.number, met.cells), met.ruled
+        all_rows = sorted([*sheet.rows, *self._ruled_out()], key=lambda row: row.number)
+        for visit in self.reading.walk(
+            SheetLayout.of(replace(sheet, rows=all_rows), header), sums=True
+        ):
+            row, chosen_role = SheetRow(visit.number, visit.cells), visit.ruled
             cells = _cells(row, header)
-            role = ruled or self._role(row, cells, has_numbers=has_numbers)
-            if role == "out" and ruled and cells["cluster"]:
+            role = chosen_role or self._role(row, cells, has_numbers=has_numbers)
+            if role == "out" and chosen_role and cells["cluster"]:
                 self.ruled_out = row, cells["cluster"]
             elif role == "group" or (role == "heading" and _names_a_cluster(cells)):
                 self._group_row(row, cells)
             elif role == "line":
                 self._line(row, cells)
-            elif not ruled:
-                self.reading.leave_out(met, "không phải là dòng của một đơn vị")
+            elif not chosen_role:
+                self.reading.leave_out(visit, "không phải là dòng của một đơn vị")
                 is_alone = plain(cell_at(row, 0)) == plain(row_words(row)) != ""
                 if is_alone and not any(cells.values()) and "cluster" not in header.places:
                     self.cluster = ""  # a title in an unread column may begin another cluster
@@ -264,15 +266,17 @@ class _Listing:
         if _names_a_cluster(cells):
             return "group"
         text = cells["unit"] or cells["number"]
-        own = cells["cluster"]
+        cluster = cells["cluster"]
         is_counted = _is_counted(cells["number"])
         is_filled = any(cells[name] for name in cells.keys() - {"number", "note"})
-        if any(is_total(one) or _A_REMARK.match(one) for one in (text, own, cells["number"])):
+        if any(
+            is_total(cell) or _A_REMARK.match(cell) for cell in (text, cluster, cells["number"])
+        ):
             return "out"
-        said = [*filter(None, map(plain, row.cells or ()))]
-        self.signed = self.signed or (bool(said) and all(map(_SIGNS.fullmatch, said)))
+        texts = [*filter(None, map(plain, row.cells or ()))]
+        self.signed = self.signed or (bool(texts) and all(map(_SIGNS.fullmatch, texts)))
         is_below = is_foot([cells["number"]]) or (self.signed and has_numbers)
-        if is_counted or (own and cells["unit"] and not is_below):
+        if is_counted or (cluster and cells["unit"] and not is_below):
             return "line" if is_filled else "out"
         self.signed = self.signed or is_foot(row.cells or ())
         if self.signed or not (is_filled or plain(text)):
@@ -306,9 +310,9 @@ class _Listing:
         self.cluster = without_remarks(_COUNT.sub("", title), self._ask(row, ""), {})[0]
         self.sheet.grid.took(row.number, "group", self.cluster)
 
-    def _begin_cluster(self, row: SheetRow, column: str, written: str) -> None:
+    def _begin_cluster(self, row: SheetRow, column: str, text: str) -> None:
         self.ruled_out = None
-        name = _cluster(_NAMED_LEAD.sub("", written), self.part.headings["cluster"])
+        name = _cluster_name(_NAMED_LEAD.sub("", text), self.part.headings["cluster"])
         self.cluster = without_remarks(name, self._ask(row, column), {})[0]
 
     def _line(self, row: SheetRow, cells: dict[str, str]) -> None:
@@ -322,9 +326,9 @@ class _Listing:
             self.reading.remark("đơn vị để trống ô cụm, khối được xếp vào cụm, khối ở dòng trên")
         titles = [title for column, title in _OWN_COLUMNS.items() if _is_tick(cells[column])]
         for column in ("lead", "note"):
-            said = _NAMED_LEAD.sub("", cells[column])
-            if not is_none(said) and (column == "lead" or any(map(str.isalpha, said))):
-                titles.append(asked_title(said, self._ask(row, column)))
+            text = _NAMED_LEAD.sub("", cells[column])
+            if not is_none(text) and (column == "lead" or any(map(str.isalpha, text))):
+                titles.append(asked_title(text, self._ask(row, column)))
         if OUT in titles:
             self.reading.remarks += rows_left_out(self.sheet, [row], "đã chọn không ghi")
             return
@@ -332,8 +336,8 @@ class _Listing:
         units = self._leaders(row, cells, "cluster")
         if not units and not any(map(str.isalnum, cells[column])):
             units.append(("unit", cells["unit"], ""))  # the column's reader names the error
-        for name, own in self._units(row, column):
-            units += [(column, name, title) for title in (own, *titles)]
+        for name, own_title in self._units(row, column):
+            units += [(column, name, title) for title in (own_title, *titles)]
         self.sheet.grid.records(row.number, self.part.places.get("cluster"), self.cluster)
         self._add(row, cells, units)
         self.sheet.grid.took(row.number, "line", "" if cells["cluster"] else self.cluster)
@@ -367,46 +371,47 @@ class _Listing:
         self, row: SheetRow, cells: dict[str, str], units: Sequence[tuple[str, str, str]]
     ) -> None:
         """Add each unit of a row once, and note beside its cell what is recorded."""
-        named = {spelling(name): (column, name) for column, name, _ in units}
-        owners = {name for column, name in named.values() if column == "unit"}
-        if named and len(owners) != 1 and (contact := next(filter(cells.get, _CONTACT), "")):
-            names = {str(n): name for n, (_, name) in enumerate(named.values())}
-            asks = f"«{shown(cells[contact])}» là của đơn vị nào?"
-            chosen = self._ask(row, contact)(asks, names | {YES: "tất cả", NO: "không ghi"})
-            owners = {name for key, name in names.items() if chosen in {key, YES}}
+        by_spelling = {spelling(name): (column, name) for column, name, _ in units}
+        owners = {name for column, name in by_spelling.values() if column == "unit"}
+        if by_spelling and len(owners) != 1 and (contact := next(filter(cells.get, _CONTACT), "")):
+            names = {str(n): name for n, (_, name) in enumerate(by_spelling.values())}
+            question = f"«{shown(cells[contact])}» là của đơn vị nào?"
+            answer = self._ask(row, contact)(question, names | {YES: "tất cả", NO: "không ghi"})
+            owners = {name for key, name in names.items() if answer in {key, YES}}
         recorded: dict[str, list[str]] = {}
-        for spelt, (column, name) in named.items():
+        for spelt, (column, name) in by_spelling.items():
             leads = {
-                lead for _, one, lead in units if lead in _LEAD_CODES and spelling(one) == spelt
+                lead for _, other, lead in units if lead in _LEAD_CODES and spelling(other) == spelt
             }
             if len(leads) > 1:
                 self._fault(row, column, "được ghi vừa là trưởng, vừa là phó", name)
             lead = max(leads, default="")
-            own = {"unit": name, "cluster": self.cluster, "lead": lead}
-            own = cells | own if name in owners else own
+            values = {"unit": name, "cluster": self.cluster, "lead": lead}
+            values = cells | values if name in owners else values
             part = replace(self.part, places={**self.part.places, "unit": self.part.places[column]})
             self.reading.taken.append(
-                self.reading.row(row.number, [(c, own.get(c.name, "")) for c in _READ], part)
+                self.reading.row(row.number, [(c, values.get(c.name, "")) for c in _READ], part)
             )
             recorded.setdefault(column, []).append(f"{name} ({TITLES[lead]})" if lead else name)
-        for column, listed in recorded.items():
-            self.sheet.grid.records(row.number, self.part.places[column], "; ".join(listed))
+        for column, labels in recorded.items():
+            self.sheet.grid.records(row.number, self.part.places[column], "; ".join(labels))
 
     def _ask(self, row: SheetRow, column: str) -> Ask:
-        at = fault_at(self.reading.file, self.part, row.number, column, "chưa rõ cách đọc")
-        found = _one_line(cell_at(row, self.part.places.get(column))) or None
-        return partial(choose, self.reading, at._replace(found=found))
+        """Return a function that asks the user a question about one cell."""
+        fault = fault_at(self.reading.file, self.part, row.number, column, "chưa rõ cách đọc")
+        text = _one_line(cell_at(row, self.part.places.get(column))) or None
+        return partial(choose, self.reading, fault._replace(found=text))
 
     def _fault(
         self,
         row: SheetRow,
         column: str,
         says: str,
-        found: str | None = None,
+        text: str | None = None,
         accepts: str | None = None,
     ) -> None:
         self.reading.add(
-            fault_at(self.reading.file, self.part, row.number, column, says, found, accepts)
+            fault_at(self.reading.file, self.part, row.number, column, says, text, accepts)
         )
 
 
@@ -416,8 +421,10 @@ def _cells(row: SheetRow, header: Header) -> dict[str, str]:
 
 
 def _has_group_rows(sheet: Sheet, header: Header) -> bool:
-    named = (_names_a_cluster(_cells(row, header)) for row in sheet.rows[header.last + 1 :])
-    return "group" in sheet.grid.ruled_rows.values() or any(named)
+    are_cluster_rows = (
+        _names_a_cluster(_cells(row, header)) for row in sheet.rows[header.last + 1 :]
+    )
+    return "group" in sheet.grid.ruled_rows.values() or any(are_cluster_rows)
 
 
 def _is_counted(cell: Cell) -> bool:
@@ -428,31 +435,42 @@ def _is_tick(text: str) -> bool:
     return text.lower() in _TICKS or title_in(text) in _LEAD_CODES
 
 
-def _with_telling_columns(
-    reading: TableReading, sheet: Sheet, header: Header, called: Mapping[str, str]
+def _with_inferred_columns(
+    reading: TableReading, sheet: Sheet, header: Header, labels: Mapping[str, str]
 ) -> Header:
-    """Return the header with columns whose cells, not headings, say what they are, if confirmed."""
-    for name, tells in (("lead", _LEADS.fullmatch), ("email", is_email), ("party", _PARTY.match)):
-        for at in range(len(header.headings)):
-            if name in header.places or at in header.places.values():
+    """Return the header with the columns that are recognised by their cells, if confirmed."""
+    for name, matches in (("lead", _LEADS.fullmatch), ("email", is_email), ("party", _PARTY.match)):
+        for index in range(len(header.headings)):
+            if name in header.places or index in header.places.values():
                 continue
-            if any(tells(_one_line(cell)) for cell in column_of(sheet, header, at)):
-                fault = at_header(reading, sheet, header, at, f"có thể là cột «{called[name]}»")
-                asks = f"Đọc {header.label(at)} là «{called[name]}»?"
-                if choose(reading, fault, asks, {YES: "có", NO: "không, bỏ qua cột này"}) == YES:
-                    header = header.with_place(name, at)
-                header = header._replace(declined=header.declined | {at})  # It is asked only once.
-    for at, heading in enumerate(header.headings):
+            if any(matches(_one_line(cell)) for cell in column_of(sheet, header, index)):
+                fault = at_header(reading, sheet, header, index, f"có thể là cột «{labels[name]}»")
+                question = f"Đọc {header.label(index)} là «{labels[name]}»?"
+                if (
+                    choose(reading, fault, question, {YES: "có", NO: "không, bỏ qua cột này"})
+                    == YES
+                ):
+                    header = header.with_place(name, index)
+                header = header._replace(
+                    declined=header.declined | {index}
+                )  # It is asked only once.
+    for index, heading in enumerate(header.headings):
         is_title = re.search(r"(?<!thủ )(?<!hiệu )\b(?:trưởng|phó)\b", _one_line(heading).lower())
-        if is_title and at not in header.places.values() and any(column_of(sheet, header, at)):
+        if (
+            is_title
+            and index not in header.places.values()
+            and any(column_of(sheet, header, index))
+        ):
             free = {c: TITLES[title] for c, title in _OWN_COLUMNS.items() if c not in header.places}
-            fault = at_header(reading, sheet, header, at, "có thể ghi đơn vị trưởng, phó")
-            asks = f"Các ô ở {header.label(at)} ghi đơn vị nào?"
-            if (chosen := choose(reading, fault, asks, free | {NO: "bỏ qua cột này"}) or NO) != NO:
-                header = header.with_place(chosen, at)
-            header = header._replace(declined=header.declined | {at})
+            fault = at_header(reading, sheet, header, index, "có thể ghi đơn vị trưởng, phó")
+            question = f"Các ô ở {header.label(index)} ghi đơn vị nào?"
+            if (
+                answer := choose(reading, fault, question, free | {NO: "bỏ qua cột này"}) or NO
+            ) != NO:
+                header = header.with_place(answer, index)
+            header = header._replace(declined=header.declined | {index})
     if "email" in header.places and "person" not in header.places:
-        return with_named_column(reading, sheet, header, "person", called["person"])
+        return with_named_column(reading, sheet, header, "person", labels["person"])
     return header
 
 
@@ -465,20 +483,20 @@ def _names_a_cluster(cells: Mapping[str, str]) -> bool:
     return not is_unit and not _LEADS.match(group[1])
 
 
-def _cluster(written: str, heading: str) -> str:
+def _cluster_name(text: str, heading: str) -> str:
     """Return a cluster's name without the number of its units; a bare number gets its word.
 
-    >>> _cluster("Cụm 1 (5 đơn vị)", "Cụm"), _cluster("2", "Khối thi đua")
+    >>> _cluster_name("Cụm 1 (5 đơn vị)", "Cụm"), _cluster("2", "Khối thi đua")
     ('Cụm 1', 'Khối thi đua số 2')
     """
-    if re.fullmatch(r"\d+|[IVX]+", written):
-        return f"{'Khối' if plain(heading).startswith('khoi') else 'Cụm'} thi đua số {written}"
-    return _COUNT.sub("", written)
+    if re.fullmatch(r"\d+|[IVX]+", text):
+        return f"{'Khối' if plain(heading).startswith('khoi') else 'Cụm'} thi đua số {text}"
+    return _COUNT.sub("", text)
 
 
 def unit_list_template(rows: Iterable[Sequence[str]] = ()) -> bytes:
     """Return a workbook to fill in; rows have the unit, its cluster and what it leads."""
     widths = (40, 30, 14, 26, 32, 34)
     columns = [TabColumn(c.headings[0], width) for c, width in zip(_READ, widths, strict=True)]
-    filled = [[*row, *[None] * (len(columns) - len(row))] for row in rows]
-    return workbook([Tab("Đơn vị", columns, filled)])
+    padded_rows = [[*row, *[None] * (len(columns) - len(row))] for row in rows]
+    return workbook([Tab("Đơn vị", columns, padded_rows)])

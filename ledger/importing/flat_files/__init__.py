@@ -1,1 +1,1 @@
-"""A season from flat tables: one row for each fact."""
+"""Import a season from a folder of flat tables, which have one row for each fact."""

@@ -42,7 +42,7 @@ _COLUMNS = {
     "other_matter": "reprimand",
 }  # fmt: skip
 """The columns for those fields of the acts that have another name."""
-_OF_THE_ROW_ALONE = {"unknown", "invalid", "out-of-range", "wrong-day"}
+_INDEPENDENT_FAULTS = {"unknown", "invalid", "out-of-range", "wrong-day"}
 """The codes of faults that mending an earlier row would not remove."""
 _MOST_ACCEPTED = 12
 _LATE = phrase("Ghi lại cho đúng thứ tự, sau văn bản ghi muộn")
@@ -70,7 +70,7 @@ class RowComparison:
         self.acts = RowActs(ledger, season, actor, correcting, rows)
         self.entries = RecordedFacts(ledger, season)
         self._rewinding = Rewinding(ledger, self.acts, self.entries)
-        self._rows = [stated for row in rows for stated in row.with_withdrawal()]
+        self._rows = [fact for row in rows for fact in row.with_withdrawal()]
         self._doubtful: list[Fact] = [row for row in self._rows if not row.source.sound]
         self._outcomes: dict[Fact, Outcome] = dict.fromkeys(self._doubtful, "faulty")
         self._turns = dict[object, int]()
@@ -104,12 +104,12 @@ class RowComparison:
             self._attempt(row, partial(self._correct, row, matching.facts[row]))
         for row in rows:
             self._attempt(row, partial(self._make_room, row))
-        recording = sorted([*rows, *self._displaced()], key=self._order)
-        for done, row in enumerate(recording):
-            progress(done, len(recording))
+        recording = sorted([*rows, *self._displaced_rows()], key=self._order)
+        for index, row in enumerate(recording):
+            progress(index, len(recording))
             self._attempt(row, partial(self._record, row))
             others = (fact for fact in self._doubtful if fact.key != row.key)
-            if row not in self._outcomes and any(self._may_rest_on(row, fact) for fact in others):
+            if row not in self._outcomes and any(self._may_depend_on(row, fact) for fact in others):
                 self._outcomes[row] = "unchecked"
         if not self.faults:
             self._judge_again(awards)
@@ -145,7 +145,7 @@ class RowComparison:
         return fact.day, FILES.index(fact.file), *place
 
     def _places_of_unlisted(self) -> dict[object, tuple[int, int]]:
-        """Return, for each fact without a row, its place behind the row that it followed."""
+        """Return, for each fact without a row, a sort position behind the row that it followed."""
         places: dict[object, tuple[int, int]] = {}
         last_turns: dict[object, int] = {}
         for nth, fact in enumerate(sorted(self.entries, key=lambda fact: fact.event.order), 1):
@@ -168,12 +168,12 @@ class RowComparison:
             faults = [*map(fault_of, error.errors())]
         except LedgerError as refusal:
             faults = refusal.errors
-        if faults and any(self._may_rest_on(row, other) for other in self._doubtful):
-            faults = [fault for fault in faults if fault.code in _OF_THE_ROW_ALONE]
+        if faults and any(self._may_depend_on(row, other) for other in self._doubtful):
+            faults = [fault for fault in faults if fault.code in _INDEPENDENT_FAULTS]
         if faults:
             self._outcomes[row] = "faulty"
             # One cell can fill several fields of an act, and so be refused more than once.
-            self.faults += dict.fromkeys(_at_its_cell(row, fault) for fault in faults)
+            self.faults += dict.fromkeys(_as_cell_fault(row, fault) for fault in faults)
             # The row may be meant for any unit or criterion, if its own is unknown.
             unknown = (str(f.path[-1]) for f in faults if f.code == "unknown" and f.path)
             self._doubtful.append(Fact(row.file, {**row.cells, **dict.fromkeys(unknown)}))
@@ -197,29 +197,29 @@ class RowComparison:
             self._attempt(row, partial(admit, row))
         return [*firsts.values()]
 
-    def _void_gone(self, gone: RecordedFact) -> None:
-        if fact := self.entries.find(gone):
-            is_blocked = self._rewinding.obstacle(fact, is_gone=True)
-            if is_blocked and (
-                fact.file == REPRIMANDS.file or self.entries.of_event(fact.event)[1:]
-            ):
-                raise _only_by_act(is_blocked.event)
-            self._rewinding.void(fact, self._correcting or "", alone=bool(is_blocked))
+    def _void_gone(self, gone_fact: RecordedFact) -> None:
+        if fact := self.entries.find(gone_fact):
+            obstacle = self._rewinding.obstacle(fact, is_gone=True)
+            if obstacle and (fact.file == REPRIMANDS.file or self.entries.of_event(fact.event)[1:]):
+                raise _command_required(obstacle.event)
+            self._rewinding.void(fact, self._correcting or "", alone=bool(obstacle))
             self.acts.close_empty_review(fact["unit"])
 
     def _restore_order(self, row: Row) -> None:
         """Void a row's fact if the ledger has it before one that should precede it."""
-        own = self._matching.facts[row]
-        for other in self.entries.of_unit(row["unit"]) if self.entries.find(own) else ():
-            if other.event.order <= own.event.order:
+        fact = self._matching.facts[row]
+        for other in self.entries.of_unit(row["unit"]) if self.entries.find(fact) else ():
+            if other.event.order <= fact.event.order:
                 continue
-            wanted: Fact = self._row_of.get(other.key, other)
-            is_moved = row.day != own.day or wanted.day != other.day
-            is_swapped = row.day == wanted.day and wanted is not other and row.file == other.file
-            is_passed = (is_moved or is_swapped) and self._order(wanted) < self._order(row)
+            other_now: Fact = self._row_of.get(other.key, other)
+            is_moved = row.day != fact.day or other_now.day != other.day
+            is_swapped = (
+                row.day == other_now.day and other_now is not other and row.file == other.file
+            )
+            is_passed = (is_moved or is_swapped) and self._order(other_now) < self._order(row)
             if is_passed and self._rewinding.is_same_subject(row, other):
                 self._require_reason(row, other)
-                self._rewind(own)
+                self._rewind(fact)
                 return
 
     def _require_reason(self, row: Row, other: RecordedFact) -> None:
@@ -235,7 +235,7 @@ class RowComparison:
     def _rewind(self, fact: RecordedFact) -> None:
         """Void a fact and those that build on it, so that they are recorded again in their turn."""
         if obstacle := self._rewinding.obstacle(fact):
-            raise _only_by_act(obstacle.event)
+            raise _command_required(obstacle.event)
         self._rewinding.void(fact, self._correcting or as_recorded(_LATE))
 
     def _correct(self, row: Row, recorded: RecordedFact) -> None:
@@ -245,9 +245,13 @@ class RowComparison:
             return
         self.acts.require_in_season(row)
         letter = self._letters[row.key.document, row.day, row["sent_on"]]
-        alike = {other["unit"] for other in letter if other.stated == row.stated} | {row["unit"]}
-        shared = (e for e in self.entries.of_event(wrong.event) if e["code"] == wrong["code"])
-        can_stay = {(e["unit"], e.key.topic) for e in shared} <= {(u, row.key.topic) for u in alike}
+        agreeing_units = {other["unit"] for other in letter if other.stated == row.stated} | {
+            row["unit"]
+        }
+        siblings = (e for e in self.entries.of_event(wrong.event) if e["code"] == wrong["code"])
+        can_stay = {(e["unit"], e.key.topic) for e in siblings} <= {
+            (unit, row.key.topic) for unit in agreeing_units
+        }
         if not can_stay:
             self._rewind(wrong)
             return
@@ -273,17 +277,17 @@ class RowComparison:
             # Points are also set by steps that no table has, such as a formula's recomputation.
             is_later = event.on > row.day and event.topic != SelfScoreSubmitted.topic
             if is_later and any(self.acts.overlap(row, n[1]) for n in lines_set(event.facts)):
-                raise _only_by_act(event)
+                raise _command_required(event)
         if row.file == ADJUSTMENTS.file:
             self.entries.add(
                 self.acts.open_review_earlier(row, self._correcting or as_recorded(_LATE))
             )
 
-    def _displaced(self) -> Iterator[Row]:
+    def _displaced_rows(self) -> Iterator[Row]:
         """Yield as rows the facts that were only in the way, and that the folder does not list."""
-        replaced = {*self._row_of, *(fact.key for fact in self._matching.gone)}
+        replaced_keys = {*self._row_of, *(fact.key for fact in self._matching.gone)}
         for fact in reversed(self._rewinding.voided):
-            if fact.key not in replaced:
+            if fact.key not in replaced_keys:
                 row = fact.as_row()
                 if row.file == REPRIMANDS.file:
                     self._letters[row.key.document, row.day, row["sent_on"]].append(row)
@@ -300,7 +304,7 @@ class RowComparison:
             receipt = self.acts.record([row.completed_by(former), *others])
             self.entries.add(receipt.events)
             self._warn(row, receipt.notices, receipt.events)
-            fact = self.entries.find(row) or _misattributed(receipt.events)
+            fact = self.entries.find(row) or _refuse_wrong_author(receipt.events)
         if row["from_points"] is not None and fact["from_points"] not in {None, row["from_points"]}:
             says = both(
                 f"trong sổ, sự kiện số {fact.event.position} tính từ {fact['from_points']} điểm",
@@ -323,19 +327,19 @@ class RowComparison:
 
         An award that was entered by an act keeps the verdict that its author saw, and is flagged.
         """
-        changed = {event.stream.rpartition("/")[2] for event in self._series.gathered}
-        changed.update(*(event.facts.concerns() for event in self._series.gathered))
-        changed.update(fact["unit"] for fact in self._rewinding.voided)
-        for stored in (award for award in awards if award["unit"] in changed):
-            award = self.entries.find(self._row_of.get(stored.key, stored))
+        changed_codes = {event.stream.rpartition("/")[2] for event in self._series.gathered}
+        changed_codes.update(*(event.facts.concerns() for event in self._series.gathered))
+        changed_codes.update(fact["unit"] for fact in self._rewinding.voided)
+        for old_award in (award for award in awards if award["unit"] in changed_codes):
+            award = self.entries.find(self._row_of.get(old_award.key, old_award))
             if award and self.acts.is_outdated(award) and not self._rewinding.obstacle(award):
                 first = len(self._rewinding.voided)
                 self._attempt(award.as_row(), partial(self._rewind, award))
                 for row in (fact.as_row() for fact in self._rewinding.voided[first:][::-1]):
                     self._attempt(row, partial(self._record, row))
 
-    def _may_rest_on(self, row: Row, faulty: Fact) -> bool:
-        """Return whether mending a faulty row could change what becomes of another."""
+    def _may_depend_on(self, row: Row, faulty: Fact) -> bool:
+        """Return whether correcting a faulty row could change the outcome of another."""
         if faulty["unit"] not in {None, row["unit"]}:
             return False
         if faulty.file in {REPRIMANDS.file, WITHDRAWALS}:
@@ -346,7 +350,8 @@ class RowComparison:
         return faulty.day <= row.day and self._rewinding.is_same_subject(row, faulty)
 
 
-def _only_by_act(event: AnyRecorded) -> Refused:
+def _command_required(event: AnyRecorded) -> Refused:
+    """Return the refusal of a change that would replay an event which no row can record."""
     says = both(
         f"phải ghi lại cả sự kiện số {event.position} ngày {event.on:%d/%m/%Y}, mà tệp không ghi "
         "lại được việc đó; hãy dùng «thidua act»",
@@ -356,25 +361,27 @@ def _only_by_act(event: AnyRecorded) -> Refused:
     return Refused(says, code="invalid")
 
 
-def _misattributed(events: Sequence[AnyRecorded]) -> RecordedFact:
+def _refuse_wrong_author(events: Sequence[AnyRecorded]) -> RecordedFact:
     """Refuse a row whose events name another author than it does."""
     author = events[0].whose
     says = both(f"việc này chỉ ghi được là của {author}", f"Only {author} can be its author.")
     raise Refused(says, field="by", code="invalid")
 
 
-def _at_its_cell(row: Row, fault: Fault) -> FileFault:
+def _as_cell_fault(row: Row, fault: Fault) -> FileFault:
     """Return an act's fault as a fault of the cell that caused it."""
     columns = {column.name for column in row.table.layout.columns}
-    renamed = _COLUMNS | dict.fromkeys(("on", "date", "day"), row.day_column)
+    aliases = _COLUMNS | dict.fromkeys(("on", "date", "day"), row.day_column)
     if fault.path == ("document",) and row.key.reprimand:  # as the act of a deduction calls it
         fault = fault._replace(path=("reprimand",))
-    named = (step if step in columns else renamed.get(str(step)) for step in reversed(fault.path))
-    column = str(next((name for name in named if name in columns), ""))
-    accepted = fault.expected if fault.code != "not-allowed" else ()
-    if accepted[_MOST_ACCEPTED:]:
-        nearest = get_close_matches(str(row[column]).upper(), accepted, _MOST_ACCEPTED, cutoff=0)
-        accepted = (*nearest, "…")
+    candidates = (
+        step if step in columns else aliases.get(str(step)) for step in reversed(fault.path)
+    )
+    column = str(next((name for name in candidates if name in columns), ""))
+    choices = fault.expected if fault.code != "not-allowed" else ()
+    if choices[_MOST_ACCEPTED:]:
+        nearest = get_close_matches(str(row[column]).upper(), choices, _MOST_ACCEPTED, cutoff=0)
+        choices = (*nearest, "…")
     vietnamese = fault.says + (f" ({fault.under})" if fault.under else "")
     english = in_english(fault._replace(expected=()))
-    return row.remark(column, both(vietnamese, english), ", ".join(accepted) or None)
+    return row.remark(column, both(vietnamese, english), ", ".join(choices) or None)

@@ -47,20 +47,27 @@ def day_order(files: NamedFiles) -> tuple[str | None, list[FileFault]]:
 
 def _written_days(files: NamedFiles) -> Iterator[FileFault]:
     """Yield the place of each distinct text in a column of days, as the fault of an unclear one."""
-    chosen = {answer for _, answer in files.answers.chosen}
+    chosen_columns = {answer for _, answer in files.answers.chosen}
     for layout, file, sheet in files.sheets():
         if not (header := known_header(sheet, layout)):
             continue
         days = {column.name for column in layout.columns if column.reader is a_day}
-        places = {at for name, at in header.places.items() if name in days}
-        if days & chosen:  # A person has named one of the other columns as a column of days.
+        places = {index for name, index in header.places.items() if name in days}
+        if (
+            days & chosen_columns
+        ):  # A person has named one of the other columns as a column of days.
             places |= {*range(len(header.headings))} - {*header.places.values()}
-        seen = set[str]()
+        seen_texts = set[str]()
         for row in sheet.rows[header.last + 1 :]:
-            for at, cell in enumerate(row.cells or ()):
-                if at in places and isinstance(cell, str) and cell.strip() and cell not in seen:
-                    seen.add(cell)
+            for index, cell in enumerate(row.cells or ()):
+                if (
+                    index in places
+                    and isinstance(cell, str)
+                    and cell.strip()
+                    and cell not in seen_texts
+                ):
+                    seen_texts.add(cell)
                     yield FileFault(
-                        file, row.number, header.heading(at), _AMBIGUOUS, cell.strip(),
-                        sheet=sheet.name, cell=f"{letters(at)}{row.number}",
+                        file, row.number, header.heading(index), _AMBIGUOUS, cell.strip(),
+                        sheet=sheet.name, cell=f"{letters(index)}{row.number}",
                     )  # fmt: skip

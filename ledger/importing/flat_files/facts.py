@@ -103,9 +103,9 @@ class Fact:
     def key(self) -> Key:
         """Return its identity. That of a reprimand or its withdrawal is only unit and document."""
         day = None if self.file in {REPRIMANDS.file, WITHDRAWALS} else self.day
-        applied = self.cited if self.file == ADJUSTMENTS.file else None
+        reprimand = self.cited if self.file == ADJUSTMENTS.file else None
         topic = self["criterion"] or self["level"]
-        return Key(self.file, self["unit"], topic, day, name_of(self["document"]), applied)
+        return Key(self.file, self["unit"], topic, day, name_of(self["document"]), reprimand)
 
     @property
     def cited(self) -> str | None:
@@ -154,14 +154,14 @@ class Row(Fact):
         """Return the row with the details of its voided fact for the cells that it leaves empty."""
         if former is None:
             return self
-        kept = {column: self[column] or former[column] for column in _KEPT_IF_EMPTY}
+        details = {column: self[column] or former[column] for column in _KEPT_IF_EMPTY}
         author = {} if self["by"] or self["role"] else {"role": former["role"]}
-        return replace(self, cells={**self.cells, **kept, **author})
+        return replace(self, cells={**self.cells, **details, **author})
 
     def remark(self, column: str, says: str, accepts: str | None = None) -> FileFault:
         """Return a fault or a warning about a cell; with an empty `column`, about the whole row."""
-        found = None if self.source[column] is None else str(self.source[column])
-        return self.table.fault(self.source, column, says, found, accepts)
+        text = None if self.source[column] is None else str(self.source[column])
+        return self.table.fault(self.source, column, says, text, accepts)
 
 
 @dataclass(frozen=True, eq=False)
@@ -184,16 +184,16 @@ class RecordedFact(Fact):
         table = FileTable(next(layout for layout in LAYOUTS if layout.file == file))
         cells = {**self.cells, "from_points": None}
         if self.file == RATINGS.file:  # A first rating keeps no reason, and may become a revision.
-            rerated = phrase("Xếp loại lại theo {document}", document=self["document"])
-            cells["reason"] = self["reason"] or as_recorded(rerated)
+            default_reason = phrase("Xếp loại lại theo {document}", document=self["document"])
+            cells["reason"] = self["reason"] or as_recorded(default_reason)
         return Row(self.file, cells, table, FileRow(0, self.cells))
 
     @property
     def cites_several(self) -> bool:
         """Return whether its points rest on more documents than one row can name."""
         facts = vars(self.event.facts)
-        cited = (facts.get(name, ()) for name in ("documents", "reprimands"))
-        return self.sets_points and any(len(documents) > 1 for documents in cited)
+        citations = (facts.get(name, ()) for name in ("documents", "reprimands"))
+        return self.sets_points and any(len(documents) > 1 for documents in citations)
 
 
 class RecordedFacts:
@@ -210,14 +210,18 @@ class RecordedFacts:
         histories = ledger.journal.histories(streams, whole=True).values()
         events = [event for history in histories for event in history]
         entry_of = entry_keys(events)  # It knows the rows of the loads that have no mark, too.
-        self._loaded = {e.position for e in events if was_loaded(e) or entry_of(e) != e.act}
+        self._loaded = {
+            event.position for event in events if was_loaded(event) or entry_of(event) != event.act
+        }
         for history in histories:
             void = voided(history)
             by_act = voided_on_purpose(history)
             self.add(
-                e for e in history if e.position not in void and e.topic != EnteredInError.topic
+                event
+                for event in history
+                if event.position not in void and event.topic != EnteredInError.topic
             )
-            for event in (e for e in history if e.position in by_act):
+            for event in (event for event in history if event.position in by_act):
                 self.voided_by_acts += self._stated_by(event)
 
     def add(self, events: Iterable[AnyRecorded]) -> None:
@@ -262,10 +266,11 @@ class RecordedFacts:
         author = {"by": event.whose, "role": event.author.role.value}
         match event.facts:
             case CriterionAdjusted(restates=None) | CriterionScored() | ReprimandApplied() as line:
-                applied = line.document if isinstance(line, ReprimandApplied) else None
-                paper = next(iter(vars(line).get("documents", ())), event.source or applied)
+                reprimand = line.document if isinstance(line, ReprimandApplied) else None
+                paper = next(iter(vars(line).get("documents", ())), event.source or reprimand)
                 yield ADJUSTMENTS.file, _points(line) | {
-                    "document": paper and paper.printed, "reprimand": applied and applied.printed,
+                    "document": paper and paper.printed,
+                    "reprimand": reprimand and reprimand.printed,
                 } | author  # fmt: skip
             case ReprimandReversed() as line:
                 yield ADJUSTMENTS.file, _points(line) | author | {
@@ -273,17 +278,17 @@ class RecordedFacts:
                     "reprimand": line.withdrawn.printed,
                 }  # fmt: skip
             case CouncilScoreDetermined() as decision:
-                cited = (
+                letters = (
                     self._ledger.state(ReprimandBatch, *link.batch.split("/")[1:]).documents.get(
                         link.code
                     )
                     for link in decision.reprimands
                 )
-                printed = next((letter.document.printed for letter in cited if letter), None)
+                citation = next((letter.document.printed for letter in letters if letter), None)
                 for figure in (figure for figure in decision.lines if not figure.restates):
                     yield COUNCIL.file, _points(figure) | {
                         "document": decision.document.printed, "file": decision.document.file,
-                        "reprimand": printed,
+                        "reprimand": citation,
                     }  # fmt: skip
             case _:
                 yield from _rows_of_registers(event)

@@ -134,27 +134,31 @@ class NamedFiles:
     def _strays(self, file: str, path: Path) -> Iterator[_Stray]:
         """Yield the sheets of a file that look like tables, and report a file without any."""
         suffix = path.suffix.lower()
-        named = self._named(PurePath(file).name)
+        file_tables = self._named(PurePath(file).name)
         is_nested = "/" in file
         is_season = re.fullmatch(r"(?i)season.*\.toml.*", path.name)
         source, tables, is_table = stray_file(file, path)
         if source is None or is_season:
-            is_usual = any(plain(path.name.partition(".")[0]) == _stem(n) for n in named)
+            is_usual = any(plain(path.name.partition(".")[0]) == _stem(n) for n in file_tables)
             if is_usual or is_table or is_season:
                 self._ask(file, "", ())
             elif not is_nested and suffix in {*TABLE_SUFFIXES, ".toml", ".json"}:
                 self._remark(file, file)
             return
         for sheet in source.sheets:
-            headers = ((one.file, known_header(sheet, one)) for one in self._layouts)
-            known = {name: len(header.places) for name, header in headers if header}
-            by_name = self._named(sheet.name) or named
+            headers = ((layout.file, known_header(sheet, layout)) for layout in self._layouts)
+            column_counts = {name: len(header.places) for name, header in headers if header}
+            by_name = self._named(sheet.name) or file_tables
             is_named = by_name and sheet.rows and suffix not in {".txt", ""}
-            if not (known or is_named or sheet in tables):
+            if not (column_counts or is_named or sheet in tables):
                 if sheet.rows or len(source.sheets) == 1:
                     self._remark(f"{file}, «{sheet.name}»" if sheet.name else file, file)
                 continue
-            best = [name for name, many in known.items() if many == max(known.values())]
+            best = [
+                name
+                for name, count in column_counts.items()
+                if count == max(column_counts.values())
+            ]
             is_exact = [*map(_stem, by_name)] == [plain(sheet.name)]
             is_plain = len(by_name) == 1 and (is_exact or by_name[0] in {*best, SELF_SCORES.file})
             is_plain &= not (
@@ -164,16 +168,20 @@ class NamedFiles:
 
     def _named(self, name: str) -> list[str]:
         """Return the tables whose usual name is in a name, in full, shortened or misspelt."""
-        stem, usual = _stem(name), {_stem(one.file): one.file for one in self._layouts}
-        whole = [file for own, file in usual.items() if f" {own} " in f" {stem} "]
-        whole += (file for words, file in _VIETNAMESE_NAMES.items() if f" {words} " in f" {stem} ")
-        return [*dict.fromkeys(whole)] or [
-            file for own, file in usual.items() if is_misspelling(stem, [own, own.split()[-1]])
+        stem, usual = _stem(name), {_stem(layout.file): layout.file for layout in self._layouts}
+        matches = [file for words, file in usual.items() if f" {words} " in f" {stem} "]
+        matches += (
+            file for words, file in _VIETNAMESE_NAMES.items() if f" {words} " in f" {stem} "
+        )
+        return [*dict.fromkeys(matches)] or [
+            file
+            for usual_stem, file in usual.items()
+            if is_misspelling(stem, [usual_stem, usual_stem.split()[-1]])
         ]
 
     def _place(self, strays: Sequence[_Stray]) -> None:
         """Take each stray sheet as the table that it plainly is, or that a person says it is."""
-        taken: dict[tuple[str, str], Sheets] = {}
+        assignments: dict[tuple[str, str], Sheets] = {}
         for sheets, sheet, tables, is_plain in strays:
             free = [name for name in tables if name not in self or name == SELF_SCORES.file]
             rivals = {stray.sheets.file for stray in strays if stray.tables[:1] == tables[:1]}
@@ -182,12 +190,14 @@ class NamedFiles:
                 table = tables[0]
             elif (table := self._ask(sheets.file, sheet.name, free)) == NO:
                 continue
-            is_first = all(file != sheets.file for _, file in taken)  # It gets the file's remarks.
+            is_first = all(
+                file != sheets.file for _, file in assignments
+            )  # It gets the file's remarks.
             empty = replace(sheets, sheets=(), remarks=sheets.remarks if is_first else ())
-            before = taken.get((table, sheets.file), empty)
-            more = (*before.sheets, replace(sheet, hidden=False))
-            taken[table, sheets.file] = replace(before, sheets=more)
-        for (table, file), sheets in taken.items():
+            before = assignments.get((table, sheets.file), empty)
+            all_sheets = (*before.sheets, replace(sheet, hidden=False))
+            assignments[table, sheets.file] = replace(before, sheets=all_sheets)
+        for (table, file), sheets in assignments.items():
             if table == SELF_SCORES.file:
                 self.of_units.append((file, sheets))
             else:
@@ -206,8 +216,8 @@ class NamedFiles:
 
 def known_header(sheet: Sheet, layout: Layout) -> Header | None:
     """Return the header of a sheet that has at least two of a table's columns."""
-    known = {column.name: (column.name, *column.headings) for column in layout.columns}
-    return header_of(sheet, known, frozenset(c.name for c in layout.columns if not c.optional))
+    headings = {column.name: (column.name, *column.headings) for column in layout.columns}
+    return header_of(sheet, headings, frozenset(c.name for c in layout.columns if not c.optional))
 
 
 def read_flat(
@@ -223,38 +233,40 @@ def read_flat(
         return unreadable_table(layout, file, unreadable)
     short = [c._replace(optional=c.optional or c.name in may_lack) for c in layout.columns]
     headers = [*filter(None, (whole_header(sheet, short) for sheet in sheets.visible))]
-    known = (known_header(sheet, replace(layout, columns=tuple(short))) for sheet in sheets.visible)
-    incomplete = None if headers else next(filter(None, known), None)
-    present = {name for one in (*headers, incomplete) if one for name in one.places}
+    partial_headers = (
+        known_header(sheet, replace(layout, columns=tuple(short))) for sheet in sheets.visible
+    )
+    incomplete = None if headers else next(filter(None, partial_headers), None)
+    present = {name for header in (*headers, incomplete) if header for name in header.places}
     expected = tuple(
         full if full.name in present else optional
         for full, optional in zip(layout.columns, short, strict=True)
     )
-    wanted = replace(layout, columns=expected)
+    expected_layout = replace(layout, columns=expected)
     if incomplete:
         lenient = tuple(c._replace(optional=c.optional or c.name not in present) for c in expected)
-        read = partial(_read_incomplete, wanted)
-        table = find_table(replace(layout, columns=lenient), sheets, answers, read=read)
+        read_sheet = partial(_read_incomplete, expected_layout)
+        table = find_table(replace(layout, columns=lenient), sheets, answers, read=read_sheet)
     else:
-        table = find_table(wanted, sheets, answers)
+        table = find_table(expected_layout, sheets, answers)
     return replace(table, layout=layout, rows=table.rows if table.readable or headers else ())
 
 
 def _read_incomplete(layout: Layout, reading: TableReading, sheet: Sheet, header: Header) -> None:
     """Offer the unread columns as the required ones that are missing, and check all other cells."""
     header = with_unread_asked(reading, sheet, header, layout)
-    needed = [column for column in layout.columns if not column.optional]
-    while missing := [column for column in needed if column.name not in header.places]:
+    required_columns = [column for column in layout.columns if not column.optional]
+    while missing := [column for column in required_columns if column.name not in header.places]:
         fault = _lacking(layout, reading.file, sheet, header, [column.name for column in missing])
         # Columns of figures, days and listed values were offered above.
         column = next((column for column in missing if not is_choice(column)), None)
         places = _columns_readable_as(column, sheet, header) if column else {}
         if column and places:
-            name, labels = column.name, {key: header.label(at) for key, at in places.items()}
-            asks = both(f"Cột nào là {name}?", f"Which column is «{name}»?")
-            ways = {key: joined(" = ", [name, label]) for key, label in labels.items()}
-            if chosen := choose(reading, fault, asks, ways):
-                header = header.with_place(name, places[chosen])
+            name, labels = column.name, {key: header.label(index) for key, index in places.items()}
+            question = both(f"Cột nào là {name}?", f"Which column is «{name}»?")
+            choices = {key: joined(" = ", [name, label]) for key, label in labels.items()}
+            if answer := choose(reading, fault, question, choices):
+                header = header.with_place(name, places[answer])
                 continue
         else:
             reading.add(fault)

@@ -115,7 +115,7 @@ LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES, *fact_tables.LAYOUTS
 
 _Default = tuple[Callable[[FileRow], object], str]
 """How a row gets a value for a column, and how a remark describes that."""
-_TELLING = ("cluster", "role")
+_SIGNIFICANT_COLUMNS = ("cluster", "role")
 """The columns whose defaults can change a result."""
 _CODE = both("mã", "the code")
 _OR_JOINING = both(
@@ -164,9 +164,9 @@ class FlatFolder(FoundFiles):
         for unit, (row, *_) in files.units.rows_by("unit").items():
             cluster = files.clusters.rows_by("cluster").get(row["cluster"], ())
             terms = files.leaders.rows_by("cluster").get(row["cluster"], ())
-            led = [term["from"] for term in terms if term["role"] == "HEAD" and term["from"]]
-            issued = next((c["criteria_on"] for c in cluster), None) or self.toml["criteria_on"]
-            bounds = (self.toml["starts_on"], row["from"], issued, min(led, default=None))
+            head_since = [term["from"] for term in terms if term["role"] == "HEAD" and term["from"]]
+            issued_on = next((c["criteria_on"] for c in cluster), None) or self.toml["criteria_on"]
+            bounds = (self.toml["starts_on"], row["from"], issued_on, min(head_since, default=None))
             days[unit] = max(filter(None, bounds), default=date.min)
         return replace(files, assumed_days=days)
 
@@ -192,7 +192,7 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
         years=reading.years,
     )
     paths = (row["file"] for table in facts for row in table.rows if row["file"])
-    cited = {PurePosixPath(path.replace("\\", "/")).as_posix() for path in paths}
+    cited_files = {PurePosixPath(path.replace("\\", "/")).as_posix() for path in paths}
     contents = [files.content(name) for name in (SEASON, *(table.file for table in LAYOUTS[:4]))]
     if SELF_SCORES.file in files or not files.of_units:
         contents.append(files.content(SELF_SCORES.file))
@@ -209,7 +209,7 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
         defaults=reading.remarks,
         details=reading.details,
         dates=dates,
-        unread=[*files.remarks, *(says for file, says in files.unread if file not in cited)],
+        unread=[*files.remarks, *(says for file, says in files.unread if file not in cited_files)],
     )
 
 
@@ -217,14 +217,14 @@ def _with_marked_roles(units: FileTable) -> FileTable:
     """Return the units with the roles that a mark in `is_head` or `is_deputy` gives them."""
     rows = []
     for row in units.rows:
-        marked = [role for role in ("HEAD", "DEPUTY") if row[f"is_{role.lower()}"] == "yes"]
-        if len({*marked, row["role"]} - {None}) > 1:
+        roles = [role for role in ("HEAD", "DEPUTY") if row[f"is_{role.lower()}"] == "yes"]
+        if len({*roles, row["role"]} - {None}) > 1:
             says = both("ghi hai vai trò khác nhau", "This row states two different roles.")
             units.faults.append(units.fault(row, "", says, None))
         if not row.reads("is_head", "is_deputy"):
             rows.append(replace(row, broken=row.broken | {"role"}))
         else:
-            rows.append(replace(row, cells={**row.cells, "role": marked[0]}) if marked else row)
+            rows.append(replace(row, cells={**row.cells, "role": roles[0]}) if roles else row)
     return replace(units, rows=tuple(rows), _found={})
 
 
@@ -267,21 +267,23 @@ class _Reading:
         defaults = self._season_defaults(toml)
         if not absent <= defaults.keys():
             return toml, faults
-        taken = {key: value for key, value in defaults.items() if key in absent}
-        listed = ", ".join(f"{key} = {value}" for key, value in taken.items())
+        used_defaults = {key: value for key, value in defaults.items() if key in absent}
+        summary = ", ".join(f"{key} = {value}" for key, value in used_defaults.items())
         self.remarks.append(
-            both(f"{SEASON}: không ghi nên lấy {listed}", f"{SEASON}: Taken by default: {listed}.")
+            both(
+                f"{SEASON}: không ghi nên lấy {summary}", f"{SEASON}: Taken by default: {summary}."
+            )
         )
-        completed = SeasonToml({**toml.values, **taken}, toml.lines, toml.broken - absent)
-        return completed, [fault for fault in faults if fault.column]
+        full_toml = SeasonToml({**toml.values, **used_defaults}, toml.lines, toml.broken - absent)
+        return full_toml, [fault for fault in faults if fault.column]
 
     def _season_defaults(self, toml: SeasonToml) -> dict[str, Any]:
         """Return the entries that follow from the ledger's season of this id, or from the year."""
         ledger, season = self._ledger, toml["id"] or self._answers.year
-        if season and (stored := ledger.state(Season, season)).starts_on:
+        if season and (state := ledger.state(Season, season)).starts_on:
             keys = ("kind", "starts_on", "ends_on", "council")
-            rules = ledger.regulations.of(stored, stored.starts_on)
-            return {"id": season, **{k: getattr(stored, k) for k in keys}, "regulation": rules.id}
+            rules = ledger.regulations.of(state, state.starts_on)
+            return {"id": season, **{k: getattr(state, k) for k in keys}, "regulation": rules.id}
         defaults: dict[str, Any] = {"id": season} if season else {}
         year = self._answers.year or season or ""
         days = toml["starts_on"], toml["ends_on"]
@@ -306,44 +308,46 @@ class _Reading:
         layout = replace(accepting_names(layout, names or {}), years=self.years)
         return read_flat(layout, content, self._answers, may_lack)
 
-    def _completed(self, table: FileTable, defaults: Mapping[str, _Default]) -> FileTable:
+    def _with_defaults(self, table: FileTable, defaults: Mapping[str, _Default]) -> FileTable:
         """Return a table in which each of these columns that the file lacks has its default."""
         rows = table.rows
-        for column, (value_of, described) in defaults.items():
+        for column, (value_of, description) in defaults.items():
             if column in table.columns:
                 continue
             rows = tuple(replace(r, cells={**r.cells, column: value_of(r)}) for r in rows)
-            if described and any(row[column] for row in rows):
-                self._remark_on_column(table.place, column, described)
+            if description and any(row[column] for row in rows):
+                self._remark_on_column(table.place, column, description)
         return replace(table, rows=rows, _found={})
 
-    def _remark_on_column(self, file: str, column: str, described: str) -> None:
+    def _remark_on_column(self, file: str, column: str, description: str) -> None:
         says = both(
-            f"không có cột {column} nên lấy {described}",
-            f"No column {column}; taken by default: {prefer_english(described)}.",
+            f"không có cột {column} nên lấy {description}",
+            f"No column {column}; taken by default: {prefer_english(description)}.",
         )
-        (self.remarks if column in _TELLING else self.details).append(remark_on(file, says))
+        (self.remarks if column in _SIGNIFICANT_COLUMNS else self.details).append(
+            remark_on(file, says)
+        )
 
     def unit_names(self, units: FileTable) -> dict[str, str]:
         """Return the names of the units by code: those of the files, or else the ledger's."""
-        listed = {code: code for code in units.rows_by("unit") if code}
-        stored = {
+        listed_codes = {code: code for code in units.rows_by("unit") if code}
+        stored_names = {
             code: unit.names.on(self._first_day) or code
             for code, unit in self._ledger.states(Unit).items()
-            if code in listed or not listed
+            if code in listed_codes or not listed_codes
         }
-        return listed | stored | names_by_code(units, "unit")
+        return listed_codes | stored_names | names_by_code(units, "unit")
 
     def regulations(self) -> list[Regulation]:
         """Return the season's regulations."""
-        adopted = (self._ledger.regulations.by_id(a.regulation) for a in self._stored.regulations)
-        return [self.rules, *adopted]
+        adoptions = (self._ledger.regulations.by_id(a.regulation) for a in self._stored.regulations)
+        return [self.rules, *adoptions]
 
     def issued_criteria(self) -> set[tuple[str, str]]:
         """Return the code and name of each criterion that the ledger has for the season."""
         tables = self._ledger.states(CriteriaSet, self.season["id"] or STAND_IN).values()
-        versions = (issued for table in tables for issued in table.sets.values())
-        return {(c.code, c.name) for issued in versions for c in issued.criteria}
+        versions = (version for table in tables for version in table.sets.values())
+        return {(c.code, c.name) for version in versions for c in version.criteria}
 
     def listed_clusters(self) -> FileTable | None:
         """Return `clusters.csv`, if there is one."""
@@ -357,15 +361,15 @@ class _Reading:
         may_lack = ("name", "from", "to", *(["cluster"] if len(codes) == 1 else []))
         names = {"cluster": names_by_code(clusters, "cluster")} if clusters else {}
         layout = UNITS if clusters else with_readers(UNITS, cluster=self._a_cluster())
-        sheets = (sheet for of, _, sheet in self._files.sheets() if of is UNITS)
+        sheets = (sheet for kind, _, sheet in self._files.sheets() if kind is UNITS)
         headers = filter(None, (known_header(sheet, UNITS) for sheet in sheets))
         if any({"unit", "name"} & header.places.keys() == {"name"} for header in headers):
             may_lack = ("unit", *may_lack[1:])
         table = self._with_codes(_with_marked_roles(self._table(layout, *may_lack, names=names)))
-        stored = self._ledger.states(Unit) if "name" not in table.columns else {}
+        stored_units = self._ledger.states(Unit) if "name" not in table.columns else {}
 
         def name(row: FileRow) -> object:
-            return None if row["unit"] in stored else row["unit"]
+            return None if row["unit"] in stored_units else row["unit"]
 
         def joined_on(row: FileRow) -> date:
             cluster = self._clusters.get(row["cluster"])
@@ -382,7 +386,7 @@ class _Reading:
             "the season's first day, unless the ledger has another",
         )
         only = codes[0] if codes else ""
-        return self._completed(
+        return self._with_defaults(
             table,
             {"cluster": (lambda _: only, only), "name": (name, _CODE), "from": (joined_on, since)},
         )
@@ -391,19 +395,19 @@ class _Reading:
         """Return units that have only names with codes: the ledger's, or else made of the name."""
         if "unit" in units.columns or not units.rows:
             return units
-        stored = {unit.names.last: code for code, unit in self._ledger.states(Unit).items()}
+        codes_by_name = {unit.names.last: code for code, unit in self._ledger.states(Unit).items()}
 
         def code(row: FileRow) -> str | None:
             name: str | None = row["name"]
-            return name and (stored.get(name) or code_from_name(name))
+            return name and (codes_by_name.get(name) or code_from_name(name))
 
-        return self._completed(
+        return self._with_defaults(
             units, {"unit": (code, both("mã theo tên", "a code made of the name"))}
         )
 
     def _a_cluster(self) -> Reader:
         """Return a reader of a cluster's code or name. A new name gets a code made of its words."""
-        stored = {c.names.on(self._first_day): code for code, c in self._clusters.items()}
+        codes_by_name = {c.names.on(self._first_day): code for code, c in self._clusters.items()}
 
         @wraps(a_code)
         def code_or_name(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
@@ -413,16 +417,16 @@ class _Reading:
                 if not (isinstance(cell, str) and words(cell)[:1].isalpha()):
                     raise
                 name = " ".join(a_text(cell).split())
-                code = stored.get(name) or code_from_name(name)
+                code = codes_by_name.get(name) or code_from_name(name)
                 if self._cluster_names.setdefault(code, name).casefold() != name.casefold():
                     raise  # Two names would share the code.
                 return code
 
         return code_or_name
 
-    def clusters(self, listed: FileTable | None, units: FileTable) -> FileTable:
+    def clusters(self, listing: FileTable | None, units: FileTable) -> FileTable:
         """Return the clusters: as listed, or else those that the units name."""
-        table = listed or FileTable(
+        table = listing or FileTable(
             CLUSTERS,
             tuple(
                 FileRow(row.line, {"cluster": code})
@@ -433,7 +437,7 @@ class _Reading:
             named=units.file,
         )
         streams = [Cluster.stream_id(code) for code in table.rows_by("cluster") if code]
-        stored = {
+        foundings = {
             Cluster.part(stream, "cluster"): event.facts
             for stream, history in self._ledger.journal.histories(streams).items()
             for event in standing(history)
@@ -442,20 +446,20 @@ class _Reading:
 
         def name(row: FileRow) -> object:
             cluster = self._clusters.get(row["cluster"])
-            given = self._cluster_names.get(row["cluster"], row["cluster"])
-            return (cluster and cluster.names.on(self._first_day)) or given
+            file_name = self._cluster_names.get(row["cluster"], row["cluster"])
+            return (cluster and cluster.names.on(self._first_day)) or file_name
 
         def decision(row: FileRow) -> str:
-            founded = stored.get(row["cluster"])
-            return founded.document.printed if founded else table.file
+            founding = foundings.get(row["cluster"])
+            return founding.document.printed if founding else table.file
 
         defaults: dict[str, _Default] = {
-            "kind": (lambda row: None if row["cluster"] in stored else "CUM", "CUM"),
+            "kind": (lambda row: None if row["cluster"] in foundings else "CUM", "CUM"),
             "name": (name, _CODE),
             "decision": (decision, f"«{table.file}»"),
         }
-        new = ", ".join(code for code in table.rows_by("cluster") if code and code not in stored)
-        if not listed and new:
+        new = ", ".join(code for code in table.rows_by("cluster") if code and code not in foundings)
+        if not listing and new:
             self.details.append(
                 both(
                     f"{CLUSTERS.file}: không có tệp này nên lấy các cụm {new} từ {units.file}; "
@@ -465,9 +469,9 @@ class _Reading:
                     f"«{units.file}».",
                 )
             )
-        if not (listed and new):
+        if not (listing and new):
             defaults = {column: (value_of, "") for column, (value_of, _) in defaults.items()}
-        return self._completed(table, defaults)
+        return self._with_defaults(table, defaults)
 
     def leaders(self, units: FileTable, clusters: FileTable) -> FileTable:
         """Return the heads and deputies: as listed, or else from the units' column `role`."""
@@ -493,8 +497,8 @@ class _Reading:
         }
         # A unit's cluster can be the default only if no unit changed clusters.
         memberships = units.rows_by("unit").values()
-        moved = any(len({row["cluster"] for row in rows}) > 1 for rows in memberships)
-        may_lack = ("role", "from", "to") if moved else ("cluster", "role", "from", "to")
+        has_transfers = any(len({row["cluster"] for row in rows}) > 1 for rows in memberships)
+        may_lack = ("role", "from", "to") if has_transfers else ("cluster", "role", "from", "to")
         table = self._table(LEADERS, *may_lack, names=names)
 
         def membership(row: FileRow) -> FileRow:
@@ -502,11 +506,11 @@ class _Reading:
             matching = (term for term in terms if row["cluster"] in {None, term["cluster"]})
             return next(matching, FileRow(0, {}))
 
-        of_unit = both("cụm, khối của đơn vị", "the unit's cluster")
-        leaders = self._completed(
+        cluster_label = both("cụm, khối của đơn vị", "the unit's cluster")
+        leaders = self._with_defaults(
             table,
             {
-                "cluster": (lambda row: membership(row)["cluster"], of_unit),
+                "cluster": (lambda row: membership(row)["cluster"], cluster_label),
                 "role": (lambda _: "HEAD", "HEAD"),
                 "from": (lambda row: self._since(membership(row)), _OR_JOINING),
             },
@@ -553,8 +557,8 @@ class _Reading:
         headers = filter(None, (known_header(sheet, _NAMED_CRITERIA) for sheet in sheets))
         layout = _NAMED_CRITERIA if any("code" in h.places for h in headers) else CRITERIA
         table = self._table(layout, *may_lack, names={"cluster": names})
-        numbered = plain(table.columns.get("code", "")) in map(plain, FORM["number"])
-        if numbered and "parent" not in table.columns:  # An office's table, as it was issued.
+        is_numbered = plain(table.columns.get("code", "")) in map(plain, FORM["number"])
+        if is_numbered and "parent" not in table.columns:  # An office's table, as it was issued.
             content = self._files.content(CRITERIA.file)
             return criteria_table(*content, self._answers, (), names, self.rules.scale.total)
         if table.rows and "cluster" not in table.columns:
@@ -568,13 +572,13 @@ class _Reading:
             return above if (row["cluster"], row["group"], above) in codes else None
 
         by_code = both("theo mã, như I.1 thuộc I", "by the code, so that I.1 belongs to I")
-        table = self._completed(table, {"parent": (parent, by_code)})
+        table = self._with_defaults(table, {"parent": (parent, by_code)})
         groups = {(row["cluster"], row["group"], row["parent"]) for row in table.rows}
 
         def if_scored(value: str) -> Callable[[FileRow], str | None]:
             return lambda r: None if (r["cluster"], r["group"], r["code"]) in groups else value
 
-        return self._completed(
+        return self._with_defaults(
             table,
             {
                 "name": (lambda row: row["code"], _CODE),

@@ -93,13 +93,13 @@ class FlatLoad:
         self.counts: dict[str, Counter[Outcome]] = {}
         self.defaults, self.details, self.notes = list[str](), list[str](), list[str]()
         self.against_rules = list[AwardTold]()
-        found = read_folder(ledger, folder, answers)
-        toml, tables = found.toml, found.facts
-        self.faults += found.faults
-        self.defaults += found.defaults
-        self.details += found.details
-        self.notes += found.unread
-        answers = answers._replace(dates=found.dates)
+        files = read_folder(ledger, folder, answers)
+        toml, tables = files.toml, files.facts
+        self.faults += files.faults
+        self.defaults += files.defaults
+        self.details += files.details
+        self.notes += files.unread
+        answers = answers._replace(dates=files.dates)
         self.season: str = toml["id"]
         rows = [self._row(table, row) for table in tables for row in table.rows]
         self.faults += (fault for table in tables for fault in table.faults)
@@ -108,12 +108,12 @@ class FlatLoad:
         self._prepare(toml, is_named=actor is not None)
         try:
             self.loaded = season_load(
-                self._series.ledger, found, by=self.by, answers=answers, correcting=correct
+                self._series.ledger, files, by=self.by, answers=answers, correcting=correct
             )
         except FaultyFiles as faulty:
             self.faults[:0] = (*faulty.faults, *faulty.unjudged)
-            self.faults += _unknown_codes(found)
-            units, *_ = found.season_tables
+            self.faults += _unknown_codes(files)
+            units, *_ = files.season_tables
             if "unit" not in units.columns and any(f.column == "unit" for f in self.faults):
                 # The codes were made of the names; an unread column may have the real ones.
                 self.faults[:0] = (FileFault(units.file, 0, "", says) for says in units.remarks)
@@ -158,10 +158,12 @@ class FlatLoad:
         if self.faults:
             raise FaultyFiles(tuple(self.faults))
         if self.events:
-            cited = {getattr(vars(e.facts).get("document"), "file", None) for e in self.events}
+            cited_hashes = {
+                getattr(vars(event.facts).get("document"), "file", None) for event in self.events
+            }
             self._series.record_all(
                 (),
-                [f.storing for h, f in self._signed.items() if h in cited],
+                [f.storing for h, f in self._signed.items() if h in cited_hashes],
                 load_key(self.season, f"{self._digest}.{uuid4().hex}"),
             )
 
@@ -178,11 +180,11 @@ class FlatLoad:
         if is_no(source["reprimand"]):
             cells["reprimand"] = None
         if source["file"]:
-            signed = self._signed_copy(source["file"])
-            if isinstance(signed, SentFile):
-                cells["file"], self._signed[signed.sha256] = signed.sha256, signed
+            copy = self._signed_copy(source["file"])
+            if isinstance(copy, SentFile):
+                cells["file"], self._signed[copy.sha256] = copy.sha256, copy
             else:
-                self.faults.append(table.fault(source, "file", signed, source["file"]))
+                self.faults.append(table.fault(source, "file", copy, source["file"]))
                 source = replace(source, broken=source.broken | {"file"})
         return Row(file, cells, table, source)
 
@@ -197,38 +199,40 @@ class FlatLoad:
                     "the folder.",
                 )
             with path.open("rb") as file:
-                signed = SentFile("", path.name, file.read(FILE_BYTES + 1))
+                copy = SentFile("", path.name, file.read(FILE_BYTES + 1))
         except OSError, RuntimeError:  # the latter is a loop of symbolic links
             return both("không đọc được tệp này", "This file cannot be read.")
-        if not signed.fault:
-            return signed
+        if not copy.fault:
+            return copy
         endings = ", ".join(ending for ending, _ in KINDS.values())
         return both(
-            signed.fault,
+            copy.fault,
             f"The signed copy must be one of {endings}, with content of that kind, and at most "
             f"{FILE_BYTES // 1024**2} MB.",
         )
 
     def _prepare(self, toml: SeasonToml, *, is_named: bool) -> None:
         """Found an empty ledger. NotAllowed: the author is no clerk of a founded one."""
-        ledger, by = self._series.ledger, self.by
+        ledger, actor = self._series.ledger, self.by
         if ledger.journal.head()[0]:
-            if by.role is not Role.STANDING_BODY or not holds_role(ledger, by, ledger.today()):
-                raise _no_clerk(by, is_named=is_named)
-        elif by.role is not Role.STANDING_BODY:
-            raise _no_clerk(by, is_named=is_named)
+            if actor.role is not Role.STANDING_BODY or not holds_role(
+                ledger, actor, ledger.today()
+            ):
+                raise _no_clerk(actor, is_named=is_named)
+        elif actor.role is not Role.STANDING_BODY:
+            raise _no_clerk(actor, is_named=is_named)
         elif toml["starts_on"] and toml["council"]:  # otherwise the season's file has faults
             init(
-                ledger, person=by.person, body=by.body, council=toml["council"], is_clerk=True,
-                from_day=min(toml["starts_on"], ledger.today()), bodies=GENERIC_BODIES,
-                kept_from=ledger.today(),
+                ledger, person=actor.person, body=actor.body, council=toml["council"],
+                is_clerk=True, from_day=min(toml["starts_on"], ledger.today()),
+                bodies=GENERIC_BODIES, kept_from=ledger.today(),
             )  # fmt: skip
             self.details.append(
                 both(
                     f"Sổ còn trống nên được lập với Hội đồng {toml['council']}, thường trực "
-                    f"{by.body} và người quản trị «{by.person}».",
+                    f"{actor.body} và người quản trị «{actor.person}».",
                     f"The empty ledger is founded with the council {toml['council']}, its standing "
-                    f"body {by.body} and the administrator «{by.person}».",
+                    f"body {actor.body} and the administrator «{actor.person}».",
                 )
             )
 
@@ -239,10 +243,10 @@ class FlatLoad:
         for column, says in _empty_cells([row for row in rows if comparison.is_new(row)]):
             (self.defaults if column == "status" else self.details).append(says)
         self.notes += (warning.bilingual for warning in comparison.warnings)
-        self.notes += _steep_cuts(comparison, rows, self.events)
-        self.notes += _unlisted(comparison)
-        self.notes += _unscored(comparison)
-        self.notes += _flagged(self._series.ledger, self.events)
+        self.notes += _notes_on_steep_deductions(comparison, rows, self.events)
+        self.notes += _notes_on_unlisted(comparison)
+        self.notes += _notes_on_provisional_totals(comparison)
+        self.notes += _notes_on_flagged_awards(self._series.ledger, self.events)
         self.notes += (*self.loaded.notices, *self.loaded.remarks)
         if self.events:  # The acts of a series yield no notices, for lack of read models.
             notices = notices_on(rehearsing(self._stored), self.events)
@@ -279,31 +283,31 @@ def _unknown_codes(folder: FlatFolder) -> Iterator[FileFault]:
     for column, listing, key in (("unit", units, "unit"), ("criterion", criteria, "code")):
         if not (listing.rows and listing.knows_all(key)):
             continue
-        known = {None, TOTAL_LINE, *listing.rows_by(key)}
+        known_codes = {None, TOTAL_LINE, *listing.rows_by(key)}
         says = both(
             f"không có trong {listing.place}", f"This is not in {prefer_english(listing.place)}."
         )
         for table in folder.facts:
-            unknown = (row for row in table.rows if row[column] not in known)
+            unknown = (row for row in table.rows if row[column] not in known_codes)
             yield from (table.fault(row, column, says, row[column]) for row in unknown)
 
 
 def _no_clerk(actor: Actor, *, is_named: bool) -> NotAllowed:
-    who = f"{actor.person}:{actor.body}:{actor.role.value}" if is_named else actor.person
+    label = f"{actor.person}:{actor.body}:{actor.role.value}" if is_named else actor.person
     return NotAllowed(
         both(
-            f"«{who}» không nạp được vào sổ này; hãy nêu một người của Thường trực Hội đồng: "
+            f"«{label}» không nạp được vào sổ này; hãy nêu một người của Thường trực Hội đồng: "
             "--as NGƯỜI:CƠ_QUAN:STANDING_BODY",
-            f"«{who}» may not load into this ledger. Name a person of the council's standing body "
-            "with --as PERSON:BODY:STANDING_BODY, or load into an empty data directory.",
+            f"«{label}» may not load into this ledger. Name a person of the council's standing "
+            "body with --as PERSON:BODY:STANDING_BODY, or load into an empty data directory.",
         )
     )
 
 
 def _generic_bodies(events: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield the bodies that the load registers, to record the rows on their behalf."""
-    registered = (event for event in events if isinstance(event.facts, BodyRegistered))
-    bodies = [e for e in registered if e.facts.kind is not BodyKind.STANDING_BODY]
+    registrations = (event for event in events if isinstance(event.facts, BodyRegistered))
+    bodies = [e for e in registrations if e.facts.kind is not BodyKind.STANDING_BODY]
     if bodies:
         names = ", ".join(f"«{event.facts.name}»" for event in bodies)
         kinds = ", ".join(f"{e.stream.partition('/')[2]} ({e.facts.kind.value})" for e in bodies)
@@ -315,11 +319,11 @@ def _generic_bodies(events: Sequence[AnyRecorded]) -> Iterator[str]:
 
 def _party_organisations(events: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield what is assumed to record a rating, which belongs to a party organisation."""
-    if many := len({event.stream for event in events if PartyOrganisation.owns(event.stream)}):
+    if count := len({event.stream for event in events if PartyOrganisation.owns(event.stream)}):
         yield both(
-            f"{many} đơn vị được xếp loại chưa có tổ chức đảng trong sổ, nên mỗi đơn vị được ghi "
+            f"{count} đơn vị được xếp loại chưa có tổ chức đảng trong sổ, nên mỗi đơn vị được ghi "
             "là có tổ chức đảng riêng.",
-            f"Each rated unit that had no party organisation gets its own: {many} in all.",
+            f"Each rated unit that had no party organisation gets its own: {count} in all.",
         )
 
 
@@ -334,7 +338,7 @@ def _empty_cells(rows: Sequence[Row]) -> Iterator[tuple[str, str]]:
             yield column, remark_on(empty[0].table.place, says)
 
 
-def _steep_cuts(
+def _notes_on_steep_deductions(
     comparison: RowComparison, rows: Sequence[Row], events: Sequence[AnyRecorded]
 ) -> Iterator[str]:
     """Yield the rows that take away over three quarters: they may give the amount by mistake."""
@@ -352,21 +356,21 @@ def _steep_cuts(
             yield row.remark("to_points", says).bilingual
 
 
-def _unlisted(comparison: RowComparison) -> Iterator[str]:
+def _notes_on_unlisted(comparison: RowComparison) -> Iterator[str]:
     """Yield, for each table, the events that no row lists."""
-    unlisted = comparison.unlisted()
+    facts = comparison.unlisted()
     for file in FILES:
-        if named := [f"{e.event.position} ({e['unit']})" for e in unlisted if e.file == file]:
-            events = ", ".join(named[:_MOST_NAMED]) + ", …" * bool(named[_MOST_NAMED:])
+        if labels := [f"{e.event.position} ({e['unit']})" for e in facts if e.file == file]:
+            events = ", ".join(labels[:_MOST_NAMED]) + ", …" * bool(labels[_MOST_NAMED:])
             yield both(
-                f"{file}: {len(named)} việc trong sổ không có dòng nào, và vẫn được giữ: sự kiện "
+                f"{file}: {len(labels)} việc trong sổ không có dòng nào, và vẫn được giữ: sự kiện "
                 f"số {events}",
-                f"{file}: No row lists {len(named)} of the ledger's facts. They are kept: events "
+                f"{file}: No row lists {len(labels)} of the ledger's facts. They are kept: events "
                 f"{events}.",
             )
 
 
-def _unscored(comparison: RowComparison) -> Iterator[str]:
+def _notes_on_provisional_totals(comparison: RowComparison) -> Iterator[str]:
     """Yield the units with changed points whose total is provisional."""
     for unit in sorted({entry["unit"] for entry in comparison.entries if entry.sets_points}):
         if missing := ", ".join(comparison.acts.card(unit).sum(Layer.COUNCIL)[1]):
@@ -378,7 +382,7 @@ def _unscored(comparison: RowComparison) -> Iterator[str]:
             )
 
 
-def _flagged(ledger: Ledger, events: Sequence[AnyRecorded]) -> Iterator[str]:
+def _notes_on_flagged_awards(ledger: Ledger, events: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield the granted awards that these events leave in doubt."""
     flags = {(e.stream, e.facts.level): e for e in events if type(e.facts) is AwardReviewFlagged}
     for (stream, level), event in flags.items():

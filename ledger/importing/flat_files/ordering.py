@@ -37,13 +37,13 @@ def in_order(
     for row in rows:
         rivals[row.key.file, row.key.unit, row.key.topic, row.key.day].append(row)
     questions = list[FileFault]()
-    for listed in rivals.values():
-        if not listed[0].key.day or len({row.values for row in listed}) == 1:
+    for group in rivals.values():
+        if not group[0].key.day or len({row.values for row in group}) == 1:
             continue
-        as_turned = sorted(listed, key=turns.__getitem__)
-        evident = _by_content(as_turned) or (as_turned if directions[listed[0].file] else None)
-        ordered = evident or _by_answer(listed, recorded, answers, questions)
-        turns |= zip(ordered, [turns[row] for row in as_turned], strict=True)
+        by_turn = sorted(group, key=turns.__getitem__)
+        evident = _by_content(by_turn) or (by_turn if directions[group[0].file] else None)
+        order = evident or _by_answer(group, recorded, answers, questions)
+        turns |= zip(order, [turns[row] for row in by_turn], strict=True)
 
     def sort_key(row: Row) -> tuple[object, ...]:
         # Only a row that follows the figure of a group or of the total says whether it itemises it.
@@ -61,10 +61,10 @@ def _direction(rows: Sequence[Row]) -> str | None:
     steps = [(a, b) for a, b in pairwise(rows) if a.day != b.day]
     blocks = [unit for unit, _ in groupby(row["unit"] for row in rows)]
     within_units = [(a, b) for a, b in steps if a["unit"] == b["unit"]]
-    for compared in (steps, within_units if len(blocks) == len({*blocks}) else []):
-        if compared and all(a.day < b.day for a, b in compared):
+    for pairs in (steps, within_units if len(blocks) == len({*blocks}) else []):
+        if pairs and all(a.day < b.day for a, b in pairs):
             return _DOWN
-        if compared[1:] and all(a.day > b.day for a, b in compared):
+        if pairs[1:] and all(a.day > b.day for a, b in pairs):
             return _UP
     return None
 
@@ -104,11 +104,13 @@ def _by_answer(
         f"các dòng {lines} cùng ngày, cùng việc; không rõ dòng nào là việc sau",
         f"Rows {lines} change the same thing on one day, and nothing shows which came last.",
     )
-    way = both("ghi from_points", "from_points in these rows") if first.sets_points else None
+    remedy = both("ghi from_points", "from_points in these rows") if first.sets_points else None
     reading = TableReading(first.table.layout, first.table.file, answers)
-    asks = both("Dòng nào là việc sau?", "Which row happened later?")
+    question = both("Dòng nào là việc sau?", "Which row happened later?")
     key = f"{CHOICE}order-{first.file.partition('.')[0]}"
-    if answer := choose(reading, last.remark(last.day_column, says, way), asks, _DIRECTIONS, key):
+    if answer := choose(
+        reading, last.remark(last.day_column, says, remedy), question, _DIRECTIONS, key
+    ):
         return rows if answer == _DOWN else rows[::-1]
     if all(row in recorded for row in rows):
         return sorted(rows, key=lambda row: recorded[row].event.order)

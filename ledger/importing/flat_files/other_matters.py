@@ -1,4 +1,4 @@
-"""The answer «no» in the column `reprimand`: a cut that names a reprimand is not for it.
+"""Handle «no» in the column `reprimand`: the deduction names a reprimand but is not for it.
 
 The answer is no part of the fact, so the row is compared with the ledger as if the cell were empty.
 """

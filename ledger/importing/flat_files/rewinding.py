@@ -29,17 +29,19 @@ class Rewinding:
 
     def obstacle(self, fact: RecordedFact, *, is_gone: bool = False) -> RecordedFact | None:
         """Return a fact that would have to be voided too, and that only an act may change."""
-        falling = [other for other in self._falling_with(fact) if not is_gone or other is not fact]
-        return next((other for other in falling if not self._can_return(other)), None)
+        falling = [
+            other for other in self._with_dependents(fact) if not is_gone or other is not fact
+        ]
+        return next((other for other in falling if not self._can_record_again(other)), None)
 
     def void(self, fact: RecordedFact, reason: str, *, alone: bool = False) -> None:
         """Void a fact, after those that build on it unless `alone`. Refused: more would fall."""
-        for falling in [fact] if alone else self._falling_with(fact):
+        for falling in [fact] if alone else self._with_dependents(fact):
             if falling not in self._entries.of_unit(falling["unit"]):
                 continue
             receipt = self._acts.void(falling.event.position, reason)
-            declared = (e.facts for e in receipt.events if isinstance(e.facts, EnteredInError))
-            for event in self._ledger.journal.chosen([error.position for error in declared]):
+            errors = (e.facts for e in receipt.events if isinstance(e.facts, EnteredInError))
+            for event in self._ledger.journal.chosen([error.position for error in errors]):
                 if event.position != falling.event.position and not _is_added_by_ledger(event):
                     says = both(
                         f"sự kiện số {event.position} dựa vào sự kiện số {falling.event.position}; "
@@ -51,13 +53,13 @@ class Rewinding:
             self.voided += self._entries.of_event(falling.event)
             self._entries.add(receipt.events)
 
-    def _falling_with(self, fact: RecordedFact) -> list[RecordedFact]:
+    def _with_dependents(self, fact: RecordedFact) -> list[RecordedFact]:
         """Return a fact, the others of its event, and all that build on them; the latest first."""
-        falling, unvisited = dict[RecordedFact, None](), [fact]
-        while unvisited:
-            if (visited := unvisited.pop()) not in falling:
-                falling[visited] = None
-                unvisited += (*self._entries.of_event(visited.event), *self._building_on(visited))
+        falling, stack = dict[RecordedFact, None](), [fact]
+        while stack:
+            if (current := stack.pop()) not in falling:
+                falling[current] = None
+                stack += (*self._entries.of_event(current.event), *self._building_on(current))
         return sorted(falling, key=lambda other: other.event.order, reverse=True)
 
     def _building_on(self, fact: RecordedFact) -> Iterator[RecordedFact]:
@@ -65,7 +67,7 @@ class Rewinding:
             if other.event.order > fact.event.order and self.is_same_subject(fact, other):
                 yield other
 
-    def _can_return(self, fact: RecordedFact) -> bool:
+    def _can_record_again(self, fact: RecordedFact) -> bool:
         """Return whether a row can record a fact again, with all that its event says."""
         if Scorecard.owns(fact.event.stream) and self._acts.card(fact["unit"]).stage not in _OPEN:
             return False

@@ -1,4 +1,4 @@
-"""Record a row by the act that exists for its fact, on behalf of the body that decided it."""
+"""Record a row with the existing command for its fact, on behalf of whoever decided it."""
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
@@ -78,24 +78,24 @@ class RowActs:
         """Record one row, or all rows of one reprimand document; in place of `wrong`, if given."""
         row = rows[0]
         if row.file == REPRIMANDS.file:
-            name, given = self._reprimand(rows, wrong)
+            name, fields = self._reprimand(rows, wrong)
         elif row.file == WITHDRAWALS:
-            name, given = self._withdrawal(row)
+            name, fields = self._withdrawal(row)
         elif row.file == RATINGS.file:
-            name, given = self._rating(row, wrong)
+            name, fields = self._rating(row, wrong)
         elif row.file == AWARDS.file:
-            name, given = self._award(row)
+            name, fields = self._award(row)
         elif row.file == COUNCIL.file:
-            name, given = self._council_decision(row, wrong)
+            name, fields = self._council_decision(row, wrong)
         else:
-            name, given = self._adjustment(row, wrong)
+            name, fields = self._adjustment(row, wrong)
         common = {"on": row.day, "unit": row["unit"], "reason": row["reason"]}
         common["other_matter"] = is_other_matter(row, self._rows[row["unit"]]) or None
         if wrong:
             # Rows state points, not amounts, so the later steps of a line keep their points.
-            at = {"position": wrong.event.position, "keep_size": False}
-            common["corrects"] = at | {"reason": self._correcting}
-        return self._put(name, **common | {"document": _paper(row)} | given)
+            target = {"position": wrong.event.position, "keep_size": False}
+            common["corrects"] = target | {"reason": self._correcting}
+        return self._put(name, **common | {"document": _paper(row)} | fields)
 
     def void(self, position: int, reason: str) -> Receipt:
         """Declare an event entered in error, with what depends on it."""
@@ -112,8 +112,8 @@ class RowActs:
         for event in self.card(row["unit"]).past:
             if isinstance(event.facts, ReviewOpened) and event.facts.implied and event.on > row.day:
                 corrects = {"position": event.position, "reason": reason}
-                stated = {"on": row.day, "unit": row["unit"], **self._leader(row, "HEAD")}
-                return self._put("scorecard.open-review", corrects=corrects, **stated).events
+                fields = {"on": row.day, "unit": row["unit"], **self._leader(row, "HEAD")}
+                return self._put("scorecard.open-review", corrects=corrects, **fields).events
         return ()
 
     def is_outdated(self, award: RecordedFact) -> bool:
@@ -133,8 +133,10 @@ class RowActs:
         if criterion == fact["criterion"]:
             return True
         groups = self.card(fact["unit"], [criterion, fact["criterion"]]).groups
-        own, other = (groups.get(code, (code,)) for code in (fact["criterion"], criterion))
-        return not {*own}.isdisjoint(other)
+        leaves, other_leaves = (
+            groups.get(code, (code,)) for code in (fact["criterion"], criterion)
+        )
+        return not {*leaves}.isdisjoint(other_leaves)
 
     def cluster_of(self, row: Row) -> str:
         """Return the cluster of a row's unit. Refused: the season has no such unit."""
@@ -166,45 +168,51 @@ class RowActs:
         desk = Desk(self._ledger, Mandate(by=self._by, on=date.max), Scope())
         return with_groups(desk, self._ledger.state(Scorecard, self._code, unit), criteria)
 
-    def _put(self, name: str, /, **given: object) -> Receipt:
-        """Put an act with those of the values that it takes."""
-        action, given = ACTIONS[name], {"season": self._code, **given}
-        body = {n: v for n, v in given.items() if n in action.body.model_fields and v is not None}
-        path = {n: given[n] for n in action.parameters}
+    def _put(self, name: str, /, **values: object) -> Receipt:
+        """Run a command with those of the values that it accepts."""
+        action, values = ACTIONS[name], {"season": self._code, **values}
+        body = {n: v for n, v in values.items() if n in action.body.model_fields and v is not None}
+        path = {n: values[n] for n in action.parameters}
         return put(self._ledger, name, path, action.body(**body), by=self._by)
 
     def _reprimand(self, rows: Sequence[Row], wrong: RecordedFact | None) -> _Request:
         row, month = rows[0], f"{rows[0].day:%Y-%m}"
         if wrong:
-            batch, stored = wrong.event.stream.rpartition("/")[2], wrong.event.facts
-            documents = [one.model_dump(exclude_none=True) for one in stored.documents]
-            mended = next(one for one in documents if one["code"] == wrong["code"])
-            mended["kind"] = row["kind"]
-            mended["document"] |= _paper(row)
-            month = stored.month if documents[1:] else month
+            batch, old_batch = wrong.event.stream.rpartition("/")[2], wrong.event.facts
+            documents = [entry.model_dump(exclude_none=True) for entry in old_batch.documents]
+            wrong_entry = next(entry for entry in documents if entry["code"] == wrong["code"])
+            wrong_entry["kind"] = row["kind"]
+            wrong_entry["document"] |= _paper(row)
+            month = old_batch.month if documents[1:] else month
         else:
-            taken = self._ledger.journal.streams(ReprimandBatch.stream_prefix(self._code))
+            streams = self._ledger.journal.streams(ReprimandBatch.stream_prefix(self._code))
             codes = (f"{month}-{n}" for n in count(1))
-            batch = next(c for c in codes if ReprimandBatch.stream_id(self._code, c) not in taken)
+            batch = next(c for c in codes if ReprimandBatch.stream_id(self._code, c) not in streams)
             # One document may reprimand some units and only remind others.
             parts: dict[object, dict[str, Any]] = {}
-            for one in sorted(rows, key=lambda one: one["unit"]):
-                new = {"code": str(len(parts) + 1), "document": _paper(one), "kind": one["kind"]}
-                part = parts.setdefault((one["kind"], one["subject"]), new | {"units": []})
-                part["units"].append(one["unit"])
+            for unit_row in sorted(rows, key=lambda unit_row: unit_row["unit"]):
+                new = {
+                    "code": str(len(parts) + 1),
+                    "document": _paper(unit_row),
+                    "kind": unit_row["kind"],
+                }
+                part = parts.setdefault(
+                    (unit_row["kind"], unit_row["subject"]), new | {"units": []}
+                )
+                part["units"].append(unit_row["unit"])
             documents = [*parts.values()]
         sent_on = row["sent_on"] or (wrong and wrong["sent_on"])
         return "reprimand.forward", {
-            "on": sent_on or max(one["document"]["date"] for one in documents),
+            "on": sent_on or max(entry["document"]["date"] for entry in documents),
             "sent_on": sent_on, "assumed": ["sent_on"], "batch": batch, "month": month,
             "adds_units": True,  # the rows were compared with the recorded documents
             "documents": documents, "on_behalf_of": self._body(BodyKind.OFFICE),
         }  # fmt: skip
 
     def _withdrawal(self, row: Row) -> _Request:
-        cited = self._cited(row["unit"], row["document"])
+        reference = self._find_reprimand(row["unit"], row["document"])
         return "reprimand.withdraw", {
-            "batch": cited["batch"], "code": cited["document"], "units": [row["unit"]],
+            "batch": reference["batch"], "code": reference["document"], "units": [row["unit"]],
             "document": {"printed": row["subject"] or REPRIMANDS.file, "date": row.day},
             "reason": row["reason"] or f"Theo {REPRIMANDS.file}",
             "on_behalf_of": self._body(BodyKind.OFFICE),
@@ -213,24 +221,29 @@ class RowActs:
     def _rating(self, row: Row, wrong: RecordedFact | None) -> _Request:
         committee = self._body(BodyKind.PARTY_COMMITTEE)
         rated_by = row["rated_by"] or (wrong and wrong["rated_by"])
-        given = {
+        fields = {
             "on_behalf_of": committee, "level": row["party_rating"], "status": row["status"],
             "rated_by": rated_by or self._ledger.state(Body, committee).names.last,
         }  # fmt: skip
         if wrong:
-            stored = wrong.event.facts
-            given |= {"organisation": wrong.event.stream.rpartition("/")[2], "seen": stored.before}
-            if not isinstance(stored, PartyRatingRevised):
-                return "party-rating.record", given
-            status = stored.status
+            old_rating = wrong.event.facts
+            fields |= {
+                "organisation": wrong.event.stream.rpartition("/")[2],
+                "seen": old_rating.before,
+            }
+            if not isinstance(old_rating, PartyRatingRevised):
+                return "party-rating.record", fields
+            status = old_rating.status
         else:
             organisations = self._ledger.states(PartyOrganisation).items()
-            own = next((c for c, one in organisations if row["unit"] in one.units(row.day)), None)
-            rating = self._ledger.state(PartyRating, self._code, own).rating if own else None
-            given |= {"organisation": own, "seen": rating and rating.level}
+            code = next(
+                (c for c, party in organisations if row["unit"] in party.units(row.day)), None
+            )
+            rating = self._ledger.state(PartyRating, self._code, code).rating if code else None
+            fields |= {"organisation": code, "seen": rating and rating.level}
             if not rating or (rating.status, row["status"]) == ("PROVISIONAL", "OFFICIAL"):
-                rated = {"unit": row["unit"], "level": row["party_rating"], "seen": given["seen"]}
-                return "party-rating.record-units", given | {"ratings": [rated]}
+                entry = {"unit": row["unit"], "level": row["party_rating"], "seen": fields["seen"]}
+                return "party-rating.record-units", fields | {"ratings": [entry]}
             status = rating.status
         if status != row["status"]:
             says = both(
@@ -244,7 +257,7 @@ class RowActs:
                 "The unit already has a rating, so this row revises it and needs a reason.",
             )
             raise Refused(says, field="reason")
-        return "party-rating.revise", given | {"reason": reason}
+        return "party-rating.revise", fields | {"reason": reason}
 
     def _award(self, row: Row) -> _Request:
         rules, level = self._rules(row), row["level"]
@@ -255,8 +268,8 @@ class RowActs:
             )
             raise Refused(says, field="level", code="unknown", expected=tuple(rules.rank))
         kind = BodyKind.__members__.get(rules.grantor(level), BodyKind.CITY)
-        given = {"outcome": row["status"], "level": level, "on_behalf_of": self._body(kind)}
-        return "award.decide", given
+        fields = {"outcome": row["status"], "level": level, "on_behalf_of": self._body(kind)}
+        return "award.decide", fields
 
     def _council_decision(self, row: Row, wrong: RecordedFact | None) -> _Request:
         card, line = self._line(row, wrong, Layer.COUNCIL)
@@ -272,7 +285,7 @@ class RowActs:
         reprimand = row["reprimand"] or (wrong and wrong["reprimand"])
         return "scorecard.determine", {
             "on_behalf_of": self._season.council, "lines": [line],
-            "reprimands": [self._cited(row["unit"], reprimand)] if reprimand else None,
+            "reprimands": [self._find_reprimand(row["unit"], reprimand)] if reprimand else None,
         }  # fmt: skip
 
     def _adjustment(self, row: Row, wrong: RecordedFact | None) -> _Request:
@@ -306,16 +319,16 @@ class RowActs:
             return "scorecard.score", line | {"documents": [paper]}
         if not row["reprimand"]:
             return "scorecard.adjust", line | author | {"documents": [paper]}
-        cited = self._cited(row["unit"], row["reprimand"])
-        batch = self._ledger.state(ReprimandBatch, self._code, cited["batch"])
-        withdrawal = batch.withdrawal(cited["document"], row["unit"])
+        reference = self._find_reprimand(row["unit"], row["reprimand"])
+        batch = self._ledger.state(ReprimandBatch, self._code, reference["batch"])
+        withdrawal = batch.withdrawal(reference["document"], row["unit"])
         is_reversal = isinstance(wrong.event.facts, ReprimandReversed) if wrong else withdrawal
-        if is_reversal and (batch.stream, cited["document"]) in card.reprimands:
+        if is_reversal and (batch.stream, reference["document"]) in card.reprimands:
             return "scorecard.reverse-reprimand", line | author | {"withdrawal": withdrawal}
         # With both the amount and the points, a later correction keeps the row's points.
         before = wrong["from_points"] if wrong else card.figure(row["criterion"], Layer.AGREED)
         amount = before - row["to_points"] if before and before > row["to_points"] else None
-        return "scorecard.apply-reprimand", line | author | cited | {"amount": amount}
+        return "scorecard.apply-reprimand", line | author | reference | {"amount": amount}
 
     def _line(
         self, row: Row, wrong: RecordedFact | None, layer: Layer
@@ -355,10 +368,10 @@ class RowActs:
         """Return the fields that attribute a change to the head, or to the deputy if it says so."""
         cluster = self._ledger.state(Cluster, self.cluster_of(row))
         head, deputy = (cluster.holder(role, row.day, self._code) for role in ROLES)
-        named = row["by"] or row["role"]
-        if deputy and named in {"DEPUTY", deputy}:
+        named_author = row["by"] or row["role"]
+        if deputy and named_author in {"DEPUTY", deputy}:
             return self._leader(row, "DEPUTY")
-        if head and named not in {None, "HEAD", head}:
+        if head and named_author not in {None, "HEAD", head}:
             says = both(
                 "chỉ cụm, khối trưởng hoặc phó của ngày đó điều chỉnh điểm; việc của Hội đồng thì "
                 f"ghi ở {COUNCIL.file}",
@@ -368,7 +381,7 @@ class RowActs:
             raise Refused(
                 says, field="by", code="invalid", expected=(*filter(None, (head, deputy)),)
             )
-        if head and deputy and not named and row["unit"] == head:
+        if head and deputy and not named_author and row["unit"] == head:
             says = both(
                 f"{head} là cụm, khối trưởng; hãy ghi ở cột by ai đã sửa điểm của đơn vị này",
                 f"{head} heads the cluster. Say in a column «by» who changed its own points.",
@@ -390,21 +403,21 @@ class RowActs:
         )
         raise Refused(says, field="day", code="wrong-day")
 
-    def _cited(self, unit: str, document: str) -> dict[str, Any]:
+    def _find_reprimand(self, unit: str, document: str) -> dict[str, Any]:
         """Return the batch and the code of a reprimand of a unit."""
-        named = {
+        references = {
             reprimand.document.printed: {"batch": code, "document": reprimand.code}
             for code, batch in self._ledger.states(ReprimandBatch, self._code).items()
             for reprimand in batch.documents.values()
             if unit in reprimand.units
         }
-        by_name = {name_of(printed): cited for printed, cited in named.items()}
+        by_name = {name_of(citation): reference for citation, reference in references.items()}
         if name_of(document) not in by_name:
             says = both(
                 f"đến ngày này {unit} không có văn bản phê bình, nhắc nhở đó",
                 f"{unit} has no such reprimand up to this day; see reprimands.csv.",
             )
-            raise Refused(says, field="reprimand", expected=tuple(named))
+            raise Refused(says, field="reprimand", expected=tuple(references))
         return by_name[name_of(document)]
 
     def _rules(self, row: Row) -> Regulation:
@@ -448,6 +461,6 @@ def _paper(row: Row) -> dict[str, Any]:
 
     An adjustment may cite an older document as its evidence, so its day is not that document's.
     """
-    stated = {name: row[name] for name in ("subject", "file") if row[name]}
+    details = {name: row[name] for name in ("subject", "file") if row[name]}
     issued_on = None if row.file == ADJUSTMENTS.file else row.day
-    return {"printed": row["document"], "date": issued_on, **stated}
+    return {"printed": row["document"], "date": issued_on, **details}

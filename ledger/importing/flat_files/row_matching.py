@@ -37,9 +37,9 @@ class RowMatching:
         self.facts = pair({r: _marks(r) for r in rows}, {fact: _marks(fact) for fact in entries})
         self.changed, self.skipped, self.undecided = set[Row](), set[Row](), set[Row]()
         self.gone = list[RecordedFact]()
-        paired = {*self.facts.values()}
+        paired_facts = {*self.facts.values()}
         self._loaded = [fact for fact in entries if fact.is_loaded]
-        self.unlisted = [fact for fact in self._loaded if fact not in paired]
+        self.unlisted = [fact for fact in self._loaded if fact not in paired_facts]
         self.digest = sha256(repr([row.key for row in rows]).encode()).hexdigest()[:16]
         by_key, namesakes = {row.key: row for row in rows}, Counter(fact.key for fact in entries)
         comparison = compare(
@@ -65,14 +65,14 @@ class RowMatching:
         for table in (table for table in tables if table.layout.file not in faulty):
             files = {table.layout.file, WITHDRAWALS if "withdrawn_on" in table.columns else None}
             rows = [row for row in self._rows if row.file in files]
-            unlisted = [fact for fact in self.unlisted if fact.file in files]
+            facts = [fact for fact in self.unlisted if fact.file in files]
             is_resent = self._correcting or not rows or any(row in self.facts for row in rows)
             if not is_resent:
                 hints = {hint for row in rows for hint in _hints(row)}
-                unlisted = [fact for fact in unlisted if not hints.isdisjoint(_hints(fact))]
-            if unlisted and self._goes_by_file(table, _no_row(table, unlisted)):
-                self.gone += unlisted
-                self.warnings.append(_no_row(table, unlisted, is_voided=True))
+                facts = [fact for fact in facts if not hints.isdisjoint(_hints(fact))]
+            if facts and self._goes_by_file(table, _no_row(table, facts)):
+                self.gone += facts
+                self.warnings.append(_no_row(table, facts, is_voided=True))
 
     def _revives(self, row: Row) -> bool | None:
         """Ask whether a row counts that an act has voided or corrected since it was recorded."""
@@ -85,9 +85,9 @@ class RowMatching:
             (self.undecided if is_revived is None else self.skipped).add(row)
         return is_revived
 
-    def _goes_by_file(self, table: FileTable, at: FileFault) -> bool | None:
+    def _goes_by_file(self, table: FileTable, fault: FileFault) -> bool | None:
         reading = TableReading(table.layout, table.file, self._answers)
-        answer = goes_by_file(reading, at, self._correcting)
+        answer = goes_by_file(reading, fault, self._correcting)
         self.faults += reading.faults
         return answer
 
@@ -97,9 +97,12 @@ class RowMatching:
         """Note a row as a correction, or add the fault that says why it cannot be one."""
         wrong, labels = self.facts[row], [difference.label for difference in differing]
         column = {"day": row.day_column, "role": "by"}.get(labels[0], labels[0])
-        position, held = wrong.event.position, shown(str(wrong[labels[0]] or wrong[column] or ""))
-        vietnamese = f"sự kiện số {position} ghi «{held}»"
-        english = f"Event {position} has «{held}»."
+        position, old_text = (
+            wrong.event.position,
+            shown(str(wrong[labels[0]] or wrong[column] or "")),
+        )
+        vietnamese = f"sự kiện số {position} ghi «{old_text}»"
+        english = f"Event {position} has «{old_text}»."
         if wrong.key != row.key:
             vietnamese += ", và không còn dòng nào; nếu là hai việc, hãy ghi cả hai dòng"
             english += " No row lists that event; if these are two facts, list both."
@@ -122,8 +125,8 @@ class RowMatching:
             self.changed.add(row)
             if wrong.key != row.key:  # That the two are one fact is a guess.
                 says = both(
-                    f"thay cho sự kiện số {position}, vốn ghi «{held}»",
-                    f"This replaces event {position}, which had «{held}».",
+                    f"thay cho sự kiện số {position}, vốn ghi «{old_text}»",
+                    f"This replaces event {position}, which had «{old_text}».",
                 )
                 self.warnings.append(row.remark(column, says))
             return
@@ -132,15 +135,18 @@ class RowMatching:
 
 
 def _marks(fact: Fact) -> list[Hashable]:
-    """Return a fact's marks; the last lets a row have another day or document than its fact."""
+    """Return the keys by which a row is paired with a fact, from the strongest to the weakest.
+
+    The last lets a row have another day or document than its fact.
+    """
     key = fact.key
     return [(key, fact.values), key, (key.file, key.unit, key.topic, fact.values)]
 
 
 def _identity(fact: Fact) -> dict[str, object]:
     key = fact.key
-    cited = {"reprimand": key.reprimand or UNSTATED} if key.file == ADJUSTMENTS.file else {}
-    return {"day": key.day, "document": key.document, **cited}
+    reprimand = {"reprimand": key.reprimand or UNSTATED} if key.file == ADJUSTMENTS.file else {}
+    return {"day": key.day, "document": key.document, **reprimand}
 
 
 def _hints(fact: Fact) -> list[Hashable]:
@@ -150,8 +156,8 @@ def _hints(fact: Fact) -> list[Hashable]:
         return [(file, document)]
     hints: list[Hashable] = [(file, unit, topic, document)]
     if fact.sets_points:
-        stated = file, day, document, fact.values, fact["reason"]
-        hints += (stated, unit), (stated, topic)
+        change = file, day, document, fact.values, fact["reason"]
+        hints += (change, unit), (change, topic)
     is_follow_up = isinstance(fact, Row) and fact["from_points"] is not None
     return hints if is_follow_up else [*hints, (file, unit, topic, day)]
 
@@ -159,8 +165,9 @@ def _hints(fact: Fact) -> list[Hashable]:
 def _no_row(
     table: FileTable, facts: Sequence[RecordedFact], *, is_voided: bool = False
 ) -> FileFault:
-    named = [f"{f.event.position} ({f['unit']}, {shown(f['document'] or '')})" for f in facts]
-    events = ", ".join(named[:_MOST_NAMED]) + ", …" * bool(named[_MOST_NAMED:])
+    """Return the message that some facts of an earlier load have no row any more."""
+    labels = [f"{f.event.position} ({f['unit']}, {shown(f['document'] or '')})" for f in facts]
+    events = ", ".join(labels[:_MOST_NAMED]) + ", …" * bool(labels[_MOST_NAMED:])
     says = both(
         f"{len(facts)} việc đã nạp không còn dòng nào{', nên đã bỏ' * is_voided}: "
         f"sự kiện số {events}",

@@ -37,14 +37,14 @@ def an_option(*codes: str, names: Collection[tuple[str, str]] = (), **other_word
     >>> an_option("NOT_COMPLETED")("Not completed", NOTHING_ANSWERED)
     'NOT_COMPLETED'
     """
-    named = _by_sole_name([(code, name.casefold()) for code, name in names])
-    named |= {code.casefold().replace("_", " "): code for code in codes}
-    spelt = {name.replace(" ", mark): code for name, code in named.items() for mark in " -_"}
+    by_name = _by_sole_name([(code, name.casefold()) for code, name in names])
+    by_name |= {code.casefold().replace("_", " "): code for code in codes}
+    spelt = {name.replace(" ", mark): code for name, code in by_name.items() for mark in " -_"}
     choice = a_choice(*other_words, *codes, also=spelt)
 
     def option(cell: Cell, answers: Answers) -> str:
-        chosen = str(choice(cell, answers))
-        return other_words.get(chosen, chosen)
+        word = str(choice(cell, answers))
+        return other_words.get(word, word)
 
     return option
 
@@ -66,17 +66,17 @@ def a_criterion_among(codes: Collection[str], names: Collection[tuple[str, str]]
     """
     pairs = {(code, plain(name)) for code, name in names}
     counts = Counter(code for code, _ in pairs)
-    named = {name: code for name, code in _by_sole_name(pairs).items() if counts[code] == 1}
+    by_name = {name: code for name, code in _by_sole_name(pairs).items() if counts[code] == 1}
 
     @wraps(a_criterion)
     def criterion(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
-        written = code_meant(code_as_shown(cell).rstrip("."), codes)
-        if written not in codes and written[:1].isalpha() and plain(cell) in named:
-            return named[plain(cell)]
-        whole, comma, decimals = code_as_shown(cell).partition(",")
-        if not (comma and whole.isdigit() and decimals.isdigit()):
+        text = code_meant(code_as_shown(cell).rstrip("."), codes)
+        if text not in codes and text[:1].isalpha() and plain(cell) in by_name:
+            return by_name[plain(cell)]
+        integer, comma, decimals = code_as_shown(cell).partition(",")
+        if not (comma and integer.isdigit() and decimals.isdigit()):
             return code_meant(a_criterion(cell), codes)
-        code = f"{whole}.{decimals}"
+        code = f"{integer}.{decimals}"
         if f"{code}0" in codes:
             raise BadCell(
                 both(
@@ -238,7 +238,11 @@ def read_tables(
     tables = []
     for layout in LAYOUTS:
         if layout.file in files:
-            knowing = accepting_names(with_readers(layout, **readers), {"unit": units, "by": units})
-            table = read_flat(replace(knowing, years=years), files.content(layout.file), answers)
+            full_layout = accepting_names(
+                with_readers(layout, **readers), {"unit": units, "by": units}
+            )
+            table = read_flat(
+                replace(full_layout, years=years), files.content(layout.file), answers
+            )
             tables.append(replace(table, layout=layout))
     return tables

@@ -157,33 +157,35 @@ class Check:
         files = {table.file for table in tables}
         return any(fault.file in files for fault in (*self.files.faults, *self.faults))
 
-    def fault(self, at: At, says: str, accepts: str | None = None) -> None:
+    def fault(self, cell: At, says: str, accepts: str | None = None) -> None:
         """Add an error, with the content of the cell."""
-        found = at.row[at.column]
-        shown = None if found is None else notation(found) if is_rule(found) else str(found)
-        self.faults.append(at.table.fault(at.row, at.column, says, shown, accepts))
+        content = cell.row[cell.column]
+        text = None if content is None else notation(content) if is_rule(content) else str(content)
+        self.faults.append(cell.table.fault(cell.row, cell.column, says, text, accepts))
 
-    def differs(self, at: At, held: object, recorded: AnyRecorded | None, way: str) -> None:
+    def differs(
+        self, cell: At, ledger_value: object, recorded: AnyRecorded | None, remedy: str
+    ) -> None:
         """Add an error for a cell that differs from the ledger, with the way to correct that."""
-        self.fault(at, otherwise(held, recorded, way))
+        self.fault(cell, mismatch_message(ledger_value, recorded, remedy))
 
     def season_differs(
-        self, key: str, held: object, recorded: AnyRecorded | None, way: str
+        self, key: str, ledger_value: object, recorded: AnyRecorded | None, remedy: str
     ) -> None:
         """Add an error for an entry of `season.toml` that differs from the ledger."""
-        self.season_fault(key, otherwise(held, recorded, way))
+        self.season_fault(key, mismatch_message(ledger_value, recorded, remedy))
 
     def remark(self, file: str, says: str) -> None:
         """Record how something in a file was understood."""
         self.remarks[remark_on(file, says)] = None
 
-    def code_is_free(self, at: At, kind: str) -> None:
+    def code_is_free(self, cell: At, kind: str) -> None:
         """Add an error if the ledger uses a code for something else; all codes are one series."""
-        code = at.row[at.column]
+        code = cell.row[cell.column]
         for other, viet in CODED.items():
             if other != kind and self.plan.histories.get(f"{other}/{code}"):
                 self.fault(
-                    at,
+                    cell,
                     both(
                         f"là mã của {viet} trong sổ cái; mỗi mã chỉ dùng một lần",
                         f"The ledger has a {other} with this code; a code is used only once.",
@@ -193,21 +195,21 @@ class Check:
     def season_fault(self, key: str, says: str, accepts: str | None = None) -> None:
         """Add an error in `season.toml`."""
         season = self.files.season
-        found = season[key]
-        shown = None if found is None else str(found)
-        self.faults.append(FileFault(SEASON, season.lines.get(key, 0), key, says, shown, accepts))
+        content = season[key]
+        text = None if content is None else str(content)
+        self.faults.append(FileFault(SEASON, season.lines.get(key, 0), key, says, text, accepts))
 
     def waits(self, file: str, says: str, line: int = 0, column: str = "") -> None:
         """Record once what could not be checked, and why."""
-        what = english_of(says) or "what depends on this"
-        english = f"Not checked until the errors are corrected: {what}."
+        subject = english_of(says) or "what depends on this"
+        english = f"Not checked until the errors are corrected: {subject}."
         note = FileFault(file, line, column, both(f"chưa xét được {says}", english))
         if note not in self.unjudged:
             self.unjudged.append(note)
 
     def put[S: State](
         self,
-        at: At,
+        cell: At,
         kind: type[S],
         stream: str,
         decision: Callable[[S], Decided],
@@ -219,34 +221,41 @@ class Check:
         try:
             self.plan.put(kind, stream, decision, on=on, behalf=behalf)
         except Refused as refused:
-            named = _COLUMNS.get(refused.field or "", refused.field or "")
-            known = any(column.name == named for column in at.table.layout.columns)
+            name = _COLUMNS.get(refused.field or "", refused.field or "")
+            is_column = any(column.name == name for column in cell.table.layout.columns)
             self.fault(
-                at._replace(column=named) if known else at, with_clause(refused, self.regulation)
+                cell._replace(column=name) if is_column else cell,
+                with_clause(refused, self.regulation),
             )
             return False
         return True
 
 
-def otherwise(held: object, recorded: AnyRecorded | None, way: str) -> str:
+def mismatch_message(ledger_value: object, recorded: AnyRecorded | None, remedy: str) -> str:
     """Return the message that the ledger holds something other than the files."""
-    where = f"sự kiện số {recorded.position}" if recorded else "sổ cái"
-    held_text = "" if held is None else str(held).lower() if isinstance(held, bool) else str(held)
+    source = f"sự kiện số {recorded.position}" if recorded else "sổ cái"
+    held_text = (
+        ""
+        if ledger_value is None
+        else str(ledger_value).lower()
+        if isinstance(ledger_value, bool)
+        else str(ledger_value)
+    )
     event = f" (event {recorded.position})" if recorded else ""
     english = f"This differs from the ledger, which has «{shown(held_text)}»{event}."
     return extended(
-        both(f"khác với sổ cái: {where} ghi «{shown(held_text)}»; ", english), after=way
+        both(f"khác với sổ cái: {source} ghi «{shown(held_text)}»; ", english), after=remedy
     )
 
 
-def by_act(name: str, more: str = "") -> str:
-    """Return which act corrects what the ledger holds.
+def by_act(name: str, suffix: str = "") -> str:
+    """Return the advice to use a given command to change what the ledger holds.
 
     >>> by_act("unit.rename")
     'muốn đổi thì làm việc «Đổi tên đơn vị» (unit.rename)'
     """
     return both(
-        f"muốn đổi thì làm việc «{TABLE[name].says}» ({name}){more}",
+        f"muốn đổi thì làm việc «{TABLE[name].says}» ({name}){suffix}",
         f"To change that, use «thidua act {name}».",
     )
 
@@ -254,9 +263,9 @@ def by_act(name: str, more: str = "") -> str:
 def by_declaring(recorded: AnyRecorded | None) -> str:
     """Return how to correct an event that was never true: declare the error, then load again."""
     act = "event.declare-error"
-    which = f" đối với sự kiện số {recorded.position}" if recorded else ""
+    of_event = f" đối với sự kiện số {recorded.position}" if recorded else ""
     return both(
-        f"nếu sổ cái ghi sai thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại",
+        f"nếu sổ cái ghi sai thì làm việc «{TABLE[act].says}» ({act}){of_event} rồi nạp lại",
         f"If the ledger is wrong, void the event with «thidua act {act}», and load again.",
     )
 
@@ -264,9 +273,9 @@ def by_declaring(recorded: AnyRecorded | None) -> str:
 def by_correcting(recorded: AnyRecorded | None) -> str:
     """Return how to correct a name that an event misspelt."""
     act = "event.correct-name"
-    which = f" đối với sự kiện số {recorded.position}" if recorded else ""
+    of_event = f" đối với sự kiện số {recorded.position}" if recorded else ""
     return both(
-        f"nếu sổ cái viết sai tên thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại",
+        f"nếu sổ cái viết sai tên thì làm việc «{TABLE[act].says}» ({act}){of_event} rồi nạp lại",
         f"If the ledger misspells it, use «thidua act {act}», and load again.",
     )
 
@@ -280,24 +289,24 @@ def by_renaming(recorded: AnyRecorded | None, name: str) -> str:
     )
 
 
-def with_clause(refused: Refused, rules: Regulation | None = None) -> str:
+def with_clause(refusal: Refused, rules: Regulation | None = None) -> str:
     """Return a refusal's message with its clause, if the regulation has one."""
     rules = rules or regulation()
-    faults = (fault._replace(under=rules.cite(fault.under)) for fault in refused.errors)
+    faults = (fault._replace(under=rules.cite(fault.under)) for fault in refusal.errors)
     english = " ".join(in_english(fault) for fault in faults)
-    return both(refused.says + in_brackets(refused.under, rules), english)
+    return both(refusal.says + in_brackets(refusal.under, rules), english)
 
 
 def in_brackets(clause: str | None, rules: Regulation) -> str:
     """Return a clause as the end of a message; nothing where the regulation is silent."""
-    own = rules.cite(clause)
-    if own is None:
+    local_clause = rules.cite(clause)
+    if local_clause is None:
         return ""
-    cited = f"điều khoản {own}" if rules.is_shipped else rules.cited(own)
-    return both(f" ({cited})", f"(clause {own})")
+    citation = f"điều khoản {local_clause}" if rules.is_shipped else rules.cited(local_clause)
+    return both(f" ({citation})", f"(clause {local_clause})")
 
 
 def some(codes: AbstractSet[Any], most: int = 12) -> str:
     """Return the first of some codes as examples of accepted values."""
-    known = sorted(c for c in codes if c is not None)
-    return ", ".join(known[:most]) + (", …" if len(known) > most else "")
+    sorted_codes = sorted(c for c in codes if c is not None)
+    return ", ".join(sorted_codes[:most]) + (", …" if len(sorted_codes) > most else "")

@@ -36,8 +36,10 @@ class FigureDifference(NamedTuple):
 
     def __str__(self) -> str:
         """Return it as text for people."""
-        given, held = map(str if self.what.endswith(_RANK) else viet, (self.file, self.ledger))
-        return f"{self.place}: {self.what}: tệp ghi {given}, sổ cái có {held}"
+        in_file, in_ledger = map(
+            str if self.what.endswith(_RANK) else viet, (self.file, self.ledger)
+        )
+        return f"{self.place}: {self.what}: tệp ghi {in_file}, sổ cái có {in_ledger}"
 
 
 class ComparedFigures(NamedTuple):
@@ -63,9 +65,12 @@ class ComparedFigures(NamedTuple):
             first = f"Mới đối chiếu được một phần: {self.equal} số khớp"
         else:
             first = "Chưa đối chiếu được số nào"
-        more = f", {left} chỗ chưa đối chiếu" if left else ""
-        lines = [f"{first}, {self.missing} số sổ cái chưa có{more}.", *map(str, self.differences)]
-        lines += (f"Chưa đối chiếu {_places(at)}: {why}." for why, at in self.uncompared.items())
+        suffix = f", {left} chỗ chưa đối chiếu" if left else ""
+        lines = [f"{first}, {self.missing} số sổ cái chưa có{suffix}.", *map(str, self.differences)]
+        lines += (
+            f"Chưa đối chiếu {_places(places)}: {reason}."
+            for reason, places in self.uncompared.items()
+        )
         lines += (f"{says[:1].upper()}{says[1:]}." for says in self.remarks)
         return "\n".join(lines)
 
@@ -95,7 +100,7 @@ def compare_summary(
     summary = whole_summary(sheets, answers)
     if summary is None:
         raise Invalid(f"{file} không phải là bảng tổng hợp điểm, mỗi dòng một đơn vị")
-    checked = check_summary(file, summary)
+    report = check_summary(file, summary)
     places = {row.unit: row for row in standings(ledger, season, cluster).rows}
     names = season_names(ledger, season, places)
     cards = {unit: _card(ledger, season, unit) for unit in places}
@@ -103,37 +108,39 @@ def compare_summary(
     equal = missing = 0
     differences: list[FigureDifference] = []
     cells = ((row, *cell) for row in summary.rows for cell in row.figures.items())
-    for row, at, figure in cells:
-        group, layer = row.table.columns.sums.get(at, ("", None))
-        is_rank = at in row.table.columns.all_of("rank")
-        if not is_rank and at not in row.table.columns.sums:
+    for row, column, figure in cells:
+        group, layer = row.table.columns.sums.get(column, ("", None))
+        is_rank = column in row.table.columns.all_of("rank")
+        if not is_rank and column not in row.table.columns.sums:
             continue
         if (unit := units[row.unit]) is None:
-            alike = f"; hãy ghi {one}" if (one := suggestion(row.unit, names)) else ""
+            hint = f"; hãy ghi {guess}" if (guess := suggestion(row.unit, names)) else ""
             summary.leave(
-                row.place(at), f"không rõ «{row.unit}» là đơn vị nào của cụm, khối{alike}"
+                row.place(column), f"không rõ «{row.unit}» là đơn vị nào của cụm, khối{hint}"
             )
             continue
         card, rank = cards[unit], places[unit].rank
         if is_rank:
-            what, held = _RANK, Decimal(rank) if rank else None
+            label, in_ledger = _RANK, Decimal(rank) if rank else None
         elif group and card and _group(group, card) is None:
-            summary.leave(row.place(at), f"không rõ «{group}» là nhóm tiêu chí nào")
+            summary.leave(row.place(column), f"không rõ «{group}» là nhóm tiêu chí nào")
             continue
         else:
-            what = ", ".join(filter(None, (group, LAYERS[layer][1] if layer else "tổng điểm")))
-            held = _held(group, layer, places[unit], card)
-        missing += held is None
-        equal += held == figure
-        if held is not None and held != figure:
-            differences.append(FigureDifference(row.place(at), f"{row.unit}, {what}", figure, held))
+            label = ", ".join(filter(None, (group, LAYERS[layer][1] if layer else "tổng điểm")))
+            in_ledger = _ledger_sum(group, layer, places[unit], card)
+        missing += in_ledger is None
+        equal += in_ledger == figure
+        if in_ledger is not None and in_ledger != figure:
+            differences.append(
+                FigureDifference(row.place(column), f"{row.unit}, {label}", figure, in_ledger)
+            )
     if absent := [name for unit, name in names.items() if unit not in units.values()]:
         summary.remarks.append(f"tệp không có số nào của {', '.join(absent)}")
     summary.remarks += _other_years(sheets, season_years(ledger, season))
     summary.remarks += (
-        f"sai ngay trong {f.at}"
-        for f in checked.findings
-        if f.unit and f.is_wrong and f.kind != "UNREADABLE"
+        f"sai ngay trong {finding.at}"
+        for finding in report.findings
+        if finding.unit and finding.is_wrong and finding.kind != "UNREADABLE"
     )
     strangers = tuple(name for name, unit in units.items() if unit is None)
     return ComparedFigures(
@@ -158,7 +165,7 @@ def _card(ledger: Ledger, season: str, unit: str) -> ScorecardTold | None:
         return None
 
 
-def _held(
+def _ledger_sum(
     group: str, layer: str | None, place: Standing, card: ScorecardTold | None
 ) -> Decimal | None:
     """Return the ledger's sum for a figure; None if there is none yet."""
@@ -185,7 +192,7 @@ def _group(heading: str, card: ScorecardTold) -> str | None:
 
 
 def _is_within(code: str, top: str, parents: Mapping[str, str | None]) -> bool:
-    found: str | None = code
-    while found and found != top:
-        found = parents.get(found)
-    return found == top
+    ancestor: str | None = code
+    while ancestor and ancestor != top:
+        ancestor = parents.get(ancestor)
+    return ancestor == top

@@ -22,7 +22,8 @@ def compared_in(check: Check, criteria: str) -> Compared:
     """Return the scorecards under a criteria set, with their planned changes."""
     cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
     streams = [
-        Scorecard.stream_id(check.season, u) for u in dict.fromkeys(b.what for b in cluster.members)
+        Scorecard.stream_id(check.season, unit)
+        for unit in dict.fromkeys(b.what for b in cluster.members)
     ]
     cards = [check.plan.state(Scorecard, stream) for stream in streams]
     return compared(criteria, cards, cluster, check.days[1])
@@ -45,32 +46,33 @@ def recompute_joined(check: Check) -> None:
 def _recompute(check: Check, criteria: str, unit: str, on: date, nth: int) -> None:
     """Plan the lines whose figures change because of the nth planned event, which is a unit's."""
     for card, due in compared_in(check, criteria).due():
-        made = decision(card, due, nth, None if card.code(2) == unit else unit)
-        check.plan.put(Scorecard, card.stream, partial(_made, made), on=on)
+        events = decision(card, due, nth, None if card.code(2) == unit else unit)
+        check.plan.put(Scorecard, card.stream, partial(_fixed_decision, events), on=on)
 
 
-def _made(decided: Decided, _: Scorecard) -> Decided:
-    return decided
+def _fixed_decision(events: Decided, _: Scorecard) -> Decided:
+    """Return a ready-made decision whatever the state, for `Plan.put`."""
+    return events
 
 
 def cards_about(ledger: Ledger, files: SeasonFiles, units: Sequence[str]) -> list[str]:
     """Return the scorecards that a load reads: its units', and all others of the season."""
     season = files.season["id"]
-    found = [Scorecard.stream_id(season, unit) for unit in units]
-    return [*dict.fromkeys([*found, *ledger.journal.streams(Scorecard.stream_prefix(season))])]
+    streams = [Scorecard.stream_id(season, unit) for unit in units]
+    return [*dict.fromkeys([*streams, *ledger.journal.streams(Scorecard.stream_prefix(season))])]
 
 
 def cards_compared(check: Check) -> dict[str, int]:
     """Return the versions of the scorecards with which a load's self-scores were compared."""
-    sent = [p.stream for p in check.plan.planned if Scorecard.owns(p.stream)]
-    if not sent:
+    streams = [p.stream for p in check.plan.planned if Scorecard.owns(p.stream)]
+    if not streams:
         return {}
-    cards = [check.plan.state(Scorecard, stream) for stream in sent]
+    cards = [check.plan.state(Scorecard, stream) for stream in streams]
     sets = {card.criteria for card in cards if card.compares}
-    found = {}
+    versions = {}
     for criteria in sorted(sets):
         cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
         for unit in {b.what for b in cluster.members}:
             stream = Scorecard.stream_id(check.season, unit)
-            found[stream] = len(check.plan.histories.get(stream, ()))
-    return found
+            versions[stream] = len(check.plan.histories.get(stream, ()))
+    return versions

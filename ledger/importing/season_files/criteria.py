@@ -43,23 +43,23 @@ def check_criteria(check: Check) -> dict[Group, Tabled]:
     """Plan to issue the tables that the ledger lacks; return every group's table."""
     tables = tables_of(check)
     check_groups(check, tables)
-    found = {}
+    by_group = {}
     for group, rows in tables.of_group.items():
-        whole = all(row.sound for row in rows) and tables.sure(group[0])
+        is_complete = all(row.sound for row in rows) and tables.sure(group[0])
         sound = _rows_sound(check, rows)
-        if not whole:
+        if not is_complete:
             says = f"tiêu chí của {group[0]}, nhóm {group[1]} có cộng đúng thang điểm hay không"
             says = both(f"{says}, vì còn dòng chưa đọc được", f"the sums of cluster {group[0]}")
             check.waits(check.files.criteria.file, says)
         elif not _adds_up(check, rows):
             sound = False
-        stands = sound and whole and cluster_stands(check, group[0])
-        version = issue(check, tables, group) if stands else None
-        found[group] = Tabled(stream_of(check, group), _leaves(rows), version, whole)
-    for group, held in tables.held.items():
-        if group not in found:
-            found[group] = Tabled(held.stream, {}, issue(check, tables, group), whole=True)
-    return found
+        can_issue = sound and is_complete and cluster_stands(check, group[0])
+        version = issue(check, tables, group) if can_issue else None
+        by_group[group] = Tabled(stream_of(check, group), _leaves(rows), version, is_complete)
+    for group, state in tables.held.items():
+        if group not in by_group:
+            by_group[group] = Tabled(state.stream, {}, issue(check, tables, group), whole=True)
+    return by_group
 
 
 # Figures
@@ -125,9 +125,9 @@ def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
         says = extended(problem.says, after=in_brackets(problem.clause, check.regulation))
         if problem.code is None:
             cluster, group = group_of(row)
-            whose = f"Cluster {cluster}" + (f", group {group}:" if row["group"] else ":")
+            prefix = f"Cluster {cluster}" + (f", group {group}:" if row["group"] else ":")
             says = extended(
-                says, before=both("", whose), after=f": tiêu chí của {cluster}, nhóm {group}"
+                says, before=both("", prefix), after=f": tiêu chí của {cluster}, nhóm {group}"
             )
             check.fault(At(table, row), says)
         else:
@@ -144,14 +144,18 @@ def _scorers(check: Check) -> str:
 def _leaves(rows: Sequence[FileRow]) -> dict[str, Leaf | None]:
     """Return the scored criteria of these rows, whether or not the sums are right."""
     parents = {row["parent"] for row in rows}
-    found: dict[str, Leaf | None] = {}
+    leaves: dict[str, Leaf | None] = {}
     for row in rows:
-        code, most = row["code"], row["max"]
+        code, maximum = row["code"], row["max"]
         if code is None or (code in parents and row["type"] is None):
             continue
-        known = row.reads("type", "max", "parent", "rule") and row["type"] and code not in parents
-        leaf = known and most is not None and most > 0 and not any(_rule_problems(row))
+        is_readable = (
+            row.reads("type", "max", "parent", "rule") and row["type"] and code not in parents
+        )
+        is_leaf = (
+            is_readable and maximum is not None and maximum > 0 and not any(_rule_problems(row))
+        )
         rule = of_type(row["rule"], row["type"])
         scorer = row["scored_by"] or "SELF"
-        found[code] = Leaf(row["type"], most, scorer, rule=rule) if leaf else None
-    return found
+        leaves[code] = Leaf(row["type"], maximum, scorer, rule=rule) if is_leaf else None
+    return leaves

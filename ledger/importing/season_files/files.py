@@ -263,16 +263,16 @@ class FoundFiles:
     """The names of those among them that hold a table, which a person must waive."""
     score_lines: ClassVar[Layout] = SELF_SCORES
 
-    def digest(self, *decided: object) -> str:
+    def digest(self, *decisions: object) -> str:
         """Return the hash of the bytes, and of what a person decided about them."""
-        found = sha256()
+        hasher = sha256()
         for content in self.contents:
             raw = repr(content).encode() if isinstance(content, Sheets) else content
-            found.update(sha256(raw if isinstance(raw, bytes) else b"").digest())
-        found.update("".join(self.other_tables).encode())
-        if any(decided):
-            found.update(repr(decided).encode())
-        return found.hexdigest()
+            hasher.update(sha256(raw if isinstance(raw, bytes) else b"").digest())
+        hasher.update("".join(self.other_tables).encode())
+        if any(decisions):
+            hasher.update(repr(decisions).encode())
+        return hasher.hexdigest()
 
     def season(self) -> tuple[SeasonToml, list[FileFault]]:
         """Return `season.toml` with its errors."""
@@ -282,16 +282,16 @@ class FoundFiles:
         self, answers: Answers, years: Sequence[int], rules: Regulation | None
     ) -> tuple[FileTable, FileTable, FileTable, FileTable]:
         """Return the units, clusters, leaders and criteria."""
-        given = dict(
+        files = dict(
             zip(LAYOUTS, zip(self.names[1:], self.contents[1:], strict=True), strict=False)
         )
-        clusters = _table(CLUSTERS, *given[CLUSTERS], answers, years)
+        clusters = _table(CLUSTERS, *files[CLUSTERS], answers, years)
         of_cluster = {"cluster": names_by_code(clusters, "cluster")}
-        units = _table(UNITS, *given[UNITS], answers, years, of_cluster)
+        units = _table(UNITS, *files[UNITS], answers, years, of_cluster)
         by_name = {**of_cluster, "unit": names_by_code(units, "unit")}
-        leaders = _table(LEADERS, *given[LEADERS], answers, years, by_name)
+        leaders = _table(LEADERS, *files[LEADERS], answers, years, by_name)
         scale = rules.scale.total if rules else None
-        criteria = criteria_table(*given[CRITERIA], answers, years, of_cluster["cluster"], scale)
+        criteria = criteria_table(*files[CRITERIA], answers, years, of_cluster["cluster"], scale)
         return units, clusters, leaders, criteria
 
     @re.budget(share=True)
@@ -305,29 +305,41 @@ class FoundFiles:
         season, faults = self.season()
         years = years_of(season["starts_on"], season["ends_on"])
         units, clusters, leaders, criteria = self.tables(answers, years, rules)
-        issued = _issued(units, criteria)._replace(season=season["id"], years=years)
-        issued = issued._replace(lines=self.score_lines)
+        context = _units_and_criteria(units, criteria)._replace(season=season["id"], years=years)
+        context = context._replace(lines=self.score_lines)
         if rules:
             inside = rules.scale.bonus_inside if season[_BOOLEAN] is None else season[_BOOLEAN]
-            summing = partial(_summing, issued.criteria, rules, bonus_inside=inside)
-            issued = issued._replace(summing=cache(summing))
+            summing = partial(_summing, context.criteria, rules, bonus_inside=inside)
+            context = context._replace(summing=cache(summing))
         scores = [
-            _self_scores(name, content, issued, answers)
+            _self_scores(name, content, context, answers)
             for name, content in [*zip(self.names, self.contents, strict=True)][len(LAYOUTS) :]
         ]
         tables = (units, clusters, leaders, criteria, *scores)
         folder = TableReading(Layout("", ()), "", answers)
-        way = both(
+        remedy = both(
             "chuyển tệp ra khỏi thư mục, rồi ghi bằng thidua record",
             "the file outside the folder, recorded with «thidua record»",
         )
         for name in self.other_tables:
-            ask_to_waive(folder, FileFault(name, 0, "", UNREAD_TABLE, accepts=way))
-        found = (*faults, *folder.faults, *(fault for table in tables for fault in table.faults))
+            ask_to_waive(folder, FileFault(name, 0, "", UNREAD_TABLE, accepts=remedy))
+        all_faults = (
+            *faults,
+            *folder.faults,
+            *(fault for table in tables for fault in table.faults),
+        )
         remarks = tuple(remark_on(table.place, says) for table in tables for says in table.remarks)
         remarks += self.left_out
         return SeasonFiles(
-            season, units, clusters, leaders, criteria, together(scores), found, remarks, answers
+            season,
+            units,
+            clusters,
+            leaders,
+            criteria,
+            together(scores),
+            all_faults,
+            remarks,
+            answers,
         )
 
 
@@ -344,19 +356,19 @@ def find_files(directory: Path) -> FoundFiles:
             accepts=accepts,
         )
         raise FaultyFiles((fault,))
-    found = [_bytes(directory, name) for name in names]
+    files_found = [_bytes(directory, name) for name in names]
     stem = PurePath(SELF_SCORES.file).stem
     if of_units := sorted(path.name for path in directory.glob(f"{stem}-*") if path.is_file()):
-        if isinstance(found[-1][1], FileFault) and found[-1][0] == SELF_SCORES.file:
-            found.pop()  # there need be no common file then
-        found += [read_file(directory / name) for name in of_units]
-    left_out = _find_by_content(directory, found)
-    named, contents = zip(*found, strict=True)
-    others = (path for path in sorted(directory.iterdir()) if path.name not in named)
+        if isinstance(files_found[-1][1], FileFault) and files_found[-1][0] == SELF_SCORES.file:
+            files_found.pop()  # there need be no common file then
+        files_found += [read_file(directory / name) for name in of_units]
+    left_out = _find_by_content(directory, files_found)
+    file_names, contents = zip(*files_found, strict=True)
+    others = (path for path in sorted(directory.iterdir()) if path.name not in file_names)
     is_whole = not any(isinstance(content, FileFault) for content in contents[: len(LAYOUTS)])
     files = (path for path in others if path.is_file() and not path.name.startswith((".", "~$")))
     tables = tuple(path.name for path in files if is_whole and stray_file(path.name, path).is_table)
-    return FoundFiles(named, contents, left_out, tables)
+    return FoundFiles(file_names, contents, left_out, tables)
 
 
 class StrayFile(NamedTuple):
@@ -395,19 +407,19 @@ def sheets_in(file: str, raw: bytes | Sheets, answers: Answers) -> Sheets:
 
 
 def _find_by_content(
-    directory: Path, found: list[tuple[str, bytes | FileFault]]
+    directory: Path, contents: list[tuple[str, bytes | FileFault]]
 ) -> tuple[str, ...]:
     """Put files of any name in the place of missing ones; return remarks on those not taken."""
     missing = {
-        name: n
-        for n, (name, content) in enumerate(found)
+        name: index
+        for index, (name, content) in enumerate(contents)
         if isinstance(content, FileFault) and content.says == MISSING
     }
-    taken = {name for name, _ in found}
+    used_names = {name for name, _ in contents}
     fitting: dict[str, list[tuple[str, bytes | FileFault]]] = {name: [] for name in missing}
     left_out = []
     for path in sorted(directory.iterdir()):
-        if not path.is_file() or path.name in taken or path.name.startswith((".", "~$")):
+        if not path.is_file() or path.name in used_names or path.name.startswith((".", "~$")):
             continue
         if not missing:
             left_out.append(remark_on(path.name, _UNREAD))
@@ -424,18 +436,21 @@ def _find_by_content(
             says = f"bỏ qua tệp này, {LOOK_AGAIN}: {why_not}"
             left_out.append(remark_on(name, both(says, english_of(_UNREAD))))
     for kind, files in reversed(fitting.items()):
-        at = missing[kind]
+        position = missing[kind]
         if len(files) == 1 or (files and kind == SELF_SCORES.file):
-            found[at : at + 1] = files
+            contents[position : position + 1] = files
         elif files:
             says = both(
                 f"có nhiều tệp có thể là bảng này: {', '.join(name for name, _ in files)}",
                 f"Several files can be this table: {', '.join(name for name, _ in files)}.",
             )
-            found[at] = kind, FileFault(kind, 0, "", says, accepts=both("một tệp", "one file"))
+            contents[position] = (
+                kind,
+                FileFault(kind, 0, "", says, accepts=both("một tệp", "one file")),
+            )
         elif left_out:
             says = extended(MISSING, after=f" ({'; '.join(left_out)})")
-            found[at] = kind, FileFault(kind, 0, "", says)
+            contents[position] = kind, FileFault(kind, 0, "", says)
     return tuple(left_out)
 
 
@@ -452,8 +467,8 @@ def _kind_of(file: str, raw: bytes) -> str:
             return layout.file
     for sheet in sheets:
         header = find_header(sheet.rows, FORM, frozenset(("name", "points")))
-        at = header.places.get("points") if header else None
-        if header and at is not None and any(map(is_figure, column_of(sheet, header, at))):
+        index = header.places.get("points") if header else None
+        if header and index is not None and any(map(is_figure, column_of(sheet, header, index))):
             return SELF_SCORES.file
     return CRITERIA.file if any(whole_header(sheet, COLUMNS) for sheet in sheets) else ""
 
@@ -472,14 +487,14 @@ def _bytes(directory: Path, name: str) -> tuple[str, bytes | FileFault]:
     if name != SEASON:
         stem = name.partition(".")[0]
         paths += [directory / f"{stem}{suffix}" for suffix in (*TABLE_SUFFIXES[1:], ".csv.txt")]
-    there = [path for path in paths if path.is_file()]
-    if not there:
+    existing_paths = [path for path in paths if path.is_file()]
+    if not existing_paths:
         return name, FileFault(name, 0, "", MISSING)
-    if len(there) > 1:
-        names = ", ".join(path.name for path in there)
+    if len(existing_paths) > 1:
+        names = ", ".join(path.name for path in existing_paths)
         says = both(f"có nhiều tệp cùng tên: {names}", f"Several files have this name: {names}.")
         return name, FileFault(name, 0, "", says, accepts=both("một tệp", "one file"))
-    return read_file(there[0])
+    return read_file(existing_paths[0])
 
 
 def read_file(path: Path) -> tuple[str, bytes | FileFault]:
@@ -535,10 +550,12 @@ def criteria_table(
         return unreadable_table(CRITERIA, file, unreadable)
     layout = accepting_names(CRITERIA, {"cluster": clusters})
     if not any(whole_header(sheet, layout.columns) for sheet in sheets.visible):
-        where = [
-            c._replace(optional=True) for c in layout.columns if c.name in {"cluster", "group"}
+        key_columns = [
+            column._replace(optional=True)
+            for column in layout.columns
+            if column.name in {"cluster", "group"}
         ]
-        table = read_sheets(sheets, (*COLUMNS, *where), answers, {}, years)
+        table = read_sheets(sheets, (*COLUMNS, *key_columns), answers, {}, years)
         ask_for_missing(table)
         if not table.missing or table.faults:
             return _issued_table(table, clusters, scale)
@@ -556,18 +573,18 @@ def _issued_table(table: TableReading, clusters: Mapping[str, str], scale: objec
             key = row.value("cluster") or key[0], row.value("group")
         of_group.setdefault(key, []).append(row)
     rows: list[FileRow] = []
-    for (cluster, group), given in of_group.items():
-        read = as_issued(read_criteria(table, given, scale))
-        for column, (called, taken) in DEFAULTS.items():
-            if codes := lacking(read, column):
-                way_out = f"muốn khác thì ghi ở cột «{called.capitalize()}»"
-                says = f"{lack_said(codes, column)}, nên tạm lấy: {taken}; {way_out}"
+    for (cluster, group), group_rows in of_group.items():
+        criteria = as_issued(read_criteria(table, group_rows, scale))
+        for column, (heading, default) in DEFAULTS.items():
+            if codes := lacking(criteria, column):
+                way_out = f"muốn khác thì ghi ở cột «{heading.capitalize()}»"
+                says = f"{lack_said(codes, column)}, nên tạm lấy: {default}; {way_out}"
                 english = (
-                    f"{len(codes)} criteria have no «{column}»; {english_of(taken)} is assumed."
+                    f"{len(codes)} criteria have no «{column}»; {english_of(default)} is assumed."
                 )
                 remark(table, both(says, english))
-        for code in [cluster] if cluster or not read else _clusters_meant(table, clusters):
-            rows += (_as_row(one, code, group) for one in read.values())
+        for code in [cluster] if cluster or not criteria else _clusters_meant(table, clusters):
+            rows += (_as_row(criterion, code, group) for criterion in criteria.values())
     table.name_left_out()
     return FileTable(
         CRITERIA,
@@ -592,25 +609,30 @@ def _clusters_meant(table: TableReading, clusters: Mapping[str, str]) -> list[st
         both("không ghi là của cụm, khối nào", "The table does not name its cluster."),
     )
     candidates = {"tat-ca": both("mọi cụm, khối", "every cluster"), **clusters}
-    chosen = choose(
+    answer = choose(
         table,
         fault,
         both("Bảng tiêu chí này dùng cho cụm, khối nào?", "Which cluster has these criteria?"),
         candidates,
     )
-    return [code for code in clusters if chosen in {code, "tat-ca"}]
+    return [code for code in clusters if answer in {code, "tat-ca"}]
 
 
-def _as_row(one: ReadCriterion, cluster: str | None, group: str | None) -> FileRow:
+def _as_row(criterion: ReadCriterion, cluster: str | None, group: str | None) -> FileRow:
     """Return a criterion as a row; an error is added if its code or name cannot be recorded."""
-    row = one.row
+    row = criterion.row
     for column, reader in (("code", a_criterion), ("name", a_text)) if row.is_usable() else ():
         try:
-            reader(getattr(one, column))
+            reader(getattr(criterion, column))
         except BadCell as bad:
             row.table.unread(row, column, bad)
-    cells = {name: value or None for name, value in one._asdict().items() if name != "row"}
-    cells |= {"cluster": cluster, "group": group, "max": figure(one.max), "cap": figure(one.cap)}
+    cells = {name: value or None for name, value in criterion._asdict().items() if name != "row"}
+    cells |= {
+        "cluster": cluster,
+        "group": group,
+        "max": figure(criterion.max),
+        "cap": figure(criterion.cap),
+    }
     return FileRow(row.number, cells, part=row.part.placed)
 
 
@@ -646,17 +668,17 @@ def _top_level_sum(
     return total
 
 
-def _issued(units: FileTable, criteria: FileTable) -> Issued:
+def _units_and_criteria(units: FileTable, criteria: FileTable) -> Issued:
     """Return the units and their criteria as the other files have them."""
 
     @cache
     def table_of(cluster: str | None, group: str | None) -> list[Criterion]:
-        found = []
+        table = []
         for row in criteria.rows_by("cluster").get(cluster, ()):
             if row.sound and row["group"] == group and (row["max"] or not row["type"]):
                 with suppress(ValidationError, Invalid):  # reported when the criteria are checked
-                    found.append(criterion_of(row))
-        return found
+                    table.append(criterion_of(row))
+        return table
 
     def criteria_of(unit: str) -> list[Criterion]:
         place = next(reversed(units.rows_by("unit").get(unit, ())), None)
@@ -682,7 +704,7 @@ def _summing(
         return None
 
 
-def _self_scores(file: str, raw: Source, issued: Issued, answers: Answers) -> FileTable:
+def _self_scores(file: str, raw: Source, context: Issued, answers: Answers) -> FileTable:
     """Return the self-scores, compared with the units, criteria and season of the other files."""
     if isinstance(raw, FileFault) and raw.says.startswith(MISSING):
         return FileTable(
@@ -700,7 +722,7 @@ def _self_scores(file: str, raw: Source, issued: Issued, answers: Answers) -> Fi
         sheets = sheets_in(file, raw, answers)
     except UnreadableFile as unreadable:
         return unreadable_table(SELF_SCORES, file, unreadable)
-    return find_self_scores(sheets, issued, answers)
+    return find_self_scores(sheets, context, answers)
 
 
 def criterion_of(row: FileRow) -> Criterion:
@@ -718,7 +740,7 @@ def criterion_of(row: FileRow) -> Criterion:
     )
 
 
-def decoded(file: str, raw: bytes) -> str | FileFault:
+def decode_file(file: str, raw: bytes) -> str | FileFault:
     """Return a file's text, or the error that its code page is not known."""
     try:
         return decode(raw)[0]
@@ -731,33 +753,35 @@ def _season(raw: bytes | FileFault) -> tuple[SeasonToml, list[FileFault]]:
     unreadable = SeasonToml({}, {}, EVERY_ENTRY)
     if isinstance(raw, FileFault):
         return unreadable, [raw]
-    text = decoded(SEASON, raw)
+    text = decode_file(SEASON, raw)
     if isinstance(text, FileFault):
         return unreadable, [text]
     try:
-        given = tomllib.loads(text)
+        entries = tomllib.loads(text)
     except (ValueError, RecursionError) as error:
         if wrong := _wrong_days(text):
             return unreadable, wrong
-        at = re.search(r"line (\d+), column (\d+)", str(error))
+        location = re.search(r"line (\d+), column (\d+)", str(error))
         says = "có mục ghi hai lần" if "overwrite" in str(error) else "không phải TOML hợp lệ"
-        says += f" (ký tự thứ {at[2]})" if at else ""
+        says += f" (ký tự thứ {location[2]})" if location else ""
         if not isinstance(error, tomllib.TOMLDecodeError | RecursionError):
             says = "có một số nguyên quá dài, không đọc được"
         says = both(says, f"This is not valid TOML: {error}.")
         accepts = both('mỗi dòng một mục như id = "2024"', 'one key a line, such as id = "2024"')
-        return unreadable, [FileFault(SEASON, int(at[1]) if at else 0, "", says, accepts=accepts)]
-    lines = _lines_of(text, given)
+        return unreadable, [
+            FileFault(SEASON, int(location[1]) if location else 0, "", says, accepts=accepts)
+        ]
+    lines = _lines_of(text, entries)
     faults: list[FileFault] = []
     values: dict[str, Any] = {}
-    missing = [key for key in _NEEDED if key not in given]
+    missing = [key for key in _NEEDED if key not in entries]
     broken = set(missing)
-    for key, value in given.items():
+    for key, value in entries.items():
         try:
             values[key] = _entry(key, value)
         except BadCell as bad:
-            found = _found(value)
-            faults.append(FileFault(SEASON, lines.get(key, 0), key, bad.says, found, bad.accepts))
+            content = _value_text(value)
+            faults.append(FileFault(SEASON, lines.get(key, 0), key, bad.says, content, bad.accepts))
             broken.add(key)
     if missing:
         faults.append(
@@ -776,10 +800,10 @@ def _wrong_days(text: str) -> list[FileFault]:
     """Return an error for each impossible date, such as one in month 13."""
     faults = []
     for number, line in enumerate(text.split("\n"), start=1):
-        written = re.match(r"\s*([\w-]+)\s*=\s*(\d{4})-(\d{2})-(\d{2})\s*(?:#.*)?$", line)
-        if written is None:
+        match = re.match(r"\s*([\w-]+)\s*=\s*(\d{4})-(\d{2})-(\d{2})\s*(?:#.*)?$", line)
+        if match is None:
             continue
-        key, year, month, day = written[1], *map(int, written.groups()[1:])
+        key, year, month, day = match[1], *map(int, match.groups()[1:])
         try:
             date(year, month, day)
         except ValueError:
@@ -788,12 +812,12 @@ def _wrong_days(text: str) -> list[FileFault]:
             else:
                 says = f"tháng {month} năm {year} không có ngày {day}"
             says = both(says, "The calendar has no such day.")
-            found = f"{written[2]}-{written[3]}-{written[4]}"
-            faults.append(FileFault(SEASON, number, key, says, found, DAY))
+            day_text = f"{match[2]}-{match[3]}-{match[4]}"
+            faults.append(FileFault(SEASON, number, key, says, day_text, DAY))
     return faults
 
 
-def _found(value: object) -> str | None:
+def _value_text(value: object) -> str | None:
     """Return a plain value as text; a whole number that is too long in hexadecimal."""
     if isinstance(value, int) and value.bit_length() > _BITS:
         return hex(value)
@@ -824,11 +848,11 @@ def _entry(key: str, value: object) -> object:
     return reader(value.strip(), NOTHING_ANSWERED)
 
 
-def _lines_of(text: str, given: Mapping[str, Any]) -> dict[str, int]:
+def _lines_of(text: str, entries: Mapping[str, Any]) -> dict[str, int]:
     """Return the line number of each key."""
-    found: dict[str, int] = {}
+    lines: dict[str, int] = {}
     for number, line in enumerate(text.split("\n"), start=1):
         key = re.match(r"\s*\[*\s*[\"']?([\w-]+)", line)
-        if key and key[1] in given:
-            found.setdefault(key[1], number)
-    return found
+        if key and key[1] in entries:
+            lines.setdefault(key[1], number)
+    return lines
