@@ -26,21 +26,21 @@ _WITHHELD = {"REFUSED": "Không tặng", "DEFERRED": "Chưa xét tặng"}
 
 def award_decision(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
     """Return the office's last decision on awards. Refused: it has decided none."""
-    decided = year.proceedings.last_decisions()
-    if not decided:
+    decisions = year.proceedings.last_decisions()
+    if not decisions:
         raise Refused(
             f"{letter.issuer} chưa quyết định khen thưởng tập thể nào; hãy lập dự thảo từ phiếu "
             "«Quyết định khen thưởng nhiều đơn vị»"
         )
-    granted = by_award(year, [r for r in decided if r.facts.outcome == "GRANTED"])
+    granted_units = by_award(year, [r for r in decisions if r.facts.outcome == "GRANTED"])
     articles: list[Sequence[Part]] = []
-    if granted:
+    if granted_units:
         articles += [
-            _granting(year, granted, letter),
+            _granting_article(year, granted_units, letter),
             [Paragraph("Mức tiền thưởng và nguồn chi thực hiện theo quy định hiện hành.")],
         ]
-    articles += _withholding(year, decided)
-    proposals = council_proposals(year, decided)
+    articles += _withholding_articles(year, decisions)
+    proposals = council_proposals(year, decisions)
     title = f"Tập thể được khen thưởng {letter.year}"
     return decision(
         letter,
@@ -54,7 +54,9 @@ def award_decision(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
         ],
         articles=articles,
         bound=f"{year.standing_body}, các cơ quan có liên quan và các tập thể nêu trên",
-        annexed=(annex(title, "Quyết định", letter), award_list(year, granted)) if granted else (),
+        annexed=(annex(title, "Quyết định", letter), award_list(year, granted_units))
+        if granted_units
+        else (),
     )
 
 
@@ -74,16 +76,16 @@ def council_proposals(year: CouncilYear, events: Sequence[Awarded]) -> str:
 
     A proposal that was returned to the council before the event is no ground for it.
     """
-    proposed = year.proceedings.of(AwardProposed, lambda e: e.proposed_by == "COUNCIL")
-    last = {(r.stream, r.facts.level): r for r in proposed}
-    returned = year.proceedings.of(ProposalReturned, lambda e: e.proposed_by == "COUNCIL")
-    back = {(r.stream, r.facts.level): r.position for r in returned}
+    proposals = year.proceedings.of(AwardProposed, lambda e: e.proposed_by == "COUNCIL")
+    last_proposals = {(event.stream, event.facts.level): event for event in proposals}
+    returns = year.proceedings.of(ProposalReturned, lambda e: e.proposed_by == "COUNCIL")
+    return_positions = {(event.stream, event.facts.level): event.position for event in returns}
     return papers(
         [
             proposal.facts.document
-            for r in events
-            if (proposal := last.get(key := (r.stream, r.facts.level)))
-            and not proposal.position < back.get(key, 0) < r.position
+            for event in events
+            if (proposal := last_proposals.get(key := (event.stream, event.facts.level)))
+            and not proposal.position < return_positions.get(key, 0) < event.position
         ]
     )
 
@@ -91,39 +93,47 @@ def council_proposals(year: CouncilYear, events: Sequence[Awarded]) -> str:
 def award_list(year: CouncilYear, units: dict[str, list[str]]) -> PrintedTable:
     """Return the list of collectives, under the name of each award."""
     rows = []
-    for level, named in units.items():
+    for level, level_units in units.items():
         award = year.award(level)
-        title = f"{award[:1].upper()}{award[1:]}: {collectives(len(named))}"
+        title = f"{award[:1].upper()}{award[1:]}: {collectives(len(level_units))}"
         rows.append(PrintedRow((Cell(title, bold=True, across=3),), group=True))
         rows += [
-            PrintedRow((Cell(str(n), "center"), Cell(year.name(unit)), Cell(year.cluster_of(unit))))
-            for n, unit in enumerate(named, start=1)
+            PrintedRow(
+                (Cell(str(number), "center"), Cell(year.name(unit)), Cell(year.cluster_of(unit)))
+            )
+            for number, unit in enumerate(level_units, start=1)
         ]
     return PrintedTable((13, None, 70), head("STT", "Tên tập thể", "Cụm, khối"), tuple(rows), 13)
 
 
-def _granting(year: CouncilYear, units: dict[str, list[str]], letter: Letterhead) -> list[Part]:
-    each = [f"{year.award(level)} cho {collectives(len(of))}" for level, of in units.items()]
+def _granting_article(
+    year: CouncilYear, units: dict[str, list[str]], letter: Letterhead
+) -> list[Part]:
+    grants = [
+        f"{year.award(level)} cho {collectives(len(codes))}" for level, codes in units.items()
+    ]
     merit = f"có thành tích trong phong trào thi đua {letter.year} (có danh sách kèm theo)"
-    if len(each) == 1:
-        return [Paragraph(f"Tặng {each[0]} {merit}.")]
+    if len(grants) == 1:
+        return [Paragraph(f"Tặng {grants[0]} {merit}.")]
     return [
         Paragraph(f"Khen thưởng các tập thể {merit}:"),
-        *listed([f"Tặng {one}" for one in each], numbered=True),
+        *listed([f"Tặng {grant}" for grant in grants], numbered=True),
     ]
 
 
-def _withholding(year: CouncilYear, decided: Sequence[Recorded[AwardDecided]]) -> list[list[Part]]:
+def _withholding_articles(
+    year: CouncilYear, decisions: Sequence[Recorded[AwardDecided]]
+) -> list[list[Part]]:
     """Return an article for each award that is refused, and for each that is put off."""
     units: dict[str, list[str]] = {}
-    for r in decided:
-        if ruling := _WITHHELD.get(r.facts.outcome):
-            why = f". Lý do: {r.facts.reason}" if r.facts.reason else ""
-            named = units.setdefault(f"{ruling} {year.award(r.facts.level)} cho", [])
-            named.append(f"{year.name(subject(r))}{why}")
+    for event in decisions:
+        if ruling := _WITHHELD.get(event.facts.outcome):
+            reason = f". Lý do: {event.facts.reason}" if event.facts.reason else ""
+            entries = units.setdefault(f"{ruling} {year.award(event.facts.level)} cho", [])
+            entries.append(f"{year.name(subject(event))}{reason}")
     return [
-        [Paragraph(sentence(f"{says} {named[0]}"))]
-        if len(named) == 1
-        else [Paragraph(f"{says} các tập thể sau:"), *listed(named, numbered=True)]
-        for says, named in units.items()
+        [Paragraph(sentence(f"{says} {entries[0]}"))]
+        if len(entries) == 1
+        else [Paragraph(f"{says} các tập thể sau:"), *listed(entries, numbered=True)]
+        for says, entries in units.items()
     ]

@@ -51,13 +51,13 @@ def proposed(register: AwardRegister) -> list[AwardTold]:
     Before it has recorded a proposal, that is what passed its ballot and met the standards. Of an
     award without a ballot it is the nominations that the rules allow, until any proposal is made.
     """
-    begun = any("COUNCIL" in award.proposed_by for award in register.awards)
+    has_proposals = any("COUNCIL" in award.proposed_by for award in register.awards)
     best: dict[tuple[str, str], AwardTold] = {}
     for award in register.awards:  # of each unit the highest comes first
-        passed = award.ballot_met
-        if passed is None and "BALLOT" not in award.steps and not begun:
-            passed = award.status == "NOMINATED" and award.allowed_now == award.level
-        ready = passed and not award.ended and award.standards_met is not False
+        has_passed = award.ballot_met
+        if has_passed is None and "BALLOT" not in award.steps and not has_proposals:
+            has_passed = award.status == "NOMINATED" and award.allowed_now == award.level
+        ready = has_passed and not award.ended and award.standards_met is not False
         if "COUNCIL" in award.proposed_by or ready:
             best.setdefault((award.unit, award.level if award.beside else ""), award)
     return list(best.values())
@@ -69,32 +69,36 @@ def award_proposal(
     """Return the proposal with its list (B.II.3). Refused: there is nothing to propose."""
     rules = council.rules
     awards = {award.code: award.name for award in rules.awards}
-    every = [award for award in proposed(register) if award.level in awards]
-    found = [one for one in register.awards if (one.unit, one.level) in council.only] or every
-    ballots = _ballots(council, found)
-    by_level = {level: [award for award in found if award.level == level] for level in awards}
-    named = {level: of_level for level, of_level in by_level.items() if of_level}
-    count = len({award.unit for award in found})
+    all_awards = [award for award in proposed(register) if award.level in awards]
+    listed_awards = [
+        award for award in register.awards if (award.unit, award.level) in council.only
+    ] or all_awards
+    ballots = _ballots(council, listed_awards)
+    by_level = {
+        level: [award for award in listed_awards if award.level == level] for level in awards
+    }
+    used_levels = {level: of_level for level, of_level in by_level.items() if of_level}
+    count = len({award.unit for award in listed_awards})
     if not count:
         votes = any("BALLOT" in award.before for award in rules.awards)
         raise Refused(
             f"{council.name} chưa đề nghị khen thưởng tập thể nào"
             f"{' và chưa ghi kết quả bỏ phiếu' if votes else ''}, nên chưa lập được tờ trình"
         )
-    voted = all(award.ballot_met is not None for award in found)
-    judged = ", xét điều kiện và bỏ phiếu" if voted else " và xét điều kiện"
-    judged += "" if rules.is_shipped else f" theo {rules.known_as}"
-    grantors = {rules.grantor(level) for level in named}
-    asked = []
+    all_voted = all(award.ballot_met is not None for award in listed_awards)
+    procedure = ", xét điều kiện và bỏ phiếu" if all_voted else " và xét điều kiện"
+    procedure += "" if rules.is_shipped else f" theo {rules.known_as}"
+    grantors = {rules.grantor(level) for level in used_levels}
+    requests = []
     if "DISTRICT" in grantors or rules.is_shipped:
-        asked.append("khen thưởng")
+        requests.append("khen thưởng")
     if grantors != {"DISTRICT"} or rules.is_shipped:
-        asked.append("đề nghị cấp trên khen thưởng")
+        requests.append("đề nghị cấp trên khen thưởng")
     guidance = register.guidance
     grounds = legal_basis(rules)
     if guidance:
         grounds.append(f"Căn cứ {guidance.document.printed};")
-    grounds += _sessions(council, [*ballots.values()])
+    grounds += _ballot_grounds(council, [*ballots.values()])
     return letter.paper(
         title="Tờ trình",
         about=f"Đề nghị khen thưởng các đơn vị thuộc cụm, khối thi đua {letter.year}",
@@ -102,20 +106,20 @@ def award_proposal(
         parts=(
             *grounded(grounds),
             Paragraph(
-                f"{council.name} trình {council.to} xem xét {' và '.join(asked)} "
+                f"{council.name} trình {council.to} xem xét {' và '.join(requests)} "
                 f"thành tích {letter.year} như sau:"
             ),
             Heading("1. Kết quả xét khen thưởng"),
             Paragraph(
-                f"{council.name} đã tổng hợp kết quả chấm điểm{judged}. Có "
+                f"{council.name} đã tổng hợp kết quả chấm điểm{procedure}. Có "
                 f"{count} tập thể được đề nghị khen thưởng; danh sách"
                 f"{' và số phiếu đồng ý' if ballots else ''} ở Phụ lục."
             ),
-            *_ballot_notes(council, found),
-            *_passed_over(council, found, _listed_before(council, every)),
+            *_ballot_notes(council, listed_awards),
+            *_passed_over(council, listed_awards, _listed_before(council, all_awards)),
             Heading("2. Số lượng đề nghị"),
-            _counts(register, named, rules),
-            *(() if rules.is_shipped else _requests(council, named)),
+            _counts_table(register, used_levels, rules),
+            *(() if rules.is_shipped else _requests(council, used_levels)),
             letter.closing(f"Kính trình {council.to} xem xét, quyết định"),
             annex(
                 f"Danh sách tập thể đề nghị khen thưởng {letter.year}",
@@ -123,129 +127,130 @@ def award_proposal(
                 letter,
                 "Phụ lục",
             ),
-            _list(council, named, awards, count, ballots),
+            _annex_table(council, used_levels, awards, count, ballots),
         ),
     )
 
 
-def _ballots(council: ProposingCouncil, found: Sequence[AwardTold]) -> _Ballots:
+def _ballots(council: ProposingCouncil, awards: Sequence[AwardTold]) -> _Ballots:
     """Return the council's last ballot on each of some awards, by unit and award."""
-    counted = council.proceedings.ballots() if council.proceedings else ()
-    wanted = {(award.unit, award.level) for award in found}
-    return {key: r.facts for r in counted if (key := (subject(r), r.facts.level)) in wanted}
+    ballots = council.proceedings.ballots() if council.proceedings else ()
+    keys = {(award.unit, award.level) for award in awards}
+    return {key: r.facts for r in ballots if (key := (subject(r), r.facts.level)) in keys}
 
 
-def _ballot_notes(council: ProposingCouncil, found: Sequence[AwardTold]) -> Iterator[Paragraph]:
-    if known := council.proceedings:
-        last = {award.ballots[-1].position for award in found if award.ballots}
-        cited = (r for r in known.ballots() if r.position in last)
-        for note in known.notes(cited, lambda unit: council.names.get(unit, unit)):
+def _ballot_notes(council: ProposingCouncil, awards: Sequence[AwardTold]) -> Iterator[Paragraph]:
+    if proceedings := council.proceedings:
+        last = {award.ballots[-1].position for award in awards if award.ballots}
+        cited_ballots = (r for r in proceedings.ballots() if r.position in last)
+        for note in proceedings.notes(cited_ballots, lambda unit: council.names.get(unit, unit)):
             yield Paragraph(note, "Lưu ý:")
 
 
-def _sessions(council: ProposingCouncil, ballots: Sequence[AwardBallotRecorded]) -> list[str]:
+def _ballot_grounds(council: ProposingCouncil, ballots: Sequence[AwardBallotRecorded]) -> list[str]:
     """Return a ground for each ballot: its session, who took part, and the record of its count."""
-    held = council.proceedings.sessions() if council.proceedings else {}
+    sessions = council.proceedings.sessions() if council.proceedings else {}
     grounds, records = [], distinct_papers(ballot.document for ballot in ballots)
     for ballot in ballots:
-        record = next(one for one in records if same_paper(one, ballot.document))
-        session = held.get(ballot.meeting or "")
-        at = f" tại phiên họp ngày {viet_day(session.held_on)}" if session else ""
-        written = f", {ballot.in_writing} gửi ý kiến bằng văn bản" if ballot.in_writing else ""
-        came = "" if ballot.present is None else f"có mặt {ballot.present}/"
+        record = next(paper for paper in records if same_paper(paper, ballot.document))
+        session = sessions.get(ballot.meeting or "")
+        at_session = f" tại phiên họp ngày {viet_day(session.held_on)}" if session else ""
+        in_writing = f", {ballot.in_writing} gửi ý kiến bằng văn bản" if ballot.in_writing else ""
+        attendance = "" if ballot.present is None else f"có mặt {ballot.present}/"
         grounds.append(
-            f"Căn cứ kết quả bỏ phiếu của Hội đồng{at} ({came}{ballot.members} "
-            f"thành viên{written}), theo {record.printed};"
+            f"Căn cứ kết quả bỏ phiếu của Hội đồng{at_session} ({attendance}{ballot.members} "
+            f"thành viên{in_writing}), theo {record.printed};"
         )
     return [*dict.fromkeys(grounds)]
 
 
-def _listed_before(council: ProposingCouncil, every: Sequence[AwardTold]) -> set[str]:
-    """Return the units that the council has proposed by any paper, if this one lists only some."""
-    return {one.unit for one in every if council.only and "COUNCIL" in one.proposed_by}
+def _listed_before(council: ProposingCouncil, awards: Sequence[AwardTold]) -> set[str]:
+    """Return all units that the council has proposed, if this document lists only some."""
+    return {award.unit for award in awards if council.only and "COUNCIL" in award.proposed_by}
 
 
 def _passed_over(
-    council: ProposingCouncil, found: Sequence[AwardTold], besides: set[str]
+    council: ProposingCouncil, awards: Sequence[AwardTold], besides: set[str]
 ) -> Iterator[Paragraph]:
-    """Yield each unit that is not proposed although it ranks above one that is for its place."""
+    """Yield a note on each unit that is not proposed, yet outranks one proposed for its rank."""
     rules, names = council.rules, council.names
-    by_place = [one for one in found if rules.awards[rules.rank[one.level]].by_place]
-    listed = {one.unit for one in found} | besides
-    for cluster in sorted({one.cluster for one in by_place if one.cluster}):
+    by_place = [award for award in awards if rules.awards[rules.rank[award.level]].by_place]
+    listed_units = {award.unit for award in awards} | besides
+    for cluster in sorted({award.cluster for award in by_place if award.cluster}):
         if council.placing is None:
             return
         placing = council.placing(cluster)
         ranks = placing.ranks
-        for unit in sorted(ranks.keys() - listed, key=lambda unit: (ranks[unit], unit)):
-            below = [one.level for one in by_place if ranks.get(one.unit, 0) > ranks[unit]]
+        for unit in sorted(ranks.keys() - listed_units, key=lambda unit: (ranks[unit], unit)):
+            below = [award.level for award in by_place if ranks.get(award.unit, 0) > ranks[unit]]
             if not below:
                 break
             grounds = placing.grounds[unit]
-            why = "; ".join(
-                one.says[0].lower()
-                + names.within(one.says[1:])
-                + (f" ({rules.cited(one.clause)})" if one.clause else "")
-                for one in grounds.verdict(rules.in_order(below)[-1]).findings
-                if one.effect not in {"EXCEPTED", "HINT"}
+            reasons = "; ".join(
+                finding.says[0].lower()
+                + names.within(finding.says[1:])
+                + (f" ({rules.cited(finding.clause)})" if finding.clause else "")
+                for finding in grounds.verdict(rules.in_order(below)[-1]).findings
+                if finding.effect not in {"EXCEPTED", "HINT"}
             )
             yield Paragraph(
                 f"{names.get(unit, unit)} ({viet(grounds.facts.points)} điểm, đứng thứ "
                 f"{ranks[unit]} {names.get(cluster, cluster)}) không được đề nghị"
-                f"{why and f': {why}'}."
+                f"{reasons and f': {reasons}'}."
             )
 
 
 def _requests(
-    council: ProposingCouncil, named: Mapping[str, Sequence[AwardTold]]
+    council: ProposingCouncil, by_level: Mapping[str, Sequence[AwardTold]]
 ) -> Iterator[Heading | Paragraph]:
     """Yield what is asked of each grantor, the office first, with the clause of each award."""
     rules = council.rules
     yield Heading("3. Nội dung đề nghị")
-    awards = [award for award in rules.awards if award.code in named]
+    awards = [award for award in rules.awards if award.code in by_level]
     for grantor in dict.fromkeys(award.granted_by for award in reversed(awards)):
         above = "" if grantor == "DISTRICT" else f" trình {rules.grantor_name(grantor)}"
         yield Paragraph(f"Đề nghị {council.to}{above} tặng:")
-        own = [award for award in awards if award.granted_by == grantor]
-        for award in own:
+        grantor_awards = [award for award in awards if award.granted_by == grantor]
+        for award in grantor_awards:
             yield Paragraph(
-                f"- {award.name} cho {len(named[award.code]):02d} tập thể, theo "
-                f"{rules.cited(award.clause)}{_by_place(award)}{'.' if award is own[-1] else ';'}"
+                f"- {award.name} cho {len(by_level[award.code]):02d} tập thể, theo "
+                f"{rules.cited(award.clause)}{_by_place_remark(award)}"
+                f"{'.' if award is grantor_awards[-1] else ';'}"
             )
 
 
-def _by_place(award: AwardRule) -> str:
+def _by_place_remark(award: AwardRule) -> str:
     return " (xét theo thứ hạng trong cụm, khối)" if award.by_place else ""
 
 
-def _counts(
-    register: AwardRegister, named: Mapping[str, Sequence[AwardTold]], rules: Regulation
+def _counts_table(
+    register: AwardRegister, by_level: Mapping[str, Sequence[AwardTold]], rules: Regulation
 ) -> PrintedTable:
     awards = {award.code: award for award in rules.awards}
-    count, rows = sum(map(len, named.values())), []
-    for level, found in named.items():
+    count, rows = sum(map(len, by_level.values())), []
+    for level, level_awards in by_level.items():
         quotas = [q.quota for q in register.structure if q.level == level and q.quota is not None]
         cells = (
             Cell(awards[level].name),
             Cell(rules.grantor_name(rules.grantor(level)), "center"),
             Cell(str(sum(quotas)) if quotas else "không giao", "center"),
-            Cell(str(len(found)), "center", bold=True),
+            Cell(str(len(level_awards)), "center", bold=True),
         )
         rows.append(PrintedRow(cells))
     total = PrintedRow(
         (Cell("Cộng", "center", bold=True, across=3), Cell(str(count), "center", bold=True))
     )
-    allotted = "Số lượng theo hướng dẫn" if rules.is_shipped else "Số lượng được giao"
+    quota_heading = "Số lượng theo hướng dẫn" if rules.is_shipped else "Số lượng được giao"
     return PrintedTable(
         widths=(None, 44, 28, 20),
-        head=head("Hình thức khen thưởng", "Cấp khen thưởng", allotted, "Đề nghị"),
+        head=head("Hình thức khen thưởng", "Cấp khen thưởng", quota_heading, "Đề nghị"),
         rows=(*rows, total),
     )
 
 
-def _list(
+def _annex_table(
     council: ProposingCouncil,
-    named: Mapping[str, Sequence[AwardTold]],
+    by_level: Mapping[str, Sequence[AwardTold]],
     awards: Mapping[str, str],
     count: int,
     ballots: _Ballots,
@@ -253,13 +258,16 @@ def _list(
     columns = {"STT": 12, "Tên tập thể": None, "Cụm, khối": 52 if ballots else 66, "Tổng điểm": 22}
     columns |= {"Phiếu đồng ý": 20} if ballots else {}
     rows, nth, across = [], 0, len(columns)
-    for level, found in named.items():
+    for level, level_awards in by_level.items():
         rows.append(
             PrintedRow(
-                (Cell(f"{awards[level]} ({len(found)})", bold=True, across=across),), group=True
+                (Cell(f"{awards[level]} ({len(level_awards)})", bold=True, across=across),),
+                group=True,
             )
         )
-        for award in sorted(found, key=lambda one: (one.cluster or "", -(one.points or 0))):
+        for award in sorted(
+            level_awards, key=lambda entry: (entry.cluster or "", -(entry.points or 0))
+        ):
             nth += 1
             cells = (
                 Cell(str(nth), "center"),

@@ -1,4 +1,4 @@
-"""What the papers that end a year share: the names of bodies, and the form of a decision."""
+"""Helpers for the year-end documents: names of organisations, and the form of a decision."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -74,14 +74,23 @@ def collectives(count: int) -> str:
 
 def listed(lines: Sequence[str], *, numbered: bool = False) -> list[Paragraph]:
     """Return lines as the items of a list."""
-    ended = [f"{one.rstrip('.')}{';' if n < len(lines) else '.'}" for n, one in enumerate(lines, 1)]
-    return [Paragraph(f"{n}. {one}" if numbered else f"- {one}") for n, one in enumerate(ended, 1)]
+    items = [
+        f"{line.rstrip('.')}{';' if number < len(lines) else '.'}"
+        for number, line in enumerate(lines, 1)
+    ]
+    return [
+        Paragraph(f"{number}. {line}" if numbered else f"- {line}")
+        for number, line in enumerate(items, 1)
+    ]
 
 
 def grounded(grounds: Iterable[str]) -> list[Paragraph]:
     """Return the grounds of a paper: each ends with a semicolon, the last with a full stop."""
-    *first, last = [one.rstrip(" ;.") for one in grounds]
-    return [Paragraph(one, italic=True) for one in (*(f"{one};" for one in first), f"{last}.")]
+    *first, last = [ground.rstrip(" ;.") for ground in grounds]
+    return [
+        Paragraph(ground, italic=True)
+        for ground in (*(f"{ground};" for ground in first), f"{last}.")
+    ]
 
 
 def annex(title: str, kind: str, letter: Letterhead, over: str = "DANH SÁCH") -> Annex:
@@ -111,14 +120,16 @@ def decision(  # noqa: PLR0913 — each is a part of the form
     decides as a body; any other office by its head, who then signs without «TM.». `copies` are the
     bodies that the council only asks.
     """
-    numbered: list[Part] = []
-    for n, (begin, *rest) in enumerate(articles, start=1):
-        numbered += [replace(begin, lead=f"Điều {n}.") if isinstance(begin, Paragraph) else begin]
-        numbered += rest
+    article_parts: list[Part] = []
+    for number, (begin, *rest) in enumerate(articles, start=1):
+        article_parts += [
+            replace(begin, lead=f"Điều {number}.") if isinstance(begin, Paragraph) else begin
+        ]
+        article_parts += rest
     final = f"Điều {len(articles) + 1}"
     sign = letter.signature
     if not by_council:
-        sign = replace(sign, lines=tuple(one for one in sign.lines if not one.startswith("TM.")))
+        sign = replace(sign, lines=tuple(line for line in sign.lines if not line.startswith("TM.")))
     issuer = in_full(letter.issuer)
     return headed(
         letter.paper(
@@ -128,7 +139,7 @@ def decision(  # noqa: PLR0913 — each is a part of the form
                 Centred((issuer if by_council else _head_of(issuer, year.rules)).upper()),
                 *grounded((*year.grounds(letter), *grounds)),
                 Centred("QUYẾT ĐỊNH:"),
-                *numbered,
+                *article_parts,
                 Paragraph("Quyết định này có hiệu lực kể từ ngày ký.", f"{final}."),
                 Closing(
                     f"{bound} chịu trách nhiệm thi hành Quyết định này./.",
@@ -150,5 +161,5 @@ def head_title(name: str, rules: Regulation) -> str:
 
 
 def _head_of(issuer: str, rules: Regulation) -> str:
-    named = None if is_committee(issuer) else rules.names.get("CHAIR")
-    return named or f"{head_title(issuer, rules)} {issuer}"
+    chair_title = None if is_committee(issuer) else rules.names.get("CHAIR")
+    return chair_title or f"{head_title(issuer, rules)} {issuer}"

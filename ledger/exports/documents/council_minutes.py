@@ -48,22 +48,24 @@ def council_minutes(
     outcomes: Mapping[int, str] | None = None,
 ) -> PrintedPaper:
     """Return the minutes of a session. `matter` says what a disagreement is about, by its code."""
-    stream, known = Meeting.stream_id(roll.season, roll.meeting), year.proceedings
+    stream, proceedings = Meeting.stream_id(roll.season, roll.meeting), year.proceedings
     items = [*_disagreements(roll, stream, year, matter, outcomes or {}), *_awards(stream, year)]
-    if grades := known.of(GradeDecided, lambda e: e.meeting == stream):
+    if grades := proceedings.of(GradeDecided, lambda e: e.meeting == stream):
         last = {r.stream: r for r in grades}
         items.append(("Xếp loại thi đua", [grade_list(year, [*last.values()])]))
-    noted = [r.facts.content for r in known.of(ContentRecorded) if r.stream == stream]
-    if others := [Paragraph(sentence(text)) for text in noted if text]:
+    remarks = [r.facts.content for r in proceedings.of(ContentRecorded) if r.stream == stream]
+    if others := [Paragraph(sentence(text)) for text in remarks if text]:
         items.append(("Nội dung khác", [*others]))
-    treated: list[Part] = []
-    for n, (title, parts) in enumerate(items, start=1):
-        treated += [Heading(f"{n}. {title}"), *parts]
-    part, whole = roll.quorum_of
+    agenda: list[Part] = []
+    for number, (title, parts) in enumerate(items, start=1):
+        agenda += [Heading(f"{number}. {title}"), *parts]
+    numerator, denominator = roll.quorum_of
     enough = (
-        f", {'đủ' if roll.quorate else 'không đủ'} {part}/{whole} theo quy định" if part else ""
+        f", {'đủ' if roll.quorate else 'không đủ'} {numerator}/{denominator} theo quy định"
+        if numerator
+        else ""
     )
-    ended = letter.typed.ended or _HOUR
+    end_time = letter.typed.ended or _HOUR
     return letter.paper(
         title="Biên bản",
         dated=False,
@@ -74,9 +76,9 @@ def council_minutes(
             Paragraph(f"Có {roll.present} trên {len(roll.members)} thành viên dự họp{enough}."),
             _attendance(roll),
             Heading("II. Nội dung"),
-            *(treated or [Paragraph("Hội đồng chưa biểu quyết nội dung nào.")]),
-            Paragraph(f"Phiên họp kết thúc lúc {ended} cùng ngày./."),
-            *_signed(roll, letter),
+            *(agenda or [Paragraph("Hội đồng chưa biểu quyết nội dung nào.")]),
+            Paragraph(f"Phiên họp kết thúc lúc {end_time} cùng ngày./."),
+            *_signature_parts(roll, letter),
         ),
     )
 
@@ -101,22 +103,22 @@ def ballot_record(
             Heading("1. Thành viên bỏ phiếu"),
             Paragraph(_voters(last)),
             Heading("2. Kết quả kiểm phiếu"),
-            _count(ballots, year),
+            _count_table(ballots, year),
             Heading("3. Kết luận"),
             *_conclusion(ballots, year),
             Paragraph(f"Việc kiểm phiếu kết thúc lúc {letter.typed.ended or _HOUR} cùng ngày./."),
-            *_signed(roll, letter),
+            *_signature_parts(roll, letter),
         ),
     )
 
 
 def _opening(day: date | None, roll: RollCall | None, letter: Letterhead) -> list[Part]:
-    typed = letter.typed
-    on = day_in_words(typed.model_copy(update={"date": day}))
+    particulars = letter.typed
+    on = day_in_words(particulars.model_copy(update={"date": day}))
     chair, secretary = _officers(roll, letter)
-    lines = {"Địa điểm:": typed.hall, "Chủ trì:": chair, "Thư ký:": secretary}
+    lines = {"Địa điểm:": particulars.hall, "Chủ trì:": chair, "Thư ký:": secretary}
     return [
-        Paragraph(f"{typed.began or _HOUR}, {on}.", "Thời gian bắt đầu:"),
+        Paragraph(f"{particulars.began or _HOUR}, {on}.", "Thời gian bắt đầu:"),
         *(Paragraph(sentence(text) if text else BLANK * 8, lead) for lead, text in lines.items()),
     ]
 
@@ -124,15 +126,17 @@ def _opening(day: date | None, roll: RollCall | None, letter: Letterhead) -> lis
 def _officers(roll: RollCall | None, letter: Letterhead) -> tuple[str, str]:
     """Return chair and secretary, each with their title: as typed, or from the roll call."""
 
-    def called(seat: Attendee | None) -> str:
+    def name_and_title(seat: Attendee | None) -> str:
         return ", ".join(filter(None, (seat.name, seat.title))) if seat and seat.is_named else ""
 
     chair, secretary = (roll.chair, roll.secretary) if roll else (None, None)
-    return letter.typed.chair or called(chair), letter.typed.secretary or called(secretary)
+    return letter.typed.chair or name_and_title(chair), letter.typed.secretary or name_and_title(
+        secretary
+    )
 
 
-def _signed(roll: RollCall | None, letter: Letterhead) -> list[Part]:
-    chair, secretary = (one.partition(",")[0] for one in _officers(roll, letter))
+def _signature_parts(roll: RollCall | None, letter: Letterhead) -> list[Part]:
+    chair, secretary = (officer.partition(",")[0] for officer in _officers(roll, letter))
     return [
         Signatures((Signature(("Thư ký",), name=secretary), Signature(("Chủ trì",), name=chair))),
         Receivers(letter.receivers(("Các thành viên Hội đồng",))),
@@ -141,20 +145,20 @@ def _signed(roll: RollCall | None, letter: Letterhead) -> list[Part]:
 
 def _attendance(roll: RollCall) -> PrintedTable:
     """Return the members, with a column of titles if any has one."""
-    titled = any(one.title for one in roll.members)
+    has_titles = any(member.title for member in roll.members)
     return PrintedTable(
-        widths=(12, 48, None, 34) if titled else (12, None, 62),
-        head=head("STT", "Thành viên", *(["Chức vụ"] if titled else []), "Dự họp"),
+        widths=(12, 48, None, 34) if has_titles else (12, None, 62),
+        head=head("STT", "Thành viên", *(["Chức vụ"] if has_titles else []), "Dự họp"),
         rows=tuple(
             PrintedRow(
                 (
-                    Cell(str(n), "center"),
-                    Cell(one.name),
-                    *([Cell(one.title)] if titled else []),
-                    Cell(_ATTENDANCE[one.attendance or "ABSENT"], "center"),
+                    Cell(str(number), "center"),
+                    Cell(member.name),
+                    *([Cell(member.title)] if has_titles else []),
+                    Cell(_ATTENDANCE[member.attendance or "ABSENT"], "center"),
                 )
             )
-            for n, one in enumerate(roll.members, start=1)
+            for number, member in enumerate(roll.members, start=1)
         ),
     )
 
@@ -170,55 +174,67 @@ def _disagreements(
 
     `outcomes` has the words for the decisions that still stand, by their positions.
     """
-    known = year.proceedings
-    ballots = known.of(CouncilBallotRecorded, lambda e: e.meeting == stream)
-    decisions = known.of(CouncilDecisionIssued, lambda e: e.meeting == stream)
-    reserved = known.of(OpinionReserved, lambda e: e.meeting == stream)
-    counted: list[AnyRecorded] = [*ballots, *decisions]
-    heard = {subject(r): r.facts.matter for r in ballots}
-    heard |= {subject(r): r.facts.matter for r in decisions}
-    for code, about in heard.items():
-        said = [one for r in ballots if subject(r) == code for one in _voted(r.facts, roll)]
-        said = said or [
-            one
-            for r in decisions
-            if subject(r) == code
-            for one in _ruled(r.facts, year, outcomes.get(r.position))
+    proceedings = year.proceedings
+    ballots = proceedings.of(CouncilBallotRecorded, lambda e: e.meeting == stream)
+    decisions = proceedings.of(CouncilDecisionIssued, lambda e: e.meeting == stream)
+    reservations = proceedings.of(OpinionReserved, lambda e: e.meeting == stream)
+    outcome_events: list[AnyRecorded] = [*ballots, *decisions]
+    matters = {subject(event): event.facts.matter for event in ballots}
+    matters |= {subject(event): event.facts.matter for event in decisions}
+    for code, disputed_matter in matters.items():
+        parts = [
+            part
+            for event in ballots
+            if subject(event) == code
+            for part in _vote_paragraphs(event.facts, roll)
         ]
-        faults = (f for r in counted if subject(r) == code for f in known.faults(r))
-        said += [Paragraph(f"{says}.", "Lưu ý:") for says in dict.fromkeys(faults)]
-        said += [
+        parts = parts or [
+            part
+            for event in decisions
+            if subject(event) == code
+            for part in _decision_paragraphs(event.facts, year, outcomes.get(event.position))
+        ]
+        faults = (
+            fault
+            for event in outcome_events
+            if subject(event) == code
+            for fault in proceedings.faults(event)
+        )
+        parts += [Paragraph(f"{says}.", "Lưu ý:") for says in dict.fromkeys(faults)]
+        parts += [
             Paragraph(
-                f"{year.name(r.facts.unit)}. {sentence(r.facts.reason) if r.facts.reason else ''}",
+                f"{year.name(event.facts.unit)}. "
+                f"{sentence(event.facts.reason) if event.facts.reason else ''}",
                 "Đơn vị bảo lưu ý kiến:",
             )
-            for r in reserved
-            if subject(r) == code
+            for event in reservations
+            if subject(event) == code
         ]
         yield (
-            f"Giải quyết ý kiến của {year.name(about.raised_by)}",
-            [Paragraph(matter(code)), *said],
+            f"Giải quyết ý kiến của {year.name(disputed_matter.raised_by)}",
+            [Paragraph(matter(code)), *parts],
         )
 
 
-def _voted(ballot: CouncilBallotRecorded, roll: RollCall) -> Iterator[Paragraph]:
+def _vote_paragraphs(ballot: CouncilBallotRecorded, roll: RollCall) -> Iterator[Paragraph]:
     if ballot.motion:
         yield Paragraph(sentence(ballot.motion.words()), "Phương án biểu quyết:")
     result = "được thông qua" if ballot.ballot.carried else "không được thông qua"
     yield Paragraph(f"{_tally(ballot.ballot)} Phương án {result}.", "Kết quả:")
     names = {seat.code: seat.name for seat in roll.members}
-    if keeping := [names.get(code, "Người ngoài Hội đồng") for code in ballot.reserved_by]:
-        yield Paragraph(f"{', '.join(keeping)}.", "Bảo lưu ý kiến:")
+    if dissenters := [names.get(code, "Người ngoài Hội đồng") for code in ballot.reserved_by]:
+        yield Paragraph(f"{', '.join(dissenters)}.", "Bảo lưu ý kiến:")
     if ballot.dissent:
         yield Paragraph(sentence(ballot.dissent), "Ý kiến không đồng tình:")
 
 
-def _ruled(
+def _decision_paragraphs(
     decision: CouncilDecisionIssued, year: CouncilYear, outcome: str | None
 ) -> Iterator[Paragraph]:
     points = "".join(
-        f"; {plainly(f'tiêu chí {e.criterion}')} của {year.name(e.unit)} được {viet(e.after)} điểm"
-        for e in decision.effects
+        f"; {plainly(f'tiêu chí {effect.criterion}')} của {year.name(effect.unit)} "
+        f"được {viet(effect.after)} điểm"
+        for effect in decision.effects
     )
     yield Paragraph(sentence(f"{outcome or OUTCOMES[decision.outcome]}{points}"), "Kết luận:")
     if decision.ballot:
@@ -235,43 +251,51 @@ def _tally(count: Ballot) -> str:
 def _awards(stream: str, year: CouncilYear) -> Iterator[Item]:
     """Yield each ballot on an award; a second vote on a unit is another ballot."""
     rounds: list[list[Recorded[AwardBallotRecorded]]] = []
-    for r in year.proceedings.ballots():
-        if r.facts.meeting != stream:
+    for event in year.proceedings.ballots():
+        if event.facts.meeting != stream:
             continue
-        alike = (one for one in reversed(rounds) if one[0].facts.level == r.facts.level)
-        last = next(alike, [])
-        is_same = last and _voters(last[0].facts) == _voters(r.facts)
-        if is_same and all(one.stream != r.stream for one in last):
-            last.append(r)
+        level_rounds = (
+            batch for batch in reversed(rounds) if batch[0].facts.level == event.facts.level
+        )
+        last = next(level_rounds, [])
+        is_same = last and _voters(last[0].facts) == _voters(event.facts)
+        if is_same and all(ballot.stream != event.stream for ballot in last):
+            last.append(event)
         else:
-            rounds.append([r])
+            rounds.append([event])
     for ballots in rounds:
         first = ballots[0].facts
         yield (
             f"Bỏ phiếu đề nghị tặng {year.award(first.level)}",
-            [Paragraph(_voters(first)), _count(ballots, year), *_conclusion(ballots, year)],
+            [Paragraph(_voters(first)), _count_table(ballots, year), *_conclusion(ballots, year)],
         )
 
 
 def _voters(ballot: AwardBallotRecorded) -> str:
     writing = f", {ballot.in_writing} gửi ý kiến bằng văn bản" if ballot.in_writing else ""
-    came = "" if ballot.present is None else f"; {ballot.present} có mặt"
+    attendance = "" if ballot.present is None else f"; {ballot.present} có mặt"
     return (
-        f"Hội đồng có {ballot.members} thành viên{came}{writing}. Mỗi tập thể "
+        f"Hội đồng có {ballot.members} thành viên{attendance}{writing}. Mỗi tập thể "
         f"cần ít nhất {ballot.needed} phiếu đồng ý, tính trên tổng số thành viên."
     )
 
 
-def _count(ballots: Ballots, year: CouncilYear) -> PrintedTable:
+def _count_table(ballots: Ballots, year: CouncilYear) -> PrintedTable:
     rows = []
-    for n, r in enumerate(ballots, start=1):
-        e = r.facts
-        share = f"{e.in_favour * 1000 // e.members / 10:g}%".replace(".", ",")
-        passed = "Đủ phiếu, xem lưu ý" if year.proceedings.faults(r) else "Đạt"
-        figures = (e.in_favour, e.against, e.blank, share, passed if e.met else "Không đạt")
-        named = (Cell(str(n), "center"), Cell(year.name(subject(r))))
-        cells = (Cell("" if one is None else str(one), "center") for one in figures)
-        rows.append(PrintedRow((*named, *cells)))
+    for number, event in enumerate(ballots, start=1):
+        facts = event.facts
+        share = f"{facts.in_favour * 1000 // facts.members / 10:g}%".replace(".", ",")
+        pass_label = "Đủ phiếu, xem lưu ý" if year.proceedings.faults(event) else "Đạt"
+        figures = (
+            facts.in_favour,
+            facts.against,
+            facts.blank,
+            share,
+            pass_label if facts.met else "Không đạt",
+        )
+        name_cells = (Cell(str(number), "center"), Cell(year.name(subject(event))))
+        cells = (Cell("" if figure is None else str(figure), "center") for figure in figures)
+        rows.append(PrintedRow((*name_cells, *cells)))
     return PrintedTable(
         widths=(12, None, 19, 19, 17, 19, 25),
         head=head(
@@ -283,13 +307,16 @@ def _count(ballots: Ballots, year: CouncilYear) -> PrintedTable:
 
 def _conclusion(ballots: Ballots, year: CouncilYear) -> list[Paragraph]:
     notes = year.proceedings.notes(ballots, year.name)
-    return [Paragraph(_passed(ballots, year)), *(Paragraph(note, "Lưu ý:") for note in notes)]
+    return [
+        Paragraph(_passing_sentence(ballots, year)),
+        *(Paragraph(note, "Lưu ý:") for note in notes),
+    ]
 
 
-def _passed(ballots: Ballots, year: CouncilYear) -> str:
-    passed = [year.name(subject(r)) for r in ballots if r.facts.met]
-    if not passed:
+def _passing_sentence(ballots: Ballots, year: CouncilYear) -> str:
+    passing_units = [year.name(subject(r)) for r in ballots if r.facts.met]
+    if not passing_units:
         return "Không tập thể nào đủ số phiếu đồng ý."
-    if len(passed) == len(ballots) > 1:
-        return f"Cả {collectives(len(passed))} đều đủ số phiếu đồng ý."
-    return f"Có {collectives(len(passed))} đủ số phiếu đồng ý: {'; '.join(passed)}."
+    if len(passing_units) == len(ballots) > 1:
+        return f"Cả {collectives(len(passing_units))} đều đủ số phiếu đồng ý."
+    return f"Có {collectives(len(passing_units))} đủ số phiếu đồng ý: {'; '.join(passing_units)}."

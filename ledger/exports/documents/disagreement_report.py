@@ -22,11 +22,11 @@ def disagreement_report(
     """Return the report on a disagreement (A.I.3)."""
     row = sheet.matter
     course = [
-        f"Ngày {viet_day(said.event.on)}: {shortened(said.event.says, sheet, names)}"
-        f"{names.attributed(said.event)}"
+        f"Ngày {viet_day(statement.event.on)}: {shortened(statement.event.says, sheet, names)}"
+        f"{names.attributed(statement.event)}"
         for side in sheet.sides
-        for said in side.statements
-        if not said.event.topic.startswith("scorecard.")
+        for statement in side.statements
+        if not statement.event.topic.startswith("scorecard.")
     ]
     unit = names.names.get(row.raised_by, row.raised_by)
     return letter.paper(
@@ -61,42 +61,41 @@ def matter(sheet: HearingSheet, names: ClusterNames, *, introduced: bool = False
     given by its figures alone; any other matter with its fact and the unit's own words.
     """
     row, line = sheet.matter, sheet.line
-    said = sentence(names.within(sheet.matter.led(row.says)))
+    text = sentence(names.within(sheet.matter.led(row.says)))
     if introduced and row.kind == "RANKING":
-        said = _ranking(sheet, names)
+        text = _ranking(sheet, names)
     if row.level:
-        said += f" Mức được suy tôn: {names.rules.award_name(row.level)}."
+        text += f" Mức được suy tôn: {names.rules.award_name(row.level)}."
     if introduced and sheet.fact:
-        how = "đề nghị xem xét lại" if row.unit == row.raised_by else "nêu"
-        said += f" Việc được {how}: {sentence(names.within(sheet.fact.says))}"
+        verb = "đề nghị xem xét lại" if row.unit == row.raised_by else "nêu"
+        text += f" Việc được {verb}: {sentence(names.within(sheet.fact.says))}"
     if introduced and row.kind != "SCORE" and sheet.request:
-        said += f" Đơn vị nêu: «{sheet.request.rstrip('. ')}»."
+        text += f" Đơn vị nêu: «{sheet.request.rstrip('. ')}»."
     if line is None:
-        return said
-    who = "đơn vị" if row.unit == row.raised_by else names.within(row.raised_by)
-    claimed = f"; {who} đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
-    reviewed = "" if row.figure is None else f"; {names.kind} chấm {viet(row.figure)}"
+        return text
+    claimant = "đơn vị" if row.unit == row.raised_by else names.within(row.raised_by)
+    claim = f"; {claimant} đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
+    review = "" if row.figure is None else f"; {names.kind} chấm {viet(row.figure)}"
     is_total = line.criterion == TOTAL_LINE
     title = "Tổng điểm" if is_total else f"Tiêu chí {line.criterion} «{line.name}»"
     figures = (
-        f"{title}: tối đa {most(line)} điểm; "
-        f"{names.first_scored} {viet(line.own)}{reviewed}{claimed}."
+        f"{title}: tối đa {most(line)} điểm; {names.first_scored} {viet(line.own)}{review}{claim}."
     )
     if row.changed_to is not None:
         when = "nay" if row.is_unresolved else "đến khi giải quyết"
         figures += f" Điểm này đã đổi từ khi nêu ý kiến, {when} là {viet(row.changed_to)}."
-    return figures if introduced and claimed and row.unit == row.raised_by else f"{said} {figures}"
+    return figures if introduced and claim and row.unit == row.raised_by else f"{text} {figures}"
 
 
-def _ranking(sheet: HearingSheet, known: ClusterNames) -> str:
+def _ranking(sheet: HearingSheet, names: ClusterNames) -> str:
     """Return whose rank is disputed; of a tie, its units and the total that they share."""
     units = sorted(sheet.tied) or [sheet.matter.unit or sheet.matter.raised_by]
-    names = ", ".join(known.names.get(unit, unit) for unit in units)
+    unit_names = ", ".join(names.names.get(unit, unit) for unit in units)
     if not sheet.tied:
-        return f"Xếp hạng của {names}." if sheet.matter.unit else "Xếp hạng của các đơn vị."
+        return f"Xếp hạng của {unit_names}." if sheet.matter.unit else "Xếp hạng của các đơn vị."
     totals = {peer.points for peer in sheet.standings if peer.unit in sheet.tied}
-    alike = f"cùng có {viet(totals.pop())} điểm" if len(totals) == 1 else "ngang nhau"
-    return f"Thứ tự giữa các đơn vị {alike}: {names}."
+    tie = f"cùng có {viet(totals.pop())} điểm" if len(totals) == 1 else "ngang nhau"
+    return f"Thứ tự giữa các đơn vị {tie}: {unit_names}."
 
 
 def orders(sheet: HearingSheet, names: ClusterNames) -> list[str]:
@@ -108,20 +107,29 @@ def orders(sheet: HearingSheet, names: ClusterNames) -> list[str]:
     ]
 
 
-def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> PrintedTable:
+def sides(sheet: HearingSheet, names: ClusterNames, size: float = 12) -> PrintedTable:
     """Return the sides next to each other: the figure, the reasons, the documents."""
     points = [
-        next((s.points for s in reversed(side.statements) if s.points is not None), None)
+        next(
+            (
+                statement.points
+                for statement in reversed(side.statements)
+                if statement.points is not None
+            ),
+            None,
+        )
         for side in sheet.sides
     ]
     reasons = [
         "\n".join(
-            f"{sentence(s.says)}{known.attributed(s.event)}" for s in side.statements if s.says
+            f"{sentence(statement.says)}{names.attributed(statement.event)}"
+            for statement in side.statements
+            if statement.says
         )
         for side in sheet.sides
     ]
     documents = [papers([p.document for p in side.papers]) for side in sheet.sides]
-    names = [Cell(side_named(side, known), "center", bold=True) for side in sheet.sides]
+    headings = [Cell(side_named(side, names), "center", bold=True) for side in sheet.sides]
     rows = [
         PrintedRow(
             (Cell("Mức điểm", bold=True), *(Cell(viet(p), "center", bold=True) for p in points))
@@ -131,7 +139,7 @@ def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> Printed
     ]
     return PrintedTable(
         widths=(26, *[None] * len(sheet.sides)),
-        head=(PrintedRow((Cell(), *names)),),
+        head=(PrintedRow((Cell(), *headings)),),
         rows=tuple(rows if any(p is not None for p in points) else rows[1:]),
         size=size,
     )
@@ -143,5 +151,5 @@ def side_named(side: SideView, names: ClusterNames) -> str:
 
 
 def shortened(says: str, sheet: HearingSheet, names: ClusterNames) -> str:
-    """Return the sentence of an event on the disagreement, without saying again what that is."""
+    """Return an event's sentence with «ý kiến này» in place of the disagreement's description."""
     return sentence(names.within(says.replace(sheet.matter.says, "ý kiến này")))

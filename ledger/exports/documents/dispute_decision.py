@@ -32,7 +32,7 @@ _RULINGS = {
 
 
 def dispute_decision(
-    sheet: HearingSheet, known: ClusterNames, year: CouncilYear, letter: Letterhead
+    sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> PrintedPaper:
     """Return the decision as it was recorded, or before that as the council voted.
 
@@ -41,19 +41,25 @@ def dispute_decision(
     """
     row, ruling = sheet.matter, sheet.ruling or RulingView()
     unit = year.name(row.raised_by)
-    decided = _decided(sheet, year)
-    units = [row.raised_by, row.unit, row.instead, decided and decided.chosen]
+    verdict = _current_decision(sheet, year)
+    units = [row.raised_by, row.unit, row.instead, verdict and verdict.chosen]
     units += (effect.unit for effect in sheet.effects)
     units += (shift.unit for shift in ruling.shifts if shift.at_stake)
-    asked = [one.body for one in _requests(ruling, year)]
-    asked += [ruling.referred_to] if ruling.referred_to and ruling.referred_to not in asked else []
+    asked_bodies = [request.body for request in _requests(ruling, year)]
+    asked_bodies += (
+        [ruling.referred_to]
+        if ruling.referred_to and ruling.referred_to not in asked_bodies
+        else []
+    )
     is_outside = bool(sheet.fact) or row.kind == "SCORE"
     units += [] if is_outside else [ruling.referred_to]
-    units += (code for code in asked if code == known.head_unit)
-    cluster, names = short_name(known.cluster), (year.name(code) for code in units if code)
-    *bound, last = dict.fromkeys((year.standing_body, cluster, *names))
-    copies = [name for name in map(year.name, asked) if name not in {*bound, last, year.council}]
-    copies += [f"{cluster} (để thực hiện)"] if known.head_unit in asked else []
+    units += (code for code in asked_bodies if code == names.head_unit)
+    cluster, unit_names = short_name(names.cluster), (year.name(code) for code in units if code)
+    *bound, last = dict.fromkeys((year.standing_body, cluster, *unit_names))
+    copies = [
+        name for name in map(year.name, asked_bodies) if name not in {*bound, last, year.council}
+    ]
+    copies += [f"{cluster} (để thực hiện)"] if names.head_unit in asked_bodies else []
     notice = Paragraph(f"{row.head} thông báo Quyết định này tới các đơn vị thành viên.")
     notices = [[notice]] if year.rules.asks_for("dispute.notice") else []
     report = papers(sheet.report.documents) if sheet.report else ""
@@ -64,9 +70,9 @@ def dispute_decision(
         by_council=True,
         grounds=[
             f"Xét ý kiến ngày {viet_day(row.raised_on)} của {unit}{report and f' và {report}'}",
-            *_vote(sheet, decided, year),
+            *_vote_grounds(sheet, verdict, year),
         ],
-        articles=[*_articles(sheet, known, year, letter), *notices],
+        articles=[*_articles(sheet, names, year, letter), *notices],
         bound=f"{', '.join(bound)} và {last}",
         copies=copies,
     )
@@ -76,73 +82,83 @@ def dispute_notice(
     sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> PrintedPaper:
     """Return the notice, with the decision's articles. Refused: nothing is decided yet."""
-    if not (decided := _decided(sheet, year)) or not sheet.decision:
+    if not (verdict := _current_decision(sheet, year)) or not sheet.decision:
         raise Refused(f"{year.council} chưa quyết định về ý kiến này, nên chưa có gì để thông báo")
-    sent = [r for r in year.proceedings.of(CouncilDecisionNotified) if subject(r) == sheet.dispute]
-    sent = [r for r in sent if r.order > sheet.decision.order]
+    notices = [
+        event
+        for event in year.proceedings.of(CouncilDecisionNotified)
+        if subject(event) == sheet.dispute
+    ]
+    notices = [event for event in notices if event.order > sheet.decision.order]
     members = (unit for unit, cluster in year.clusters.items() if cluster == sheet.matter.cluster)
-    to = [*map(year.name, sent[-1].facts.addressees if sent else members)]
+    addressees = [*map(year.name, notices[-1].facts.addressees if notices else members)]
     unit = year.name(sheet.matter.raised_by)
     articles = [
         part
-        for n, (begin, *rest) in enumerate(_articles(sheet, names, year, letter), 1)
-        for part in (replace(begin, lead=f"Điều {n}."), *rest)
+        for number, (begin, *rest) in enumerate(_articles(sheet, names, year, letter), 1)
+        for part in (replace(begin, lead=f"Điều {number}."), *rest)
     ]
     return letter.paper(
         title="Thông báo",
         about=f"Quyết định giải quyết ý kiến khác nhau của {unit}",
         parts=(
-            Paragraph(f"{year.council} đã ban hành {decided.document.printed}, với nội dung:"),
+            Paragraph(f"{year.council} đã ban hành {verdict.document.printed}, với nội dung:"),
             *articles,
             letter.closing(
                 f"{sheet.matter.head} thông báo để các đơn vị biết và thực hiện",
-                (*to, year.standing_body),
+                (*addressees, year.standing_body),
             ),
         ),
     )
 
 
-def _decided(sheet: HearingSheet, year: CouncilYear) -> CouncilDecisionIssued | None:
+def _current_decision(sheet: HearingSheet, year: CouncilYear) -> CouncilDecisionIssued | None:
     return _decisions(sheet, year)[-1] if sheet.decision else None
 
 
 def _decisions(sheet: HearingSheet, year: CouncilYear) -> list[CouncilDecisionIssued]:
-    every = year.proceedings.of(CouncilDecisionIssued)
-    return [r.facts for r in every if subject(r) == sheet.dispute]
+    events = year.proceedings.of(CouncilDecisionIssued)
+    return [r.facts for r in events if subject(r) == sheet.dispute]
 
 
 def _articles(
     sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> list[list[Paragraph]]:
     """Return what is decided, what changes by it, who is asked to act, and what it replaces."""
-    row, voted, ruling = sheet.matter, sheet.ballot, sheet.ruling or RulingView()
+    row, vote, ruling = sheet.matter, sheet.ballot, sheet.ruling or RulingView()
     unit = year.name(row.raised_by)
-    decided = _decided(sheet, year)
-    if decided:
-        said = _ruling(year, sheet, decided.outcome, decided.effects)
-    elif voted and voted.motion and voted.ballot.carried:
-        whose, line, points = row.unit or row.raised_by, row.criterion or "", voted.motion.points
-        effects = [] if points is None else [Effect(unit=whose, criterion=line, after=points)]
-        said = _ruling(year, sheet, voted.motion.outcome or ruling.outcome, effects)
+    verdict = _current_decision(sheet, year)
+    if verdict:
+        conclusion = _ruling(year, sheet, verdict.outcome, verdict.effects)
+    elif vote and vote.motion and vote.ballot.carried:
+        scored_unit, line, points = (
+            row.unit or row.raised_by,
+            row.criterion or "",
+            vote.motion.points,
+        )
+        effects = [] if points is None else [Effect(unit=scored_unit, criterion=line, after=points)]
+        conclusion = _ruling(year, sheet, vote.motion.outcome or ruling.outcome, effects)
         if sheet.open_tie:  # a vote names no order, so the paper leaves room for it
-            said += f" Thứ tự xét {year.rules.award_name(sheet.open_tie)}: ……………"
+            conclusion += f" Thứ tự xét {year.rules.award_name(sheet.open_tie)}: ……………"
     else:
         raise Refused(
             f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
             "hoặc lập dự thảo từ phiếu ghi quyết định"
         )
     does = (sentence(names.within(sheet.matter.led(says))) for says in ruling.does)
-    is_named = decided and (decided.effects or decided.chosen or sheet.orders)
+    is_named = verdict and (verdict.effects or verdict.chosen or sheet.orders)
     is_open = row.outcome != "STANDS" if sheet.is_in_words else row.outcome == "OTHERWISE"
-    reasons = decided and decided.reasons
-    why = "Cụ thể" if is_open and not is_named else "Lý do"
-    about = "công tác" if row.kind in {"LEADERSHIP", "OTHER"} else "kết quả"
+    reasons = verdict and verdict.reasons
+    reasons_label = "Cụ thể" if is_open and not is_named else "Lý do"
+    topic = "công tác" if row.kind in {"LEADERSHIP", "OTHER"} else "kết quả"
     articles = [
         [
-            Paragraph(f"Giải quyết ý kiến của {unit} về {about} thi đua {letter.year} như sau:"),
+            Paragraph(f"Giải quyết ý kiến của {unit} về {topic} thi đua {letter.year} như sau:"),
             Paragraph(f"1. Nội dung: {matter(sheet, names, introduced=True)}"),
-            Paragraph(" ".join(filter(None, ("2. Kết luận:", said, *does, *orders(sheet, names))))),
-            *([Paragraph(f"3. {why}: {sentence(reasons)}")] if reasons else []),
+            Paragraph(
+                " ".join(filter(None, ("2. Kết luận:", conclusion, *does, *orders(sheet, names))))
+            ),
+            *([Paragraph(f"3. {reasons_label}: {sentence(reasons)}")] if reasons else []),
         ]
     ]
     if ruling.changes:
@@ -151,15 +167,16 @@ def _articles(
             [Paragraph("Theo Điều 1, kết quả của các đơn vị thay đổi như sau:"), *changes]
         )
     requests = [
-        f"Đề nghị {year.name(one.body)}{f' ({row.head})' if one.body == names.head_unit else ''} "
-        f"{names.within(one.asks)}."
-        for one in _requests(ruling, year)
+        f"Đề nghị {year.name(request.body)}"
+        f"{f' ({row.head})' if request.body == names.head_unit else ''} "
+        f"{names.within(request.asks)}."
+        for request in _requests(ruling, year)
     ]
     if requests[1:]:
         articles.append([Paragraph("Tổ chức thực hiện:"), *listed(requests, numbered=True)])
     elif requests:
         articles.append([Paragraph(requests[0])])
-    past = _decisions(sheet, year)[: -1 if decided else None]
+    past = _decisions(sheet, year)[: -1 if verdict else None]
     if past and any(subject(r) == sheet.dispute for r in year.proceedings.of(DisagreementReopened)):
         articles.append([Paragraph(f"Quyết định này thay thế {past[-1].document.printed}.")])
     return articles
@@ -182,10 +199,10 @@ def _ruling(
     """Return what is decided; an order, or points that nobody asked for, speak for themselves."""
     unit = year.name(sheet.matter.raised_by)
     lines = [
-        f"{plainly(f'Điểm tiêu chí {e.criterion}')} của {year.name(e.unit)} "
-        f"là {viet(e.after)} điểm"
-        + (", đã tính trong điểm chưa chia theo tiêu chí." if e.itemises else ".")
-        for e in effects
+        f"{plainly(f'Điểm tiêu chí {effect.criterion}')} của {year.name(effect.unit)} "
+        f"là {viet(effect.after)} điểm"
+        + (", đã tính trong điểm chưa chia theo tiêu chí." if effect.itemises else ".")
+        for effect in effects
     ]
     if sheet.ruling and sheet.ruling.is_partial:
         lines.insert(0, f"Chấp nhận một phần ý kiến của {unit}.")
@@ -194,19 +211,21 @@ def _ruling(
     return " ".join(lines)
 
 
-def _vote(
-    sheet: HearingSheet, decided: CouncilDecisionIssued | None, year: CouncilYear
+def _vote_grounds(
+    sheet: HearingSheet, verdict: CouncilDecisionIssued | None, year: CouncilYear
 ) -> list[str]:
     """Return the ground that cites session and vote, with what was voted on."""
-    voted = sheet.ballot
-    count = voted.ballot if voted else decided.ballot if decided else None
-    meeting = (voted.meeting if voted else None) or (decided.meeting if decided else None) or ""
-    held = year.proceedings.sessions().get(Meeting.stream_id(sheet.season, meeting.split("/")[-1]))
-    at = f" tại phiên họp ngày {viet_day(held.held_on)}" if held else ""
+    vote = sheet.ballot
+    count = vote.ballot if vote else verdict.ballot if verdict else None
+    meeting = (vote.meeting if vote else None) or (verdict.meeting if verdict else None) or ""
+    session = year.proceedings.sessions().get(
+        Meeting.stream_id(sheet.season, meeting.split("/")[-1])
+    )
+    at_session = f" tại phiên họp ngày {viet_day(session.held_on)}" if session else ""
     if count is None:
-        return [f"Theo kết quả xem xét của Hội đồng{at}"] if held else []
-    motion = f" với phương án {voted.motion.words()}" if voted and voted.motion else ""
-    if sheet.tied and voted and voted.motion and voted.motion.outcome == "OTHERWISE":
+        return [f"Theo kết quả xem xét của Hội đồng{at_session}"] if session else []
+    motion = f" với phương án {vote.motion.words()}" if vote and vote.motion else ""
+    if sheet.tied and vote and vote.motion and vote.motion.outcome == "OTHERWISE":
         motion = f" với phương án không xếp {year.name(sheet.matter.raised_by)} trước"
-    agreed = f"{count.votes_for}/{count.members} thành viên đồng ý{motion}"
-    return [f"Theo kết quả biểu quyết của Hội đồng{at} ({agreed})"]
+    tally = f"{count.votes_for}/{count.members} thành viên đồng ý{motion}"
+    return [f"Theo kết quả biểu quyết của Hội đồng{at_session} ({tally})"]

@@ -1,4 +1,4 @@
-"""Make any paper of a season: ask the ledger for one point in time, and draw up the answer."""
+"""Build any document of a season from the ledger's query results for one point in time."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -88,7 +88,7 @@ class WantedPaper(NamedTuple):
 
 
 class Drawing:
-    """Draws papers of one season, all for one point in time; what it asked for is asked once."""
+    """Builds the documents of one season for one point in time, and caches their queries."""
 
     def __init__(
         self,
@@ -109,11 +109,11 @@ class Drawing:
         """
         self._seer = seer
         self._coming = coming
-        cut, at = ledger.cut(coming[0].position - 1 if coming else as_of, valid_on)
-        self.as_of = cut_view(at)
+        cut, point = ledger.cut(coming[0].position - 1 if coming else as_of, valid_on)
+        self.as_of = cut_view(point)
         self.asked_as_of, self.valid_on = as_of, valid_on
         self._ledger, self._read = ledger, ledger.reckoning(cut).supposing(coming)
-        self._asked = ledger, self._read, at, season
+        self._asked = ledger, self._read, point, season
         self._code, self._proceedings = season, Proceedings(self._read, season)
         self._season = season_at(ledger, season, Cut(cut.position))
         self._settings = settings
@@ -131,46 +131,56 @@ class Drawing:
         day = typed.date or self.valid_on or self.at.astimezone(VIETNAM).date()
         return with_laws_dated(self.content(wanted, typed), day)
 
-    def content(self, paper_request: WantedPaper, typed: Particulars) -> PrintedPaper:
+    def content(self, paper_request: WantedPaper, particulars: Particulars) -> PrintedPaper:
         """Return what a paper says, with corrections and objections last, or above its ballot.
 
         Its laws have no dates yet, so that a paper can be compared with one of another day.
         """
-        paper = self._paper(paper_request, typed)
-        every = objections_at(self._ledger, self._read.cut)
-        cited = {*positions_in(self._sources(paper_request))} if every or self._corrected else set()
-        own = [
+        paper = self._paper(paper_request, particulars)
+        objections = objections_at(self._ledger, self._read.cut)
+        cited_positions = (
+            {*positions_in(self._sources(paper_request))}
+            if objections or self._correction_notes
+            else set()
+        )
+        note_texts = [
             note
-            for step, note in self._corrected
-            if step.position in cited
+            for step, note in self._correction_notes
+            if step.position in cited_positions
             if paper_request.kind is not PaperKind.SELF_SCORE
             or type(step.facts) is SelfScoreSubmitted
         ]
-        own += (one.words(self._names) for one in concerning(every, cited))
-        notes = Notes(tuple(own))
+        note_texts += (
+            objection.words(self._names) for objection in concerning(objections, cited_positions)
+        )
+        notes = Notes(tuple(note_texts))
         parts = paper.parts
-        at = next((n for n, part in enumerate(parts) if isinstance(part, BlankBallot)), len(parts))
-        return replace(paper, parts=(*parts[:at], notes, *parts[at:])) if own else paper
+        index = next(
+            (n for n, part in enumerate(parts) if isinstance(part, BlankBallot)), len(parts)
+        )
+        return (
+            replace(paper, parts=(*parts[:index], notes, *parts[index:])) if note_texts else paper
+        )
 
     @cached_property
-    def _corrected(self) -> list[tuple[AnyRecorded, str]]:
+    def _correction_notes(self) -> list[tuple[AnyRecorded, str]]:
         return [*corrected_figures(self._ledger, self._code, self._read.cut, self._names)]
 
     def _sources(self, paper_request: WantedPaper) -> object:
         """Return the answers or events from which a paper is drawn."""
-        about, known = paper_request.about, self._proceedings
+        code, proceedings = paper_request.about, self._proceedings
         sources: dict[str, Callable[[], object]] = {
-            "unit": lambda: self._card(about),
-            "cluster": lambda: (self.scores(about).cards, self._meeting(about)),
-            "dispute": lambda: self._sheet(about),
-            "meeting": lambda: known.at_session(Meeting.stream_id(self._code, about)),
-            "level": lambda: known.last_ballot(about),
-            "council": lambda: (known.ballots(), known.of(AwardProposed)),
+            "unit": lambda: self._card(code),
+            "cluster": lambda: (self.scores(code).cards, self._meeting(code)),
+            "dispute": lambda: self._sheet(code),
+            "meeting": lambda: proceedings.at_session(Meeting.stream_id(self._code, code)),
+            "level": lambda: proceedings.last_ballot(code),
+            "council": lambda: (proceedings.ballots(), proceedings.of(AwardProposed)),
             PaperKind.RESULT_STATEMENT: lambda: [
-                s for s in self._result(about).steps if not s.rival
+                step for step in self._result(code).steps if not step.rival
             ],
-            PaperKind.AWARD_DECISION: known.last_decisions,
-            PaperKind.GRADE_DECISION: lambda: last_grades(self._council_year, about),
+            PaperKind.AWARD_DECISION: proceedings.last_decisions,
+            PaperKind.GRADE_DECISION: lambda: last_grades(self._council_year, code),
         }
         return sources.get(paper_request.kind, sources[paper_request.kind.trait.about])()
 
@@ -213,33 +223,35 @@ class Drawing:
 
     def _of_dispute(self, paper_request: WantedPaper, letter: Letterhead) -> PrintedPaper:
         sheet = self._sheet(paper_request.about)
-        known = self._known(sheet.matter.cluster)
+        names = self._known(sheet.matter.cluster)
         if paper_request.kind is PaperKind.DISAGREEMENT_REPORT:
-            return disagreement_report(sheet, known, letter)
+            return disagreement_report(sheet, names, letter)
         if paper_request.kind is PaperKind.DISPUTE_NOTICE:
-            return dispute_notice(sheet, known, self._council_year, letter)
+            return dispute_notice(sheet, names, self._council_year, letter)
         file = hearing_file(self._ledger, self._code, paper_request.about, **self._moment)
-        return hearing_paper(sheet, file, known, letter)
+        return hearing_paper(sheet, file, names, letter)
 
     def _of_proceedings(self, paper_request: WantedPaper, letter: Letterhead) -> PrintedPaper:
-        year, about = self._council_year, paper_request.about
+        year, code = self._council_year, paper_request.about
         match paper_request.kind:
             case PaperKind.COUNCIL_MINUTES:
                 return council_minutes(
-                    self._roll(about), year, self._matter, letter, self._outcomes()
+                    self._roll(code), year, self._matter, letter, self._outcomes()
                 )
             case PaperKind.BALLOT_RECORD:
-                ballots = year.proceedings.last_ballot(about)
-                held = ballots[-1].facts.meeting if ballots else None
-                stands = held and held in year.proceedings.sessions()  # or was entered in error
-                roll = self._roll(held.rpartition("/")[2]) if held and stands else None
+                ballots = year.proceedings.last_ballot(code)
+                session = ballots[-1].facts.meeting if ballots else None
+                is_valid = (
+                    session and session in year.proceedings.sessions()
+                )  # or was entered in error
+                roll = self._roll(session.rpartition("/")[2]) if session and is_valid else None
                 return ballot_record(ballots, roll, year, letter)
             case PaperKind.DISPUTE_DECISION:
-                sheet = self._sheet(about)
+                sheet = self._sheet(code)
                 return dispute_decision(sheet, self._known(sheet.matter.cluster), year, letter)
             case PaperKind.GRADE_DECISION:
-                own = self.office(paper_request) == self._season.council
-                return grade_decision(year, about, letter, of_council=own)
+                of_council = self.office(paper_request) == self._season.council
+                return grade_decision(year, code, letter, of_council=of_council)
             case PaperKind.AWARD_DECISION:
                 return award_decision(year, letter)
             case _:
@@ -248,24 +260,33 @@ class Drawing:
     def of_proceedings(self) -> list[WantedPaper]:
         """Return the papers of proceedings for which there is a vote or a decision."""
         year, council = self._council_year, self._season.council
-        known = year.proceedings
-        carried = known.of(CouncilBallotRecorded, lambda e: e.motion and e.ballot.carried)
-        heard = {*map(subject, carried), *map(subject, known.of(CouncilDecisionIssued))}
-        upward = known.last_proposals(granted_above(self._rules))
-        found = {
-            PaperKind.DISPUTE_DECISION: sorted(heard),
-            PaperKind.BALLOT_RECORD: self._rules.in_order(r.facts.level for r in known.ballots()),
-            PaperKind.COUNCIL_MINUTES: [stream.rpartition("/")[2] for stream in known.sessions()],
+        proceedings = year.proceedings
+        carried_votes = proceedings.of(
+            CouncilBallotRecorded, lambda e: e.motion and e.ballot.carried
+        )
+        dispute_codes = {
+            *map(subject, carried_votes),
+            *map(subject, proceedings.of(CouncilDecisionIssued)),
+        }
+        upward = proceedings.last_proposals(granted_above(self._rules))
+        codes_by_kind = {
+            PaperKind.DISPUTE_DECISION: sorted(dispute_codes),
+            PaperKind.BALLOT_RECORD: self._rules.in_order(
+                event.facts.level for event in proceedings.ballots()
+            ),
+            PaperKind.COUNCIL_MINUTES: [
+                stream.rpartition("/")[2] for stream in proceedings.sessions()
+            ],
             PaperKind.GRADE_DECISION: [
                 cluster
                 for cluster in sorted({*year.clusters.values()})
                 if last_grades(year, cluster)
             ],
-            PaperKind.AWARD_DECISION: [council] if known.last_decisions() else [],
+            PaperKind.AWARD_DECISION: [council] if proceedings.last_decisions() else [],
             PaperKind.UPWARD_PROPOSAL: [council] if upward else [],
         }
-        kinds = (kind for kind in found if kind.exists_under(self._rules))
-        return [WantedPaper(kind, about) for kind in kinds for about in found[kind]]
+        kinds = (kind for kind in codes_by_kind if kind.exists_under(self._rules))
+        return [WantedPaper(kind, code) for kind in kinds for code in codes_by_kind[kind]]
 
     def office(self, wanted: WantedPaper) -> str:
         """Return the code of the unit, cluster, council or other body that issues a paper."""
@@ -273,7 +294,7 @@ class Drawing:
         if wanted.kind.trait.about == "council" and wanted.about != council:
             raise Unknown(f"năm thi đua {self._code} không thuộc Hội đồng {wanted.about}")
         if wanted.kind in OF_PROCEEDINGS:
-            return council if self._is_councils(wanted) else self._district_code()
+            return council if self._is_issued_by_council(wanted) else self._district_code()
         match wanted.kind:
             case PaperKind.DISAGREEMENT_REPORT | PaperKind.DISPUTE_NOTICE:
                 return self._sheet(wanted.about).matter.cluster or wanted.about
@@ -282,7 +303,7 @@ class Drawing:
             case _:
                 return wanted.about
 
-    def _is_councils(self, paper_request: WantedPaper) -> bool:
+    def _is_issued_by_council(self, paper_request: WantedPaper) -> bool:
         """Return whether the council issues a paper of proceedings. Unknown: no such subject."""
         if paper_request.kind is PaperKind.GRADE_DECISION:
             self._known(paper_request.about)
@@ -312,9 +333,9 @@ class Drawing:
     def scores(self, cluster: str) -> ClusterScores:
         """Return the scores of a cluster. Unknown: there was no such cluster."""
         if cluster not in self._scores:
-            found = scores_in(*self._asked, cluster)
-            self._scores[cluster] = found
-            self._places[cluster] = found.places
+            cluster_scores = scores_in(*self._asked, cluster)
+            self._scores[cluster] = cluster_scores
+            self._places[cluster] = cluster_scores.places
         return self._scores[cluster]
 
     def results(self, cluster: str) -> Results:
@@ -353,11 +374,15 @@ class Drawing:
         Unknown: the ledger did not have what the paper is about.
         """
         office = self.office(wanted)
-        own = self._settings(office)
-        known = self._by_default(wanted, office)
+        settings = self._settings(office)
+        defaults = self._default_settings(wanted, office)
         return Letterhead(
-            own.model_copy(
-                update={n: v for n, v in known.model_dump().items() if not getattr(own, n)}
+            settings.model_copy(
+                update={
+                    name: default
+                    for name, default in defaults.model_dump().items()
+                    if not getattr(settings, name)
+                }
             ),
             typed,
             wanted.kind.trait.symbol,
@@ -365,9 +390,9 @@ class Drawing:
             self._year,
         )
 
-    def _by_default(self, paper_request: WantedPaper, office: str) -> OfficeSettings:
+    def _default_settings(self, paper_request: WantedPaper, office: str) -> OfficeSettings:
         """Return what follows from the ledger, for an office that typed nothing."""
-        name, filed = self._names.get(office, office), ("Lưu: VT",)
+        name, file_copy = self._names.get(office, office), ("Lưu: VT",)
         if not name:
             raise Unknown("vào ngày được hỏi, sổ chưa có cơ quan ban hành văn bản này")
         if office == self._season.council:
@@ -375,7 +400,7 @@ class Drawing:
                 over=self._district or None,
                 name=name,
                 signs_as=("TM. Hội đồng", "Chủ tịch"),
-                receivers=filed,
+                receivers=file_copy,
             )
         if paper_request.kind in OF_PROCEEDINGS:
             name = self._district or name
@@ -383,19 +408,24 @@ class Drawing:
             if is_committee(name):
                 signs_as = ("TM. Ủy ban nhân dân", title)
                 return OfficeSettings(
-                    name=in_full(name), symbol="UBND", signs_as=signs_as, receivers=filed
+                    name=in_full(name), symbol="UBND", signs_as=signs_as, receivers=file_copy
                 )
-            return OfficeSettings(name=name, signs_as=(title,), receivers=filed)
+            return OfficeSettings(name=name, signs_as=(title,), receivers=file_copy)
         if paper_request.kind.trait.about == "unit":
-            return OfficeSettings(name=name, signs_as=("Thủ trưởng đơn vị",), receivers=filed)
-        known = self._known(office)
-        if not known.rules.scoring.review:
+            return OfficeSettings(name=name, signs_as=("Thủ trưởng đơn vị",), receivers=file_copy)
+        names = self._known(office)
+        if not names.rules.scoring.review:
             return OfficeSettings(
-                name=known.standing_body or None, signs_as=("Thủ trưởng cơ quan",), receivers=filed
+                name=names.standing_body or None,
+                signs_as=("Thủ trưởng cơ quan",),
+                receivers=file_copy,
             )
-        head = self._names.get(known.head_unit or "") or None
+        head = self._names.get(names.head_unit or "") or None
         return OfficeSettings(
-            over=head, name=short_name(name), signs_as=(known.titles[Role.HEAD],), receivers=filed
+            over=head,
+            name=short_name(name),
+            signs_as=(names.titles[Role.HEAD],),
+            receivers=file_copy,
         )
 
     @cached_property
@@ -421,17 +451,17 @@ class Drawing:
         An office's own regulation names it. Otherwise it is a registered body that exists in the
         season, first one that serves this council.
         """
-        if not self._rules.is_shipped and (named := self._rules.names.get("DISTRICT")):
-            return named
+        if not self._rules.is_shipped and (name := self._rules.names.get("DISTRICT")):
+            return name
         return next((self._names[code] for code in self._districts), None)
 
     @cached_property
     def _districts(self) -> list[str]:
         """Return the bodies that the council may work for; first the last that decided here."""
-        found = districts(self._ledger, self._season.council, self._day, Cut(self.position))
-        last = self._proceedings.last_acts() if found[1:] else {}
-        named = (code for code in found if code in self._names)
-        return sorted(named, key=lambda code: -last.get(code, 0))
+        codes = districts(self._ledger, self._season.council, self._day, Cut(self.position))
+        last = self._proceedings.last_acts() if codes[1:] else {}
+        named_codes = (code for code in codes if code in self._names)
+        return sorted(named_codes, key=lambda code: -last.get(code, 0))
 
     def _district_code(self) -> str:
         if not self._districts:
@@ -464,7 +494,9 @@ class Drawing:
         histories = self._read.below(Dispute.stream_prefix(self._code))
         states = (Dispute.folded(stream, history) for stream, history in histories.items())
         return {
-            s.result: says for s in states if s.result and (says := decided_words(self._read, s))
+            state.result: says
+            for state in states
+            if state.result and (says := decided_words(self._read, state))
         }
 
     def _matter(self, dispute: str) -> str:
@@ -500,21 +532,23 @@ class Drawing:
 
     def _meeting(self, cluster: str) -> MinutedMeeting:
         season_at(self._ledger, self._code, self._read.cut)
-        known = meetings_in(self._read, self._code, cluster, {}, self._rules)
-        held = [m for m in known if m.kind == MeetingKind.PREPARATORY and m.held_on]
-        if not held:
+        meetings = meetings_in(self._read, self._code, cluster, {}, self._rules)
+        held_meetings = [m for m in meetings if m.kind == MeetingKind.PREPARATORY and m.held_on]
+        if not held_meetings:
             return MinutedMeeting(None, self.disputes(cluster))
-        past = self._read.state(Meeting, self._code, held[-1].meeting, undated=True).past
-        signed = next((r.facts.minutes for r in past if isinstance(r.facts, MeetingHeld)), None)
-        return MinutedMeeting(held[-1], self.disputes(cluster), signed)
+        past = self._read.state(Meeting, self._code, held_meetings[-1].meeting, undated=True).past
+        signed_minutes = next(
+            (r.facts.minutes for r in past if isinstance(r.facts, MeetingHeld)), None
+        )
+        return MinutedMeeting(held_meetings[-1], self.disputes(cluster), signed_minutes)
 
     def _council(self) -> ProposingCouncil:
         name = self._names.get(self._season.council, self._season.council)
-        to = self._rules.names.get("CHAIR") or self._district or BLANK
+        addressee = self._rules.names.get("CHAIR") or self._district or BLANK
         only = {(subject(r), r.facts.level) for r in self._coming}
         return ProposingCouncil(
             name,
-            to,
+            addressee,
             self._names,
             self._rules,
             lambda cluster: cluster_result(self._read, self._code, cluster).placing,

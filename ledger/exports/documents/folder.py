@@ -21,7 +21,7 @@ def meeting_folder(drawing: Drawing, cluster: str) -> bytes:
     figures in a workbook.
     """
     scores = drawing.scores(cluster)
-    wanted = [
+    requests = [
         ("", WantedPaper(PaperKind.SUMMARY, cluster)),
         ("", WantedPaper(PaperKind.REVIEW_NOTICE, cluster)),
         ("", WantedPaper(PaperKind.MINUTES, cluster)),
@@ -34,15 +34,19 @@ def meeting_folder(drawing: Drawing, cluster: str) -> bytes:
             for unit in sorted(scores.cards, key=scores.unit)
         ),
     ]
-    wanted = [(about, one) for about, one in wanted if one.kind.exists_under(scores.places.rules)]
+    requests = [
+        (suffix, request)
+        for suffix, request in requests
+        if request.kind.exists_under(scores.places.rules)
+    ]
     files = {}
-    for n, (about, one) in enumerate(wanted, start=1):
-        name = f"{n:02d}-{plain_name(one.kind.trait.viet + about)}"
-        paper = drawing.paper(one)
+    for number, (suffix, request) in enumerate(requests, start=1):
+        name = f"{number:02d}-{plain_name(request.kind.trait.viet + suffix)}"
+        paper = drawing.paper(request)
         files[f"{name}.pdf"] = printed(paper, drawing.at)
-        if one.kind.trait.word:
+        if request.kind.trait.word:
             files[f"{name}.docx"] = written(paper)
-    last = f"{len(wanted) + 1:02d}-ket-qua-cham-diem.xlsx"
+    last = f"{len(requests) + 1:02d}-ket-qua-cham-diem.xlsx"
     return packed({**files, last: drawing.results(cluster).workbook()})
 
 

@@ -27,7 +27,9 @@ Grades = Sequence[Recorded[GradeDecided]]
 
 def last_grades(year: CouncilYear, cluster: str) -> Grades:
     """Return the grades of the last decision on a cluster."""
-    return year.proceedings.last_grades({u for u, of in year.clusters.items() if of == cluster})
+    return year.proceedings.last_grades(
+        {unit for unit, home in year.clusters.items() if home == cluster}
+    )
 
 
 def by_council(grades: Grades, council: str) -> bool:
@@ -49,29 +51,33 @@ def grade_decision(
             f"chưa đơn vị nào của {name} được quyết định xếp loại; hãy lập dự thảo từ phiếu "
             "«Quyết định xếp loại các đơn vị của cụm, khối»"
         )
-    counted = Counter(r.facts.name for r in _in_order(year, grades))
+    counts = Counter(event.facts.name for event in _in_order(year, grades))
     articles: list[Sequence[Part]] = [
         [
             Paragraph(
                 f"Công nhận kết quả xếp loại thi đua {letter.year} của {collectives(len(grades))} "
                 f"thuộc {name} (có danh sách kèm theo), gồm:"
             ),
-            *listed([f"Loại {grade}: {collectives(n)}" for grade, n in counted.items()]),
+            *listed([f"Loại {grade}: {collectives(n)}" for grade, n in counts.items()]),
         ]
     ]
-    earlier = {r.position: r.facts.document.printed for r in year.proceedings.of(GradeDecided)}
-    replaced = [
-        f"{year.name(subject(r))}, đã xếp loại tại {earlier[r.facts.replaces]}"
-        + (f". Lý do: {r.facts.reason}" if r.facts.reason else "")
-        for r in grades
-        if r.facts.replaces in earlier
+    earlier = {
+        event.position: event.facts.document.printed for event in year.proceedings.of(GradeDecided)
+    }
+    replacements = [
+        f"{year.name(subject(event))}, đã xếp loại tại {earlier[event.facts.replaces]}"
+        + (f". Lý do: {event.facts.reason}" if event.facts.reason else "")
+        for event in grades
+        if event.facts.replaces in earlier
     ]
-    if replaced:
+    if replacements:
         says = "Kết quả tại Điều 1 thay thế kết quả xếp loại trước đây của:"
-        articles.append([Paragraph(says), *listed(replaced)])
+        articles.append([Paragraph(says), *listed(replacements)])
     grounds = [f"Xét kết quả chấm điểm thi đua {letter.year} của {name}"]
-    if held := year.proceedings.sessions().get(grades[-1].facts.meeting or ""):
-        grounds.append(f"Theo kết quả phiên họp ngày {viet_day(held.held_on)} của {year.council}")
+    if session := year.proceedings.sessions().get(grades[-1].facts.meeting or ""):
+        grounds.append(
+            f"Theo kết quả phiên họp ngày {viet_day(session.held_on)} của {year.council}"
+        )
     return decision(
         letter,
         year,
@@ -95,13 +101,13 @@ def grade_list(year: CouncilYear, grades: Grades) -> PrintedTable:
         rows=tuple(
             PrintedRow(
                 (
-                    Cell(str(n), "center"),
-                    Cell(year.name(subject(r))),
-                    Cell(viet(r.facts.by_rules.points), "right"),
-                    Cell(r.facts.name, "center"),
+                    Cell(str(number), "center"),
+                    Cell(year.name(subject(event))),
+                    Cell(viet(event.facts.by_rules.points), "right"),
+                    Cell(event.facts.name, "center"),
                 )
             )
-            for n, r in enumerate(_in_order(year, grades), start=1)
+            for number, event in enumerate(_in_order(year, grades), start=1)
         ),
         size=13,
     )

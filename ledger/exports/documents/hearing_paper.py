@@ -44,18 +44,18 @@ def hearing_paper(
         Notes((matter(sheet, names), *_fact(sheet, names))),
         *_stake(sheet, names),
         *_if_upheld(sheet, names),
-        *_earlier(sheet, names),
+        *_earlier_hearings(sheet, names),
         Heading("Quan điểm của các bên"),
         sides(sheet, names, size=11),
     ]
-    if (steps := _steps(sheet, names)).rows:
+    if (steps := _steps_table(sheet, names)).rows:
         parts += [Heading("Điểm đi qua các bước"), steps]
-    if voted := sheet.ballot:
-        result = f"; {voted.result}" if voted.result else ""
-        count = f"Ngày {viet_day(voted.on)}: {voted.ballot.words()}{result}."
+    if vote := sheet.ballot:
+        result = f"; {vote.result}" if vote.result else ""
+        count = f"Ngày {viet_day(vote.on)}: {vote.ballot.words()}{result}."
         parts += [
             Heading("Hội đồng đã biểu quyết"),
-            Notes((count, *(f"{note}." for note in voted.notes))),
+            Notes((count, *(f"{note}." for note in vote.notes))),
         ]
     if sheet.decision:
         parts += [Heading("Hội đồng đã quyết định"), _decision_notes(sheet, sheet.decision, names)]
@@ -63,12 +63,12 @@ def hearing_paper(
         parts += [Heading("Nếu Hội đồng quyết định"), _options_table(options, names)]
         if sheet.consequences.counted:
             parts.append(Notes(("Đã tính cả điểm Hội đồng vừa biểu quyết ở các ý kiến khác.",)))
-    if owed := [sentence(names.within(f"{debt.says}: {debt.waits}")) for debt in sheet.owed]:
-        parts += [Heading("Việc chưa xong"), Notes((*owed,))]
+    if debts := [sentence(names.within(f"{debt.says}: {debt.waits}")) for debt in sheet.owed]:
+        parts += [Heading("Việc chưa xong"), Notes((*debts,))]
     procedure = file.file.procedure if file.file else None
-    found = procedure.findings if procedure else ()
-    if found:
-        remarks = tuple(f"- {sentence(names.within(one.says))}" for one in found)
+    findings = procedure.findings if procedure else ()
+    if findings:
+        remarks = tuple(f"- {sentence(names.within(finding.says))}" for finding in findings)
         parts += [Heading(f"Trình tự tại {names.kind}: điều cần lưu ý"), Notes(remarks)]
     choices = [f"Tính {viet(option.points)} điểm" for option in options] or [
         "Đồng ý với đơn vị",
@@ -80,7 +80,7 @@ def hearing_paper(
         "(đánh dấu một ô; thành viên vắng mặt gửi phiếu bằng văn bản)",
         (*choices, *other, "Trả lại để làm rõ", "Không có ý kiến"),
     )
-    frozen = Notes((f"Mã kiểm của hồ sơ đã chốt: {file.sha256}",)) if file.sha256 else None
+    checksum = Notes((f"Mã kiểm của hồ sơ đã chốt: {file.sha256}",)) if file.sha256 else None
     return letter.paper(
         layout="form",
         title="Phiếu hồ sơ giải quyết ý kiến khác nhau",
@@ -88,14 +88,14 @@ def hearing_paper(
         parts=(
             *parts,
             *([ballot] if sheet.matter.is_unresolved else []),
-            *([frozen] if frozen else []),
+            *([checksum] if checksum else []),
         ),
     )
 
 
 def _decision_notes(sheet: HearingSheet, decision: EventTold, names: ClusterNames) -> Notes:
     """Return the council's decision, the other points that it set, and its further effects."""
-    summary = f"{_decided(sheet, decision, names)}{names.attributed(decision)}"
+    summary = f"{_decision_sentence(sheet, decision, names)}{names.attributed(decision)}"
     other_points = (
         f"{plainly(f'Tiêu chí {effect.criterion}')} của "
         f"{names.names.get(effect.unit, effect.unit)}: {viet(effect.after)} điểm."
@@ -131,57 +131,57 @@ def _options_table(options: Sequence[FigureOption], names: ClusterNames) -> Prin
 def _fact(sheet: HearingSheet, names: ClusterNames) -> list[str]:
     """Return the disputed fact or standings, the unit's award, and what keeps it from a higher."""
     hindering = () if sheet.consequences.options else sheet.consequences.hindrances
-    said = [sheet.fact.says] if sheet.fact else []
-    if ranked := [f"thứ {p.rank}: {p.unit}, {viet(p.points)} điểm" for p in sheet.standings]:
-        said.append(f"Xếp hạng hiện nay, {'; '.join(ranked)}")
+    lines = [sheet.fact.says] if sheet.fact else []
+    if ranks := [f"thứ {p.rank}: {p.unit}, {viet(p.points)} điểm" for p in sheet.standings]:
+        lines.append(f"Xếp hạng hiện nay, {'; '.join(ranks)}")
     if sheet.partly_scored:
-        said.append(sheet.provisional_note)
+        lines.append(sheet.provisional_note)
     for unit, step in sheet.under_way.items():
-        said.append(f"{unit} đã được {step.done} {names.rules.award_name(step.level)}")
-    for found in hindering:
-        clause = names.rules.cite(found.clause) if found.clause else None
-        said.append(f"{found.says} ({clause})" if clause else found.says)
-    return [sentence(names.within(says)) for says in said]
+        lines.append(f"{unit} đã được {step.done} {names.rules.award_name(step.level)}")
+    for finding in hindering:
+        clause = names.rules.cite(finding.clause) if finding.clause else None
+        lines.append(f"{finding.says} ({clause})" if clause else finding.says)
+    return [sentence(names.within(says)) for says in lines]
 
 
 def _stake(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
     """Return who gets which award at each figure, and the other claims that this depends on."""
     stake, question = sheet.stake, question_of(sheet)
-    said = [answer_of(sheet)]
-    for supposed in stake.distinct if question else ():
-        bands = (f"- {band.label.capitalize()}: {band.says}." for band in supposed.bands)
-        said += [supposed.says and f"{supposed.says}:", *bands]
+    lines = [answer_of(sheet)]
+    for scenario in stake.distinct if question else ():
+        bands = (f"- {band.label.capitalize()}: {band.says}." for band in scenario.bands)
+        lines += [scenario.says and f"{scenario.says}:", *bands]
     claims = (
-        f"{one.unit or one.raised_by} "
-        f"({'không nêu điểm' if one.best is None else plainly(one.criterion or '')})"
-        for one in stake.claims
+        f"{claim.unit or claim.raised_by} "
+        f"({'không nêu điểm' if claim.best is None else plainly(claim.criterion or '')})"
+        for claim in stake.claims
     )
-    said += [f"Ý kiến khác đang chờ: {'; '.join(claims)}."] if stake.claims else []
-    notes = Notes(tuple(names.within(says) for says in said if says))
-    return [Heading(names.within(question or "Kết quả xét")), notes] if any(said) else []
+    lines += [f"Ý kiến khác đang chờ: {'; '.join(claims)}."] if stake.claims else []
+    notes = Notes(tuple(names.within(says) for says in lines if says))
+    return [Heading(names.within(question or "Kết quả xét")), notes] if any(lines) else []
 
 
 def _if_upheld(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
     """Return what upholding an open matter would record, and ask of others."""
     ruling = sheet.ruling if sheet.matter.is_unresolved else None
-    said = tuple(
+    lines = tuple(
         sentence(names.within(sheet.matter.led(says))) for says in (ruling.orders if ruling else ())
     )
-    return [Heading(sheet.ruling_supposes), Notes(said)] if said else []
+    return [Heading(sheet.ruling_supposes), Notes(lines)] if lines else []
 
 
-def _earlier(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
+def _earlier_hearings(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
     """Return how it was reported, ended and reopened or sent back, before any present decision."""
-    said = tuple(
-        f"Ngày {viet_day(e.on)}: {shortened(e.says, sheet, names)}{names.attributed(e)}"
-        + (f" {sentence(e.reason)}" if e.reason else "")
-        + "".join(f" Kèm: {d.printed}." for d in e.documents if d.printed not in e.says)
-        for e in sheet.earlier
+    lines = tuple(
+        f"Ngày {viet_day(event.on)}: {shortened(event.says, sheet, names)}{names.attributed(event)}"
+        + (f" {sentence(event.reason)}" if event.reason else "")
+        + "".join(f" Kèm: {d.printed}." for d in event.documents if d.printed not in event.says)
+        for event in sheet.earlier
     )
-    return [Heading("Các lần xét"), Notes(said)] if said else []
+    return [Heading("Các lần xét"), Notes(lines)] if lines else []
 
 
-def _decided(sheet: HearingSheet, decision: EventTold, names: ClusterNames) -> str:
+def _decision_sentence(sheet: HearingSheet, decision: EventTold, names: ClusterNames) -> str:
     """Return what the council decided, when, on which document and why."""
     points = sheet.matter.decided
     result = f"tính {viet(points)} điểm" if points is not None else sheet.matter.outcome_says or ""
@@ -191,10 +191,15 @@ def _decided(sheet: HearingSheet, decision: EventTold, names: ClusterNames) -> s
     return f"{says} {sentence(decision.reason)}" if decision.reason else says
 
 
-def _steps(sheet: HearingSheet, names: ClusterNames) -> PrintedTable:
+def _steps_table(sheet: HearingSheet, names: ClusterNames) -> PrintedTable:
     """Return each event by which a side set the figure or asked for another, in order."""
-    said = sorted(
-        ((side, one) for side in sheet.sides for one in side.statements if one.points is not None),
+    statements = sorted(
+        (
+            (side, statement)
+            for side in sheet.sides
+            for statement in side.statements
+            if statement.points is not None
+        ),
         key=lambda pair: pair[1].event.order,
     )
     return PrintedTable(
@@ -203,13 +208,13 @@ def _steps(sheet: HearingSheet, names: ClusterNames) -> PrintedTable:
         rows=tuple(
             PrintedRow(
                 (
-                    Cell(viet_day(one.event.on), "center"),
-                    Cell(f"{side_named(side, names)}{names.attributed(one.event)}"),
-                    Cell(viet(one.points), "right"),
-                    Cell(shortened(one.event.says, sheet, names)),
+                    Cell(viet_day(statement.event.on), "center"),
+                    Cell(f"{side_named(side, names)}{names.attributed(statement.event)}"),
+                    Cell(viet(statement.points), "right"),
+                    Cell(shortened(statement.event.says, sheet, names)),
                 )
             )
-            for side, one in said
+            for side, statement in statements
         ),
         size=11,
     )

@@ -31,8 +31,8 @@ def legal_basis(rules: Regulation) -> list[str]:
         return [f"Căn cứ {rules.known_as} ({rules.status});"]
     if rules.is_shipped:
         return [f"Căn cứ {rules.known_as};"]
-    own = _cited(paper) + (f" ({rules.status})" if paper.example else "")
-    return [f"Căn cứ {one};" for one in (*map(_basis, paper.legal_bases), own)]
+    citation = _citation(paper) + (f" ({rules.status})" if paper.example else "")
+    return [f"Căn cứ {basis};" for basis in (*map(_basis, paper.legal_bases), citation)]
 
 
 def committee_basis(rules: Regulation) -> list[str]:
@@ -42,9 +42,9 @@ def committee_basis(rules: Regulation) -> list[str]:
     >>> committee_basis(regulation())[:2]
     ['Căn cứ Luật Tổ chức chính quyền địa phương;', 'Căn cứ Luật Thi đua, khen thưởng;']
     """
-    own = legal_basis(rules)
-    named = " ".join(own).lower()
-    return [*(f"Căn cứ {law};" for law in _OF_COMMITTEES if law.lower() not in named), *own]
+    bases = legal_basis(rules)
+    bases_text = " ".join(bases).lower()
+    return [*(f"Căn cứ {law};" for law in _OF_COMMITTEES if law.lower() not in bases_text), *bases]
 
 
 def with_laws_dated(paper: PrintedPaper, day: date) -> PrintedPaper:
@@ -59,18 +59,18 @@ def with_laws_dated(paper: PrintedPaper, day: date) -> PrintedPaper:
     return replace(paper, parts=tuple(parts))
 
 
-def _basis(written: str) -> str:
+def _basis(basis: str) -> str:
     """Return a legal basis without its first words and its last mark.
 
     >>> _basis("152/2025/NĐ-CP"), _basis("Căn cứ Luật Thi đua, khen thưởng;")
     ('Nghị định số 152/2025/NĐ-CP', 'Luật Thi đua, khen thưởng')
     """
-    text = re.sub(r"(?i)^căn cứ\s+", "", written.strip()).rstrip(" ;.,")
+    text = re.sub(r"(?i)^căn cứ\s+", "", basis.strip()).rstrip(" ;.,")
     alone = _NUMBER_ALONE.fullmatch(text)
     return f"{_kind(alone[1])} số {text}" if alone else text
 
 
-def _cited(paper: SourcePaper) -> str:
+def _citation(paper: SourcePaper) -> str:
     """Return a document as it is cited: kind, number, day, who issued it, and its subject."""
     subject = re.sub(r"(?i)^v/v\b", "về việc", paper.subject.strip()).rstrip(" ;.")
     first, _, rest = subject.partition(" ")

@@ -1,7 +1,7 @@
-"""Which letters the font of the papers has.
+"""Replace the characters that the documents' font cannot print.
 
-PDF/A refuses a letter without a shape. A recorded text cannot be changed, so such a letter is
-replaced by a box, and the paper is made all the same.
+PDF/A refuses a character without a glyph. A recorded text cannot be changed, so such a character
+is replaced by a box, and the document is made all the same.
 """
 
 import struct
@@ -27,9 +27,11 @@ def relettered(part: Any, letters: Mapping[int, str]) -> Any:  # noqa: ANN401 �
     if isinstance(part, str):
         return part.translate(letters)
     if isinstance(part, tuple | list):
-        return tuple(relettered(one, letters) for one in part)
+        return tuple(relettered(child, letters) for child in part)
     if is_dataclass(part) and not isinstance(part, type):
-        return replace(part, **{name: relettered(one, letters) for name, one in vars(part).items()})
+        return replace(
+            part, **{name: relettered(child, letters) for name, child in vars(part).items()}
+        )
     return part
 
 
@@ -63,45 +65,45 @@ def _letters_in(file: Path) -> frozenset[int]:
     """Return the code points of one font file (OpenType, «cmap», format 4)."""
     font = file.read_bytes()
     (tables,) = struct.unpack_from(">H", font, 4)
-    places = {
+    offsets = {
         tag: offset
         for tag, _, offset, _ in (
-            struct.unpack_from(">4sIII", font, 12 + 16 * n) for n in range(tables)
+            struct.unpack_from(">4sIII", font, 12 + 16 * index) for index in range(tables)
         )
     }
-    cmap = places[b"cmap"]
+    cmap = offsets[b"cmap"]
     (maps,) = struct.unpack_from(">H", font, cmap + 2)
-    for n in range(maps):
-        *platform, offset = struct.unpack_from(">HHI", font, cmap + 4 + 8 * n)
-        at = cmap + offset
-        if tuple(platform) == _WINDOWS_UNICODE and struct.unpack_from(">H", font, at)[0] == (
+    for index in range(maps):
+        *platform, offset = struct.unpack_from(">HHI", font, cmap + 4 + 8 * index)
+        start = cmap + offset
+        if tuple(platform) == _WINDOWS_UNICODE and struct.unpack_from(">H", font, start)[0] == (
             _SEGMENTS
         ):
-            return frozenset(_in_segments(font, at))
+            return frozenset(_in_segments(font, start))
     raise ValueError(f"{file.name} has no table of Unicode letters")
 
 
-def _in_segments(font: bytes, at: int) -> list[int]:
+def _in_segments(font: bytes, table_start: int) -> list[int]:
     """Return the code points of a table in segments that lead to a shape."""
-    count = struct.unpack_from(">H", font, at + 6)[0] // 2
+    count = struct.unpack_from(">H", font, table_start + 6)[0] // 2
     row = f">{count}H"
-    ends = struct.unpack_from(row, font, at + 14)
-    starts = struct.unpack_from(row, font, at + 16 + 2 * count)
-    deltas = struct.unpack_from(row, font, at + 16 + 4 * count)
-    offsets_at = at + 16 + 6 * count
+    ends = struct.unpack_from(row, font, table_start + 14)
+    starts = struct.unpack_from(row, font, table_start + 16 + 2 * count)
+    deltas = struct.unpack_from(row, font, table_start + 16 + 4 * count)
+    offsets_at = table_start + 16 + 6 * count
     offsets = struct.unpack_from(row, font, offsets_at)
-    found = []
-    for n, (start, end, delta, offset) in enumerate(
+    code_points = []
+    for index, (start, end, delta, offset) in enumerate(
         zip(starts, ends, deltas, offsets, strict=True)
     ):
         for code in range(start, min(end, 0xFFFE) + 1):
             shape = code
             if offset:
                 (shape,) = struct.unpack_from(
-                    ">H", font, offsets_at + 2 * n + offset + 2 * (code - start)
+                    ">H", font, offsets_at + 2 * index + offset + 2 * (code - start)
                 )
                 if not shape:
                     continue
             if (shape + delta) & 0xFFFF:
-                found.append(code)
-    return found
+                code_points.append(code)
+    return code_points

@@ -58,35 +58,36 @@ class MinutedMeeting:
 
 def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) -> PrintedPaper:
     """Return the minutes of a preparatory meeting (B.II.4), to be completed by its secretary."""
-    differing = [*_differing(scores, meeting)]
-    same = unchanged(scores, "REVIEW", "AGREED")
+    differing = [*_changed_criteria(scores, meeting)]
+    unchanged_note = unchanged(scores, "REVIEW", "AGREED")
     council = scores.places.council
-    open_ones = [
+    open_disputes = [
         Paragraph(f"{scores.places.within(row.says[:1].upper() + row.says[1:])}.")
         for row in meeting.disputes
     ]
-    concluded = "Các đơn vị thống nhất kết quả chấm điểm tại mục 2."
-    if open_ones:
+    conclusion = "Các đơn vị thống nhất kết quả chấm điểm tại mục 2."
+    if open_disputes:
         leader = scores.places.reviewer
-        concluded += f" {leader} báo cáo {council} quyết định các ý kiến tại mục 4."
-    ended = letter.typed.ended or f"{BLANK} giờ {BLANK}"
+        conclusion += f" {leader} báo cáo {council} quyết định các ý kiến tại mục 4."
+    end_time = letter.typed.ended or f"{BLANK} giờ {BLANK}"
     return letter.paper(
         title="Biên bản",
         dated=False,
         about=f"Họp thống nhất kết quả chấm điểm thi đua {letter.year} (họp trừ bị)",
         parts=(
-            *_facts(scores, meeting.held, letter),
+            *_opening(scores, meeting.held, letter),
             Heading("2. Kết quả thống nhất"),
             _results(scores),
             Heading(f"3. Các tiêu chí có điểm khác với điểm {scores.places.first_points}"),
             *differing,
-            *([Paragraph(same)] if same else []),
+            *([Paragraph(unchanged_note)] if unchanged_note else []),
             Heading("4. Ý kiến chưa thống nhất"),
-            *(open_ones or [Paragraph("Không có.")]),
+            *(open_disputes or [Paragraph("Không có.")]),
             Heading("5. Kết luận của người chủ trì"),
-            Paragraph(concluded),
+            Paragraph(conclusion),
             Paragraph(
-                f"Cuộc họp kết thúc lúc {ended} cùng ngày; biên bản đã được đọc lại và thông qua."
+                f"Cuộc họp kết thúc lúc {end_time} cùng ngày; "
+                "biên bản đã được đọc lại và thông qua."
             ),
             Signatures(
                 (
@@ -101,40 +102,47 @@ def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) 
     )
 
 
-def _facts(scores: ClusterScores, held: MeetingTold | None, letter: Letterhead) -> list[Part]:
-    typed = letter.typed
-    day = typed.model_copy(update={"date": held.held_on if held else None})
-    held = None if held and held.attendance_assumed else held  # left blank, to be filled in
-    present = _named(scores, held.present) if held and held.present else BLANK
-    if held and held.standing_body_present:
+def _opening(scores: ClusterScores, meeting: MeetingTold | None, letter: Letterhead) -> list[Part]:
+    particulars = letter.typed
+    day = particulars.model_copy(update={"date": meeting.held_on if meeting else None})
+    meeting = (
+        None if meeting and meeting.attendance_assumed else meeting
+    )  # left blank, to be filled in
+    present = _unit_names(scores, meeting.present) if meeting and meeting.present else BLANK
+    if meeting and meeting.standing_body_present:
         present += f"; đại diện {scores.places.standing_body}"
-    absent = _named(scores, [u for u in held.members if u not in held.present]) if held else BLANK
-    enough = "đủ" if held and held.quorate else "không đủ"
+    absent = (
+        _unit_names(scores, [u for u in meeting.members if u not in meeting.present])
+        if meeting
+        else BLANK
+    )
+    enough = "đủ" if meeting and meeting.quorate else "không đủ"
     quorum = f", {enough} số đơn vị phải có mặt theo quy định" if scores.places.rules.quorum else ""
     count = (
-        f"Có {len(held.present)} trên {len(held.members)} đơn vị thành viên dự họp{quorum}."
-        if held
+        f"Có {len(meeting.present)} trên {len(meeting.members)} đơn vị thành viên dự họp{quorum}."
+        if meeting
         else f"Có {BLANK} trên {len(scores.standings.rows)} đơn vị thành viên dự họp."
     )
     return [
         Paragraph(
-            f"{typed.began or f'{BLANK} giờ {BLANK}'}, {day_in_words(day)}.", "Thời gian bắt đầu:"
+            f"{particulars.began or f'{BLANK} giờ {BLANK}'}, {day_in_words(day)}.",
+            "Thời gian bắt đầu:",
         ),
-        Paragraph(_typed(typed.hall), "Địa điểm:"),
+        Paragraph(_sentence_or_blank(particulars.hall), "Địa điểm:"),
         Paragraph(f"{present}.", "Thành phần tham dự:"),
         *([Paragraph(f"{absent}.", "Vắng mặt:")] if absent else []),
-        Paragraph(_typed(typed.chair), "Chủ trì:"),
-        Paragraph(_typed(typed.secretary), "Thư ký:"),
+        Paragraph(_sentence_or_blank(particulars.chair), "Chủ trì:"),
+        Paragraph(_sentence_or_blank(particulars.secretary), "Thư ký:"),
         Heading("1. Điều kiện tiến hành"),
         Paragraph(count),
     ]
 
 
-def _named(scores: ClusterScores, units: Sequence[str]) -> str:
+def _unit_names(scores: ClusterScores, units: Sequence[str]) -> str:
     return ", ".join(sorted(scores.unit(unit) for unit in units))
 
 
-def _typed(text: str | None) -> str:
+def _sentence_or_blank(text: str | None) -> str:
     """Return what was typed as a sentence, or room to write it by hand."""
     return sentence(text) if text else BLANK * 8
 
@@ -162,13 +170,13 @@ def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
     begin = (Cell(str(nth), "center"), Cell(scores.unit(row.unit)))
     if row.unit not in scores.cards:
         return PrintedRow((*begin, Cell(without_score(row), "center", italic=True, across=3)))
-    own, review = Cell(own_total(row), "right"), Cell(viet(row.review), "right")
-    return PrintedRow((*begin, own, review, Cell(viet(row.agreed), "right", bold=True)))
+    self_score, review = Cell(own_total(row), "right"), Cell(viet(row.review), "right")
+    return PrintedRow((*begin, self_score, review, Cell(viet(row.agreed), "right", bold=True)))
 
 
-def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph]:
+def _changed_criteria(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph]:
     """Return a paragraph for each criterion whose figure the cluster changed."""
-    found, own = [], meeting.signed
+    paragraphs, signed_minutes = [], meeting.signed
     for row in scores.in_order():
         left_open = set[str | None]()
         for line in scores.cards[row.unit].lines if row.unit in scores.cards else ():
@@ -179,41 +187,45 @@ def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph
             steps = changes(line, ["REVIEW", "AGREED"])
             if not steps:
                 continue
-            agreed = line.agreed if line.agreed is not None else line.review
-            ends = (
-                f"chưa thống nhất, tạm tính {viet(agreed)}"
+            points = line.agreed if line.agreed is not None else line.review
+            outcome = (
+                f"chưa thống nhất, tạm tính {viet(points)}"
                 if line.criterion in left_open
                 else f"thống nhất {viet(line.agreed)}"
                 if line.agreed is not None
                 else f"thống nhất {BLANK}"
             )
-            about = (
+            criterion_label = (
                 f"({UNITEMISED}): phần chênh lệch"
                 if line.rest_of
                 else f"({line.name}): tối đa {most(line)};"
             )
             says = (
-                f"{about} "
+                f"{criterion_label} "
                 f"{scores.places.first_scored} {viet(line.own)}; "
-                f"{scores.places.kind} chấm {viet(line.review)}; {ends}. "
-                f"{' '.join(why(step, besides=own) for step in steps)}"
+                f"{scores.places.kind} chấm {viet(line.review)}; {outcome}. "
+                f"{' '.join(why(step, besides=signed_minutes) for step in steps)}"
             )
             says = " ".join([says, *remainders(scores.cards[row.unit], line, ["REVIEW", "AGREED"])])
-            called = line_called(line.stated_as, [line.rest_of or ""])
-            found.append(Paragraph(says, f"{scores.unit(row.unit)}, {called}"))
-    return found
+            line_name = line_called(line.stated_as, [line.rest_of or ""])
+            paragraphs.append(Paragraph(says, f"{scores.unit(row.unit)}, {line_name}"))
+    return paragraphs
 
 
-def _attendance(scores: ClusterScores, held: MeetingTold | None) -> PrintedTable:
+def _attendance(scores: ClusterScores, meeting: MeetingTold | None) -> PrintedTable:
     """Return the list in which those present sign."""
-    units = held.present if held and held.present else [row.unit for row in scores.standings.rows]
+    units = (
+        meeting.present
+        if meeting and meeting.present
+        else [row.unit for row in scores.standings.rows]
+    )
     names = sorted(scores.unit(unit) for unit in units)
     return PrintedTable(
         widths=(11, None, 54, 38),
         head=head("STT", "Đơn vị", "Họ tên, chức vụ", "Chữ ký"),
         together=len(names) <= _ON_ONE_PAGE,
         rows=tuple(
-            PrintedRow((Cell(str(n), "center"), Cell(name), Cell(), Cell(_ROOM_TO_SIGN)))
-            for n, name in enumerate(names, start=1)
+            PrintedRow((Cell(str(number), "center"), Cell(name), Cell(), Cell(_ROOM_TO_SIGN)))
+            for number, name in enumerate(names, start=1)
         ),
     )

@@ -1,4 +1,4 @@
-"""What an office types once for its papers (thể thức), and what is typed for a single paper."""
+"""The letterhead (thể thức): an office's standing settings, and one document's details."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -152,8 +152,8 @@ class Letterhead:
             parts=tuple(parts),
             proof=self.proof,
         )
-        quoted: PrintedPaper = relettered(paper, _QUOTES)
-        return quoted
+        quoted_paper: PrintedPaper = relettered(paper, _QUOTES)
+        return quoted_paper
 
     @property
     def signature(self) -> Signature:
@@ -173,13 +173,13 @@ class Letterhead:
 
     def receivers(self, first: Iterable[str] = ()) -> tuple[str, ...]:
         """Return who receives a paper, punctuated as a list."""
-        them = [one.rstrip(" ;.") for one in (*first, *self.office.receivers)]
-        return tuple(f"{one};" for one in them[:-1]) + tuple(f"{one}." for one in them[-1:])
+        names = [name.rstrip(" ;.") for name in (*first, *self.office.receivers)]
+        return tuple(f"{name};" for name in names[:-1]) + tuple(f"{name}." for name in names[-1:])
 
 
-def day_in_words(typed: Particulars) -> str:
+def day_in_words(particulars: Particulars) -> str:
     """Return a paper's day as its head has it."""
-    if typed.date is None:
+    if particulars.date is None:
         return f"ngày {BLANK} tháng {BLANK} năm {BLANK}"
-    day, month = f"{typed.date.day:02d}", typed.date.month
-    return f"ngày {day} tháng {month if month > 2 else f'0{month}'} năm {typed.date.year}"  # noqa: PLR2004 — NĐ 30/2020: days below 10 and the first two months have a nought
+    day, month = f"{particulars.date.day:02d}", particulars.date.month
+    return f"ngày {day} tháng {month if month > 2 else f'0{month}'} năm {particulars.date.year}"  # noqa: PLR2004 — NĐ 30/2020: days below 10 and the first two months have a nought

@@ -59,8 +59,8 @@ class PeriodFacts:
     @property
     def models(self) -> list[ModelRegistered]:
         """Return the registered models; one that was sent to two places counts once."""
-        registered = (facts for facts in self.work if isinstance(facts, ModelRegistered))
-        return list({(model.unit, model.title): model for model in registered}.values())
+        registrations = (facts for facts in self.work if isinstance(facts, ModelRegistered))
+        return list({(model.unit, model.title): model for model in registrations}.values())
 
     @property
     def shared_models(self) -> list[ModelIntroduced | ModelSpread]:
@@ -103,12 +103,12 @@ def why_no_report(
     """Return why no report on a period can be written on a day, if that is so for all clusters."""
     year = ledger.state(Season, season, until=until)
     for recorded in year.past:
-        opened = recorded.facts
-        if not isinstance(opened, SeasonOpened):
+        facts = recorded.facts
+        if not isinstance(facts, SeasonOpened):
             continue
-        if on < opened.starts_on:
+        if on < facts.starts_on:
             return f"{year.name} chưa bắt đầu"
-        if period == "HALF_YEAR" and recorded.on > six_months_end(opened.starts_on):
+        if period == "HALF_YEAR" and recorded.on > six_months_end(facts.starts_on):
             day = viet_day(recorded.on)
             return f"sổ mở {year.name} vào ngày {day}, nên không có số liệu 6 tháng đầu"
     return None
@@ -120,8 +120,8 @@ def report_facts(
     """Return what a report written on a day says. Unknown: there was no such cluster by then."""
     code = season.code(1)
     cut = Cut(as_of, on)
-    if why := why_no_report(ledger, code, period, on, Cut(as_of)):
-        raise Unknown(why)
+    if reason := why_no_report(ledger, code, period, on, Cut(as_of)):
+        raise Unknown(reason)
     now = _period(ledger, season, cluster, period, cut)
     seasons = ledger.states(Season, until=Cut(as_of))
     previous = season_before(seasons, code)
@@ -139,7 +139,7 @@ def report_facts(
         now,
         before if before and before.standings.rows else None,
         tuple(duty for duty in duties if _is_reported(duty, period)),
-        tuple(one for one in awards if one.cluster == cluster and one.status != "PREPARED"),
+        tuple(award for award in awards if award.cluster == cluster and award.status != "PREPARED"),
     )
 
 
@@ -152,9 +152,11 @@ def _period(ledger: Ledger, season: Season, cluster: str, period: Period, cut: C
         last = min(last, six_months_end(first))
         until = min(on, last)
     # Activities and reprimands are entered after their own day, so they are chosen by that day.
-    worked = year(ledger, code, cluster, as_of=cut.position, valid_on=on)
+    cluster_year = year(ledger, code, cluster, as_of=cut.position, valid_on=on)
     papers = reprimands(ledger, code, cluster=cluster, as_of=cut.position, valid_on=on).papers
-    raised = disputes(ledger, code, cluster=cluster, as_of=cut.position, valid_on=until).disputes
+    dispute_rows = disputes(
+        ledger, code, cluster=cluster, as_of=cut.position, valid_on=until
+    ).disputes
 
     def counts_in_period(paper: ReprimandTold) -> bool:
         if paper.belongs_to != code or paper.state in _NOT_COUNTED:
@@ -167,17 +169,21 @@ def _period(ledger: Ledger, season: Season, cluster: str, period: Period, cut: C
         last,
         until,
         standings(ledger, code, cluster, as_of=cut.position, valid_on=until),
-        tuple(_work(ledger, worked, until)),
-        tuple(one for one in worked.meetings if one.held_on and one.held_on <= until),
+        tuple(_work(ledger, cluster_year, until)),
+        tuple(
+            meeting
+            for meeting in cluster_year.meetings
+            if meeting.held_on and meeting.held_on <= until
+        ),
         tuple(filter(counts_in_period, papers)),
-        raised,
+        dispute_rows,
     )
 
 
-def _work(ledger: Ledger, worked: YearTold, until: date) -> Iterator[Event]:
+def _work(ledger: Ledger, cluster_year: YearTold, until: date) -> Iterator[Event]:
     """Yield the documents, models and activities up to a day that still count."""
-    entries = (*worked.documents, *worked.models, *worked.activities)
-    counting = [one.position for one in entries if not (one.voided_by or one.replaced_by)]
+    entries = (*cluster_year.documents, *cluster_year.models, *cluster_year.activities)
+    counting = [entry.position for entry in entries if not (entry.voided_by or entry.replaced_by)]
     for recorded in sorted(ledger.journal.chosen(counting), key=lambda r: r.order):
         facts = recorded.facts
         if (facts.held_on if isinstance(facts, ActivityHeld) else recorded.on) <= until:

@@ -41,91 +41,93 @@ Section = Callable[[ReportFacts], Iterator[Part]]
 
 def periodic_report(facts: ReportFacts, letter: Letterhead) -> PrintedPaper:
     """Return the report (A.II.2.1.a). A section on scores or awards needs some to tell of."""
-    known, now, half = facts.known, facts.now, facts.period == "HALF_YEAR"
+    names, now, half = facts.known, facts.now, facts.period == "HALF_YEAR"
     period = f"6 tháng đầu {letter.year}" if half else letter.year
     coming = f"6 tháng cuối {letter.year}" if half else "năm tiếp theo"
     sections: list[tuple[str, Section]] = [
-        ("Xây dựng văn bản, đăng ký thi đua", _registered),
-        ("Hội nghị và hoạt động chung", _held),
+        ("Xây dựng văn bản, đăng ký thi đua", _registrations),
+        ("Hội nghị và hoạt động chung", _meetings),
         ("Thực hiện nhiệm vụ theo quy định", _duties),
         ("Văn bản phê bình, nhắc nhở", _reprimands),
         ("Kết quả chấm điểm, xếp hạng", _scores),
         ("Ý kiến khác nhau", _disputes),
         ("Đề nghị khen thưởng", _awards),
-        ("So với cùng kỳ năm trước" if half else "So với năm trước", _compared),
+        ("So với cùng kỳ năm trước" if half else "So với năm trước", _comparison),
     ]
-    told = [(title, parts) for title, tell in sections if (parts := [*tell(facts)])]
-    clause = known.rules.cite(clause_about("year.report"))
-    cited = known.rules.cited(clause)
-    section = "mục " if cited == clause and known.rules.is_shipped else ""
-    under = f"Thực hiện {section}{cited} của văn bản nêu trên, " if clause else ""
-    through = known.standing_body if known.rules.scoring.review else ""
+    filled_sections = [(title, parts) for title, build in sections if (parts := [*build(facts)])]
+    clause = names.rules.cite(clause_about("year.report"))
+    citation = names.rules.cited(clause)
+    section = "mục " if citation == clause and names.rules.is_shipped else ""
+    preamble = f"Thực hiện {section}{citation} của văn bản nêu trên, " if clause else ""
+    through = names.standing_body if names.rules.scoring.review else ""
     return letter.paper(
         title="Báo cáo",
         about=f"Kết quả thi đua {period}, phương hướng {coming}",
-        to=(f"{known.council} (qua {through})" if through else known.council,),
+        to=(f"{names.council} (qua {through})" if through else names.council,),
         parts=(
-            *(Paragraph(ground, italic=True) for ground in legal_basis(known.rules)),
+            *(Paragraph(ground, italic=True) for ground in legal_basis(names.rules)),
             Paragraph(
-                f"{under}{known.cluster if through else letter.issuer} báo cáo kết quả thi đua "
-                f"{period}{'' if through else f' của {known.cluster}'} (từ ngày "
+                f"{preamble}{names.cluster if through else letter.issuer} báo cáo kết quả thi đua "
+                f"{period}{'' if through else f' của {names.cluster}'} (từ ngày "
                 f"{viet_day(now.first)} đến ngày {viet_day(now.last)}; số liệu theo sổ thi đua, "
                 f"tính đến ngày {viet_day(now.until)}) như sau:"
             ),
             Heading("I. ĐẶC ĐIỂM, TÌNH HÌNH"),
             *_members(facts),
-            _to_write("thuận lợi, khó khăn trong kỳ"),
+            _placeholder("thuận lợi, khó khăn trong kỳ"),
             Heading("II. KẾT QUẢ THỰC HIỆN"),
             Heading("1. Các phong trào thi đua"),
-            _to_write("phong trào đã phát động, kết quả nổi bật, điển hình tiên tiến"),
+            _placeholder("phong trào đã phát động, kết quả nổi bật, điển hình tiên tiến"),
             *(
                 part
-                for n, (title, parts) in enumerate(told, start=2)
-                for part in (Heading(f"{n}. {title}"), *parts)
+                for number, (title, parts) in enumerate(filled_sections, start=2)
+                for part in (Heading(f"{number}. {title}"), *parts)
             ),
             Heading("III. ĐÁNH GIÁ CHUNG"),
-            _to_write("ưu điểm; tồn tại, hạn chế và nguyên nhân"),
+            _placeholder("ưu điểm; tồn tại, hạn chế và nguyên nhân"),
             Heading(f"IV. PHƯƠNG HƯỚNG, NHIỆM VỤ {coming.upper()}"),
-            _to_write("nhiệm vụ trọng tâm và giải pháp"),
+            _placeholder("nhiệm vụ trọng tâm và giải pháp"),
             Heading("V. ĐỀ XUẤT, KIẾN NGHỊ"),
-            _to_write("đề xuất, kiến nghị, nếu có"),
+            _placeholder("đề xuất, kiến nghị, nếu có"),
             letter.closing(
-                f"Trên đây là báo cáo kết quả thi đua {period} của {known.cluster}, kính gửi "
-                f"{known.council} xem xét, tổng hợp",
+                f"Trên đây là báo cáo kết quả thi đua {period} của {names.cluster}, kính gửi "
+                f"{names.council} xem xét, tổng hợp",
                 ("Như trên", "Các đơn vị thành viên"),
             ),
         ),
     )
 
 
-def _to_write(what: str) -> Paragraph:
-    return Paragraph(f"{what} {BLANK}]", lead="[Cần viết thêm:", italic=True)
+def _placeholder(topic: str) -> Paragraph:
+    return Paragraph(f"{topic} {BLANK}]", lead="[Cần viết thêm:", italic=True)
 
 
 def _members(facts: ReportFacts) -> Iterator[Part]:
-    known, rows = facts.known, facts.now.standings.rows
-    present = _sorted(known, (row.unit for row in rows if row.left_on is None))
+    names, rows = facts.known, facts.now.standings.rows
+    present = _sorted_names(names, (row.unit for row in rows if row.left_on is None))
     if present:
-        yield Paragraph(f"{known.cluster} có {len(present):02d} đơn vị: {'; '.join(present)}.")
+        yield Paragraph(f"{names.cluster} có {len(present):02d} đơn vị: {'; '.join(present)}.")
     else:
-        yield Paragraph(f"{known.cluster} không có đơn vị thành viên.")
+        yield Paragraph(f"{names.cluster} không có đơn vị thành viên.")
     for row in rows:
         if row.left_on:
             yield Paragraph(
-                f"{_name(known, row.unit)} là thành viên đến hết ngày {viet_day(row.left_on)}."
+                f"{_name(names, row.unit)} là thành viên đến hết ngày {viet_day(row.left_on)}."
             )
-    for role, unit in ((Role.HEAD, known.head_unit), (Role.DEPUTY, known.deputy_unit)):
+    for role, unit in ((Role.HEAD, names.head_unit), (Role.DEPUTY, names.deputy_unit)):
         if unit:
-            yield Paragraph(f"{known.titles[role]}: {_name(known, unit)}.")
+            yield Paragraph(f"{names.titles[role]}: {_name(names, unit)}.")
 
 
-def _registered(facts: ReportFacts) -> Iterator[Part]:
-    known, now = facts.known, facts.now
-    for one in now.documents:
-        done = f"{len(one.signers):02d} đơn vị ký" if one.kind == "PLEDGE" else "thông qua"
+def _registrations(facts: ReportFacts) -> Iterator[Part]:
+    names, now = facts.known, facts.now
+    for adoption in now.documents:
+        action = (
+            f"{len(adoption.signers):02d} đơn vị ký" if adoption.kind == "PLEDGE" else "thông qua"
+        )
         yield Paragraph(
-            f"Ngày {viet_day(one.adopted_on)}, {done} {VIET_ADOPTED[one.kind]} "
-            f"({one.document.printed})."
+            f"Ngày {viet_day(adoption.adopted_on)}, {action} {VIET_ADOPTED[adoption.kind]} "
+            f"({adoption.document.printed})."
         )
     if not now.models:
         yield Paragraph("Sổ chưa ghi mô hình, chuyên đề thi đua nào được đăng ký trong kỳ.")
@@ -138,7 +140,7 @@ def _registered(facts: ReportFacts) -> Iterator[Part]:
             {"Đơn vị": (52, "left"), "Nội dung": (None, "left"), "Ngày đăng ký": (30, "center")},
             sorted(
                 (
-                    _name(known, model.unit),
+                    _name(names, model.unit),
                     f"{VIET_MODEL[model.kind].capitalize()} «{model.title}»",
                     viet_day(model.registered_on),
                 )
@@ -146,68 +148,73 @@ def _registered(facts: ReportFacts) -> Iterator[Part]:
             ),
         )
         yield from _not_sent(facts)
-    for shared in now.shared_models:
-        what = f"mô hình, cách làm «{shared.title}» của {_name(known, shared.unit)}"
-        if isinstance(shared, ModelSpread):
-            yield Paragraph(f"Đã nhân rộng {what} tới {len(shared.units):02d} đơn vị.")
+    for model_event in now.shared_models:
+        description = (
+            f"mô hình, cách làm «{model_event.title}» của {_name(names, model_event.unit)}"
+        )
+        if isinstance(model_event, ModelSpread):
+            yield Paragraph(f"Đã nhân rộng {description} tới {len(model_event.units):02d} đơn vị.")
         else:
-            yield Paragraph(f"Đã giới thiệu {what}.")
+            yield Paragraph(f"Đã giới thiệu {description}.")
 
 
 def _not_sent(facts: ReportFacts) -> Iterator[Part]:
     """Yield why a unit that registered has not met its duty, where both must be told."""
-    known, models = facts.known, facts.now.models
-    if not known.rules.is_shipped:
+    names, models = facts.known, facts.now.models
+    if not names.rules.is_shipped:
         return
-    for to, name in (("COUNCIL", known.council), ("HEAD", known.titles[Role.HEAD])):
-        told = {model.unit for model in models if to in model.sent_to}
-        if others := _sorted(known, {model.unit for model in models} - told):
+    for addressee, name in (("COUNCIL", names.council), ("HEAD", names.titles[Role.HEAD])):
+        senders = {model.unit for model in models if addressee in model.sent_to}
+        if others := _sorted_names(names, {model.unit for model in models} - senders):
             yield Paragraph(f"Chưa gửi bản đăng ký tới {name}: {'; '.join(others)}.")
 
 
-def _held(facts: ReportFacts) -> Iterator[Part]:
+def _meetings(facts: ReportFacts) -> Iterator[Part]:
     now = facts.now
-    held = [
+    rows = [
         (
-            one.held_on or date.max,
-            one.kind_name,
-            NO_ATTENDANCE if one.attendance_assumed else f"{len(one.present)}/{len(one.members)}",
+            meeting.held_on or date.max,
+            meeting.kind_name,
+            NO_ATTENDANCE
+            if meeting.attendance_assumed
+            else f"{len(meeting.present)}/{len(meeting.members)}",
         )
-        for one in now.meetings
+        for meeting in now.meetings
     ]
-    held += [
-        (one.held_on, one.title, str(len(one.took_part) or _NO_FIGURE)) for one in now.activities
+    rows += [
+        (activity.held_on, activity.title, str(len(activity.took_part) or _NO_FIGURE))
+        for activity in now.activities
     ]
-    if not held:
+    if not rows:
         yield Paragraph("Sổ chưa ghi hội nghị, hoạt động nào trong kỳ.")
         return
     counts = {"hội nghị, cuộc họp": len(now.meetings), "hoạt động chung": len(now.activities)}
-    counted = " và ".join(f"{count:02d} {what}" for what, count in counts.items() if count)
-    yield Paragraph(f"Đã tổ chức {counted}:")
+    count_text = " và ".join(f"{count:02d} {label}" for label, count in counts.items() if count)
+    yield Paragraph(f"Đã tổ chức {count_text}:")
     yield _table(
         {"Nội dung": (None, "left"), "Ngày": (26, "center"), "Số đơn vị dự": (30, "center")},
-        [(_capital(what), viet_day(day), came) for day, what, came in sorted(held)],
+        [(_capital(title), viet_day(day), attendance) for day, title, attendance in sorted(rows)],
     )
 
 
 def _duties(facts: ReportFacts) -> Iterator[Part]:
     """Yield the duties that were due, or that somebody has met."""
-    alike: dict[tuple[str, date | None], list[DutyTold]] = {}
+    groups: dict[tuple[str, date | None], list[DutyTold]] = {}
     for duty in facts.duties:
-        alike.setdefault((duty.name, duty.due), []).append(duty)
+        groups.setdefault((duty.name, duty.due), []).append(duty)
     waiting = {"NOT_YET_DUE", "BEFORE_LEDGER", *(["OPEN"] if facts.period == "HALF_YEAR" else [])}
-    alike = {key: same for key, same in alike.items() if {d.state for d in same} - waiting}
-    if alike:
+    groups = {key: group for key, group in groups.items() if {d.state for d in group} - waiting}
+    if groups:
         yield _table(
             {"Nhiệm vụ": (None, "left"), "Thời hạn": (26, "center"), "Kết quả": (62, "left")},
             [
-                (name, viet_day(due) if due else _NO_FIGURE, _met(duties, facts.known))
-                for (name, due), duties in alike.items()
+                (name, viet_day(due) if due else _NO_FIGURE, _duty_outcome(duties, facts.known))
+                for (name, due), duties in groups.items()
             ],
         )
 
 
-def _met(duties: Sequence[DutyTold], names: ClusterNames) -> str:
+def _duty_outcome(duties: Sequence[DutyTold], names: ClusterNames) -> str:
     """Return how a duty was met; of one for each unit, who was late and who is overdue."""
     if not all(duty.unit for duty in duties):
         states = (
@@ -217,17 +224,17 @@ def _met(duties: Sequence[DutyTold], names: ClusterNames) -> str:
             for duty in duties
         )
         return sentence("; ".join(dict.fromkeys(states)))
-    done = sum(duty.done_on is not None for duty in duties)
-    late = _sorted(names, (duty.unit or "" for duty in duties if duty.state in _LATE))
-    missing = _sorted(names, (duty.unit or "" for duty in duties if duty.state == "MISSING"))
-    share = f"{done}/{len(duties)} đơn vị"
-    own = duties[0].owed_by.role == Role.MEMBER
-    said = [f"{share} hoàn thành." if own else f"Đã làm đối với {share}."]
+    done_count = sum(duty.done_on is not None for duty in duties)
+    late = _sorted_names(names, (duty.unit or "" for duty in duties if duty.state in _LATE))
+    missing = _sorted_names(names, (duty.unit or "" for duty in duties if duty.state == "MISSING"))
+    share = f"{done_count}/{len(duties)} đơn vị"
+    is_members_duty = duties[0].owed_by.role == Role.MEMBER
+    sentences = [f"{share} hoàn thành." if is_members_duty else f"Đã làm đối với {share}."]
     if late:
-        said.append(f"Muộn: {'; '.join(late)}.")
-    if missing and done:
-        said.append(f"Chưa hoàn thành: {'; '.join(missing)}.")
-    return " ".join(said)
+        sentences.append(f"Muộn: {'; '.join(late)}.")
+    if missing and done_count:
+        sentences.append(f"Chưa hoàn thành: {'; '.join(missing)}.")
+    return " ".join(sentences)
 
 
 def _reprimands(facts: ReportFacts) -> Iterator[Part]:
@@ -251,23 +258,23 @@ def _reprimands(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _scores(facts: ReportFacts) -> Iterator[Part]:
-    known, ranked = facts.known, facts.now.standings
-    rows = [row for row in ranked.rows if row.left_on is None]
-    scored = [row for row in rows if row.figure is not None]
-    if not scored:
+    names, standings = facts.known, facts.now.standings
+    rows = [row for row in standings.rows if row.left_on is None]
+    scored_rows = [row for row in rows if row.figure is not None]
+    if not scored_rows:
         if facts.period == "YEAR":
             yield Paragraph("Chưa có đơn vị nào được chấm điểm.")
         return
-    layers = layer_names(known.rules.scoring)
+    layers = layer_names(names.rules.scoring)
     before = {row.unit: row for row in facts.before.standings.rows} if facts.before else {}
     columns: dict[str, tuple[tuple[float | None, Align], Callable[[Standing], str]]] = {
-        "Đơn vị": ((None, "left"), lambda row: _name(known, row.unit)),
-        "Điểm": ((24, "right"), lambda row: _points(row, _scales(scored))),
+        "Đơn vị": ((None, "left"), lambda row: _name(names, row.unit)),
+        "Điểm": ((24, "right"), lambda row: _points(row, _scales(scored_rows))),
         "Bước chấm": ((32, "center"), lambda row: _capital(layers.get(row.layer or "", ""))),
         "Xếp thứ": ((13, "center"), lambda row: str(row.rank or _NO_FIGURE)),
     }
     if any(row.grade and row.grade.grade for row in rows):
-        grades = {grade.code: grade.name for grade in known.rules.grades}
+        grades = {grade.code: grade.name for grade in names.rules.grades}
         columns["Xếp loại"] = (
             (26, "center"),
             lambda row: grades.get(row.grade.grade or "", "") if row.grade else "",
@@ -276,23 +283,27 @@ def _scores(facts: ReportFacts) -> Iterator[Part]:
     if facts.before and earlier:
         columns[facts.before.season_name] = (
             (24, "right"),
-            lambda row: _points(before.get(row.unit), _scales([*scored, *earlier]), rank=True),
+            lambda row: _points(before.get(row.unit), _scales([*scored_rows, *earlier]), rank=True),
         )
-    scales = _scales(scored)
+    scales = _scales(scored_rows)
     scale = f", theo thang {viet_whole(min(scales))} điểm" if len(scales) == 1 else ""
-    yield Paragraph(f"Có {len(scored)}/{len(rows)} đơn vị đã có điểm{scale}:")
+    yield Paragraph(f"Có {len(scored_rows)}/{len(rows)} đơn vị đã có điểm{scale}:")
     yield _table(
         {name: shape for name, (shape, _) in columns.items()},
         [tuple(cell(row) for _, cell in columns.values()) for row in rows],
     )
-    if unsettled := _sorted(known, (row.unit for row in scored if not is_past(row, "COUNCIL"))):
-        whose = "các đơn vị" if len(unsettled) == len(scored) else "; ".join(unsettled)
+    if provisional := _sorted_names(
+        names, (row.unit for row in scored_rows if not is_past(row, "COUNCIL"))
+    ):
+        unit_names = (
+            "các đơn vị" if len(provisional) == len(scored_rows) else "; ".join(provisional)
+        )
         if any(row.granted for row in rows):
-            yield Paragraph(f"Chưa ghi nhận việc thẩm định điểm của {whose}.")
+            yield Paragraph(f"Chưa ghi nhận việc thẩm định điểm của {unit_names}.")
         else:
-            yield Paragraph(f"Điểm của {whose} còn là tạm tính, nên thứ hạng có thể thay đổi.")
-    if ranked.compared:
-        yield Paragraph(sentence(ranked.compared))
+            yield Paragraph(f"Điểm của {unit_names} còn là tạm tính, nên thứ hạng có thể thay đổi.")
+    if standings.compared:
+        yield Paragraph(sentence(standings.compared))
 
 
 def _scales(rows: Iterable[Standing]) -> set[Decimal]:
@@ -314,8 +325,8 @@ def _disputes(facts: ReportFacts) -> Iterator[Part]:
             yield Paragraph("Sổ không ghi ý kiến khác nhau nào trong kỳ.")
         return
     waiting = sum(row.is_unresolved for row in rows)
-    ended = f"còn {waiting:02d} ý kiến đang giải quyết" if waiting else "đã giải quyết xong"
-    yield Paragraph(f"Có {len(rows):02d} ý kiến khác nhau; {ended}:")
+    status = f"còn {waiting:02d} ý kiến đang giải quyết" if waiting else "đã giải quyết xong"
+    yield Paragraph(f"Có {len(rows):02d} ý kiến khác nhau; {status}:")
     yield _table(
         {"Nội dung": (None, "left"), "Ngày nêu": (26, "center"), "Kết quả": (46, "left")},
         [
@@ -333,19 +344,19 @@ def _disputes(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _awards(facts: ReportFacts) -> Iterator[Part]:
-    known, rules = facts.known, facts.known.rules
+    names, rules = facts.known, facts.known.rules
     if not facts.awards:
         if facts.period == "YEAR" and rules.awards:
             yield Paragraph("Sổ chưa ghi đơn vị nào được đề nghị khen thưởng.")
         return
-    names = {award.code: award.name for award in rules.awards}
+    award_names = {award.code: award.name for award in rules.awards}
     order = rules.in_order(award.level for award in facts.awards)
     yield _table(
         {"Đơn vị": (None, "left"), "Hình thức": (62, "left"), "Kết quả": (32, "left")},
         [
             (
-                _name(known, award.unit),
-                names.get(award.level, award.level_name),
+                _name(names, award.unit),
+                award_names.get(award.level, award.level_name),
                 _capital(award.status_says),
             )
             for award in sorted(facts.awards, key=lambda award: order.index(award.level))
@@ -353,7 +364,7 @@ def _awards(facts: ReportFacts) -> Iterator[Part]:
     )
 
 
-def _compared(facts: ReportFacts) -> Iterator[Part]:
+def _comparison(facts: ReportFacts) -> Iterator[Part]:
     if facts.before is None:
         return
     now, before = _figures(facts.now), _figures(facts.before)
@@ -394,13 +405,13 @@ def _table(
     columns: Mapping[str, tuple[float | None, Align]], rows: Iterable[Sequence[str]]
 ) -> PrintedTable:
     """Return a table with numbered rows; each column has its heading, width and alignment."""
-    aligned = [align for _, align in columns.values()]
+    alignments = [align for _, align in columns.values()]
     return PrintedTable(
         widths=(12, *(width for width, _ in columns.values())),
         head=head("STT", *columns),
         rows=tuple(
-            PrintedRow((Cell(str(n), "center"), *map(Cell, row, aligned, strict=False)))
-            for n, row in enumerate(rows, start=1)
+            PrintedRow((Cell(str(number), "center"), *map(Cell, row, alignments, strict=False)))
+            for number, row in enumerate(rows, start=1)
         ),
     )
 
@@ -409,7 +420,7 @@ def _name(names: ClusterNames, unit: str) -> str:
     return names.names.get(unit, unit)
 
 
-def _sorted(names: ClusterNames, units: Iterable[str]) -> list[str]:
+def _sorted_names(names: ClusterNames, units: Iterable[str]) -> list[str]:
     return sorted((_name(names, unit) for unit in units), key=fold_marks)
 
 

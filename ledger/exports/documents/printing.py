@@ -19,24 +19,24 @@ _TEMPLATE = Path(__file__).parent / "templates" / "paper.typ"
 _printing = Lock()
 
 
-def printed(paper: PrintedPaper, at: datetime) -> bytes:
+def printed(paper: PrintedPaper, recorded_at: datetime) -> bytes:
     """Return a paper as PDF. The same paper with the same time has the same bytes.
 
-    `at` is when the last event was recorded that the paper counts; it stands in the file as the
-    time of its making.
+    `recorded_at` is when the last event that the paper counts was recorded; it becomes the file's
+    creation time.
     """
-    given = {**asdict(paper), "signed_ends": signed_ends(paper.parts)}
-    data = json.dumps(_printable(given), ensure_ascii=False)
+    inputs = {**asdict(paper), "signed_ends": signed_ends(paper.parts)}
+    data = json.dumps(_printable(inputs), ensure_ascii=False)
     with _printing:  # the compiler keeps what it has read, for one paper at a time
-        made = _compiler().compile(
+        pdf = _compiler().compile(
             format="pdf",
             sys_inputs={"data": data},
             pdf_standards="a-2a",
-            timestamp=int(at.timestamp()),
+            timestamp=int(recorded_at.timestamp()),
         )
-    if not isinstance(made, bytes):
+    if not isinstance(pdf, bytes):
         raise TypeError("a paper was made as several files")
-    return made
+    return pdf
 
 
 @cache

@@ -30,14 +30,14 @@ def result_statement(
     ledger: Ledger, result: UnitResult, names: NamesView, letter: Letterhead
 ) -> PrintedPaper:
     """Return the sheet. Of rivals it tells totals, awards, and which change cost a place."""
-    whose = (names.get(code, code) for code in (result.unit, result.cluster) if code)
-    said = result_sentences(ledger, result, names)
+    unit_and_cluster = (names.get(code, code) for code in (result.unit, result.cluster) if code)
+    sentences = result_sentences(ledger, result, names)
     return letter.paper(
         layout="form",
         title=f"Bản giải trình kết quả thi đua {letter.year}",
-        under=(", ".join(whose),),
+        under=(", ".join(unit_and_cluster),),
         parts=(
-            *(Paragraph(text, lead) for lead, text in said.items()),
+            *(Paragraph(text, lead) for lead, text in sentences.items()),
             *steps_table(ledger, result, names, with_rivals=False),
             Signatures(letter.table_signatures()),
         ),
@@ -49,22 +49,22 @@ def steps_table(
 ) -> Iterator[Part]:
     """Yield the table of the steps, if there are any."""
     rows = []
-    for step in (one for one in result.steps if with_rivals or one.decisive or not one.rival):
-        event, about = step.event, [result.unit]
+    for step in (step for step in result.steps if with_rivals or step.decisive or not step.rival):
+        event, units = step.event, [result.unit]
         says = f"{step.rival}: {step.says}" if step.rival else step.says
-        says = sentence(for_officials(says, names, event.on, about=about))
+        says = sentence(for_officials(says, names, event.on, about=units))
         reason = event.reason if step.total is not None or Award.owns(event.stream) else None
-        who = with_titles(ledger, event.author.role_name, about, event.on)
-        who += str(attribution(event, names.get(event.on_behalf_of or "")))
-        cited = papers([one for one in event.documents if one.printed not in step.says])
+        author = with_titles(ledger, event.author.role_name, units, event.on)
+        author += str(attribution(event, names.get(event.on_behalf_of or "")))
+        documents = papers([paper for paper in event.documents if paper.printed not in step.says])
         late = f"ghi sổ ngày {viet_day(step.entered_on)}" if step.entered_on else ""
-        source = filter(None, (who, cited, event_clause(ledger, event), late))
+        source = filter(None, (author, documents, event_clause(ledger, event), late))
         text = f"{says}{f' Lý do: «{reason}».' if reason else ''}"
         if all(row.author for row in step.postings):
             text += f" {sentence('; '.join(source))}"
         if step.rival and not with_rivals:
-            what = "Điểm" if Scorecard.owns(event.stream) else "Kết quả xét"
-            text = f"{what} của {step.rival} thay đổi"
+            subject = "Điểm" if Scorecard.owns(event.stream) else "Kết quả xét"
+            text = f"{subject} của {step.rival} thay đổi"
             text = sentence(for_officials(text, names, event.on))
         if step.claim:
             text += f" {sentence(step.claim.says)}"

@@ -23,15 +23,15 @@ from ledger.rulebook.total_line import before_name
 
 def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     """Return the notice of the reviewed scores (B.II.2)."""
-    known = scores.places
-    moved, first = tuple(_moved(scores)), known.first_points
+    names = scores.places
+    changed_rows, first = tuple(_changed_rows(scores)), names.first_points
     until = "cuộc họp thống nhất kết quả chấm điểm"
-    if not has_meeting(known.rules, "PREPARATORY"):
-        until = "khi thống nhất điểm" if known.rules.scoring.agreed else "khi Hội đồng quyết định"
-    copies = (known.standing_body,) if known.rules.scoring.review else ()
+    if not has_meeting(names.rules, "PREPARATORY"):
+        until = "khi thống nhất điểm" if names.rules.scoring.agreed else "khi Hội đồng quyết định"
+    copies = (names.standing_body,) if names.rules.scoring.review else ()
     parts: list[Part] = [
         Paragraph(
-            f"{known.reviewer} đã rà soát điểm {first} {letter.year} của các đơn "
+            f"{names.reviewer} đã rà soát điểm {first} {letter.year} của các đơn "
             f"vị thành viên và thông báo kết quả như sau:"
         ),
         Heading("1. Kết quả rà soát"),
@@ -42,15 +42,15 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
         ),
         Heading("2. Các tiêu chí có điểm thay đổi sau rà soát"),
     ]
-    if moved:
+    if changed_rows:
         parts.append(
             PrintedTable(
                 widths=(30, None, 17, 17, 56),
                 head=head("Đơn vị", "Tiêu chí", first.capitalize(), "Rà soát", "Lý do"),
-                rows=moved,
+                rows=changed_rows,
             )
         )
-    parts += [Paragraph(said) for said in [unchanged(scores, "REVIEW")] if said]
+    parts += [Paragraph(note) for note in [unchanged(scores, "REVIEW")] if note]
     return letter.paper(
         title="Thông báo",
         about=f"Kết quả rà soát điểm thi đua {letter.year}",
@@ -59,7 +59,7 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
             Heading("3. Ý kiến của các đơn vị"),
             letter.closing(
                 f"Đơn vị có ý kiến khác về điểm của mình thì gửi ý kiến và tài liệu cho "
-                f"{known.reviewer} trước {until}",
+                f"{names.reviewer} trước {until}",
                 ("Các đơn vị thành viên", *copies),
             ),
         ),
@@ -68,18 +68,18 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
 
 def unchanged(scores: ClusterScores, *layers: str) -> str:
     """Return the sentence on the units whose figures nobody changed; empty if there are none."""
-    same = []
+    unit_names = []
     for row in scores.in_order():
         card = scores.cards.get(row.unit)
         if not card or row.own is None:
             continue
         if not any(changes(line, layers) for line in card.lines):
-            same.append(scores.unit(row.unit))
-    if not same:
+            unit_names.append(scores.unit(row.unit))
+    if not unit_names:
         return ""
-    if len(same) == len(scores.cards):
+    if len(unit_names) == len(scores.cards):
         return f"Không có tiêu chí nào thay đổi so với điểm {scores.places.first_points}."
-    return f"Không thay đổi so với điểm {scores.places.first_points}: {', '.join(same)}."
+    return f"Không thay đổi so với điểm {scores.places.first_points}: {', '.join(unit_names)}."
 
 
 def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
@@ -88,28 +88,28 @@ def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
         why_not = without_score(row, scores.places)
         return PrintedRow((*begin, Cell(why_not, "center", italic=True, across=3)))
     difference = row.review - row.own if row.review is not None and row.own is not None else None
-    shown = f"+{viet(difference)}" if difference and difference > 0 else viet(difference)
+    difference_text = f"+{viet(difference)}" if difference and difference > 0 else viet(difference)
     return PrintedRow(
         (
             *begin,
             Cell(own_total(row), "right"),
             Cell(viet(row.review), "right", bold=True),
-            Cell(shown, "right"),
+            Cell(difference_text, "right"),
         )
     )
 
 
-def _moved(scores: ClusterScores) -> Iterator[PrintedRow]:
+def _changed_rows(scores: ClusterScores) -> Iterator[PrintedRow]:
     """Yield a row for each figure that the review changed; the unit's name stands once."""
     for row in scores.in_order():
         card = scores.cards.get(row.unit)
         lines = [line for line in (card.lines if card else ()) if changes(line, ["REVIEW"])]
-        for n, line in enumerate(lines):
+        for index, line in enumerate(lines):
             left = remainders(scores.cards[row.unit], line, ["REVIEW"])
             reasons = "\n".join([*map(why, changes(line, ["REVIEW"])), *left])
             yield PrintedRow(
                 (
-                    *([Cell(scores.unit(row.unit), down=len(lines))] if n == 0 else []),
+                    *([Cell(scores.unit(row.unit), down=len(lines))] if index == 0 else []),
                     Cell(f"{before_name(line.criterion, '. ')}{line.name}"),
                     Cell(viet(line.own), "right"),
                     Cell(viet(line.review), "right", bold=True),

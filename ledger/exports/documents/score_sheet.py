@@ -46,10 +46,10 @@ def self_score(card: Explanation, names: ClusterNames, letter: Letterhead) -> Pr
         if line.heading:
             rows.append(_heading(card, line, ("SELF",), also=1))
             continue
-        named = [document for document in line.papers if document not in common]
-        grounds = "; ".join(filter(None, (papers(named), line.note)))
+        documents = [document for document in line.papers if document not in common]
+        grounds = "; ".join(filter(None, (papers(documents), line.note)))
         figure = Cell(viet(line.own), "right")
-        rows.append(PrintedRow((*_begin(line), figure, Cell(grounds))))
+        rows.append(PrintedRow((*_criterion_cells(line), figure, Cell(grounds))))
     table = PrintedTable(
         widths=(12, None, 15, 18, 56),
         head=head("Mục", "Tiêu chí", "Điểm tối đa", "Điểm tự chấm", "Tài liệu, ghi chú"),
@@ -60,24 +60,24 @@ def self_score(card: Explanation, names: ClusterNames, letter: Letterhead) -> Pr
     return _sheet("Phiếu tự chấm điểm thi đua", card, names, letter, table, notes)
 
 
-def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
+def score_sheet(card: Explanation, names: ClusterNames, letter: Letterhead) -> PrintedPaper:
     """Return the sheet with every figure, who changed it, and why (B.II.3)."""
-    names = layer_headings([card], known)
-    layers = tuple(names)
+    headings = layer_headings([card], names)
+    layers = tuple(headings)
     rows = []
     for line in card.lines:
         if line.heading:
             rows.append(_heading(card, line, layers))
             continue
         figures = [getattr(line, LAYER_FIELDS[layer]) for layer in layers]
-        cells = (*_begin(line), *in_bold_where_changed(figures))
-        rows.append(PrintedRow(cells, under=(*reasons(line, known), *remainders(card, line))))
+        cells = (*_criterion_cells(line), *in_bold_where_changed(figures))
+        rows.append(PrintedRow(cells, under=(*reasons(line, names), *remainders(card, line))))
     top = [Cell(name, "center", bold=True, down=2) for name in ("Mục", "Tiêu chí", "Điểm tối đa")]
     table = PrintedTable(
         widths=(12, None, 15, *[16] * len(layers)),
         head=(
             PrintedRow((*top, Cell("Điểm chấm", "center", bold=True, across=len(layers)))),
-            PrintedRow(tuple(Cell(name, "center", bold=True) for name in names.values())),
+            PrintedRow(tuple(Cell(name, "center", bold=True) for name in headings.values())),
         ),
         rows=(*rows, *_totals(card, layers)),
         size=11,
@@ -88,10 +88,10 @@ def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> P
             "Ở bước chỉ ghi điểm cả mục hoặc tổng điểm, điểm từng tiêu chí là số của bước trước, "
             "không do bước đó chấm."
         )
-    leads = Signature((known.titles[Role.HEAD],), "(Ký, họ tên, đóng dấu)")
-    council = Signature((known.standing_body,), "(Ký, họ tên, đóng dấu)")
-    signs = (leads, council) if known.rules.scoring.review else (council,)
-    return _sheet("Phiếu chấm điểm thi đua", card, known, letter, table, notes, signs=signs)
+    leads = Signature((names.titles[Role.HEAD],), "(Ký, họ tên, đóng dấu)")
+    council = Signature((names.standing_body,), "(Ký, họ tên, đóng dấu)")
+    signs = (leads, council) if names.rules.scoring.review else (council,)
+    return _sheet("Phiếu chấm điểm thi đua", card, names, letter, table, notes, signs=signs)
 
 
 def layer_headings(cards: Collection[Explanation], names: ClusterNames) -> dict[str, str]:
@@ -99,9 +99,9 @@ def layer_headings(cards: Collection[Explanation], names: ClusterNames) -> dict[
     scoring = names.rules.scoring
     reviewed = any(changes(line, ["REVIEW"]) for card in cards for line in card.lines)
     exist = layers_under(scoring, reviewed=reviewed)
-    who = names.kind if scoring.review else "Thường trực"
+    reviewer = names.kind if scoring.review else "Thường trực"
     layers = [layer for layer in reached(cards) if layer in exist]
-    return with_last_layer({layer: LAYERS[layer].format(who) for layer in layers}, names.rules)
+    return with_last_layer({layer: LAYERS[layer].format(reviewer) for layer in layers}, names.rules)
 
 
 def in_bold_where_changed(figures: Sequence[Decimal | None]) -> list[Cell]:
@@ -112,7 +112,7 @@ def in_bold_where_changed(figures: Sequence[Decimal | None]) -> list[Cell]:
     ]
 
 
-def _begin(line: LineExplained) -> tuple[Cell, ...]:
+def _criterion_cells(line: LineExplained) -> tuple[Cell, ...]:
     return (
         Cell(before_name(line.criterion, ""), "center"),
         Cell(line.name),
@@ -159,12 +159,12 @@ def _sheet(
     notes: Sequence[str],
     signs: Sequence[Signature] = (),
 ) -> PrintedPaper:
-    rescaled = (
+    rescale_notes = (
         (f"Tổng cộng được quy đổi từ {viet(card.reach)} điểm áp dụng cho đơn vị.",)
         if card.reach
         else ()
     )
-    cut = tuple(f"{said.says}." for said in (card.parts, card.scale) if said)
+    limit_notes = tuple(f"{limit.says}." for limit in (card.parts, card.scale) if limit)
     lacking = (f"Chưa có điểm: {', '.join(card.lacking)}.",) if card.lacking else ()
     answers = letter.table_signatures()
     return letter.paper(
@@ -175,7 +175,7 @@ def _sheet(
         parts=(
             Notes(("Đơn vị tính: điểm",), italic=True, align="right"),
             table,
-            Notes((*notes, *rescaled, *cut, *lacking)),
+            Notes((*notes, *rescale_notes, *limit_notes, *lacking)),
             Signatures((*(answers[1:] if signs else answers), *signs)),
         ),
     )

@@ -1,4 +1,4 @@
-"""The answers from which the papers of a cluster are made, all for one point in time."""
+"""The query results from which a cluster's documents are made, all for one point in time."""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
@@ -79,8 +79,8 @@ class ClusterNames:
 
     def author(self, step: FigureStep) -> str:
         """Return who set a figure, as a paper says it."""
-        own = self.titles.get(Role(step.author.role))
-        title = step.titled(own) if own else step.author.role_name
+        leader_name = self.titles.get(Role(step.author.role))
+        title = step.titled(leader_name) if leader_name else step.author.role_name
         return f"{title}{self.attributed(step)}"
 
     def attributed(self, event: EventTold) -> Attribution:
@@ -113,17 +113,20 @@ class ClusterScores:
 
 
 def scores_in(
-    ledger: Ledger, reckoning: Reckoning, at: AsOf, season: str, cluster: str
+    ledger: Ledger, reckoning: Reckoning, point: AsOf, season: str, cluster: str
 ) -> ClusterScores:
-    """Return the same from a reckoning, which may suppose events after `at`."""
-    ranked, cards = standings_in(ledger, reckoning, at, season, cluster), {}
-    units = [row.unit for row in ranked.rows if row.has_points]
+    """Return a cluster's standings and scorecards from a reckoning.
+
+    The reckoning may include events after `point` that are only supposed, not recorded.
+    """
+    standings, cards = standings_in(ledger, reckoning, point, season, cluster), {}
+    units = [row.unit for row in standings.rows if row.has_points]
     prefetch_cards(reckoning, season, units)
     for unit in units:
-        card = card_in(ledger, reckoning, at, season, unit)
+        card = card_in(ledger, reckoning, point, season, unit)
         cards[unit] = explained(ledger, card, season, unit, valid_on=reckoning.valid_on)
-    known = places(ledger, season, cluster, as_of=at.position, valid_on=reckoning.valid_on)
-    return ClusterScores(season, known, ranked, cards)
+    names = places(ledger, season, cluster, as_of=point.position, valid_on=reckoning.valid_on)
+    return ClusterScores(season, names, standings, cards)
 
 
 def places(
@@ -179,14 +182,14 @@ def why(step: FigureStep, besides: DocumentRef | None = None) -> str:
         f"trừ theo {'; '.join(step.reprimands)}"
         if step.reprimands
         else None,
-        papers([one for one in step.documents if not (besides and same_paper(one, besides))]),
+        papers([paper for paper in step.documents if not (besides and same_paper(paper, besides))]),
     ]
     return " ".join(sentence(part) for part in parts if part) or "Không ghi lý do."
 
 
 def papers(documents: Sequence[DocumentRef]) -> str:
     """Return the names of documents."""
-    return "; ".join(dict.fromkeys(one.printed for one in distinct_papers(documents)))
+    return "; ".join(dict.fromkeys(paper.printed for paper in distinct_papers(documents)))
 
 
 def reasons(line: LineExplained, names: ClusterNames) -> tuple[str, ...]:
@@ -199,7 +202,7 @@ def reasons(line: LineExplained, names: ClusterNames) -> tuple[str, ...]:
 def remainders(
     card: Explanation, line: LineExplained, layers: Collection[str] = LATER_LAYERS
 ) -> list[str]:
-    """Return a sentence for each move of a figure that no valid act bears."""
+    """Return a sentence for each change of a criterion's points that no valid act explains."""
     return [
         f"{row.kind_name}: từ {viet(row.before)} thành {viet(row.after)} điểm."
         for row in card.postings
@@ -227,8 +230,8 @@ def sums(
 
 
 def _sum(figures: Sequence[Decimal | None]) -> Decimal | None:
-    known = [figure for figure in figures if figure is not None]
-    return sum(known, Decimal("0.00")) if figures and len(known) == len(figures) else None
+    present = [figure for figure in figures if figure is not None]
+    return sum(present, Decimal("0.00")) if figures and len(present) == len(figures) else None
 
 
 def reached(cards: Collection[Explanation]) -> tuple[str, ...]:
@@ -236,8 +239,8 @@ def reached(cards: Collection[Explanation]) -> tuple[str, ...]:
     layers = tuple(LAYER_FIELDS)
     last = max(
         (
-            n
-            for n, layer in enumerate(layers)
+            index
+            for index, layer in enumerate(layers)
             if any(getattr(card.totals, LAYER_FIELDS[layer]) is not None for card in cards)
         ),
         default=0,

@@ -79,26 +79,26 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
         results["Xếp loại"] = [row.grade.says if row.grade else "" for row in rows]
     if any(row.granted for row in rows):
         results["Khen thưởng"] = ["; ".join(map(rules.award_name, row.granted)) for row in rows]
-    columns, layers = _fitting(scores, tuple(names), _RESULT * len(results))
+    columns, layers = _fit_to_page(scores, tuple(names), _RESULT * len(results))
     short = _SHORT if rules.scoring.review else _SHORT | {"REVIEW": "TT"}
     short = short if rules.is_shipped else short | {"COUNCIL": "SC"}
     widths = _widths(columns, layers)
-    over = [*(column.heading for column in columns), f"Tổng điểm\n{scores.scale}"]
+    titles = [*(column.heading for column in columns), f"Tổng điểm\n{scores.scale}"]
     head = (
         *(Cell(title, "center", bold=True, down=2) for title in ("STT", "Đơn vị")),
-        *(Cell(title, "center", bold=True, across=len(layers)) for title in over),
+        *(Cell(title, "center", bold=True, across=len(layers)) for title in titles),
         *(Cell(title, "center", bold=True, down=2) for title in ("Xếp hạng", *results)),
     )
-    under = tuple(Cell(short[layer], "center", bold=True) for _ in over for layer in layers)
+    layer_cells = tuple(Cell(short[layer], "center", bold=True) for _ in titles for layer in layers)
     body = tuple(
         PrintedRow(
             (
-                Cell(str(n + 1), "center"),
+                Cell(str(index + 1), "center"),
                 *_cells(scores, row, columns, layers),
-                *(Cell(result[n]) for result in results.values()),
+                *(Cell(result[index]) for result in results.values()),
             )
         )
-        for n, row in enumerate(rows)
+        for index, row in enumerate(rows)
     )
     legend = "; ".join(f"{short[layer]}: {names[layer]}" for layer in layers)
     notes = (f"{legend}. Số in đậm khác với cột đứng trước", *_notes(scores, columns, layers[-1]))
@@ -109,7 +109,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
             Notes(("Đơn vị tính: điểm",), italic=True, align="right"),
             PrintedTable(
                 widths=(_NUMBER, None, *widths, _RANK, *(_RESULT for _ in results)),
-                head=(PrintedRow(head), PrintedRow(under)),
+                head=(PrintedRow(head), PrintedRow(layer_cells)),
                 rows=body,
                 size=_SIZE,
             ),
@@ -139,16 +139,18 @@ def _cells(
     """Return a unit's name, figures and rank."""
     share = "" if row.percent is None else f"{viet(row.percent)} % của {viet(row.out_of)} điểm"
     card = scores.cards.get(row.unit)
-    seen = [_field(scores, card, layer) if card else LAYER_FIELDS[layer] for layer in layers]
-    is_unseen = row.figure is not None and LAYER_FIELDS.get(row.layer or "") not in seen
+    shown_fields = [
+        _field(scores, card, layer) if card else LAYER_FIELDS[layer] for layer in layers
+    ]
+    is_unseen = row.figure is not None and LAYER_FIELDS.get(row.layer or "") not in shown_fields
     total = f"đang có {viet(row.figure)} điểm" if is_unseen else ""
     if row.lacking and row.figure is not None:
         total = f"tạm tính {viet(row.figure)} điểm"
-    notes = (f"({said})" for said in (total, share, left(row)) if said)
+    notes = (f"({note})" for note in (total, share, left(row)) if note)
     cells = [Cell("\n".join((scores.unit(row.unit), *notes)))]
     if card is None:
-        why, across = without_score(row, scores.places), (len(columns) + 1) * len(layers) + 1
-        return [*cells, Cell(why, "center", italic=True, across=across)]
+        reason, across = without_score(row, scores.places), (len(columns) + 1) * len(layers) + 1
+        return [*cells, Cell(reason, "center", italic=True, across=across)]
     for column in columns:
         cells += in_bold_where_changed([column.points.get((row.unit, layer)) for layer in layers])
     totals = [getattr(card.totals, _field(scores, card, layer)) for layer in layers]
@@ -161,8 +163,8 @@ def _cells(
 
 def _notes(scores: ClusterScores, columns: Sequence[SummaryColumn], layer: str) -> Iterator[str]:
     """Yield the names of the columns, and why a row's figures are not plain sums of criteria."""
-    named = (f"{line.criterion}: {line.name}" for column in columns for line in column.criteria)
-    yield "; ".join(dict.fromkeys(named))
+    legend = (f"{line.criterion}: {line.name}" for column in columns for line in column.criteria)
+    yield "; ".join(dict.fromkeys(legend))
     yield scores.standings.compared or ""
     for unit, card in scores.cards.items():
         remarks = [*(card.parts.limits if card.parts else ())]
@@ -182,7 +184,7 @@ def _notes(scores: ClusterScores, columns: Sequence[SummaryColumn], layer: str) 
         yield scores.standings.scale.says
 
 
-def _fitting(
+def _fit_to_page(
     scores: ClusterScores, layers: Sequence[str], results: int
 ) -> tuple[list[SummaryColumn], tuple[str, ...]]:
     """Return the columns and the layers for which there is room beside `results` millimetres.
@@ -194,11 +196,11 @@ def _fitting(
     choices = [*((layers[0], *layers[1 - count :]) for count in counts), (layers[-1],)]
     has_groups = any(line.heading for card in scores.cards.values() for line in card.lines)
     for by_group in (True, False) if has_groups else (False,):
-        for shown in choices:
-            columns = _columns(scores, shown, by_group=by_group)
-            if sum(_widths(columns, shown)) <= room:
-                return columns, shown
-    return columns, shown
+        for shown_layers in choices:
+            columns = _columns(scores, shown_layers, by_group=by_group)
+            if sum(_widths(columns, shown_layers)) <= room:
+                return columns, shown_layers
+    return columns, shown_layers
 
 
 def _columns(

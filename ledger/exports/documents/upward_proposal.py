@@ -25,50 +25,58 @@ def granted_above(rules: Regulation) -> list[str]:
 def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
     """Return the office's last proposal to the body above it. Refused: it has made none."""
     rules = year.rules
-    proposed = year.proceedings.last_proposals(granted_above(rules))
-    if not proposed:
+    events = year.proceedings.last_proposals(granted_above(rules))
+    if not events:
         raise Refused(
             f"{letter.issuer} chưa đề nghị cấp trên khen thưởng tập thể nào; hãy lập dự thảo từ "
             "phiếu «Đề nghị khen thưởng nhiều đơn vị»"
         )
-    units = by_award(year, proposed)
-    to = in_full(rules.name_of("CITY"))
-    asked = []
-    for level, named in units.items():
+    units = by_award(year, events)
+    addressee = in_full(rules.name_of("CITY"))
+    requests = []
+    for level, level_units in units.items():
         grantor = rules.grantor(level)
         grants = "Tặng" if grantor == "CITY" else f"Trình {rules.grantor_name(grantor)} tặng"
-        asked.append(f"{grants} {year.award(level)} cho {collectives(len(named))}")
-    proposals = council_proposals(year, proposed)
+        requests.append(f"{grants} {year.award(level)} cho {collectives(len(level_units))}")
+    proposals = council_proposals(year, events)
     basis = (
         f"đề nghị của {year.council} tại {proposals}"
         if proposals
         else f"kết quả thi đua {letter.year} của các cụm, khối"
     )
-    ballots = {(r.stream, r.facts.level): r for r in year.proceedings.ballots()}
-    cited = filter(None, (ballots.get((r.stream, r.facts.level)) for r in proposed))
+    ballots = {(event.stream, event.facts.level): event for event in year.proceedings.ballots()}
+    cited_ballots = filter(
+        None, (ballots.get((event.stream, event.facts.level)) for event in events)
+    )
     votes = [
-        f"{year.name(subject(r))}, {year.award(r.facts.level)}: "
+        f"{year.name(subject(event))}, {year.award(event.facts.level)}: "
         f"{ballot.facts.in_favour}/{ballot.facts.members} thành viên đồng ý"
-        for r in proposed
-        if (ballot := ballots.get((r.stream, r.facts.level)))
+        for event in events
+        if (ballot := ballots.get((event.stream, event.facts.level)))
     ]
     return headed(
         letter.paper(
             title="Tờ trình",
             about=f"Về việc đề nghị khen thưởng thành tích thi đua {letter.year}",
-            to=(to,),
+            to=(addressee,),
             parts=(
                 *grounded(year.grounds(letter)),
                 Paragraph(
-                    f"Trên cơ sở {basis}, {in_full(letter.issuer)} đề nghị {to} khen thưởng các "
+                    f"Trên cơ sở {basis}, {in_full(letter.issuer)} đề nghị {addressee} "
+                    "khen thưởng các "
                     f"tập thể có thành tích trong phong trào thi đua {letter.year} (có danh sách "
                     "kèm theo) như sau:"
                 ),
-                *listed(asked, numbered=len(asked) > 1),
+                *listed(requests, numbered=len(requests) > 1),
                 *([Paragraph(f"Kết quả bỏ phiếu của {year.council}:")] if votes else []),
                 *listed(votes),
-                *(Paragraph(note, "Lưu ý:") for note in year.proceedings.notes(cited, year.name)),
-                letter.closing(f"Kính trình {to} xem xét, quyết định", ("Như trên", year.council)),
+                *(
+                    Paragraph(note, "Lưu ý:")
+                    for note in year.proceedings.notes(cited_ballots, year.name)
+                ),
+                letter.closing(
+                    f"Kính trình {addressee} xem xét, quyết định", ("Như trên", year.council)
+                ),
                 annex(f"Tập thể đề nghị khen thưởng {letter.year}", "Tờ trình", letter),
                 award_list(year, units),
             ),

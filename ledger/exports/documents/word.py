@@ -60,7 +60,7 @@ def written(paper: PrintedPaper) -> bytes:
     """Return a letter as a Word file. The same letter has the same bytes."""
     paper = relettered(paper, _NOT_IN_XML)
     template = DocxTemplate(str(_TEMPLATE))
-    known = {
+    context = {
         "over": paper.over.upper(),
         "issuer": paper.issuer.upper(),
         "number": paper.number,
@@ -71,23 +71,25 @@ def written(paper: PrintedPaper) -> bytes:
         "to": "; ".join(paper.to),
         "proof": paper.proof,
     }
-    template.render(known, autoescape=True)
-    begun = BytesIO()
-    template.save(begun)
-    document = docx.Document(begun)
+    template.render(context, autoescape=True)
+    letterhead = BytesIO()
+    template.save(letterhead)
+    document = docx.Document(letterhead)
     if not paper.over:  # the issuer's name then stands level with that of the state
         empty = document.tables[0].cell(0, 0).paragraphs[0].paragraph_format.element
         empty.getparent().remove(empty)
     if paper.layout == "wide":
         _turn_page(document)
-    before_signature = {n for first, last in signed_ends(paper.parts) for n in range(first, last)}
-    for n, part in enumerate(paper.parts):
+    before_signature = {
+        index for first, last in signed_ends(paper.parts) for index in range(first, last)
+    }
+    for index, part in enumerate(paper.parts):
         _add(document, part)
-        if n in before_signature:
+        if index in before_signature:
             _keep_with_next(document, part)
-    made = BytesIO()
-    document.save(made)
-    return _timeless(made)
+    archive = BytesIO()
+    document.save(archive)
+    return _without_timestamps(archive)
 
 
 def _turn_page(document: Document) -> None:
@@ -109,8 +111,8 @@ def _keep_with_next(document: Document, part: Part) -> None:
     paragraphs = [document.paragraphs[-1]]
     if isinstance(part, PrintedTable):
         rows = [*document.tables[-1].rows]
-        kept = rows if len(rows) <= _SHORT_TABLE else rows[-2:]
-        paragraphs += [cell.paragraphs[0] for row in kept for cell in row.cells]
+        last_rows = rows if len(rows) <= _SHORT_TABLE else rows[-2:]
+        paragraphs += [cell.paragraphs[0] for row in last_rows for cell in row.cells]
     for paragraph in paragraphs:
         paragraph.paragraph_format.keep_with_next = True
 
@@ -179,8 +181,10 @@ def _add_table(document: Document, part: PrintedTable) -> None:
     rows = (*part.head, *part.rows)
     table = document.add_table(len(rows), len(part.widths), style="Table Grid")
     table.autofit = False
-    shared = part.widths.count(None)
-    rest = (_text_width(document) - sum(width or 0 for width in part.widths)) / (shared or 1)
+    flexible_count = part.widths.count(None)
+    rest = (_text_width(document) - sum(width or 0 for width in part.widths)) / (
+        flexible_count or 1
+    )
     widths = [rest if width is None else width for width in part.widths]
     _set_widths(table, widths)
     table_xml = document.element.body.tbl_lst[-1]
@@ -190,32 +194,32 @@ def _add_table(document: Document, part: PrintedTable) -> None:
             margins.append(OxmlElement(side, {qn("w:w"): "40", qn("w:type"): "dxa"}))
         table_xml.tblPr.insert_element_before(margins, "w:tblLook")
     grid, style = [list(row.cells) for row in table.rows], document.styles["Cell"].style_id
-    for top, left, cell in _placed(part, len(widths)):
-        there = grid[top][left]
+    for top, left, cell in _cell_positions(part, len(widths)):
+        target = grid[top][left]
         if cell.across > 1 or cell.down > 1:
-            there = there.merge(grid[top + cell.down - 1][left + cell.across - 1])
-        there.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
-        _fill(there.paragraphs[0], cell, part.size, style)
-        there.paragraphs[0].paragraph_format.keep_with_next = part.together
-    for n, row in enumerate(table_xml.tr_lst):
+            target = target.merge(grid[top + cell.down - 1][left + cell.across - 1])
+        target.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
+        _fill(target.paragraphs[0], cell, part.size, style)
+        target.paragraphs[0].paragraph_format.keep_with_next = part.together
+    for index, row in enumerate(table_xml.tr_lst):
         properties = row.get_or_add_trPr()
         properties.append(OxmlElement("w:cantSplit"))
-        if n < len(part.head):
+        if index < len(part.head):
             properties.append(OxmlElement("w:tblHeader"))
     document.add_paragraph(style="Receivers")
 
 
-def _placed(part: PrintedTable, columns: int) -> Iterator[tuple[int, int, Cell]]:
+def _cell_positions(part: PrintedTable, columns: int) -> Iterator[tuple[int, int, Cell]]:
     """Yield each cell with its row and column, beside those that reach down from above."""
-    taken: set[tuple[int, int]] = set()
+    spanned_cells: set[tuple[int, int]] = set()
     for top, row in enumerate((*part.head, *part.rows)):
-        free = (column for column in range(columns) if (top, column) not in taken)
+        free = (column for column in range(columns) if (top, column) not in spanned_cells)
         for cell in row.cells:
             left = next(free)
             for _ in range(cell.across - 1):
                 next(free)
             yield top, left, cell
-            taken |= {
+            spanned_cells |= {
                 (top + down, left + across)
                 for down in range(1, cell.down)
                 for across in range(cell.across)
@@ -261,16 +265,16 @@ def _add_signature(cell: BlockItemContainer, sign: Signature) -> None:
     cell.paragraphs[0].style = "Signature"
     cell.paragraphs[0].add_run("\n".join(line.upper() for line in sign.lines))
     if sign.how:
-        how = cell.add_paragraph(style="Signature").add_run(sign.how)
-        how.bold, how.italic, how.font.size = False, True, Pt(11)
+        instruction = cell.add_paragraph(style="Signature").add_run(sign.how)
+        instruction.bold, instruction.italic, instruction.font.size = False, True, Pt(11)
     cell.add_paragraph("\n\n\n", style="Signature")
     cell.add_paragraph(sign.name, style="Signature")
 
 
-def _timeless(made: BytesIO) -> bytes:
+def _without_timestamps(archive: BytesIO) -> bytes:
     """Return a Word file without the time at which its parts were packed."""
-    packed = BytesIO()
-    with ZipFile(made) as given, ZipFile(packed, "w", ZIP_DEFLATED) as taken:
-        for part in given.infolist():
-            taken.writestr(ZipInfo(part.filename, _FIRST_MOMENT), given.read(part), ZIP_DEFLATED)
-    return packed.getvalue()
+    output = BytesIO()
+    with ZipFile(archive) as source, ZipFile(output, "w", ZIP_DEFLATED) as target:
+        for part in source.infolist():
+            target.writestr(ZipInfo(part.filename, _FIRST_MOMENT), source.read(part), ZIP_DEFLATED)
+    return output.getvalue()

@@ -81,7 +81,7 @@ def admit(owner: str, log: str, role: str) -> str | None:
         if reads or logs - {log} or _is_powerful(connection, role):
             raise MendFirst(f"vai trò «{role}» đã có quyền khác ở đây: hãy dùng một vai trò riêng")
         with connection.transaction():  # no role stays whose password was never shown
-            password = _made(connection, role)
+            password = _ensure_role(connection, role)
             extend(owner, [(log, role)])
             if log not in _logs_of(connection, role):
                 raise MendFirst("một phiên khác đang giữ bảng của reports: hãy chạy lại lệnh này")
@@ -90,15 +90,15 @@ def admit(owner: str, log: str, role: str) -> str | None:
 
 
 def dismiss(owner: str, *, log: str | None = None, role: str | None = None) -> dict[str, bool]:
-    """Strike a log's writers, or one role, and delete the rows that nobody writes any more.
+    """Remove a log's writers, or one role, and delete the rows that nobody writes any more.
 
-    Return for each log concerned whether its rows are gone. A struck role sees no rows.
+    Return for each log concerned whether its rows were deleted. A removed role sees no rows.
     """
     with connect(owner) as connection:
         if not (tables := standing(connection)):
             return {}
         _expect_owner(connection)
-    gone: dict[str, bool] = {}
+    deleted_by_log: dict[str, bool] = {}
     strike = "delete from reports.writers where log <> '' and (log = %s or role = %s) returning log"
     with (
         closing(BatchView.at(owner, schema=SCHEMA)) as view,
@@ -107,12 +107,12 @@ def dismiss(owner: str, *, log: str | None = None, role: str | None = None) -> d
         for name in {row["log"] for row in cursor.execute(strike, (log, role))}:
             view.elected(cursor, name, wait=True)  # a batch under way would leave rows behind
             others = cursor.execute("select from reports.writers where log = %s", (name,))
-            gone[name] = not others.rowcount
-            if gone[name]:
+            deleted_by_log[name] = not others.rowcount
+            if deleted_by_log[name]:
                 view.forget(cursor, name)
                 for table in (t.identifier for t in (SOURCES, *OF_FEEDS) if t.name in tables):
                     cursor.execute(SQL("delete from {} where log = %s").format(table), (name,))
-    return gone
+    return deleted_by_log
 
 
 def make_reader(owner: str, role: str) -> str | None:
@@ -129,7 +129,7 @@ def make_reader(owner: str, role: str) -> str | None:
         if says := _shared(owner, connection, role):
             raise MendFirst(says)
         with connection.transaction():
-            password = _made(connection, role)
+            password = _ensure_role(connection, role)
             if password is not None:
                 connection.execute(SQL(_READER).format(name, _READER_CONNECTIONS))
             tables = SQL(", ").join(Identifier(SCHEMA, table) for table in standing(connection))
@@ -143,7 +143,7 @@ def make_reader(owner: str, role: str) -> str | None:
 
 
 def is_reader(owner: str, role: str) -> bool:
-    """Say whether `make_reader` has let a role read this database."""
+    """Return whether `make_reader` has let a role read this database."""
     with connect(owner) as connection:
         return role in _readers(connection)
 
@@ -152,7 +152,9 @@ def revoke_reader(owner: str, role: str) -> None:
     """Take back what `make_reader` gave in this database. MendFirst: the role is no reader."""
     with connect(owner) as connection:
         if role not in _readers(connection):
-            raise MendFirst(f"«{role}» không phải vai trò đọc ở {_called(connection.info.dbname)}")
+            raise MendFirst(
+                f"«{role}» không phải vai trò đọc ở {_database_label(connection.info.dbname)}"
+            )
         _expect_owner(connection)
         connection.execute(SQL(_REVOKE).format(*map(Identifier, (role, connection.info.dbname))))
 
@@ -168,10 +170,10 @@ def _readers(connection: Connection[Any]) -> list[str]:
 
 
 def _shared(owner: str, connection: Connection[Any], role: str) -> str | None:
-    """Say in which other ledgers a role has rights, and what to do; None if in none."""
+    """Return a warning that a role has rights in other ledgers, or None if it has none."""
     groups = connection.execute(_WITH_GROUPS, (role,)).fetchall()
     databases = sorted({name for (group,) in groups for name in elsewhere(connection, group)})
-    if not (others := ", ".join(_called(d) for d in databases if _may_be_ours(owner, d))):
+    if not (others := ", ".join(_database_label(d) for d in databases if _may_be_ours(owner, d))):
         return None
     if role not in _readers(connection):
         return (
@@ -179,22 +181,23 @@ def _shared(owner: str, connection: Connection[Any], role: str) -> str | None:
             "ai có mật khẩu của nó sẽ đọc được cả nơi này: hãy chọn tên khác"
         )
     return (
-        f"CHÚ Ý: vai trò «{role}» đọc được {_called(connection.info.dbname)} và còn có quyền ở "
+        f"CHÚ Ý: vai trò «{role}» đọc được {_database_label(connection.info.dbname)} "
+        "và còn có quyền ở "
         f"{others}. Với sổ mà nó không được phép đọc, hãy chạy «thidua reports reader {role} "
         "--revoke» rồi lập vai trò tên khác"
     )
 
 
 def _may_be_ours(owner: str, database: str) -> bool:
-    """Say whether a database has a ledger or reports; one that we cannot enter may have."""
+    """Return whether a database has a ledger or reports; True if we cannot connect to it."""
     with suppress(OperationalError), connect(owner, dbname=database) as connection:
         return connection.execute(_OURS).rowcount > 0
     return True
 
 
-def _called(database: str) -> str:
-    listed, plain = _OF_REGISTER.fullmatch(database), f"cơ sở dữ liệu {database}"
-    return f"sổ «{listed[1].replace('_', '-')}» ({plain})" if listed else plain
+def _database_label(database: str) -> str:
+    match, plain = _OF_REGISTER.fullmatch(database), f"cơ sở dữ liệu {database}"
+    return f"sổ «{match[1].replace('_', '-')}» ({plain})" if match else plain
 
 
 def _expect_owner(connection: Connection[Any]) -> None:
@@ -216,7 +219,7 @@ def _is_powerful(connection: Connection[Any], role: str) -> bool:
     return connection.execute(_POWERFUL, (role,)).rowcount > 0
 
 
-def _made(connection: Connection[Any], role: str) -> str | None:
+def _ensure_role(connection: Connection[Any], role: str) -> str | None:
     """Create a role that may connect, and return its password; None if it was there."""
     name = Identifier(role)
     if not (0 < len(role.encode()) <= _NAME_BYTES and role.isprintable()) or (

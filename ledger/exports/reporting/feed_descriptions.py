@@ -34,7 +34,7 @@ def row_schemas() -> dict[str, dict[str, Any]]:
     return {
         row_schema_name(name): {
             "title": row_schema_name(name),
-            "description": f"{shape.title}. {_about(shape)}",
+            "description": f"{shape.title}. {_meaning(shape)}",
             "type": "object",
             "properties": {column.name: _property(column) for column in shape.declared},
             "required": list(shape.columns),
@@ -62,8 +62,8 @@ def data_package() -> dict[str, Any]:
 
 
 def _field(column: FeedColumn) -> dict[str, Any]:
-    typed = {"text": "string", "decimal": "number"}.get(column.type, column.type)
-    field: dict[str, Any] = {"name": column.name, "type": typed}
+    field_type = {"text": "string", "decimal": "number"}.get(column.type, column.type)
+    field: dict[str, Any] = {"name": column.name, "type": field_type}
     if column.several:
         field["constraints"] = {"pattern": "({0})(; ({0}))*".format("|".join(column.codes))}
     elif column.codes:
@@ -89,25 +89,29 @@ class FeedList(Value):
 
 def feed_list() -> FeedList:
     """Return the feeds in the words of the Data Package."""
-    shared = FeedListed.model_fields.keys() - {"address"}
+    common_fields = FeedListed.model_fields.keys() - {"address"}
     return FeedList(
         feeds=tuple(
-            FeedListed(address=f"/v1/feeds/{feed['name']}", **{name: feed[name] for name in shared})
+            FeedListed(
+                address=f"/v1/feeds/{feed['name']}", **{name: feed[name] for name in common_fields}
+            )
             for feed in data_package()["resources"]
         )
     )
 
 
 def _property(column: FeedColumn) -> dict[str, Any]:
-    typed = _TYPES[column.type][1]
-    schema: dict[str, Any] = {**typed} if column.key else {"anyOf": [typed, {"type": "null"}]}
+    type_schema = _TYPES[column.type][1]
+    schema: dict[str, Any] = (
+        {**type_schema} if column.key else {"anyOf": [type_schema, {"type": "null"}]}
+    )
     unit = {"x-unit": column.unit} if column.unit else {}
     # Not `enum`: a generated client would refuse a code that a later release adds.
     codes = {"x-codes": [*column.codes]} if column.codes else {}
     return {**schema, "description": column.description, **unit, **codes}
 
 
-def _about(shape: Feed) -> str:
+def _meaning(shape: Feed) -> str:
     return f"{shape.meaning.removesuffix('.')}."
 
 
@@ -124,11 +128,12 @@ def feeds_page(say: Translate = described) -> str:
         say("Bản sau có thể thêm cột vào cuối."),
     ]
     for name, shape in SERVED.items():
-        lines += ["", f"## `{name}`: {say(shape.title)}", "", say(_about(shape)), ""]
+        lines += ["", f"## `{name}`: {say(shape.title)}", "", say(_meaning(shape)), ""]
         lines += [say("| Cột | Khóa | Kiểu | Đơn vị tính | Ý nghĩa |"), "|---|---|---|---|---|"]
         lines += [
-            f"| `{c.name}` | {say('khóa') if c.key else ''} | {say(_TYPES[c.type][0])} "
-            f"| {say(c.unit or '')} | {say(c.description)} |"
-            for c in shape.declared
+            f"| `{column.name}` | {say('khóa') if column.key else ''} "
+            f"| {say(_TYPES[column.type][0])} "
+            f"| {say(column.unit or '')} | {say(column.description)} |"
+            for column in shape.declared
         ]
     return "\n".join(lines) + "\n"

@@ -98,14 +98,17 @@ def read_page(ledger: Ledger, feed_request: FeedRequest) -> FeedPage:
     definition of the feed. Damaged: as by `feed`.
     """
     if feed_request.is_snapshot:
-        with read_whole(ledger, feed_request) as whole:
-            rows = tuple(whole.rows)
+        with read_whole(ledger, feed_request) as whole_rows:
+            rows = tuple(whole_rows.rows)
             day = ledger.day_asked(feed_request.as_of, feed_request.valid_on)
-        return FeedPage(as_of=cut_view(whole.at), valid_on=day, feed=feed_request.name, rows=rows)
+        return FeedPage(
+            as_of=cut_view(whole_rows.at), valid_on=day, feed=feed_request.name, rows=rows
+        )
     after, cursor = _start(ledger, feed_request)
     page = feed(
         ledger, feed_request.name, after=after, limit=feed_request.limit or LIMIT, cursor=cursor,
-        as_of=feed_request.as_of, season=feed_request.season, cluster=feed_request.cluster, unverified=True,
+        as_of=feed_request.as_of, season=feed_request.season, cluster=feed_request.cluster,
+        unverified=True,
     )  # fmt: skip
     token = _token(ledger, feed_request, page.as_of.position)
     if page.next is not None:
@@ -124,17 +127,17 @@ def read_whole(ledger: Ledger, feed_request: FeedRequest) -> Iterator[WholeFeed]
     """
     after, _ = _start(ledger, feed_request)
     if feed_request.name in _SNAPSHOTS:
-        _, at = ledger.cut(feed_request.as_of)
+        _, point = ledger.cut(feed_request.as_of)
         is_past = ledger.day_asked(feed_request.as_of, None) < ledger.today()
-        as_of = feed_request.as_of if is_past else at.position
+        as_of = feed_request.as_of if is_past else point.position
         rows = _snapshot(ledger, feed_request._replace(as_of=as_of))
-        yield WholeFeed(at, feed_request.shape.columns, iter(rows))
+        yield WholeFeed(point, feed_request.shape.columns, iter(rows))
         return
     with whole_feed(
         ledger, feed_request.name, after=after, as_of=feed_request.as_of,
         season=feed_request.season, cluster=feed_request.cluster, valid_on=feed_request.valid_on,
-    ) as whole:  # fmt: skip
-        yield whole
+    ) as whole_rows:  # fmt: skip
+        yield whole_rows
 
 
 def _snapshot(ledger: Ledger, feed_request: FeedRequest) -> list[FeedRow]:
@@ -223,7 +226,7 @@ def _start(ledger: Ledger, feed_request: FeedRequest) -> tuple[int, str | None]:
 
 
 def _mask(ledger: Ledger) -> int:
-    """Return what ends all tokens once a verdict is cleared: rows changed without an event."""
+    """Return what invalidates all tokens after a repair, which changes rows without an event."""
     return ledger.checked.verdicts.read().repaired_at
 
 

@@ -1,4 +1,7 @@
-"""Keep one ledger's rows in schema `reports`: now, or in a thread; and say what is in the way."""
+"""Keep one ledger's rows in schema `reports` up to date, on demand or in a thread.
+
+The keeper also tells the administrator why the tables are behind or incomplete.
+"""
 
 import time
 from collections.abc import Callable
@@ -83,9 +86,9 @@ class ReportKeeper:
     def trouble(self) -> str | None:
         """Return why the tables are behind or incomplete, for the administrator; None if not."""
         if (error := self._runner.error) is not None:
-            locked = isinstance(error.__cause__, psycopg.errors.LockNotAvailable)
+            is_locked = isinstance(error.__cause__, psycopg.errors.LockNotAvailable)
             brief = time.monotonic() - self._runner.succeeded_at < AWAY_SECONDS
-            if self._owner and isinstance(error, DATABASE_AWAY) and brief and not locked:
+            if self._owner and isinstance(error, DATABASE_AWAY) and brief and not is_locked:
                 return None
             return self.explained(error)
         if tables := ", ".join(self.projection.lacking):
@@ -96,15 +99,17 @@ class ReportKeeper:
         """Return an error of a batch in one line, without details that may quote rows."""
         if isinstance(error, Damaged):
             return "đang tạm dừng chép sang reports, vì sổ không qua kiểm chứng"
-        failed = error.__cause__ if isinstance(error.__cause__, psycopg.Error) else error
-        if not isinstance(failed, psycopg.Error):
+        failure = error.__cause__ if isinstance(error.__cause__, psycopg.Error) else error
+        if not isinstance(failure, psycopg.Error):
             return f"lỗi của chương trình: {type(error).__name__}"
-        says = failed.diag.message_primary or reason(failed)
-        if isinstance(failed, psycopg.errors.InsufficientPrivilege | psycopg.errors.UndefinedTable):
+        says = failure.diag.message_primary or reason(failure)
+        if isinstance(
+            failure, psycopg.errors.InsufficientPrivilege | psycopg.errors.UndefinedTable
+        ):
             return f"chưa ghi được vào reports ({says}); {self._remedy()}"
-        if isinstance(failed, psycopg.errors.LockNotAvailable):
+        if isinstance(failure, psycopg.errors.LockNotAvailable):
             return "một phiên khác đang khóa bảng của reports"
-        return f"{cause(failed) or 'chưa ghi được vào reports'}: {says}"
+        return f"{cause(failure) or 'chưa ghi được vào reports'}: {says}"
 
     def close(self) -> None:
         """Close the connection."""

@@ -151,12 +151,10 @@ def lacking(tables: Standing) -> list[str]:
     return [t.name for t in TABLES if not tables.get(t.name, {}).keys() >= {*t.names}]
 
 
-def extend(
-    owner: str, admitted: Iterable[tuple[str, str]] = (), *, home: bool = False
-) -> list[str]:
+def extend(owner: str, writers: Iterable[tuple[str, str]] = (), *, home: bool = False) -> list[str]:
     """Add what the schema lacks, as its owner; return why some of it could not be added now.
 
-    `admitted` are logs with the roles that write them. `home`: the roles that serve the ledger in
+    `writers` are logs with the roles that write them. `home`: the roles that serve the ledger in
     this database are admitted too. If nothing lacks, nothing is written.
     """
     obstacles = []
@@ -180,7 +178,7 @@ def extend(
                             raise
                         obstacles.append(f"{table.name}: {error.diag.message_primary}")
             at_home = [(HOME, role) for role in serving(connection)] if home else []
-            _admit(connection, {*admitted, *at_home})
+            _admit(connection, {*writers, *at_home})
         except psycopg.Error as error:
             if error.sqlstate is None or connection.closed:
                 raise
@@ -197,44 +195,44 @@ def _changes(table: ReportTable, comments: dict[str, str | None] | None) -> Iter
         yield SQL("comment on table {} is {}").format(name, Literal(table.comment))
     for column in table.columns:
         if comments is not None and column.name not in comments:
-            yield SQL("alter table {} add column {}").format(name, _typed(column))
+            yield SQL("alter table {} add column {}").format(name, _column_definition(column))
         if (comments or {}).get(column.name) != column.comment:
-            whole = Identifier(SCHEMA, table.name, column.name)
-            yield SQL("comment on column {} is {}").format(whole, Literal(column.comment))
+            full_name = Identifier(SCHEMA, table.name, column.name)
+            yield SQL("comment on column {} is {}").format(full_name, Literal(column.comment))
 
 
 def _creation(table: ReportTable) -> Iterator[Composed]:
     name, key = table.identifier, SQL(", ").join(map(Identifier, table.names[: table.key]))
-    columns = SQL(", ").join(map(_typed, table.columns))
+    columns = SQL(", ").join(map(_column_definition, table.columns))
     yield SQL("create table {} ({}, primary key ({}))").format(name, columns, key)
     if table is WRITERS:  # the other policies read it with the rights of whoever asks
         yield SQL("create policy ledger_writer on {} for select using (true)").format(name)
         yield SQL("grant select on {} to public").format(name)
         return
-    own = SQL(_OWN_ROWS).format(log=Identifier(table.names[0]))
-    yield SQL("create policy ledger_writer on {} using ({})").format(name, own)
+    own_rows = SQL(_OWN_ROWS).format(log=Identifier(table.names[0]))
+    yield SQL("create policy ledger_writer on {} using ({})").format(name, own_rows)
     yield SQL("create policy reader on {} for select using ({})").format(name, SQL(_NO_WRITER))
 
 
-def _typed(column: ReportColumn) -> Composed:
+def _column_definition(column: ReportColumn) -> Composed:
     return SQL("{} {}").format(Identifier(column.name), SQL(column.type))
 
 
-def _admit(connection: Connection[Any], admitted: set[tuple[str, str]]) -> None:
+def _admit(connection: Connection[Any], writers: set[tuple[str, str]]) -> None:
     """Enter writers, and give every writer the rights that it lacks.
 
     The policies are switched on before a ledger from elsewhere gets any right, and no sooner:
     under them `pg_dump` fails for a role that may only read everything.
     """
-    entered = {*connection.execute("select log, role from reports.writers")}
+    existing = {*connection.execute("select log, role from reports.writers")}
     tables = [*standing(connection)]
-    if any(log != HOME for log, _ in admitted | entered):
+    if any(log != HOME for log, _ in writers | existing):
         for (table,) in connection.execute(_UNGUARDED, (tables,)).fetchall():
             guard = SQL("alter table {} enable row level security")
             connection.execute(guard.format(Identifier(SCHEMA, table)))
-    for pair in admitted - entered:
+    for pair in writers - existing:
         connection.execute("insert into reports.writers (log, role) values (%s, %s)", pair)
     for role, table in connection.execute(_LACKING_RIGHTS, ([*_WRITES], tables)).fetchall():
         rights = SQL("select" if table == WRITERS.name else ", ".join(_WRITES))
-        given = SQL("grant usage on schema reports to {0}; grant {1} on {2} to {0}")
-        connection.execute(given.format(Identifier(role), rights, Identifier(SCHEMA, table)))
+        grant = SQL("grant usage on schema reports to {0}; grant {1} on {2} to {0}")
+        connection.execute(grant.format(Identifier(role), rights, Identifier(SCHEMA, table)))

@@ -52,25 +52,38 @@ def override_rows(
     answer = overrides(ledger, OverrideFilter(season, cluster), as_of=as_of, valid_on=valid_on)
     names = names_over_time(ledger, answer.as_of.position, valid_on)
 
-    def said(events: Iterable[EventTold | None]) -> str | None:
-        return _joined(for_officials(event.says, names) for event in events if event)
+    def describe(events: Iterable[EventTold | None]) -> str | None:
+        return _join_distinct(for_officials(event.says, names) for event in events if event)
 
-    for one in answer.overrides:
-        events = [step.event for step in one.steps]
-        effects = ((names.get(e.unit or ""), EFFECT_KINDS[e.kind], e.says) for e in one.effects)
+    for override in answer.overrides:
+        events = [step.event for step in override.steps]
+        effects = (
+            (names.get(effect.unit or ""), EFFECT_KINDS[effect.kind], effect.says)
+            for effect in override.effects
+        )
         yield {
-            "season": one.season, "event": one.position,
+            "season": override.season,
+            "event": override.position,
             "recorded_on": events[0].recorded_at.astimezone(VIETNAM).date().isoformat(),
-            "person": one.by.person, "body": one.by.body, "body_name": names.get(one.by.body),
-            "over": _joined(one.over), "units": _joined(one.units),
-            "kinds": _joined(step.kind for step in one.steps),
-            "strong": one.strong, "objected": bool(one.objections), "says": one.says,
-            "before": said(step.earlier or step.rested for step in one.steps),
-            "after": said(events),
-            "documents": _joined(paper.printed for event in events for paper in event.documents),
-            "effects": _joined(for_officials(": ".join(filter(None, e)), names) for e in effects),
-        }  # fmt: skip
+            "person": override.by.person,
+            "body": override.by.body,
+            "body_name": names.get(override.by.body),
+            "over": _join_distinct(override.over),
+            "units": _join_distinct(override.units),
+            "kinds": _join_distinct(step.kind for step in override.steps),
+            "strong": override.strong,
+            "objected": bool(override.objections),
+            "says": override.says,
+            "before": describe(step.earlier or step.rested for step in override.steps),
+            "after": describe(events),
+            "documents": _join_distinct(
+                paper.printed for event in events for paper in event.documents
+            ),
+            "effects": _join_distinct(
+                for_officials(": ".join(filter(None, parts)), names) for parts in effects
+            ),
+        }
 
 
-def _joined(parts: Iterable[str]) -> str | None:
+def _join_distinct(parts: Iterable[str]) -> str | None:
     return "; ".join(dict.fromkeys(parts)) or None
