@@ -113,7 +113,9 @@ def founding_plan(
     actor: Actor, council: str, council_name: str, body_name: str, level: Level, on: date
 ) -> Plan:
     """Plan a council, the author's body as its standing body, and the author's role there."""
-    plan, stream, body = Plan({}), Council.stream_id(council), actor.body
+    plan = Plan({})
+    stream = Council.stream_id(council)
+    body = actor.body
     plan.put(
         Council,
         stream,
@@ -181,7 +183,9 @@ def appoint_administrator(
             "chỉ định người quản trị chỉ làm được qua kết nối của chủ cơ sở dữ liệu "
             "(DATABASE_URL), không qua kết nối của dịch vụ"
         )
-    today, registered, faults = ledger.today(), ledger.state(Body, body), Faults()
+    today = ledger.today()
+    registered = ledger.state(Body, body)
+    faults = Faults()
     faults.check(registered.kind is not None, f"không có cơ quan {body}", field="body")
     faults.basis(reason.strip(), "phải nêu lý do", field="reason")
     faults.refuse()

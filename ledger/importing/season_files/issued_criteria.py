@@ -399,11 +399,12 @@ def _with_groups(table: TableReading, rows: dict[str, ReadCriterion]) -> dict[st
 
 def lacking(rows: Mapping[str, ReadCriterion], column: str) -> list[str]:
     """Return the criteria that have the default in a column of `DEFAULTS`."""
-    return [
-        code
-        for code, one in rows.items()
-        if one.type and not one.row.value(column) and (column != "type" or one.type not in _KINDS)
-    ]
+    codes = []
+    for code, criterion in rows.items():
+        is_inferred = column == "type" and criterion.type in _KINDS
+        if criterion.type and not criterion.row.value(column) and not is_inferred:
+            codes.append(code)
+    return codes
 
 
 def lack_said(codes: Sequence[str], column: str) -> str:
@@ -519,9 +520,8 @@ def _compare(
         if c in below
     ]
     for row, last in totals:
-        ended = (
-            c for c in sums if c and last and (last.startswith(f"{c}.") or rows[last].parent == c)
-        )
+        candidates = filter(None, sums) if last else ()
+        ended = [c for c in candidates if last.startswith(f"{c}.") or rows[last].parent == c]
         groups = (one for c in ended for one in sums[c])
         checks.append((row, "tổng cộng", (*whole[:2], *groups), counting))
 

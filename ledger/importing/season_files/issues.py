@@ -52,7 +52,8 @@ def bonus_inside(check: Check) -> bool:
 def issue(check: Check, tables: Tables, group: Group) -> int | None:
     """Plan that the cluster's Head issues a table; return its present or planned version."""
     cluster, _ = group
-    rows, held = tables.of_group.get(group, []), tables.held.get(group)
+    rows = tables.of_group.get(group, [])
+    held = tables.held.get(group)
     named = len(tables.groups(cluster)) > 1 or bool(held and held.sets[held.latest].units)
     draft = CriteriaDraft(
         criteria=tuple(criterion_of(row) for row in rows),
@@ -289,10 +290,8 @@ def _replace(
     check: Check, row: FileRow, draft: CriteriaDraft, criteria_set: CriteriaSet
 ) -> int | None:
     """Plan that the Head issues a table that differs from the latest one as the next version."""
-    latest, issued = (
-        criteria_set.sets[criteria_set.latest],
-        _issued(check, criteria_set, criteria_set.latest),
-    )
+    latest = criteria_set.sets[criteria_set.latest]
+    issued = _issued(check, criteria_set, criteria_set.latest)
     at = At(check.files.criteria, row, "cluster")
     on, head = _head(check, row["cluster"], issued.on if issued else None)
     if head is None:

@@ -421,7 +421,8 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
         )
         check.waits(table.file, says)
         return False
-    days, stream = Days.of(row), Cluster.stream_id(row["cluster"])
+    days = Days.of(row)
+    stream = Cluster.stream_id(row["cluster"])
     for other in earlier:
         if other.reads("from", "to") and days.meet(Days.of(other)):
             says = both(
