@@ -30,9 +30,9 @@ from ledger.tables.headings import (
 )
 from ledger.text.names import unit_named
 
-_QUOTED = 12
+_MOST_QUOTED = 12
 """So many rows are named with their words; further ones by number."""
-_BESIDE = re.compile(
+_LABEL_HEADING = re.compile(
     r"^(?:s?tt|so tt|ma|muc$|ngay|cong$|hang$)\b"
     r"|^(?:(?:row |line |record )?(?:id|no|nr)|row|line|rank|max(?:imum| points)?)$|phone"
     r"|\b(?:thu tu|toi da|(?:thang|khung) diem|diem chuan"
@@ -43,7 +43,7 @@ _RESULT = re.compile(
     r"x$|(?:co thi dua|(?:bang|giay) khen|huan chuong|tap the l(?:ao dong|d\w*)|ttld\w+|k?ht\w*nv"
     r"|(?:khong )?hoan thanh(?: tot| xuat sac)?(?: nhiem vu)?$)\b"
 )
-_LISTED = re.compile(
+_STATUS_WORD = re.compile(
     r"(?:not )?(?:yes|no|[yn]|true|false|granted|approved|accepted|refused|rejected|denied|declined"
     r"|deferred|pending|draft|withdrawn|revoked|cancell?ed|annulled|void(?:ed)?|deleted|official"
     r"|provisional|excellent|good|completed|head|deputy|(?:cum|khoi) (?:truong|pho)"
@@ -62,7 +62,7 @@ _AMOUNT = re.compile(
     r"|[-+−–][0-9].*"
 )
 """A figure with its unit, or with a sign and any words."""
-_OF_A_STATE = re.compile(
+_STATUS_HEADING = re.compile(
     r"\b(?:result|status|state|outcome|verdict|valid|approved|withdrawn|revoked|cancell?ed|void)\b"
 )
 """Headings under which any word may say so."""
@@ -74,7 +74,7 @@ _USUAL = {
     _RESULTS: ("award", "title", "grade", "party"),
 }
 _NO_LAYOUT = Layout("", ())
-_OF_ANY_WORD = (a_text, a_code, a_criterion, entered)
+_FREE_TEXT_READERS = (a_text, a_code, a_criterion, entered)
 _FEWEST_RUNNING, _FEWEST_CELLS = 3, 2
 _ALIKE = 0.8
 """How similar a name must be to count as a misspelling; 1 is equal."""
@@ -91,18 +91,20 @@ def accepts(reader: Reader, text: str, dates: str | None = None) -> bool:
     return False
 
 
-def is_misspelling(name: str, known: Iterable[str]) -> bool:
+def is_misspelling(name: str, known_names: Iterable[str]) -> bool:
     """Return whether a name is close to a known one.
 
     >>> is_misspelling("Staus", ["status"]), is_misspelling("id", ["cluster_id"])
     (True, False)
     """
-    return bool(get_close_matches(plain(name), [*map(plain, known)], 1, _ALIKE))
+    return bool(get_close_matches(plain(name), [*map(plain, known_names)], 1, _ALIKE))
 
 
 def is_choice(column: Column) -> bool:
     """Return whether a column's reader tells its values from other words."""
-    return unwrap(column.reader) not in _OF_ANY_WORD and not accepts(column.reader, "anything")
+    return unwrap(column.reader) not in _FREE_TEXT_READERS and not accepts(
+        column.reader, "anything"
+    )
 
 
 def overturns(text: str) -> bool:
@@ -118,19 +120,19 @@ def _is_day(text: str) -> bool:
     return any(map(str.isdigit, text)) and accepts(a_day, text)
 
 
-def _is_running(cells: Sequence[str]) -> bool:
+def _is_row_numbering(cells: Sequence[str]) -> bool:
     """Return whether cells only count the rows."""
-    numbers = [int(cell) for cell in cells if cell.isdecimal() and len(cell) < _QUOTED]
+    numbers = [int(cell) for cell in cells if cell.isdecimal() and len(cell) < _MOST_QUOTED]
     is_counted = all(after == before + 1 for before, after in pairwise(numbers))
     return is_counted and len(numbers) == len(cells) >= _FEWEST_RUNNING
 
 
-def _names_units(sheet: Sheet, header: Header, at: int, units: Mapping[str, str]) -> bool:
+def _names_units(sheet: Sheet, header: Header, index: int, units: Mapping[str, str]) -> bool:
     """Return whether a column names a unit as an author, or another one than that of its row."""
     if "unit" not in header.places:
         return False
-    cells, owners = (column_of(sheet, header, place) for place in (at, header.places["unit"]))
-    is_author = "by" in plain(header.heading(at)).split()
+    cells, owners = (column_of(sheet, header, place) for place in (index, header.places["unit"]))
+    is_author = "by" in plain(header.heading(index)).split()
     units = units or {owner: owner for owner in owners if owner}
     for cell, owner in {*zip(cells, owners, strict=True)}:
         if not cell or not owner or is_figure(cell):
@@ -143,71 +145,75 @@ def _names_units(sheet: Sheet, header: Header, at: int, units: Mapping[str, str]
 
 def _states_result(text: str, choices: Sequence[Reader]) -> bool:
     """Return whether a cell gives an award or a status, or a value that one of `choices` reads."""
-    if _RESULT.match(plain(text)) or _LISTED.fullmatch(plain(text)) or overturns(text):
+    if _RESULT.match(plain(text)) or _STATUS_WORD.fullmatch(plain(text)) or overturns(text):
         return True
     return text.isascii() and text[0].isalpha() and any(accepts(reader, text) for reader in choices)
 
 
-def _statement_in(sheet: Sheet, header: Header, at: int, layout: Layout) -> str | None:
+def _significant_content(sheet: Sheet, header: Header, index: int, layout: Layout) -> str | None:
     """Return what an unread column holds; None if it cannot change a result."""
-    cells = column_of(sheet, header, at)
-    heading = plain(header.heading(at))
+    cells = column_of(sheet, header, index)
+    heading = plain(header.heading(index))
     below = zip(cells, sheet.rows[header.last + 1 :], strict=True)
     values = {cell for cell, row in below if cell and not header.again(row.cells or ())}
-    values -= {"-", "0", header.heading(at)}
-    copies = (cells == column_of(sheet, header, read) for read in header.places.values())
+    values -= {"-", "0", header.heading(index)}
+    copies = (
+        cells == column_of(sheet, header, read_index) for read_index in header.places.values()
+    )
     is_season = heading in {"year", "season", "nam"} and values == {
         "-".join(map(str, layout.years))
     }
     if not values or is_season or any(copies):
         return None
-    is_label = _BESIDE.search(heading) or not (heading or at)
+    is_label = _LABEL_HEADING.search(heading) or not (heading or index)
     if any(_is_day(value) for value in values if not (is_label and is_figure(value))):
         return _DAYS
     # The ledger has the scores behind an award itself.
     is_label = is_label or ("diem" in heading.split() and "award" in header.called)
     has_figures = any(is_figure(value) or _AMOUNT.fullmatch(value) for value in values)
-    if has_figures and not (is_label or _is_running([*filter(None, cells)])):
+    if has_figures and not (is_label or _is_row_numbering([*filter(None, cells)])):
         return _FIGURES
     choices = [column.reader for column in layout.columns if is_choice(column)]
-    if _OF_A_STATE.search(heading) or any(_states_result(value, choices) for value in values):
+    if _STATUS_HEADING.search(heading) or any(_states_result(value, choices) for value in values):
         return _RESULTS
-    if _names_units(sheet, header, at, layout.units):
+    if _names_units(sheet, header, index, layout.units):
         return _UNITS
     absent = (c.name for c in layout.columns if c.name not in header.places)
     is_telling = heading in map(plain, layout.telling)
     return _CONTENT if is_telling or is_misspelling(heading, absent) else None
 
 
-def _meanings(sheet: Sheet, header: Header, at: int, layout: Layout, holds: str) -> dict[str, str]:
+def _possible_meanings(
+    sheet: Sheet, header: Header, index: int, layout: Layout, holds: str
+) -> dict[str, str]:
     """Return the columns that an unread one may be, each with the words of that answer."""
-    values = {*column_of(sheet, header, at)} - {"", "-"}
+    values = {*column_of(sheet, header, index)} - {"", "-"}
     names = [
         name
         for name in _USUAL.get(holds, ())
         if name in header.called and (name in YEARLY or name not in header.places)
     ]
-    names += (name for name, places in header.rivals.items() if at in places)
+    names += (name for name, places in header.rivals.items() if index in places)
     for column in layout.columns:
-        is_alike = is_misspelling(header.heading(at), [column.name])
+        is_alike = is_misspelling(header.heading(index), [column.name])
         is_author = holds == _UNITS and column.name.endswith("by")
         may_fit = is_choice(column) or not column.optional
         is_difference = column.name.endswith("_points") and any(v[0] in "+-−" for v in values)
         fits = (
             may_fit and not is_difference and all(accepts(column.reader, value) for value in values)
         )
-        is_state = column.name == "status" and _OF_A_STATE.search(plain(header.heading(at)))
+        is_state = column.name == "status" and _STATUS_HEADING.search(plain(header.heading(index)))
         if column.name not in header.places and (is_alike or is_author or is_state or fits):
             names.append(column.name)
     return {
         name: joined(" ", [both("đọc thay cho", "read it instead of"), header.label(place)])
         if (place := header.places.get(name)) is not None
-        else both(f"đọc là «{_called(header, name)}»", f"read it as «{name}»")
+        else both(f"đọc là «{_display_name(header, name)}»", f"read it as «{name}»")
         for name in names
     }
 
 
-def _called(header: Header, column: str) -> str:
+def _display_name(header: Header, column: str) -> str:
     """Return a column's Vietnamese heading, or else its own name rather than an English alias."""
     usual = header.called.get(column, column)
     return column if usual.islower() and usual.isascii() else usual
@@ -219,48 +225,50 @@ def with_unread_asked(
     """Ask about each unread column that could change a result; return the header as answered."""
     if reading.answers.is_second_reading:
         return header
-    judged = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
-    judged.update(at for name in header.twice for at in header.rivals.get(name, ()))  # an error
+    settled_columns = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
+    settled_columns.update(
+        index for name in header.twice for index in header.rivals.get(name, ())
+    )  # an error
     width = width_of(sheet.rows[header.last :])
     if sheet.delimiter == ",":  # Further cells come from commas, and are errors of their rows.
         width = len(header.headings)
-    answered, taken = header, set[str]()
-    for at in range(width):
-        if at in judged or header.heading(at) == IGNORED:
+    new_header, taken_names = header, set[str]()
+    for index in range(width):
+        if index in settled_columns or header.heading(index) == IGNORED:
             continue
-        if not (holds := _statement_in(sheet, header, at, layout)):
+        if not (holds := _significant_content(sheet, header, index, layout)):
             continue
-        label = header.label(at)
-        meanings = _meanings(sheet, header, at, layout, holds)
+        label = header.label(index)
+        meanings = _possible_meanings(sheet, header, index, layout, holds)
         says = both(
             f"{label} có {holds} chưa được đọc",
             f"The {prefer_english(holds)} in {prefer_english(label)} are not read, and may change "
             "a result.",
         )
         way = both(f"một trong các tiêu đề {layout.names}", f"a heading among {layout.names}")
-        fault = at_header(reading, sheet, header, at, says)
+        fault = at_header(reading, sheet, header, index, says)
         asks = both(f"Có đọc {label} không?", f"Is {prefer_english(label)} read?")
         candidates = {NO: both("bỏ qua cột này", "leave it out")}
-        candidates |= {name: text for name, text in meanings.items() if name not in taken}
-        chosen = choose(
+        candidates |= {name: text for name, text in meanings.items() if name not in taken_names}
+        answer = choose(
             reading,
             fault if reading.answers.preview or not layout.columns else fault._replace(accepts=way),
             asks,
             candidates,
-            question_key(header.heading(at) or asks, {layout.file: ""}),
+            question_key(header.heading(index) or asks, {layout.file: ""}),
         )
-        if chosen and chosen != NO:
-            answered = answered.with_place(chosen, at)
-            taken.add(chosen)
-    return answered
+        if answer and answer != NO:
+            new_header = new_header.with_place(answer, index)
+            taken_names.add(answer)
+    return new_header
 
 
-def ask_to_waive(reading: FileReading, at: FileFault, readings: Mapping[str, str] = {}) -> str:
+def ask_to_waive(reading: FileReading, fault: FileFault, readings: Mapping[str, str] = {}) -> str:
     """Ask about the file, sheet or row at a place; return one of `readings`, or else NO."""
-    place = joined(" ", [both(at.place, at.english_place), *filter(None, [at.found])])
+    place = joined(" ", [both(fault.place, fault.english_place), *filter(None, [fault.found])])
     asks = both(f"Có đọc {place} không?", f"Is {prefer_english(place)} read?")
     candidates = {**readings, NO: both("bỏ qua", "leave it out")}
-    return choose(reading, at, asks, candidates, question_key(asks, {})) or NO
+    return choose(reading, fault, asks, candidates, question_key(asks, {})) or NO
 
 
 def holds_table(sheet: Sheet) -> bool:
@@ -272,18 +280,22 @@ def holds_table(sheet: Sheet) -> bool:
 
 def _is_data(cell: str) -> bool:
     """Return whether a filled cell has a figure, a status, an award or a day."""
-    if is_figure(cell) or _LISTED.fullmatch(plain(cell)) or _RESULT.match(plain(cell)):
+    if is_figure(cell) or _STATUS_WORD.fullmatch(plain(cell)) or _RESULT.match(plain(cell)):
         return True
     return cell[0].isdigit() and _is_day(cell)
 
 
 def sheets_left_out(
-    reading: FileReading, sheets: Sequence[Sheet], layout: Layout, judged: Container[str]
+    reading: FileReading, sheets: Sequence[Sheet], layout: Layout, settled_sheets: Container[str]
 ) -> None:
-    """Name the sheets that were not read. Ask about those with a table, unless `judged`."""
-    known = {column.name: (column.name, *column.headings) for column in layout.columns}
-    for sheet in (sheet for sheet in sheets if sheet.name not in judged):
-        header = None if sheet.marks.is_prose else find_header(sheet.rows, known, frozenset())
+    """Name the sheets that were not read. Ask about those with a table, unless `settled_sheets`."""
+    headings_by_column = {column.name: (column.name, *column.headings) for column in layout.columns}
+    for sheet in (sheet for sheet in sheets if sheet.name not in settled_sheets):
+        header = (
+            None
+            if sheet.marks.is_prose
+            else find_header(sheet.rows, headings_by_column, frozenset())
+        )
         if not (holds_table(sheet) or (header and sheet.rows[header.last + 1 :])):
             continue
         says = both("có bảng chưa được đọc", "This sheet has a table that is not read.")
@@ -292,8 +304,10 @@ def sheets_left_out(
             "a visible sheet with the headings of this file's table",
         )
         ask_to_waive(reading, FileFault(reading.file, 0, "", says, None, way, sheet.name))
-    if quoted := ", ".join(f"«{sheet.name}»" for sheet in sheets):
-        reading.remarks.append(both(f"bỏ qua trang {quoted}", f"Ignored sheets: {quoted}."))
+    if sheet_names := ", ".join(f"«{sheet.name}»" for sheet in sheets):
+        reading.remarks.append(
+            both(f"bỏ qua trang {sheet_names}", f"Ignored sheets: {sheet_names}.")
+        )
 
 
 def comments_left_out(reading: FileReading, sheets: Sequence[Sheet]) -> None:
@@ -319,14 +333,14 @@ def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
     width = width_of(sheet.rows[header.last + 1 :])
     headings = [*header.headings, *[""] * (width - len(header.headings))]
     names = []
-    for at, heading in enumerate(headings):
-        if at in header.places.values():
+    for index, heading in enumerate(headings):
+        if index in header.places.values():
             continue
-        if plain(heading) or (heading != IGNORED and any(column_of(sheet, header, at))):
+        if plain(heading) or (heading != IGNORED and any(column_of(sheet, header, index))):
             if heading:
-                names.append(header.named(at))
+                names.append(header.named(index))
             else:
-                names.append(both(f"{letters(at)} (không có tiêu đề)", letters(at)))
+                names.append(both(f"{letters(index)} (không có tiêu đề)", letters(index)))
     if names and not sheet.marks.listed:  # a table made from prose has only our own columns
         yield both(
             f"bỏ qua cột {', '.join(names)}",
@@ -338,17 +352,21 @@ def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
     )
 
 
-def rows_left_out(sheet: Sheet, rows: Sequence[SheetRow], why: str) -> Iterator[str]:
+def rows_left_out(sheet: Sheet, rows: Sequence[SheetRow], reason: str) -> Iterator[str]:
     """Yield the remark on rows that were not taken for one reason, if there are any."""
     for row in rows:
-        sheet.grid.took(row.number, "total" if any(map(is_total, row.cells or ())) else "out", why)
+        sheet.grid.took(
+            row.number, "total" if any(map(is_total, row.cells or ())) else "out", reason
+        )
     if rows:
-        named = [f"{row.number} «{shown(row_words(row))}»" for row in rows[:_QUOTED]]
-        named += [str(row.number) for row in rows[_QUOTED:]]
-        where = f" của trang «{sheet.name}»" if sheet.name else ""
+        row_labels = [f"{row.number} «{shown(row_words(row))}»" for row in rows[:_MOST_QUOTED]]
+        row_labels += [str(row.number) for row in rows[_MOST_QUOTED:]]
+        sheet_suffix = f" của trang «{sheet.name}»" if sheet.name else ""
         sheet_name = f" of the sheet «{sheet.name}»" if sheet.name else ""
-        english = f"Ignored rows{sheet_name}: {', '.join(named)}. {prefer_english(marked(why))}"
-        yield both(f"bỏ qua dòng {', '.join(named)}{where}: {why}", english)
+        english = (
+            f"Ignored rows{sheet_name}: {', '.join(row_labels)}. {prefer_english(marked(reason))}"
+        )
+        yield both(f"bỏ qua dòng {', '.join(row_labels)}{sheet_suffix}: {reason}", english)
 
 
 def row_words(row: SheetRow) -> str:

@@ -20,16 +20,16 @@ def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) ->
             try:
                 return a_code(cell, answers)
             except BadCell:
-                if found := unit_named(words(cell), names, whole=True):
-                    return found
-                if alike := suggestion(words(cell), names):
-                    raise NearName(names, alike) from None
+                if code := unit_named(words(cell), names, whole=True):
+                    return code
+                if hint := suggestion(words(cell), names):
+                    raise NearName(names, hint) from None
                 raise
 
         return code_or_name
 
     columns = (
-        c._replace(reader=reader(by_name[c.name])) if c.name in by_name else c
-        for c in layout.columns
+        column._replace(reader=reader(by_name[column.name])) if column.name in by_name else column
+        for column in layout.columns
     )
     return replace(layout, columns=tuple(columns), units=by_name.get("unit", layout.units))

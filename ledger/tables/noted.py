@@ -76,14 +76,18 @@ def with_notes(file: str, raw: bytes, faults: Iterable[FileFault]) -> NotedFile:
     faults = tuple(faults)
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")  # openpyxl warns of parts that it does not keep
-        copy = _copy(file, raw, faults)
+        copy = _annotated_copy(file, raw, faults)
     name = f"{PurePath(file).stem}-ghi-chu.xlsx"
-    return NotedFile(name, copy or _listed(file, faults), is_copy=bool(copy))
+    return NotedFile(name, copy or _fault_list_workbook(file, faults), is_copy=bool(copy))
 
 
-def _copy(file: str, raw: bytes, faults: Sequence[FileFault]) -> bytes | None:
+def _annotated_copy(file: str, raw: bytes, faults: Sequence[FileFault]) -> bytes | None:
     is_text = not raw.startswith(WORKBOOKS)
-    book = _anew(file, raw, {f.line for f in faults if _SPLIT in f.says}) if is_text else _kept(raw)
+    book = (
+        _workbook_from_text(file, raw, {f.line for f in faults if _SPLIT in f.says})
+        if is_text
+        else _load_if_lossless(raw)
+    )
     if book is None:
         return None
     notes: dict[Any, list[str]] = defaultdict(list)
@@ -106,23 +110,30 @@ def _contents(workbook: bytes) -> set[bytes]:
     """Return the kinds of XML elements in a workbook, and the texts that openpyxl may drop."""
     with ZipFile(io.BytesIO(workbook)) as package:
         parts = {name: package.read(name) for name in package.namelist()}
-    compared = (part for name, part in parts.items() if _COMPARED_PARTS.fullmatch(name))
-    kinds = {element[1] for part in compared for element in _ELEMENT.finditer(part)} - _NO_CONTENT
+    compared_parts = (part for name, part in parts.items() if _COMPARED_PARTS.fullmatch(name))
+    kinds = {
+        element[1] for part in compared_parts for element in _ELEMENT.finditer(part)
+    } - _NO_CONTENT
     return kinds.union(*map(_FRAGILE.findall, parts.values()))
 
 
 def _hides_values(book: Any, raw: bytes) -> bool:  # noqa: ANN401 — openpyxl has no types
-    """Tell whether values lie under merged cells; openpyxl keeps these only when it just reads."""
-    stored = load_workbook(io.BytesIO(raw), read_only=True)
+    """Return whether values lie under merged cells; openpyxl keeps these only when read-only."""
+    read_only_book = load_workbook(io.BytesIO(raw), read_only=True)
     for sheet in (sheet for sheet in book.worksheets if sheet.merged_cells.ranges):
-        stored[sheet.title].reset_dimensions()
-        filled = (c for row in stored[sheet.title].rows for c in row if c.value not in (None, ""))
-        if any(sheet[cell.coordinate].value is None for cell in filled):
+        read_only_book[sheet.title].reset_dimensions()
+        filled_cells = (
+            cell
+            for row in read_only_book[sheet.title].rows
+            for cell in row
+            if cell.value not in (None, "")
+        )
+        if any(sheet[cell.coordinate].value is None for cell in filled_cells):
             return True
     return False
 
 
-def _listed(file: str, faults: Sequence[FileFault]) -> bytes:
+def _fault_list_workbook(file: str, faults: Sequence[FileFault]) -> bytes:
     book = Workbook()
     page = book.active
     page.title = "Ghi chú"
@@ -137,7 +148,7 @@ def _listed(file: str, faults: Sequence[FileFault]) -> bytes:
     return out.getvalue()
 
 
-def _kept(raw: bytes) -> Any:  # noqa: ANN401 — openpyxl has no types
+def _load_if_lossless(raw: bytes) -> Any:  # noqa: ANN401 — openpyxl has no types
     """Return an .xlsx as it is; None for other formats, Strict OOXML, unkept parts, large ones."""
     if len(raw) > KEPT_UP_TO or not raw.startswith(ZIP):
         return None
@@ -158,12 +169,12 @@ def _kept(raw: bytes) -> Any:  # noqa: ANN401 — openpyxl has no types
     return book if book.worksheets and not _hides_values(book, raw) else None
 
 
-def _with_values(saved: io.BytesIO, raw: bytes) -> bytes:
+def _with_values(saved_copy: io.BytesIO, raw: bytes) -> bytes:
     """Return a saved workbook with the values that the original has stored beside its formulas."""
     original = load_workbook(io.BytesIO(raw), data_only=True)
     sheets = {f"xl/worksheets/sheet{n}.xml": s for n, s in enumerate(original.worksheets, start=1)}
     out = io.BytesIO()
-    with ZipFile(saved) as package, ZipFile(out, "w", ZIP_DEFLATED) as copy:
+    with ZipFile(saved_copy) as package, ZipFile(out, "w", ZIP_DEFLATED) as copy:
         for name in package.namelist():
             part = package.read(name)
             if name in sheets:
@@ -178,11 +189,11 @@ def _with_value(sheet: Any, formula: re.Match[str]) -> str:  # noqa: ANN401 — 
     kind, value = {"s": "str", "d": "n"}.get(cell.data_type, cell.data_type), cell.value
     if cell.data_type == "d":
         value = to_excel(value, sheet.parent.epoch)
-    written = "" if value is None else escape(str(int(value) if kind == "b" else value))
-    return f'<c r="{place}"{style} t="{kind}">{text}<v>{written}</v>'
+    value_text = "" if value is None else escape(str(int(value) if kind == "b" else value))
+    return f'<c r="{place}"{style} t="{kind}">{text}<v>{value_text}</v>'
 
 
-def _anew(file: str, raw: bytes, split: Container[int]) -> Any:  # noqa: ANN401 — likewise
+def _workbook_from_text(file: str, raw: bytes, unsplit_lines: Container[int]) -> Any:  # noqa: ANN401 — likewise
     """Return a new workbook with the cells of a text file at the places that its faults name."""
     book = Workbook()
     book.remove(book.active)
@@ -191,11 +202,18 @@ def _anew(file: str, raw: bytes, split: Container[int]) -> Any:  # noqa: ANN401 
         width = width_of(sheet.rows)
         for row in sheet.rows:
             cells = row.cells
-            if cells is None or row.number in split:  # errors, until somebody types the row again
+            if (
+                cells is None or row.number in unsplit_lines
+            ):  # errors, until somebody types the row again
                 cells = [*["#N/A"] * width, sheet.delimiter.join(map(str, cells or ()))]
-            for n, value in enumerate(cells):
+            for column, value in enumerate(cells):
                 if value != "":
-                    _put(page, row.number, n + 1, sheet.marks.noted.get((row.number, n), value))
+                    _put(
+                        page,
+                        row.number,
+                        column + 1,
+                        sheet.marks.noted.get((row.number, column), value),
+                    )
     return book
 
 
@@ -207,7 +225,7 @@ def _put(page: Any, row: int, column: int, text: object) -> Any:  # noqa: ANN401
 
 def _first_of_merged(sheet: Any, place: str) -> Any:  # noqa: ANN401 — likewise
     """Return a cell, or the first one of the merged cells that it belongs to."""
-    for merged in sheet.merged_cells.ranges:
-        if place in merged:
-            return sheet.cell(merged.min_row, merged.min_col)
+    for merged_range in sheet.merged_cells.ranges:
+        if place in merged_range:
+            return sheet.cell(merged_range.min_row, merged_range.min_col)
     return sheet[place]

@@ -1,7 +1,7 @@
-"""Tell from its words whether a decision rewards the year's work, or a campaign (đợt, chuyên đề).
+"""Detect whether a decision rewards the year's work, or a campaign (đợt, chuyên đề).
 
-Campaigns have any name. So besides some telling words, every merit that is not said in the usual
-words of a year's end is a reason to ask.
+Campaigns can have any name. So besides some typical words, every merit that is not described in
+the usual words of a year's end is a reason to ask a person.
 """
 
 from collections.abc import Iterable, Sequence
@@ -42,19 +42,19 @@ class Occasion(NamedTuple):
 
 
 def occasion(cells: Sequence[str], above: Sequence[str], paper: Sequence[str]) -> Occasion:
-    """Return it from a row's cells, the lines that introduce the row, and all lines of its paper.
+    """Return what a row is rewarded for, from its cells, the lines above it and its whole paper.
 
     >>> occasion([], [], ["Về việc khen thưởng thành tích công tác năm 2024"])
     Occasion(cause='', names_year=True)
     >>> occasion([], ["Tặng Giấy khen vì có thành tích trong tuyển quân năm 2024"], []).cause[:4]
     'Tặng'
     """
-    own = next((cell for cell in cells if _CAMPAIGN.search(plain(cell))), "")
-    return Occasion(own) if own else _of_lines((*above,), (*paper,))
+    campaign_cell = next((cell for cell in cells if _CAMPAIGN.search(plain(cell))), "")
+    return Occasion(campaign_cell) if campaign_cell else _occasion_in_lines((*above,), (*paper,))
 
 
 @lru_cache(maxsize=16)  # the rows of a list have the same lines above them
-def _of_lines(above: tuple[str, ...], paper: tuple[str, ...]) -> Occasion:
+def _occasion_in_lines(above: tuple[str, ...], paper: tuple[str, ...]) -> Occasion:
     subject = [line for line in paper if _STATES.match(plain(line))]
     articles = [n for n in paper if _GIVES.search(plain(n)) and not _CITES.match(plain(n))]
     # Another article may be a campaign's, so the row's own has the last word.

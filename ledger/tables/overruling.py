@@ -27,51 +27,55 @@ def overruled(sheets: Sheets, answers: Answers) -> Sheets:
     """Return the sheets with their grids and corrected cells; the preview gets them as they are."""
     if answers.preview is None:
         return sheets
-    ruled = []
+    new_sheets = []
     for sheet in sheets.sheets:
         grid = SheetGrid(
             f"{RULING}{sha256(repr((sheets.file, sheet.name)).encode()).hexdigest()[:8]}-"
         )
         for key, value in answers.chosen:
             if key.startswith(grid.key):
-                _rule(grid, key.removeprefix(grid.key), value)
+                _add_ruling(grid, key.removeprefix(grid.key), value)
         answers.preview.sheets[sheets.file, sheet.name] = replace(sheet, grid=grid)
-        changed = {number for number, _ in grid.ruled_cells}
-        rows = [_corrected(row, grid) if row.number in changed else row for row in sheet.rows]
-        ruled.append(replace(sheet, rows=rows, grid=grid))
-    return replace(sheets, sheets=tuple(ruled))
+        changed_rows = {number for number, _ in grid.ruled_cells}
+        rows = [
+            _corrected_row(row, grid) if row.number in changed_rows else row for row in sheet.rows
+        ]
+        new_sheets.append(replace(sheet, rows=rows, grid=grid))
+    return replace(sheets, sheets=tuple(new_sheets))
 
 
-def _rule(grid: SheetGrid, place: str, value: str) -> None:
-    column, row = named.groups() if (named := _PLACE.fullmatch(place)) else ("", "")
-    at = reduce(lambda n, letter: 26 * n + ord(letter) - ord("A") + 1, column, 0) - 1
+def _add_ruling(grid: SheetGrid, place: str, value: str) -> None:
+    column, row = match.groups() if (match := _PLACE.fullmatch(place)) else ("", "")
+    index = reduce(lambda n, letter: 26 * n + ord(letter) - ord("A") + 1, column, 0) - 1
     if column and row:
-        grid.ruled_cells[int(row), at] = "" if value == EMPTIED else value
+        grid.ruled_cells[int(row), index] = "" if value == EMPTIED else value
     elif column:
-        grid.ruled_columns[at] = value
+        grid.ruled_columns[index] = value
     elif row and value in ROW_ROLES:
         grid.ruled_rows[int(row)] = value
 
 
-def _corrected(row: SheetRow, grid: SheetGrid) -> SheetRow:
-    own = {at: value for (number, at), value in grid.ruled_cells.items() if number == row.number}
-    cells = dict(enumerate(row.cells or ())) | own
-    return SheetRow(row.number, [cells.get(at, "") for at in range(max(cells) + 1)])
+def _corrected_row(row: SheetRow, grid: SheetGrid) -> SheetRow:
+    corrections = {
+        index: value for (number, index), value in grid.ruled_cells.items() if number == row.number
+    }
+    cells = dict(enumerate(row.cells or ())) | corrections
+    return SheetRow(row.number, [cells.get(index, "") for index in range(max(cells) + 1)])
 
 
 def not_followed(preview: Preview) -> Iterator[FileFault]:
     """Yield an error for each row or column that cannot be read as it was ruled."""
     for (file, name), sheet in preview.sheets.items():
-        for at, heading in sheet.grid.ruled_columns.items():
-            if heading != IGNORED and at not in sheet.grid.meanings:
-                says = f"ở bảng kiểu này, cột {letters(at)} không đọc được là «{shown(heading)}»"
+        for index, heading in sheet.grid.ruled_columns.items():
+            if heading != IGNORED and index not in sheet.grid.meanings:
+                says = f"ở bảng kiểu này, cột {letters(index)} không đọc được là «{shown(heading)}»"
                 yield FileFault(file, 0, "", says, sheet=name)
-        for row, ruled in sheet.grid.ruled_rows.items():
-            role, why = sheet.grid.role(row)
-            if ruled in {"line", "group"} and role != ruled:
-                why = why or ("các dòng dưới thuộc về nó" if role == "group" else "")
-                says = f"không đọc được như một {ROW_ROLES[ruled].lower()}"
-                yield FileFault(file, row, "", f"{says}: {why}" if why else says, sheet=name)
+        for row, ruled_role in sheet.grid.ruled_rows.items():
+            role, reason = sheet.grid.role(row)
+            if ruled_role in {"line", "group"} and role != ruled_role:
+                reason = reason or ("các dòng dưới thuộc về nó" if role == "group" else "")
+                says = f"không đọc được như một {ROW_ROLES[ruled_role].lower()}"
+                yield FileFault(file, row, "", f"{says}: {reason}" if reason else says, sheet=name)
 
 
 def rulings_said(preview: Preview) -> list[str]:
@@ -81,41 +85,41 @@ def rulings_said(preview: Preview) -> list[str]:
     is quoted only if it is read, in a column that is not meant for persons.
     """
     return [
-        f"{FileFault(_unnamed(file), 0, '', '', sheet=_unnamed(name)).place}, {says}"
+        f"{FileFault(_anonymous_name(file), 0, '', '', sheet=_anonymous_name(name)).place}, {says}"
         for (file, name), sheet in preview.sheets.items()
-        for says in _said(sheet)
+        for says in _describe_rulings(sheet)
     ]
 
 
-def _unnamed(name: str) -> str:
+def _anonymous_name(name: str) -> str:
     """Return the name of a file or a sheet, unless it seems to have a person's."""
     return "(có tên người)" if name and looks_personal(name.replace("_", " ")) else name
 
 
-def _said(sheet: Sheet) -> Iterator[str]:
+def _describe_rulings(sheet: Sheet) -> Iterator[str]:
     grid = sheet.grid
-    for at, heading in sorted(grid.ruled_columns.items()):
+    for index, heading in sorted(grid.ruled_columns.items()):
         read_as = "bỏ qua" if heading == IGNORED else f"đọc là «{shown(heading)}»"
-        yield f"cột {letters(at)}: {read_as}"
+        yield f"cột {letters(index)}: {read_as}"
     for row in sheet.rows if grid.ruled_rows or grid.ruled_cells else ():
         if role := grid.ruled_rows.get(row.number):
             read_as = "bỏ qua" if role == "out" else f"đọc là {ROW_ROLES[role].lower()}"
             yield f"dòng {row.number}: {read_as}"
-        for (number, at), value in grid.ruled_cells.items():
+        for (number, index), value in grid.ruled_cells.items():
             if number == row.number:
-                was = "".join(map(words, (row.cells or ())[at : at + 1]))
-                yield f"ô {letters(at)}{number}: {_change(grid, number, at, was, value)}"
+                old_text = "".join(map(words, (row.cells or ())[index : index + 1]))
+                yield f"ô {letters(index)}{number}: {_describe_change(grid, number, index, old_text, value)}"
 
 
-def _change(grid: SheetGrid, row: int, column: int, *texts: str) -> str:
+def _describe_change(grid: SheetGrid, row: int, column: int, *texts: str) -> str:
     """Return what a cell said and what it says now, as far as that may be recorded."""
     meaning = grid.meanings.get(column)
     if meaning in grid.personal:
         return f"đã sửa ở cột «{meaning}»"
     if meaning is None or grid.role(row)[0] == "out":
         return "đã sửa, ở chỗ sổ không đọc"
-    was, now = (
+    old_text, new_text = (
         "thông tin cá nhân" if looks_personal(text) else f"«{' '.join(text.split()) or EMPTIED}»"
         for text in texts
     )
-    return f"{was} sửa thành {now}"
+    return f"{old_text} sửa thành {new_text}"

@@ -78,7 +78,7 @@ class TableHead(NamedTuple):
     @property
     def paper(self) -> str:
         """Return its own kind, number and day as one cites them; empty without «Số …»."""
-        if not (number := _first(_NUMBER, self.lines).replace(" ", "")):
+        if not (number := _first_match(_NUMBER, self.lines).replace(" ", "")):
             return ""
         kinds = (_PAPERS[part] for part in re.split("[/-]", number.upper()) if part in _PAPERS)
         kind = next(kinds, "Công văn" if "V/v" in " ".join(self.lines) else "Văn bản")
@@ -100,7 +100,7 @@ class TableHead(NamedTuple):
 
     def says_more(self, names: Mapping[str, str]) -> bool:
         """Return whether its owner has a name only as a part, as «Công đoàn phường Mẫu» does."""
-        owner = _first(_OWNER, self.lines[::-1]) or self.issuer
+        owner = _first_match(_OWNER, self.lines[::-1]) or self.issuer
         parts = (owner, *re.split(r"(?i)[,;]| [-–] | (?:quận|huyện|thành phố|tỉnh) ", owner))
         is_whole = any(unit_named(part, names, whole=True) for part in parts)
         return not is_whole and bool(unit_in_head([owner], "", names))
@@ -108,10 +108,10 @@ class TableHead(NamedTuple):
     def owner(self, names: Mapping[str, str]) -> str:
         """Return the words that seem to name its unit, to ask about where `named` finds none."""
         namesakes, lines = Namesakes(names), self.lines[::-1]
-        parent = _first(_ISSUER, self.lines)
+        parent = _first_match(_ISSUER, self.lines)
         bodies = (line for line in lines if is_collective(line) and line != parent)
         likely = (*filter(namesakes.of, lines), *bodies, "")
-        return _first(_OWNER, lines) or (self.issuer if self.says_more(names) else likely[0])
+        return _first_match(_OWNER, lines) or (self.issuer if self.says_more(names) else likely[0])
 
 
 def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
@@ -123,20 +123,22 @@ def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
     cells = _texts(top[: header.first] if header else takewhile(_is_prose, top))
     lines = [" ".join(text.split()) for text in cells]
     # In Word, the dateline and the signatures of one table stand above the next.
-    signed = max((n for n, line in enumerate(lines) if _SIGNER.match(line)), default=0)
-    around = "\n".join(cells[signed:] + _texts(takewhile(_is_prose, end))).split("\n")
-    if _first(_NUMBER, lines[:signed]) and not _first(_NUMBER, lines[signed:]):
+    last_signer = max((n for n, line in enumerate(lines) if _SIGNER.match(line)), default=0)
+    around = "\n".join(cells[last_signer:] + _texts(takewhile(_is_prose, end))).split("\n")
+    if _first_match(_NUMBER, lines[:last_signer]) and not _first_match(
+        _NUMBER, lines[last_signer:]
+    ):
         around += lines  # the table is the annex of the paper that is signed above it
-    title = _first(_TITLE, lines)
+    title = _first_match(_TITLE, lines)
     # A table of two columns without figures looks like prose, but its rows name no issuer.
     above = sum(len(_texts([row])) for row in takewhile(lambda row: not _heads_names(row), top))
     return TableHead(
         lines,
         title,
         next((span for line in (title, *lines) for span in years_in(line)), ()),
-        typed_day(_first(_DATELINE, (" ".join(line.split()) for line in around))),
-        _first(_ATTACHED, lines),
-        _issuer(cells[:above]) or _first(_ISSUER, lines[:above]),
+        typed_day(_first_match(_DATELINE, (" ".join(line.split()) for line in around))),
+        _first_match(_ATTACHED, lines),
+        _issuer(cells[:above]) or _first_match(_ISSUER, lines[:above]),
     )
 
 
@@ -164,17 +166,19 @@ def _issuer(cells: Iterable[str]) -> str:
 
 def draft_word(lines: Iterable[str]) -> str:
     """Return «dự thảo» or «dự kiến» as some titles or headings have it; else nothing."""
-    return _first(_DRAFT, (" ".join(normalize("NFC", line).split()) for line in lines))
+    return _first_match(_DRAFT, (" ".join(normalize("NFC", line).split()) for line in lines))
 
 
 def prose_of(sheet: Sheet) -> list[str]:
     """Return the paragraphs around a table, and sentences that have a row in it to themselves."""
     rows = [_texts([row]) for row in sheet.rows]
-    table = [n for n, texts in enumerate(rows) if any(map(is_figure, texts))] or [0]
-    alone = ((n, " ".join(texts[0].split())) for n, texts in enumerate(rows) if len(texts) == 1)
+    table = [index for index, texts in enumerate(rows) if any(map(is_figure, texts))] or [0]
+    alone = (
+        (index, " ".join(texts[0].split())) for index, texts in enumerate(rows) if len(texts) == 1
+    )
     paragraphs = []
-    for n, text in alone:
-        is_prose = text.endswith(".") or not (table[0] <= n <= table[-1] or text.isupper())
+    for index, text in alone:
+        is_prose = text.endswith(".") or not (table[0] <= index <= table[-1] or text.isupper())
         if is_prose and not is_signing([text]):
             paragraphs.append(text)
     return paragraphs
@@ -182,7 +186,10 @@ def prose_of(sheet: Sheet) -> list[str]:
 
 def is_signing(cells: Sequence[Cell]) -> bool:
     """Return whether a row has nothing but a dateline, or the titles of those who sign."""
-    return all(_SIGNER.match(t) or _first(_DATELINE, [t]) for t in _texts([SheetRow(0, cells)]))
+    return all(
+        _SIGNER.match(text) or _first_match(_DATELINE, [text])
+        for text in _texts([SheetRow(0, cells)])
+    )
 
 
 def _texts(rows: Iterable[SheetRow]) -> list[str]:
@@ -193,7 +200,7 @@ def _is_prose(row: SheetRow) -> bool:
     return len(texts := _texts([row])) <= _SIDE_BY_SIDE and not any(map(is_figure, texts))
 
 
-def _first(pattern: re.Pattern[str], lines: Iterable[str]) -> str:
+def _first_match(pattern: re.Pattern[str], lines: Iterable[str]) -> str:
     return next((match[1] for line in lines if (match := pattern.fullmatch(line[:500]))), "")
 
 
@@ -212,7 +219,7 @@ def years_in(title: str, *, bare: bool = False) -> list[list[int]]:
     return [[int(year) for year in span if year] for span in spans]
 
 
-def other_year(named: Sequence[Sequence[int]], years: Sequence[int]) -> str:
+def other_year(spans: Sequence[Sequence[int]], years: Sequence[int]) -> str:
     """Return the first of some named years if none of them is the season's; otherwise nothing."""
-    is_other = named and not any({*span} <= {*years} for span in named)
-    return "-".join(map(str, named[0])) if is_other else ""
+    is_other = spans and not any({*span} <= {*years} for span in spans)
+    return "-".join(map(str, spans[0])) if is_other else ""

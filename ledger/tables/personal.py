@@ -1,4 +1,4 @@
-"""Tell a person's data in a cell, so that it is not recorded (ADR 14)."""
+"""Detect personal data in a cell, so that it is not recorded (ADR 14)."""
 
 from unicodedata import normalize
 

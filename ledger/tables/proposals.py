@@ -119,20 +119,20 @@ def settle_awards(table: TableReading) -> None:
     parts = []
     for part in table.parts:
         header, rivals = part.header, part.header.rivals.get("award", ())
-        if "award" not in header.places and not _granted_above(part):
+        if "award" not in header.places and not _granting_lines(part):
             header = with_named_columns(table, part.sheet, header, {"award"})
             if "award" not in header.places:
                 continue
-        headings = [plain(header.heading(at)).removesuffix(" thi dua") for at in rivals]
+        headings = [plain(header.heading(index)).removesuffix(" thi dua") for index in rivals]
         if sorted(headings) == ["danh hieu", "hinh thuc khen thuong"]:
             header = header.with_place("title", rivals[headings.index("danh hieu")])
             header = header._replace(rivals={}, called={**header.called, "title": "Danh hiệu"})
-        if chosen := with_chosen_columns(table, part.sheet, header, ["award"]):
-            parts.append(part.with_header(chosen))
+        if chosen_header := with_chosen_columns(table, part.sheet, header, ["award"]):
+            parts.append(part.with_header(chosen_header))
     table.parts = tuple(parts)
 
 
-def _granted_in(line: str) -> str:
+def _award_granted_in(line: str) -> str:
     """Return the award in a sentence or a numbered heading; the whole line if it has several."""
     text = plain(line)
     gives = _GIVES.fullmatch(line[:500])
@@ -143,7 +143,7 @@ def _granted_in(line: str) -> str:
     return line if len({*_AN_AWARD.findall(text)} - {"danh hieu"}) > 1 else match[1]
 
 
-def _granted_above(part: SheetLayout) -> list[str]:
+def _granting_lines(part: SheetLayout) -> list[str]:
     """Return the lines above a table without a column of awards that may name its award.
 
     That is the heading or sentence that introduces it, or else every article that grants one.
@@ -151,21 +151,24 @@ def _granted_above(part: SheetLayout) -> list[str]:
     lines = () if "award" in part.places else paper_head(part.sheet, part.header).lines
     for line in lines[::-1]:
         is_article = plain(line).startswith("dieu ")
-        if _granted_in(line) and (line.endswith(":") or not is_article):
+        if _award_granted_in(line) and (line.endswith(":") or not is_article):
             return [line]
         if is_article or is_signing([line]):
             break
-    granting = [line for line in lines if _granted_in(line)]
+    granting = [line for line in lines if _award_granted_in(line)]
     return [line for line in granting if plain(line).startswith("dieu ")] or granting
 
 
 def _award_of_paper(part: SheetLayout, units: Mapping[str, str], awards: Mapping[str, str]) -> str:
     """Return the award of a table's collectives, if the text above it leaves only one."""
-    lines = _granted_above(part)
+    lines = _granting_lines(part)
     if lines[1:]:
         lines = [n for n in lines if not (_FOR_PERSONS.match(plain(n)) or _grantees(n, units))]
-    granted = {award_named(one, "", awards) or one: one for one in map(_granted_in, lines[::-1])}
-    return granted.popitem()[1] if len(granted) == 1 else ""
+    grants = {
+        award_named(award, "", awards) or award: award
+        for award in map(_award_granted_in, lines[::-1])
+    }
+    return grants.popitem()[1] if len(grants) == 1 else ""
 
 
 def _grantees(line: str, units: Mapping[str, str]) -> set[str]:
@@ -178,17 +181,22 @@ def _grantees(line: str, units: Mapping[str, str]) -> set[str]:
 
 
 def name_prose_grants(
-    table: TableReading, read: ProposalList, units: Mapping[str, str], awards: Mapping[str, str]
+    table: TableReading,
+    proposal_list: ProposalList,
+    units: Mapping[str, str],
+    awards: Mapping[str, str],
 ) -> None:
     """Remark on each sentence that grants a unit what no row does; only rows are recorded."""
-    listed = {(one.unit, one.level) for one in read.proposals}
+    listed_awards = {(proposal.unit, proposal.level) for proposal in proposal_list.proposals}
     sheets = (s for s in table.sheets.visible if not s.marks.listed)  # those have their own check
     cells = (c for sheet in sheets for row in sheet.rows for c in row.cells or ())
     for line in (" ".join(words(cell).split()) for cell in cells):
-        if (named := _grantees(line, units)) and not _FOR_PERSONS.match(plain(line)):
-            award = _granted_in(line)
+        if (grantees := _grantees(line, units)) and not _FOR_PERSONS.match(plain(line)):
+            award = _award_granted_in(line)
             level = award_named(award, "", awards)
-            if award and (lacking := [units[u] for u in sorted(named) if (u, level) not in listed]):
+            if award and (
+                lacking := [units[u] for u in sorted(grantees) if (u, level) not in listed_awards]
+            ):
                 says = f"không ghi «{shown(award)}» của {', '.join(lacking)}"
                 table.remark(f"{says}, vì chỉ nêu trong câu văn, không có trong bảng, {LOOK_AGAIN}")
 
@@ -201,23 +209,23 @@ def proposals_in(
 ) -> ProposalList:
     """Return the proposals in the tables that were found; `bodies` has the ledger's names."""
     result = ProposalList(faults=table.faults, remarks=table.remarks)
-    heads = [paper_head(whole.sheet, whole.header).lines for whole in table.parts]
+    heads = [paper_head(sheet_part.sheet, sheet_part.header).lines for sheet_part in table.parts]
     paper = [line for lines in heads for line in lines]
-    for whole, lines in zip(table.parts, heads, strict=True):
-        introducing = [line for line in lines if _granted_in(line)]
+    for sheet_part, lines in zip(table.parts, heads, strict=True):
+        introducing = [line for line in lines if _award_granted_in(line)]
         introducing = introducing[-1:] if "".join(introducing[-1:]).endswith(":") else introducing
         collectives: set[str] = set()
-        for part in _tables(whole):
+        for part in _tables(sheet_part):
             of_paper = _award_of_paper(part, units, awards)
             listing = _List(table, units, bodies, result, awards, collectives, of_paper)
             for row in table.walk(part, sums=True, is_note=RowReading.is_signing):
-                known = len(result.proposals)
+                count_before = len(result.proposals)
                 listing.read(row)
-                for one in result.proposals[known:]:
+                for proposal in result.proposals[count_before:]:
                     cells = [words(cell) for cell in row.cells]
-                    own = row.text("clause")
-                    above = [own] if own else [listing.award_above, *introducing]
-                    result.occasions[one] = occasion(cells, above, paper)
+                    clause = row.text("clause")
+                    above = [clause] if clause else [listing.award_above, *introducing]
+                    result.occasions[proposal] = occasion(cells, above, paper)
     table.name_left_out()
     return result
 
@@ -225,14 +233,14 @@ def proposals_in(
 def _tables(part: SheetLayout) -> Iterator[SheetLayout]:
     """Yield the tables on a sheet; that of the persons often has other columns."""
     sheet = part.sheet
-    for n, row in enumerate(sheet.rows[part.last + 1 :], part.last + 1):
+    for index, row in enumerate(sheet.rows[part.last + 1 :], part.last + 1):
         is_named = _NAME_HEADINGS.intersection(map(plain, row.cells or ()))
         header = find_header([row], HEADINGS, _NEEDED) if is_named else None
         if header and header.places.keys() >= _NEEDED and row.number not in sheet.grid.ruled_rows:
-            yield replace(part, sheet=replace(sheet, rows=sheet.rows[:n]))
+            yield replace(part, sheet=replace(sheet, rows=sheet.rows[:index]))
             is_same = header.headings == part.header.headings
             part = SheetLayout.of(
-                sheet, (part.header if is_same else header)._replace(first=n, last=n)
+                sheet, (part.header if is_same else header)._replace(first=index, last=index)
             )
             sheet.grid.took(row.number, "heading")
     yield part
@@ -258,9 +266,9 @@ class _List:
         """Read a row as a heading, a person or a collective, or say that it is none of these."""
         texts = [text for cell in row.cells if (text := words(cell))]
         name = row.text("name")
-        both = filter(None, map(row.said, ("title", "award")))
+        award_cells = filter(None, map(row.said, ("title", "award")))
         name = without_own_place(name, self.units, self.bodies)
-        award = "; ".join(both) or row.text("award") or row.text("title")
+        award = "; ".join(award_cells) or row.text("award") or row.text("title")
         if not row.is_usable():
             is_line = (name and award) or texts[0].isdigit()
             self.award_above = self.award_above if is_line else ""
@@ -273,7 +281,7 @@ class _List:
         elif name and (award or self._is_listed(row, name)):
             self._listed(row, name, award)
         else:
-            self._heading(row, name or " ".join(texts))
+            self._read_heading(row, name or " ".join(texts))
 
     def _is_listed(self, row: RowReading, name: str) -> bool:
         """Return whether a row without an award is somebody's, and no heading."""
@@ -285,14 +293,14 @@ class _List:
         return bool(first.isdigit() or is_collective(name) or row.text("position"))
 
     def _names_award(self, text: str) -> bool:
-        own = (plain(name) in plain(text) for name in self.awards.values())
-        return bool(_AN_AWARD.search(plain(text)) or _A_TITLE.search(plain(text))) or any(own)
+        matches = (plain(name) in plain(text) for name in self.awards.values())
+        return bool(_AN_AWARD.search(plain(text)) or _A_TITLE.search(plain(text))) or any(matches)
 
     @property
     def _level_of_paper(self) -> str:
         return award_named(self.of_paper, "", self.awards) or ""
 
-    def _heading(self, row: RowReading, text: str) -> None:
+    def _read_heading(self, row: RowReading, text: str) -> None:
         section = _SECTION.match(plain(text))
         is_award = self._names_award(text)
         self.award_above = text
@@ -301,9 +309,9 @@ class _List:
         row.took("total" if _COUNTED.match(plain(text)) else "group")
         if section:
             self.section = section[1]
-        elif counted := _COUNTED.match(plain(text)):
-            if int(counted[1]) != len(self.collectives):
-                says = f"ghi {counted[1]} tập thể, đọc được {len(self.collectives)}"
+        elif total := _COUNTED.match(plain(text)):
+            if int(total[1]) != len(self.collectives):
+                says = f"ghi {total[1]} tập thể, đọc được {len(self.collectives)}"
                 self.result.remarks.append(f"{self._line(row)} {says}")
         elif not is_award:
             self.table.leave_out(row, "không phải là một đề nghị")
@@ -311,9 +319,9 @@ class _List:
     def _listed(self, row: RowReading, name: str, award: str) -> None:
         """Read the row of a person or of a collective; a collective may have a workplace too."""
         unit = unit_named(name, self.units)
-        stated = plain(row.text("kind"))
+        stated_kind = plain(row.text("kind"))
         by_header = plain(row.part.header.heading(row.part.places["name"])).startswith("ho")
-        kind = next((kind for kind in ("ca nhan", "tap the") if kind in stated), None)
+        kind = next((kind for kind in ("ca nhan", "tap the") if kind in stated_kind), None)
         if kind is None and (is_collective(name) or name == self.units.get(unit or "")):
             kind = "tap the"
         kind = kind or self.section or ("ca nhan" if by_header else None)
@@ -339,7 +347,7 @@ class _List:
         if not each and self.of_paper and not self._names_award(self.award_above):
             each = [self.of_paper]
             self.table.remark(f"khen thưởng của cả bảng: {self.of_paper}")
-        levels = [level for one in each or [self.award_above] if (level := self._level(row, one))]
+        levels = [level for text in each or [self.award_above] if (level := self._level(row, text))]
         row.records("name", self.units.get(unit or ""))
         row.records("award", "; ".join(self.awards[level] for level in levels) or None)
         if unit and levels and not in_doubt:
@@ -351,30 +359,35 @@ class _List:
         level = award_named(award, self.award_above, self.awards)
         if level is None:
             return self._chosen_level(row, award)
-        name, is_headed = self.awards[level], _telling(award) <= _telling(self.award_above)
-        written = [award, self.award_above] if is_headed else [award]
-        if not (more := [text for text in written if says_more(text, name)]):
+        name, is_headed = (
+            self.awards[level],
+            _distinctive_words(award) <= _distinctive_words(self.award_above),
+        )
+        texts = [award, self.award_above] if is_headed else [award]
+        if not (longer_texts := [text for text in texts if says_more(text, name)]):
             return level
-        at = row.at("award", f"chỉ giống một phần với «{name}»")
+        fault = row.at("award", f"chỉ giống một phần với «{name}»")
         candidates = {level: "đúng", NO: "không, là khen thưởng khác; không ghi"}
-        chosen = choose(self.table, at, f"«{more[0]}» có phải là «{name}» không?", candidates)
-        if chosen == NO:
-            self.table.leave_out(row, f"«{shown(more[0])}» không thuộc quy định này")
-        return level if chosen == level else None
+        answer = choose(
+            self.table, fault, f"«{longer_texts[0]}» có phải là «{name}» không?", candidates
+        )
+        if answer == NO:
+            self.table.leave_out(row, f"«{shown(longer_texts[0])}» không thuộc quy định này")
+        return level if answer == level else None
 
     def _chosen_level(self, row: RowReading, award: str) -> str | None:
         """Ask what unclear words mean, once for all their rows. A blank cell is an error."""
         says = "không rõ là hình thức khen thưởng nào"
-        at = row.at("award", says, ", ".join(self.awards.values()))
+        fault = row.at("award", says, ", ".join(self.awards.values()))
         if "award" in row.part.places and (not award or _DENIED.search(plain(award))):
-            self.table.add(at)
+            self.table.add(fault)
             return None
-        what = f"«{shown(award)}»" if award else f"Danh sách từ {self._line(row, first=True)}"
+        subject = f"«{shown(award)}»" if award else f"Danh sách từ {self._line(row, first=True)}"
         candidates = {**self.awards, NO: "khen thưởng khác; không ghi"}
-        chosen = choose(self.table, at, f"{what} là khen thưởng nào?", candidates)
-        if chosen == NO:
+        answer = choose(self.table, fault, f"{subject} là khen thưởng nào?", candidates)
+        if answer == NO:
             self.table.leave_out(row, "khen thưởng không thuộc quy định này")
-        return None if chosen == NO else chosen
+        return None if answer == NO else answer
 
     def _votes(self, row: RowReading) -> tuple[int | None, int | None]:
         text = row.text("votes")
@@ -408,29 +421,37 @@ def award_named(award: str, above: str = "", awards: Mapping[str, str] = AWARDS)
     kinds = {*_AN_AWARD.findall(text)} - {"danh hieu"}
     if _DENIED.search(text) or len(kinds) > 1:
         return None
-    if _telling(award) <= _telling(above) and _GIVER.search(plain(above)):
+    if _distinctive_words(award) <= _distinctive_words(above) and _GIVER.search(plain(above)):
         award = above  # the heading says whose award it is
-    own, both = _telling(award), _telling(f"{award} {above}")
-    named = {code: _telling(name) for code, name in awards.items()}
-    whole = [code for code, telling in named.items() if telling <= own]
-    whole = whole or [code for code, telling in named.items() if telling <= both]
-    whole = [code for code in whole if not any(named[code] < named[other] for other in whole)]
-    likely = whole or [code for code, telling in named.items() if own and own <= telling]
+    cell_words, all_words = _distinctive_words(award), _distinctive_words(f"{award} {above}")
+    award_words = {code: _distinctive_words(name) for code, name in awards.items()}
+    matches = [code for code, telling in award_words.items() if telling <= cell_words]
+    matches = matches or [code for code, telling in award_words.items() if telling <= all_words]
+    matches = [
+        code
+        for code in matches
+        if not any(award_words[code] < award_words[other] for other in matches)
+    ]
+    likely = matches or [
+        code for code, telling in award_words.items() if cell_words and cell_words <= telling
+    ]
     return likely[0] if len(likely) == 1 else None
 
 
-def says_more(written: str, name: str) -> bool:
+def says_more(wording: str, name: str) -> bool:
     """Return whether words may name another body's award. A committee's own place is no such word.
 
     >>> [says_more(f"Giấy khen của {by}", "Giấy khen") for by in ("Quận ủy", "UBND quận Mẫu")]
     [True, False]
     """
-    text, own = (plain(one.replace("(", " ")) for one in (written, name))
-    if _COMMITTEE.search(own) or " cua " not in own:
+    text, plain_name = (plain(phrase.replace("(", " ")) for phrase in (wording, name))
+    if _COMMITTEE.search(plain_name) or " cua " not in plain_name:
         text = _COMMITTEE.sub("", text)
-    return bool({*_AROUND.sub(" ", text).split()} - {*own.split(), "cua", "chu", "tich", "tang"})
+    return bool(
+        {*_AROUND.sub(" ", text).split()} - {*plain_name.split(), "cua", "chu", "tich", "tang"}
+    )
 
 
-def _telling(text: str) -> set[str]:
+def _distinctive_words(text: str) -> set[str]:
     """Return the words that tell awards apart."""
     return set(plain(text).split()) - _SMALL

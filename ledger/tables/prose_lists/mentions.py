@@ -89,10 +89,10 @@ class UnitFinder:
             word = _key(spelling(tokens[last].text))
             if not word or (key := f"{key} {word}".lstrip()) not in self._beginnings:
                 break
-            if named := self._whole.get(key) or self._by_proper_name(key, tokens, first, last):
-                written = " ".join(token.text for token in tokens[first : last + 1])
-                exact = unit_named(written, named) if len(named) > 1 else None
-                longest = last, [exact] if exact else [*named]
+            if units := self._whole.get(key) or self._by_proper_name(key, tokens, first, last):
+                text = " ".join(token.text for token in tokens[first : last + 1])
+                exact = unit_named(text, units) if len(units) > 1 else None
+                longest = last, [exact] if exact else [*units]
         return longest
 
     def _by_proper_name(
