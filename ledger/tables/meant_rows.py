@@ -253,7 +253,8 @@ def _ask_to_read_rows(
     first, numbers = rows[0], ", ".join(str(row.number) for row in rows[:_MOST_NAMED])
     numbers += f" và {len(rows) - _MOST_NAMED} dòng khác" if len(rows) > _MOST_NAMED else ""
     fault = FileFault(reading.file, first.number, "", reason, row_words(first), sheet=sheet.name)
-    asks = f"{_source_label(reading, sheet)} của tệp {reading.file}: dòng {numbers} {reason}. Có đọc không?"
+    source = _source_label(reading, sheet)
+    asks = f"{source} của tệp {reading.file}: dòng {numbers} {reason}. Có đọc không?"
     return (
         choose(
             reading,

@@ -108,7 +108,8 @@ def _describe_rulings(sheet: Sheet) -> Iterator[str]:
         for (number, index), value in grid.ruled_cells.items():
             if number == row.number:
                 old_text = "".join(map(words, (row.cells or ())[index : index + 1]))
-                yield f"ô {letters(index)}{number}: {_describe_change(grid, number, index, old_text, value)}"
+                change = _describe_change(grid, number, index, old_text, value)
+                yield f"ô {letters(index)}{number}: {change}"
 
 
 def _describe_change(grid: SheetGrid, row: int, column: int, *texts: str) -> str:

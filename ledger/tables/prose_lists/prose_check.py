@@ -135,7 +135,8 @@ def _sentences(
     rows = defaultdict[int, list[ProseRow]](list)
     for row in prose.rows:
         rows[row.paragraph].append(row)
-    sentences, unplaced = list[_Sentence](), set[ProseRow]()
+    sentences: list[_Sentence] = []
+    unplaced: set[ProseRow] = set()
     for at, text in prose.paragraphs.items():
         marker, first = _MARKER.match(text), rows[at][:1]
         is_of_person = first and all(row.is_person for row in rows[at])
@@ -260,8 +261,11 @@ def _offered_names(
     sentences: Sequence[_Sentence], listed: Listed, finder: UnitFinder
 ) -> list[OfferedName]:
     """Return the rows' names and the known units, and a blank name for each value of the text."""
-    offered, seen = list[OfferedName](), {one.unit for s in sentences for one in s.rows}
-    clause, values, all_values = "", list[str](), dict[str, str]()
+    offered: list[OfferedName] = []
+    seen = {one.unit for s in sentences for one in s.rows}
+    clause = ""
+    values: list[str] = []
+    all_values: dict[str, str] = {}
     for at, group in groupby(sentences, lambda sentence: sentence.paragraph):
         own = [*group]
         rows = [one for sentence in own for one in sentence.rows]
@@ -270,13 +274,12 @@ def _offered_names(
         stated = (v.text[0].upper() + v.text[1:] for sentence in own for v in sentence.values)
         values = [*read, *(v for v in stated if not any(_is_same(v, r) for r in read))] or values
         all_values |= dict.fromkeys(values, clause)
-        names: dict[str, tuple[int, str, ProseRow | None]] = {
-            code: (mention.start, finder.units[code], None)
-            for sentence in own
-            for mention in sentence.mentions
-            for code in mention.codes
-            if sentence.values or rows or code not in seen
-        }
+        names: dict[str, tuple[int, str, ProseRow | None]] = {}
+        for sentence in own:
+            for mention in sentence.mentions:
+                for code in mention.codes:
+                    if sentence.values or rows or code not in seen:
+                        names[code] = mention.start, finder.units[code], None
         for start, _, row, unit in rows:
             # An unknown name around a unit's was cut wrongly, unless the list makes new units.
             if unit or listed == "units" or not any(finder.mentions(tokens_of(row.name))):
@@ -343,7 +346,8 @@ def _has_whole_names(sentence: _Sentence, listed: Listed) -> bool:
     """Return whether each name that the ledger lacks is one name, written out in full."""
     previous_kind = ""
     for start, end, row, unit in sentence.rows:
-        written, kind = sentence.part(start, end), row.name.split()[0].lower()
+        written = sentence.part(start, end)
+        kind = row.name.split()[0].lower()
         if not unit and spelling(written) != spelling(row.name):
             return False
         if not unit and listed == "units":  # other lists ask about each unknown name anyway

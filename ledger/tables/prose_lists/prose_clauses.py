@@ -181,7 +181,8 @@ _IS_BLAMED = re.compile(rf"(.+?)(?<! không) bị (?:nghiêm khắc )?({BLAME}).
 
 def reprimand_in(clause: str) -> Given | None:
     """Return the reprimand that a clause gives; not one that it recalls, or threatens."""
-    blamed, blames = _IS_BLAMED.fullmatch(clause), _BLAMING.fullmatch(clause)
+    blamed = _IS_BLAMED.fullmatch(clause)
+    blames = _BLAMING.fullmatch(clause)
     if blamed and BLAMES.match(clause[: blamed.end(2)]) and (is_name(clause) or ":" in clause):
         return Given(blamed[2].capitalize(), _subject(blamed[1]) or _introduced(clause))
     if not blames or not BLAMES.match(clause[: blames.end("kind")]):

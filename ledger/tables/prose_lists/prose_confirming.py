@@ -35,7 +35,8 @@ def confirmed(
     sheets: Sheets, answers: Answers, units: Mapping[str, str], awards: Mapping[str, str] = AWARDS
 ) -> tuple[Sheets, list[FileFault]]:
     """Return the sheets with the chosen rows, and the question if it is still open."""
-    sheet, chosen = sheets.sheets[0] if sheets.sheets else None, dict(answers.chosen)
+    sheet = sheets.sheets[0] if sheets.sheets else None
+    chosen = dict(answers.chosen)
     if not (sheet and (prose := sheet.marks.prose) and (listed := sheet.marks.listed)):
         return sheets, []
     doubts, names = check_prose(prose, listed, units)
@@ -43,7 +44,8 @@ def confirmed(
         return sheets, []
     digest = sha256(repr((names, [*awards.values()])).encode()).hexdigest()[:6]
     lines = dict(zip(prose.rows[::-1], sheet.rows[::-1], strict=False))
-    choices, preset = list[NameChoice](), list[str]()
+    choices: list[NameChoice] = []
+    preset: list[str] = []
     below = defaultdict[int | None, list[NameChoice]](list)
     for n, one in enumerate(names, 1):
         as_read = (lines[one.row].cells or ())[2:] if one.row else ()
@@ -66,7 +68,8 @@ def confirmed(
         answers.preview.confirmations[key] = asked
 
     # Corrections refer to a row's number, so that does not depend on the other ticks.
-    rows, spare = list[SheetRow](), count(sheet.rows[-1].number + 1)
+    rows: list[SheetRow] = []
+    spare = count(sheet.rows[-1].number + 1)
     for one, choice in zip(names, choices, strict=True):
         own = [lines[one.row].number] if one.row else []
         for tick, number in zip(choice.ticks, spare, strict=False):
