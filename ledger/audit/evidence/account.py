@@ -52,11 +52,11 @@ def account_of(findings: BundleFindings, words: Glossary) -> list[Passage]:
     if findings.code not in {SOUND, ERASED}:
         return [Passage(0, "Không có bản tường thuật, vì gói không được chứng thực")]
     passages: list[Passage] = []
-    for made, events in findings.checked:
+    for position, events in findings.checked:
         try:
-            passages += [*_Account(made, events, words).passages()]
+            passages += [*_Account(position, events, words).passages()]
         except _UNREADABLE:
-            passages.append(Passage(0, f"Không tường thuật được gói số {made}: có sự kiện lạ"))
+            passages.append(Passage(0, f"Không tường thuật được gói số {position}: có sự kiện lạ"))
     return [Passage(p.depth, _line(p.heading), [*map(_line, p.lines)]) for p in passages]
 
 
@@ -72,54 +72,72 @@ def report_of(findings: BundleFindings, words: Glossary | None, *, as_json: bool
 class _Account:
     """The events of one bundle, and what they say about each other."""
 
-    def __init__(self, made: int, events: Sequence[Shown], words: Glossary) -> None:
+    def __init__(self, made_at: int, events: Sequence[Shown], words: Glossary) -> None:
         self.words = words
-        self.at = {e.position: e for e in events if e.position <= made or e.topic == ORDERED}
-        self.made = self.at.pop(made)
+        self.at = {
+            event.position: event
+            for event in events
+            if event.position <= made_at or event.topic == ORDERED
+        }
+        self.made = self.at.pop(made_at)
         self.unit, self.story = self.made.facts["unit"], self.made.facts.get("story", {})
         self.whole = [head["stream"] for head in self.made.facts["streams"]]
         self.streams: dict[str, list[Shown]] = defaultdict(list)
         self.voided_by: dict[int, Shown] = {}
         self.later: dict[object, list[Shown]] = defaultdict(list)
         """The events that say something about a position, or object to an act."""
-        for e in reversed(self.at.values()):
-            self.streams[e.stream].insert(0, e)
-            if e.topic == _DECLARED and e.position not in self.voided_by:
-                self.voided_by[e.facts["position"]] = e
-            about = [*_replaced(e), *(e.facts["positions"] if e.topic == ORDERED else ())]
-            if e.topic == _OBJECTED and e.facts["entry"] in self.at:
-                about.append(_act(self.at[e.facts["entry"]]))
-            for key in (*about, e.facts.get("position")):
-                self.later[key].insert(0, e)
+        for event in reversed(self.at.values()):
+            self.streams[event.stream].insert(0, event)
+            if event.topic == _DECLARED and event.position not in self.voided_by:
+                self.voided_by[event.facts["position"]] = event
+            targets = [
+                *_replaced_positions(event),
+                *(event.facts["positions"] if event.topic == ORDERED else ()),
+            ]
+            if event.topic == _OBJECTED and event.facts["entry"] in self.at:
+                targets.append(_act(self.at[event.facts["entry"]]))
+            for key in (*targets, event.facts.get("position")):
+                self.later[key].insert(0, event)
 
     def passages(self) -> Iterator[Passage]:
         say, season = self.say(self.made), self.made.facts["season"]
         history = self.streams[f"scorecard/{season}/{self.unit}"]
         unit = self.say([*history, self.made][0]).value(self.unit, "unit")
-        whole = f"Hồ sơ trình đủ: {'; '.join(map(say.stream, self.whole))}."
+        full_streams = f"Hồ sơ trình đủ: {'; '.join(map(say.stream, self.whole))}."
         yield Passage(
             0,
             f"Bản tường thuật: {unit}, {say.stream(f'season/{season}')}",
             [
                 f"Gói lập theo sự kiện số {self.made.position}",
                 *self.who(self.made, "Nơi lập gói:"),
-                whole,
+                full_streams,
             ],
         )
 
         outcome = [*_layer_totals(history, say)]
-        heard = [e for s in self.whole if s.startswith("dispute/") for e in self.streams[s]]
-        for e in filter(self.is_step, [*heard, *self.streams[f"award/{season}/{self.unit}"]]):
-            if e.topic.split(".")[1] in _OUTCOMES:
-                brief = self.say(e).fields({name: e.facts.get(name) for name in _BRIEF}, e.topic)
-                matter = [say.stream(e.stream)] if e in heard else []
-                outcome.append(self.summed_up(e, *matter, *brief))
+        dispute_events = [
+            event
+            for stream in self.whole
+            if stream.startswith("dispute/")
+            for event in self.streams[stream]
+        ]
+        for event in filter(
+            self.is_step, [*dispute_events, *self.streams[f"award/{season}/{self.unit}"]]
+        ):
+            if event.topic.split(".")[1] in _OUTCOMES:
+                brief = self.say(event).fields(
+                    {name: event.facts.get(name) for name in _BRIEF}, event.topic
+                )
+                matter = [say.stream(event.stream)] if event in dispute_events else []
+                outcome.append(self.summed_up(event, *matter, *brief))
         yield Passage(1, "Kết quả", outcome)
 
-        steps = sorted(filter(self.is_step, self.at.values()), key=lambda e: e.order)
-        marked = [self.summed_up(e) for e in steps if any(self.marks(e))]
+        steps = sorted(filter(self.is_step, self.at.values()), key=lambda event: event.order)
+        marked_steps = [self.summed_up(event) for event in steps if any(self.marks(event))]
         yield Passage(
-            1, "Việc bị phản đối, sửa, vô hiệu hoặc ghi đè", marked or ["Không thấy trong gói."]
+            1,
+            "Việc bị phản đối, sửa, vô hiệu hoặc ghi đè",
+            marked_steps or ["Không thấy trong gói."],
         )
         scope = "Gói lập theo cách cũ, có thể thiếu bỏ phiếu, khen thưởng, phản đối và ghi đè."
         yield Passage(
@@ -129,156 +147,200 @@ class _Account:
         yield Passage(
             1, "Diễn biến, theo thứ tự ghi sổ; việc sửa sai hoặc ghi muộn đứng ở đúng chỗ của nó"
         )
-        for e in steps:
-            yield Passage(2, self.cited(e.position), [*self.marks(e), *self.who(e), *self.what(e)])
+        for event in steps:
+            yield Passage(
+                2,
+                self.cited(event.position),
+                [*self.marks(event), *self.who(event), *self.what(event)],
+            )
 
-    def say(self, e: Shown) -> Phrases:
-        return Phrases(e, self.streams, self.words)
+    def say(self, event: Shown) -> Phrases:
+        return Phrases(event, self.streams, self.words)
 
     def cited(self, position: int) -> str:
-        e = self.at.get(position)
-        called = self.words["topics"].get(e.topic, e.topic) if e else "không có trong gói"
-        if e and e.topic == _FIRST_POINTS and e.facts.get("entered_by"):
-            called = "chấm điểm ban đầu"
-        return f"sự kiện số {position} ({called})"
+        event = self.at.get(position)
+        topic_name = (
+            self.words["topics"].get(event.topic, event.topic) if event else "không có trong gói"
+        )
+        if event and event.topic == _FIRST_POINTS and event.facts.get("entered_by"):
+            topic_name = "chấm điểm ban đầu"
+        return f"sự kiện số {position} ({topic_name})"
 
-    def summed_up(self, e: Shown, *facts: str) -> str:
-        days = f"đề ngày {day_said(e.envelope['on'])}, ghi sổ {_local(e.envelope['recorded_at'])}"
-        where = "" if e.stream in self.whole else f", {self.say(e).stream(e.stream)}"
+    def summed_up(self, event: Shown, *facts: str) -> str:
+        days = (
+            f"đề ngày {day_said(event.envelope['on'])}, "
+            f"ghi sổ {_vietnam_time(event.envelope['recorded_at'])}"
+        )
+        stream_note = (
+            "" if event.stream in self.whole else f", {self.say(event).stream(event.stream)}"
+        )
         return (
-            f"{self.cited(e.position)}{where}, {days}. {_line('; '.join([*facts, *self.marks(e)]))}"
+            f"{self.cited(event.position)}{stream_note}, {days}. "
+            f"{_line('; '.join([*facts, *self.marks(event)]))}"
         )
 
-    def is_step(self, e: Shown) -> bool:
-        """Leave out what only gives a name, and what a correction voided to record it unchanged."""
-        if e.topic == _DECLARED:
-            return "corrects" not in e.envelope
-        if (successor := self.successor(e)) and _is_copy(successor):
-            return bool(self.links(e) or _correction(e).get("changes"))
-        is_name = e.stream.partition("/")[0] in REGISTERS and e.entry.ov == 1
-        return not is_name or any(self.marks(e))
+    def is_step(self, event: Shown) -> bool:
+        """Return whether an event gets a passage of its own.
 
-    def successor(self, e: Shown) -> Shown | None:
+        Events that only give a name do not, nor those that a correction voided only to record
+        them again unchanged.
+        """
+        if event.topic == _DECLARED:
+            return "corrects" not in event.envelope
+        if (successor := self.successor(event)) and _is_copy(successor):
+            return bool(self.links(event) or _correction(event).get("changes"))
+        is_name = event.stream.partition("/")[0] in REGISTERS and event.entry.ov == 1
+        return not is_name or any(self.marks(event))
+
+    def successor(self, event: Shown) -> Shown | None:
         """Return what a correction that still counts recorded in an event's place."""
-        gone = self.voided_by.get(e.position)
-        anew = (n for n in self.later[e.position] if n.topic != _DECLARED)
-        return next((n for n in anew if gone and _act(n) == _act(gone)), None)
+        voiding = self.voided_by.get(event.position)
+        candidates = (other for other in self.later[event.position] if other.topic != _DECLARED)
+        return next(
+            (other for other in candidates if voiding and _act(other) == _act(voiding)), None
+        )
 
-    def by(self, e: Shown) -> str:
-        body = _correction(e).get("by", e.envelope["by"])["body"]
-        return f"bởi {self.say(e).actor(body, None)}, tại sự kiện số {e.position}"
+    def by(self, event: Shown) -> str:
+        body = _correction(event).get("by", event.envelope["by"])["body"]
+        return f"bởi {self.say(event).actor(body, None)}, tại sự kiện số {event.position}"
 
-    def links(self, e: Shown, end: str = "event") -> list[dict[str, Any]]:
-        return [link for link in self.story.get("overrides", ()) if link.get(end) == e.position]
+    def links(self, event: Shown, end: str = "event") -> list[dict[str, Any]]:
+        """Return the bundle's override links that have an event in the field `end`."""
+        return [link for link in self.story.get("overrides", ()) if link.get(end) == event.position]
 
-    def marks(self, e: Shown) -> Iterator[str]:
+    def marks(self, event: Shown) -> Iterator[str]:
         """Yield whether an event is contested, corrected or void, and what it overrides."""
-        by = self.by
-        versions = (self.at[p] for p in (*_replaced(e), e.position) if p in self.at)
+        attribution = self.by
+        versions = (
+            self.at[version_at]
+            for version_at in (*_replaced_positions(event), event.position)
+            if version_at in self.at
+        )
         for objection in (o for v in versions if not _is_copy(v) for o in self.objections(v)):
-            gone = self.voided_by.get(objection.position)
+            voiding = self.voided_by.get(objection.position)
             yield (
-                f"từng bị phản đối {by(objection)}; phản đối đã bỏ {by(gone)}"
-                if gone
-                else f"BỊ PHẢN ĐỐI {by(objection)}"
+                f"từng bị phản đối {attribution(objection)}; phản đối đã bỏ {attribution(voiding)}"
+                if voiding
+                else f"BỊ PHẢN ĐỐI {attribution(objection)}"
             )
-        yield from self.fate(e)
-        for link in self.links(e, "earlier") if not self.later[e.position] else ():
-            yield f"BỊ GHI ĐÈ {by(self.at[link['event']])}"
-        if "inserted_at" in e.envelope:
+        yield from self.fate(event)
+        for link in self.links(event, "earlier") if not self.later[event.position] else ():
+            yield f"BỊ GHI ĐÈ {attribution(self.at[link['event']])}"
+        if "inserted_at" in event.envelope:
             yield "GHI MUỘN, vào trước các việc có ngày muộn hơn"
-        if changes := _correction(e).get("changes"):
-            yield f"SỬA SAI {by(e)}: {'; '.join(changes)}"
-        own = (self.at[p] for p in _replaced(e) if p in self.at and self.at[p].stream == e.stream)
-        first = next(own, None)
-        total = e.facts.get("total")
-        is_running = e.facts.keys() & {"criterion", "lines"}
-        if first and not is_running and (told := first.facts.get("total")) not in {None, total}:
+        if changes := _correction(event).get("changes"):
+            yield f"SỬA SAI {attribution(event)}: {'; '.join(changes)}"
+        earlier_versions = (
+            self.at[version_at]
+            for version_at in _replaced_positions(event)
+            if version_at in self.at and self.at[version_at].stream == event.stream
+        )
+        first = next(earlier_versions, None)
+        total = event.facts.get("total")
+        is_running = event.facts.keys() & {"criterion", "lines"}
+        if (
+            first
+            and not is_running
+            and (old_total := first.facts.get("total")) not in {None, total}
+        ):
             yield (
-                f"TỔNG KHI ĐÓ là {told.replace('.', ',')} (sự kiện số {first.position}); "
-                f"tổng trong mục này được tính lại khi {_rewritten(e)} {by(e)}"
+                f"TỔNG KHI ĐÓ là {old_total.replace('.', ',')} (sự kiện số {first.position}); "
+                f"tổng trong mục này được tính lại khi {_rewrite_cause(event)} {attribution(event)}"
             )
-        for link in self.links(e):
+        for link in self.links(event):
             ends = {link.get("rested"): "sau", link.get("earlier"): "lên"}
             over = "".join(
-                f", {says} {self.cited(at)}" for at, says in reversed(ends.items()) if at
+                f", {says} {self.cited(position)}"
+                for position, says in reversed(ends.items())
+                if position
             )
             kind = self.words["overrides"].get(link["kind"], link["kind"])
-            is_own = link["kind"] == "OTHERS" and self.restores_own(e)
+            is_own = link["kind"] == "OTHERS" and self.restores_own(event)
             yield f"GHI ĐÈ ({'khôi phục việc của chính mình' if is_own else kind}){over}"
 
-    def restores_own(self, e: Shown) -> bool:
-        meant, restores = e, True
-        while meant.topic == _DECLARED:
-            if (at := meant.facts["position"]) not in self.at or at >= meant.position:
+    def restores_own(self, event: Shown) -> bool:
+        """Return whether an event undoes the voiding of an event of the same organisation."""
+        target, restores = event, True
+        while target.topic == _DECLARED:
+            if (position := target.facts["position"]) not in self.at or position >= target.position:
                 return False
-            meant, restores = self.at[at], not restores
-        author = meant.envelope.get("on_behalf_of") or meant.envelope["by"]["body"]
-        return restores and meant is not e and author == e.envelope["by"]["body"]
+            target, restores = self.at[position], not restores
+        author = target.envelope.get("on_behalf_of") or target.envelope["by"]["body"]
+        return restores and target is not event and author == event.envelope["by"]["body"]
 
-    def objections(self, e: Shown) -> Iterator[Shown]:
+    def objections(self, event: Shown) -> Iterator[Shown]:
         """Yield the objections to an event's act, except those to what it entered for others."""
-        for objection in self.later[_act(e)]:
+        for objection in self.later[_act(event)]:
             body, entry = objection.envelope["by"]["body"], self.at[objection.facts["entry"]]
-            if entry.envelope.get("on_behalf_of") != body or e.envelope.get("on_behalf_of") == body:
+            if (
+                entry.envelope.get("on_behalf_of") != body
+                or event.envelope.get("on_behalf_of") == body
+            ):
                 yield objection
 
-    def fate(self, e: Shown) -> Iterator[str]:
-        gone = self.voided_by.get(e.position)
-        if successor := self.successor(e):
+    def fate(self, event: Shown) -> Iterator[str]:
+        """Yield what happened to an event later: corrected, voided, erased or restored."""
+        voiding = self.voided_by.get(event.position)
+        if successor := self.successor(event):
             yield f"{'được chép lại' if _is_copy(successor) else 'ĐÃ SỬA'} {self.by(successor)}"
-        elif gone and _correction(gone).get("late"):
-            yield f"một văn bản ghi muộn đã làm bước này, ghi {self.by(gone)}"
-        elif gone:
-            yield f"VÔ HIỆU: bị tuyên bố ghi nhầm {self.by(gone)}"
-        for n in self.later[e.position]:
-            undone = self.voided_by.get(n.position)
-            if n.topic == ORDERED:
-                yield f"phần lời ĐÃ XÓA {self.by(n)}"
-            elif n.topic == "fact.name-corrected.v1" and not undone:
-                yield f"tên ĐÃ SỬA thành «{n.facts['name']}» {self.by(n)}"
-            elif n.topic == _DECLARED and undone and not gone:
-                yield f"từng bị vô hiệu {self.by(n)}; ĐÃ KHÔI PHỤC {self.by(undone)}"
+        elif voiding and _correction(voiding).get("late"):
+            yield f"một văn bản ghi muộn đã làm bước này, ghi {self.by(voiding)}"
+        elif voiding:
+            yield f"VÔ HIỆU: bị tuyên bố ghi nhầm {self.by(voiding)}"
+        for follow_up in self.later[event.position]:
+            undoing = self.voided_by.get(follow_up.position)
+            if follow_up.topic == ORDERED:
+                yield f"phần lời ĐÃ XÓA {self.by(follow_up)}"
+            elif follow_up.topic == "fact.name-corrected.v1" and not undoing:
+                yield f"tên ĐÃ SỬA thành «{follow_up.facts['name']}» {self.by(follow_up)}"
+            elif follow_up.topic == _DECLARED and undoing and not voiding:
+                yield f"từng bị vô hiệu {self.by(follow_up)}; ĐÃ KHÔI PHỤC {self.by(undoing)}"
 
-    def who(self, e: Shown, lead: str = "Việc của") -> Iterator[str]:
-        say, envelope, by = self.say(e), e.envelope, e.envelope["by"]
-        typist = say.actor(by["body"], by["role"])
-        person = f"người ghi mang mã {by['person']}"
+    def who(self, event: Shown, lead: str = "Việc của") -> Iterator[str]:
+        say, envelope, author = self.say(event), event.envelope, event.envelope["by"]
+        typist = say.actor(author["body"], author["role"])
+        person = f"người ghi mang mã {author['person']}"
         if body := envelope.get("on_behalf_of"):
-            how = "GHI THAY" if by["role"] == "STANDING_BODY" else "làm thay"
-            typist = f"{say.actor(body, envelope.get('represented'))}, do {typist} {how}"
-        is_derived = self.words["natures"].get(e.topic) == "DERIVED"
+            manner = "GHI THAY" if author["role"] == "STANDING_BODY" else "làm thay"
+            typist = f"{say.actor(body, envelope.get('represented'))}, do {typist} {manner}"
+        is_derived = self.words["natures"].get(event.topic) == "DERIVED"
         yield f"{'Sổ tự ghi theo việc của' if is_derived else lead} {typist}; {person}"
-        recorded = _local(envelope["recorded_at"])
-        if first := _correction(e).get("first_recorded_at"):
-            was = "".join(f" (sự kiện số {position})" for position in _replaced(e)[:1])
-            recorded = f"{_local(first)}{was}, ghi lại khi {_rewritten(e)} lúc {recorded}"
+        recorded = _vietnam_time(envelope["recorded_at"])
+        if first := _correction(event).get("first_recorded_at"):
+            original = "".join(
+                f" (sự kiện số {position})" for position in _replaced_positions(event)[:1]
+            )
+            recorded = (
+                f"{_vietnam_time(first)}{original}, "
+                f"ghi lại khi {_rewrite_cause(event)} lúc {recorded}"
+            )
         yield f"Đề ngày {day_said(envelope['on'])}; ghi sổ lúc {recorded}"
         if paper := envelope.get("source"):
             yield f"Ghi theo văn bản {say.value(paper, '')}"
 
-    def what(self, e: Shown) -> Iterator[str]:
-        say = self.say(e)
-        listed = e.position in self.story.get("events", ())
-        single = " (trích lẻ)" if listed else " (trích lẻ, không rõ còn hiệu lực không)"
-        yield f"Hồ sơ: {say.stream(e.stream)}{'' if e.stream in self.whole else single}"
+    def what(self, event: Shown) -> Iterator[str]:
+        say = self.say(event)
+        is_listed = event.position in self.story.get("events", ())
+        single = " (trích lẻ)" if is_listed else " (trích lẻ, không rõ còn hiệu lực không)"
+        yield f"Hồ sơ: {say.stream(event.stream)}{'' if event.stream in self.whole else single}"
         yield from say.fields(
-            e.facts | (e.private or {}) | {_UNSAID.get(e.topic, ""): None}, e.topic
+            event.facts | (event.private or {}) | {_UNSAID.get(event.topic, ""): None}, event.topic
         )
-        if e.topic == "dispute.disagreement-settled.v1":
-            is_own = e.envelope["by"]["body"] == e.facts["matter"]["raised_by"]
+        if event.topic == "dispute.disagreement-settled.v1":
+            is_own = event.envelope["by"]["body"] == event.facts["matter"]["raised_by"]
             yield f"Nơi nêu ý kiến {'đã' if is_own else 'KHÔNG'} tự ghi việc thống nhất này"
-        if e.private is None and "commitment" in e.envelope:
+        if event.private is None and "commitment" in event.envelope:
             yield "Phần lời (lý do, nội dung) không có trong gói"
-        for old in (self.at[link["earlier"]] for link in self.links(e) if "earlier" in link):
-            was, now = (
-                "; ".join(say.fields(_unlike(a, b), e.topic)) for a, b in ((old, e), (e, old))
+        for old in (self.at[link["earlier"]] for link in self.links(event) if "earlier" in link):
+            before, now = (
+                "; ".join(say.fields(_differing_facts(first, second), event.topic))
+                for first, second in ((old, event), (event, old))
             )
-            if old.topic == e.topic and was != now:
-                yield f"So với sự kiện số {old.position}: từ [{was}] thành [{now}]"
+            if old.topic == event.topic and before != now:
+                yield f"So với sự kiện số {old.position}: từ [{before}] thành [{now}]"
 
 
-def _unlike(event: Shown, other: Shown) -> dict[str, Any]:
+def _differing_facts(event: Shown, other: Shown) -> dict[str, Any]:
     """Return the facts in which an event differs from another; of a table, only such rows."""
     if event.topic != other.topic:
         return {}
@@ -301,27 +363,28 @@ def _layer_totals(history: list[Shown], say: Phrases) -> Iterator[str]:
             yield f"Điểm {name}: {say.value(card.total(layer), 'number') or 'chưa đủ'}"
 
 
-def _correction(e: Shown) -> dict[str, Any]:
-    return dict(e.envelope.get("corrects", {}))
+def _correction(event: Shown) -> dict[str, Any]:
+    return dict(event.envelope.get("corrects", {}))
 
 
-def _rewritten(e: Shown) -> str:
-    return "có văn bản ghi muộn" if _correction(e).get("late") else "sửa sai"
+def _rewrite_cause(event: Shown) -> str:
+    return "có văn bản ghi muộn" if _correction(event).get("late") else "sửa sai"
 
 
-def _replaced(e: Shown) -> list[Any]:
-    return [*_correction(e).get("replaced", ())]
+def _replaced_positions(event: Shown) -> list[Any]:
+    return [*_correction(event).get("replaced", ())]
 
 
-def _is_copy(e: Shown) -> bool:
-    return bool(_replaced(e)) and not _correction(e).get("changes")
+def _is_copy(event: Shown) -> bool:
+    return bool(_replaced_positions(event)) and not _correction(event).get("changes")
 
 
-def _act(e: Shown) -> tuple[object, ...]:
-    return tuple(e.envelope.get(name) for name in ("act_from", "recorded_at", "command"))
+def _act(event: Shown) -> tuple[object, ...]:
+    """Return a key that is equal for the events of one command."""
+    return tuple(event.envelope.get(name) for name in ("act_from", "recorded_at", "command"))
 
 
-def _local(instant: str) -> str:
+def _vietnam_time(instant: str) -> str:
     return (
         f"{datetime.fromisoformat(instant).astimezone(timezone(timedelta(hours=7))):%H:%M %d/%m/%Y}"
     )

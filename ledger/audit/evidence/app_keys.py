@@ -50,22 +50,24 @@ def check_keys(events: Sequence[Shown], findings: BundleFindings) -> None:
 
     `events` are in order of position.
     """
-    first, turn = 0, ""
+    valid_from, key_id = 0, ""
     for event in events:
-        where = f"sự kiện {event.position}"
+        location = f"sự kiện {event.position}"
         if event.topic == RECOVERED:
-            first, turn = event.position, _id_of(event)
-            says = f"khóa {event.facts.get('before')} đã mất, khóa {turn} tự công bố"
-            findings.remark(where, f"{says}; không có chữ ký của khóa cũ")
-        if turn and event.entry.k != turn:
-            says = f"ký bằng khóa {event.entry.k}; từ sự kiện {first} chỉ khóa {turn} được ký"
-            findings.add(TAMPERED, where, says)
+            valid_from, key_id = event.position, _id_of(event)
+            says = f"khóa {event.facts.get('before')} đã mất, khóa {key_id} tự công bố"
+            findings.remark(location, f"{says}; không có chữ ký của khóa cũ")
+        if key_id and event.entry.k != key_id:
+            says = (
+                f"ký bằng khóa {event.entry.k}; từ sự kiện {valid_from} chỉ khóa {key_id} được ký"
+            )
+            findings.add(TAMPERED, location, says)
         if event.topic == REPLACED:
-            first, turn = event.position + 1, _id_of(event)
+            valid_from, key_id = event.position + 1, _id_of(event)
         if event.topic == SUCCEEDED:
             log, after = event.facts.get("before"), event.facts.get("position")
             says = f"sổ được phục hồi từ bản cũ hơn: thiếu những gì nhật ký {log} có sau sự kiện"
-            findings.remark(where, f"{says} {after}")
+            findings.remark(location, f"{says} {after}")
 
 
 def _id_of(event: Shown) -> str:

@@ -33,20 +33,20 @@ def check_archive(parts: dict[str, bytes], check: CheckOne, findings: BundleFind
     remarks: dict[tuple[str, str], None] = {}
     files = sorted(parts.keys() - {INDEX, "verify.py"})
     for file in files:
-        own = BundleFindings()
-        events = check(parts[file], own)
-        findings.checked += own.checked
-        for one in own.found:
-            if one.code != SOUND or one.where == "gói":
-                findings.add(one.code, f"{file}, {one.where}", one.says, *one.notes)
+        bundle_findings = BundleFindings()
+        events = check(parts[file], bundle_findings)
+        findings.checked += bundle_findings.checked
+        for finding in bundle_findings.found:
+            if finding.code != SOUND or finding.where == "gói":
+                findings.add(finding.code, f"{file}, {finding.where}", finding.says, *finding.notes)
             else:
-                remarks[one.where, one.says] = None
-        if own.code in {SOUND, ERASED}:
+                remarks[finding.where, finding.says] = None
+        if bundle_findings.code in {SOUND, ERASED}:
             valid[file] = {event.position: event for event in events}
     if not files:
         findings.add(UNDECIDED, "bộ chứng cứ", "không có gói nào")
-    for where, says in remarks:
-        findings.remark(where, says)
+    for location, says in remarks:
+        findings.remark(location, says)
     _check_index(parts, valid, findings)
 
 
@@ -73,7 +73,7 @@ def _check_index(
         else:
             figure = f"{match['name']} = {match['value']}"
             number = Decimal(match["value"].translate(_AS_STORED))
-            if fields := ", ".join(dict.fromkeys(_holding(event.facts, number, ""))):
+            if fields := ", ".join(dict.fromkeys(_fields_holding(event.facts, number, ""))):
                 proven[f"{figure} (sự kiện {position}, {event.stream}: {fields})"] = None
             else:
                 findings.add(TAMPERED, INDEX, f"{figure}: sự kiện {position} không có số này")
@@ -87,14 +87,14 @@ def _check_index(
     findings.remark("giới hạn", "tên của số liệu do người lập mục lục đặt, không được chứng thực")
 
 
-def _holding(facts: object, number: Decimal, field: str) -> Iterator[str]:
+def _fields_holding(facts: object, number: Decimal, field: str) -> Iterator[str]:
     """Yield the fields of an event that hold a number; a card's line goes by its criterion."""
     if isinstance(facts, dict):
         for name, value in facts.items():
-            of = f" {facts['criterion']}" if "criterion" in facts else ""
-            yield from _holding(value, number, name + of)
+            suffix = f" {facts['criterion']}" if "criterion" in facts else ""
+            yield from _fields_holding(value, number, name + suffix)
     elif isinstance(facts, list):
         for value in facts:
-            yield from _holding(value, number, field)
+            yield from _fields_holding(value, number, field)
     elif isinstance(facts, str) and _NUMBER.fullmatch(facts) and Decimal(facts) == number:
         yield field

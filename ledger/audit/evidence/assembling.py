@@ -131,12 +131,14 @@ def _history(materials: Materials, last: Note) -> dict[str, bytes]:
     The last entry of each tree is included, unless it belongs to an event of the bundle.
     """
     sizes = [size for size in materials.sizes if size < materials.size]
-    wanted: set[int] = set()
+    wanted_sizes: set[int] = set()
     for row in materials.rows:
         before = bisect_right(sizes, row.position - 1)
         after = bisect_left(sizes, row.position)
-        wanted |= {*sizes[max(before - 2, 0) : before], *sizes[after : after + 1]}
-    notes = {size: note for size in sorted(wanted) if (note := materials.note_at(size)) is not None}
+        wanted_sizes |= {*sizes[max(before - 2, 0) : before], *sizes[after : after + 1]}
+    notes = {
+        size: note for size in sorted(wanted_sizes) if (note := materials.note_at(size)) is not None
+    }
     parts = {history_name(size): note.bytes() for size, note in notes.items()}
     for old, new in pairwise([*notes, Checkpoint.parse(last.text).size]):
         hashes = consistency_proof(old, new, materials.read)

@@ -268,11 +268,15 @@ def season_matters(
     )
 
 
-def matters_said(left: int, done: int = 0) -> str:
+def matters_said(left: int, closed_count: int = 0) -> str:
     """Return as a heading how many matters are left on the list, and how many were concluded."""
     if left:
         return phrase("{count} việc cần xem", count=both(counted(left), str(left)))
-    return f"Đã kết luận {counted(done)} việc" if done else phrase("Không có việc cần xem")
+    return (
+        f"Đã kết luận {counted(closed_count)} việc"
+        if closed_count
+        else phrase("Không có việc cần xem")
+    )
 
 
 def matters_of(ledger: Ledger, reckoning: Reckoning, checks: CheckAnswers) -> list[SeasonMatter]:

@@ -34,20 +34,20 @@ AWARD_AGAINST_RULES = SignalKind(
 
 def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one strong signal for each such award, and each such nomination that is undecided."""
-    yield from _nominated(record)
+    yield from _nomination_signals(record)
     grants = [*standing_grants(record)]
     findings = (
         over_quota(record.dossier)
         if grants and (record.result.quotas or depends_on_cluster(record.rules))
         else ()
     )
-    outside = {one.positions[0] for one in findings if one.code == "OUTSIDE_PLACES"}
+    outside = {finding.positions[0] for finding in findings if finding.code == "OUTSIDE_PLACES"}
     for grant in grants:
         decision = grant.decided.facts
         if decision.against_rules and not is_lowered_twice(record.dossier, grant.decided):
-            why = _verdict_then(decision)
+            reason = _verdict_then(decision)
         elif any(r.position in outside and r.facts.level == decision.level for r in grant.history):
-            why = phrase("theo thứ hạng hiện có, đơn vị ở ngoài số suất")
+            reason = phrase("theo thứ hạng hiện có, đơn vị ở ngoài số suất")
         else:
             continue
         yield AWARD_AGAINST_RULES.seen(
@@ -56,7 +56,7 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
                 unit=grant.name,
                 award=grant.award,
                 document=decision.document.printed,
-                why=why,
+                why=reason,
             ),
             cluster=grant.cluster,
             units=[grant.unit],
@@ -73,41 +73,49 @@ def _verdict_then(step: AwardDecided | AwardNominated) -> str:
     return phrase("xét theo quy định khi đó: {verdict}", verdict=verdict)
 
 
-def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
+def _nomination_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield the nominations against their verdict, and those that came when the number was full."""
     standing = [*nominations(record)]
     units = record.result.units
-    dropped = dropped_in(record.result)
-    live = ((r, unit) for r, unit in standing if (unit.code, r.facts.level) not in dropped)
-    taking = [r for r, unit in live if units[unit.code].award.stages_in_quota(r.facts.level)]
-    for r, unit in standing:
-        level, rule = r.facts.level, record.rules.award(r.facts.level)
-        number = record.result.quotas.get(level, rule.places) if rule else None
-        before = sum(o.facts.level == level and o.order < r.order for o in taking)
-        why = []
-        if r.facts.against_rules:
-            why.append(_verdict_then(r.facts))
-        if number is not None and before >= number and r in taking:
-            why.append(
+    dropped_places = dropped_in(record.result)
+    live = (
+        (event, unit)
+        for event, unit in standing
+        if (unit.code, event.facts.level) not in dropped_places
+    )
+    slot_holders = [
+        event for event, unit in live if units[unit.code].award.stages_in_quota(event.facts.level)
+    ]
+    for event, unit in standing:
+        level, rule = event.facts.level, record.rules.award(event.facts.level)
+        slots = record.result.quotas.get(level, rule.places) if rule else None
+        before = sum(
+            other.facts.level == level and other.order < event.order for other in slot_holders
+        )
+        reasons = []
+        if event.facts.against_rules:
+            reasons.append(_verdict_then(event.facts))
+        if slots is not None and before >= slots and event in slot_holders:
+            reasons.append(
                 phrase(
                     "cụm, khối có {number} suất và đã suy tôn {before} đơn vị khác",
-                    number=number,
+                    number=slots,
                     before=before,
                 )
             )
-        if why and not _is_decided_since(r, units[unit.code].award, record.rules):
-            name = award_as_recorded(r.facts.said, level)
+        if reasons and not _is_decided_since(event, units[unit.code].award, record.rules):
+            name = award_as_recorded(event.facts.said, level)
             yield AWARD_AGAINST_RULES.seen(
                 phrase(
                     "{unit} được suy tôn {award}; {why}.",
                     unit=unit.name,
                     award=name,
-                    why=joined("; ", why),
+                    why=joined("; ", reasons),
                 ),
                 cluster=record.code,
                 units=[unit.code],
                 about=[unit.code, level],
-                positions=[r.position],
+                positions=[event.position],
                 strong=True,
                 stake=nomination_stake(record.rules, level, name),
             )

@@ -36,14 +36,14 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
     """
     for grant in standing_grants(record):
         grounds = AwardGrounds(record.result.units[grant.unit], grant.decided)
-        at, then, flags = grant.decided.position, grounds.then, grounds.flags
+        decision_position, old_verdict, flags = grant.decided.position, grounds.then, grounds.flags
         last = flags[-1].facts if flags else None
         unit = record.units.get(grant.unit)
         changes = [c for c in unit.changes if c.event.order > grant.decided.order] if unit else []
-        corrected, unflagged = grounds.corrected, grounds.unflagged
-        had = corrected.points if corrected else then.points
-        gained = unit.total - had if unit and had is not None else NO_POINTS
-        if last and last.after.conclusion != then.conclusion:
+        correction, unflagged_event = grounds.corrected, grounds.unflagged
+        old_points = correction.points if correction else old_verdict.points
+        gain = unit.total - old_points if unit and old_points is not None else NO_POINTS
+        if last and last.after.conclusion != old_verdict.conclusion:
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
             cause = _deciding_flag(flags).facts.cause
             since = phrase(
@@ -56,26 +56,30 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
                 "nay xét theo quy định: {verdict}",
                 verdict=verdict_quoted(better, Wording.of(record.rules)),
             )
-        elif unit and gained and (changes or flags or unflagged):
+        elif unit and gain and (changes or flags or unflagged_event):
             since = phrase("tổng điểm nay là {total}", total=unit.total)
         else:
             continue
         stake = NO_STAKE
-        if unit and gained and unit.lasting(changes)[1] == gained:
+        if unit and gain and unit.lasting(changes)[1] == gain:
             stake = record.stakes.of(unit, without=[c.position for c in changes], lead=_AS_THEN)
-        elif unit and gained:  # a correction or a voiding has moved the total
-            stake = record.stakes.of_points(unit, gained, lead=_AS_THEN)
-        is_unmet = grounds.is_unmet if unflagged else last and last.contradicts
+        elif unit and gain:  # a correction or a voiding has moved the total
+            stake = record.stakes.of_points(unit, gain, lead=_AS_THEN)
+        is_unmet = grounds.is_unmet if unflagged_event else last and last.contradicts
         if is_unmet and not (grant.decided.facts.against_rules or stake.is_award):
             rank = rank_of(record.rules, grant.decided.facts.level)
             stake = Stake(
                 "AWARD", phrase("Không còn đủ điều kiện: {award}", award=grant.award), rank=rank
             )
-        total = "" if then.points is None else phrase(" khi có {points} điểm", points=then.points)
-        if corrected:
+        total = (
+            ""
+            if old_verdict.points is None
+            else phrase(" khi có {points} điểm", points=old_verdict.points)
+        )
+        if correction:
             total = both(
-                f" khi {corrected.says}",
-                f", with {then.points} points (since corrected to {corrected.points})",
+                f" khi {correction.says}",
+                f", with {old_verdict.points} points (since corrected to {correction.points})",
             )
         yield AWARD_MOVED.seen(
             phrase(
@@ -90,13 +94,13 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
             units=[grant.unit],
             about=[grant.unit, grant.decided.facts.level],
             positions=[
-                at,
-                *([unflagged.position] if unflagged else ()),
+                decision_position,
+                *([unflagged_event.position] if unflagged_event else ()),
                 *(change.position for change in changes),
                 *(position for r in flags for position in (r.facts.because_of, r.position)),
             ],
             strong=stake.is_award,
-            points=gained,
+            points=gain,
             stake=stake,
             figures=[*grant.figures(), *(unit.figures(changes) if unit else ())],
         )

@@ -39,18 +39,18 @@ def backdated(record: ClusterRecord) -> Iterator[SignalView]:
             continue
         stake = record.stakes.of_changes(unit, changes)
         days = sorted({change.on for change in changes})
-        dated = phrase(
+        day_range = phrase(
             "{first} đến {last}" if days[1:] else "{first}", first=days[0], last=days[-1]
         )
-        entered = phrase("đề ngày {days} nhưng được ghi vào sổ", days=dated)
+        timing = phrase("đề ngày {days} nhưng được ghi vào sổ", days=day_range)
         if all(has_day_of_document(change.event) for change in changes):
-            entered = phrase("theo văn bản ngày {days} được ghi muộn,", days=dated)
+            timing = phrase("theo văn bản ngày {days} được ghi muộn,", days=day_range)
         yield BACKDATED.seen(
             phrase(
                 "Thay đổi {points} điểm của {unit} {entered} sau thông báo kết quả ngày {day}.",
                 points=signed_change(points),
                 unit=unit.name,
-                entered=entered,
+                entered=timing,
                 day=notice.on,
             ),
             cluster=unit.cluster,

@@ -48,7 +48,7 @@ def signals_in(
     reckoning: Reckoning, record: SeasonRecord, pdfs: Sequence[CitedPdf] = ()
 ) -> tuple[SignalView, ...]:
     """Return the signals of some clusters and between them, in no order."""
-    signals = _of_clusters(reckoning, record.season, (*record.clusters,), record.on)
+    signals = _season_signals(reckoning, record.season, (*record.clusters,), record.on)
     late = {position for cluster in record.clusters.values() for position in cluster.late}
     return _without_repeats((*signals, *signed_late(record, pdfs)), late)
 
@@ -56,34 +56,38 @@ def signals_in(
 def signals_within(reckoning: Reckoning, record: ClusterRecord) -> tuple[SignalView, ...]:
     """Return the signals that a cluster has without a comparison with others, in no order."""
     season, on = record.dossier.code, record.dossier.on
-    own = _of_cluster(reckoning, season, record.code, on, usual_prices(record.units.values()))
+    local_signals = _cluster_signals(
+        reckoning, season, record.code, on, usual_prices(record.units.values())
+    )
     return _without_repeats(
-        (*own, *_of_self_scores(reckoning, season, (record.code,), on)), record.late
+        (*local_signals, *_self_score_signals(reckoning, season, (record.code,), on)), record.late
     )
 
 
 @reckoned
-def _of_clusters(
+def _season_signals(
     reckoning: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> list[SignalView]:
     record = SeasonRecord(
         season, on, {c: cluster_record(reckoning, season, c, on) for c in clusters}
     )
     prices = usual_prices(record.units.values())
-    own = (
-        signal for code in clusters for signal in _of_cluster(reckoning, season, code, on, prices)
+    local_signals = (
+        signal
+        for code in clusters
+        for signal in _cluster_signals(reckoning, season, code, on, prices)
     )
-    return [*own, *_of_self_scores(reckoning, season, clusters, on), *lenient(record)]
+    return [*local_signals, *_self_score_signals(reckoning, season, clusters, on), *lenient(record)]
 
 
 @reckoned
-def _of_cluster(
+def _cluster_signals(
     reckoning: Reckoning, season: str, cluster: str, on: date, prices: Prices
 ) -> tuple[SignalView, ...]:
     record = cluster_record(reckoning, season, cluster, on)
-    related = season_record(reckoning, season, on, record.names.keys() - record.members)
+    rivals_record = season_record(reckoning, season, on, record.names.keys() - record.members)
     return (
-        *crossed(record, prices, related.clusters.values()),
+        *crossed(record, prices, rivals_record.clusters.values()),
         *uneven(record, prices),
         *interested_vote(reckoning, record),
         *(signal for find in FINDERS for signal in find(record)),
@@ -91,7 +95,7 @@ def _of_cluster(
 
 
 @reckoned
-def _of_self_scores(
+def _self_score_signals(
     reckoning: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> tuple[SignalView, ...]:
     scores = [score for code in clusters for score in sent_scores(reckoning, season, code, on)]
@@ -106,10 +110,12 @@ def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tup
     weights: dict[int, tuple[bool, bool]] = {}
     for signal in sorted(signals, key=_weight):
         if signal.signal != "CROSSED":
-            cited = (
-                at for at in signal.positions if signal.signal == "BACKDATED" or at not in late
+            positions = (
+                position
+                for position in signal.positions
+                if signal.signal == "BACKDATED" or position not in late
             )
-            weights |= dict.fromkeys(cited, _weight(signal))
+            weights |= dict.fromkeys(positions, _weight(signal))
 
     def is_repeat(signal: SignalView) -> bool:
         return signal.signal == "CROSSED" and all(

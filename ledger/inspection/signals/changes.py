@@ -135,22 +135,25 @@ class UnitRecord:
 
         Lines on which nothing is left are left out.
         """
-        named = {(change.position, change.criterion) for change in changes}
-        own: dict[str, Decimal] = {}
+        chosen_lines = {(change.position, change.criterion) for change in changes}
+        sums: dict[str, Decimal] = {}
         since: dict[str, Decimal] = {}
         for change in self.changes:
             line = change.criterion
-            if (change.position, line) in named:
-                own[line] = own.get(line, NO_POINTS) + change.points
-            elif line in own:
+            if (change.position, line) in chosen_lines:
+                sums[line] = sums.get(line, NO_POINTS) + change.points
+            elif line in sums:
                 since[line] = since.get(line, NO_POINTS) + change.points
             elif self.card.groups and not change.deduction:
                 # A later figure for a group can take back what its criteria have gained or lost.
                 rest = change.points
-                for code in own.keys() & codes_below(self.card.groups, line):
-                    taken = remaining(rest, -remaining(own[code], own[code] + since.get(code, 0)))
-                    since[code], rest = since.get(code, NO_POINTS) + taken, rest - taken
-        left = {c: remaining(p, p + since.get(c, NO_POINTS)) for c, p in own.items()}
+                for code in sums.keys() & codes_below(self.card.groups, line):
+                    share = remaining(rest, -remaining(sums[code], sums[code] + since.get(code, 0)))
+                    since[code], rest = since.get(code, NO_POINTS) + share, rest - share
+        left = {
+            code: remaining(points, points + since.get(code, NO_POINTS))
+            for code, points in sums.items()
+        }
         return {line: points for line, points in left.items() if points}
 
     def points(self, code: str) -> Decimal | None:
@@ -240,10 +243,18 @@ def unit_record(
     """
     card, rules = member.card, member.rules
     facts = member.facts._replace(points=None, zero=False)
-    self_score, *since = (r for r in card.past if r.position >= card.submitted_at)
-    notice = next((r for r in since if type(r.facts) is ResultNotified), None)
+    self_score, *since = (
+        event_facts for event_facts in card.past if event_facts.position >= card.submitted_at
+    )
+    notice = next(
+        (event_facts for event_facts in since if type(event_facts.facts) is ResultNotified), None
+    )
     # An early decision counts on top of a self-score that was sent after it.
-    early = [r for r in card.past if r.position < card.submitted_at and is_early(r.facts)]
+    early = [
+        event_facts
+        for event_facts in card.past
+        if event_facts.position < card.submitted_at and is_early(event_facts.facts)
+    ]
     postings = tuple(statement([*early, self_score, *since]))
     moves = list(_moves(postings))
     unit_papers = tuple(_unit_papers(card, papers))
@@ -252,22 +263,40 @@ def unit_record(
     spoke_at = _first_statements(card, since, disputed)
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
     changes = []
-    for r, criterion, before, after in moves:
-        event = r.facts
-        deduction = (r.position, criterion) in deducted_lines
-        by_hand = type(event) in {CriterionScored, CriterionAdjusted}
-        judged = by_hand and r.author.role in reviewers and not deduction
-        prompted = (
-            (type(event) is CriterionAdjusted and event.is_of_meeting)
-            or (type(event) is CouncilScoreDetermined and event.dispute is not None)
-            or spoke_at.get(criterion, r.stands_at) < r.stands_at
+    for event, criterion, before, after in moves:
+        event_facts = event.facts
+        deduction = (event.position, criterion) in deducted_lines
+        by_hand = type(event_facts) in {CriterionScored, CriterionAdjusted}
+        is_judged = by_hand and event.author.role in reviewers and not deduction
+        is_prompted = (
+            (type(event_facts) is CriterionAdjusted and event_facts.is_of_meeting)
+            or (type(event_facts) is CouncilScoreDetermined and event_facts.dispute is not None)
+            or spoke_at.get(criterion, event.stands_at) < event.stands_at
         )
-        late = judged and not prompted and notice is not None and r.position > notice.position
-        explained = bool(
-            r.commitment or event.reason or documents_of(event) or is_reasoned(r, reasoned)
+        late = (
+            is_judged
+            and not is_prompted
+            and notice is not None
+            and event.position > notice.position
+        )
+        is_explained = bool(
+            event.commitment
+            or event_facts.reason
+            or documents_of(event_facts)
+            or is_reasoned(event, reasoned)
         )
         changes.append(
-            ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)
+            ScoreChange(
+                event,
+                criterion,
+                before,
+                after,
+                deduction,
+                is_judged,
+                is_prompted,
+                late,
+                is_explained,
+            )
         )
     if card.groups:
         changes = _without_itemising(card, changes, first_acts(member.card_events))
@@ -300,10 +329,10 @@ def _unit_papers(card: Scorecard, papers: Sequence[Listed]) -> Iterator[UnitPape
 
 
 def _first_statements(
-    card: Scorecard, events: Iterable[AnyRecorded], disputed: Mapping[str, int]
+    card: Scorecard, events: Iterable[AnyRecorded], first_disputes: Mapping[str, int]
 ) -> dict[str, int]:
     """Return by line the position of the unit's first explanation or disagreement on it."""
-    first = dict(disputed)
+    first = dict(first_disputes)
     for event in events:
         if type(event.facts) is ExplanationGiven:
             code = event.facts.criterion
@@ -325,26 +354,26 @@ def _without_itemising(
     """
     left = [*changes]
 
-    def offset(n: int, m: int, most: Decimal | None = None) -> None:
-        shifted = remaining(left[n].points, -left[m].points)
-        shifted = shifted if most is None else remaining(shifted, most)
-        left[n] = left[n]._replace(before=left[n].before + shifted)
-        left[m] = left[m]._replace(before=left[m].before - shifted)
+    def offset(first: int, second: int, most: Decimal | None = None) -> None:
+        shift = remaining(left[first].points, -left[second].points)
+        shift = shift if most is None else remaining(shift, most)
+        left[first] = left[first]._replace(before=left[first].before + shift)
+        left[second] = left[second]._replace(before=left[second].before - shift)
 
-    for n, change in enumerate(changes):
+    for first, change in enumerate(changes):
         below = codes_below(card.groups, change.criterion)
-        deducted = NO_POINTS
-        for m, earlier in enumerate(changes[:n] if below else ()):
+        deduction = NO_POINTS
+        for second, earlier in enumerate(changes[:first] if below else ()):
             if earlier.criterion in below and entry_of(earlier.event) == entry_of(change.event):
                 if earlier.deduction:
-                    deducted += earlier.points
+                    deduction += earlier.points
                 else:
-                    offset(n, m)
-        for m in reversed(range(n)) if deducted else ():
-            if changes[m].criterion == change.criterion and not changes[m].deduction:
-                was = left[n].points
-                offset(n, m, -deducted)
-                deducted += was - left[n].points
+                    offset(first, second)
+        for second in reversed(range(first)) if deduction else ():
+            if changes[second].criterion == change.criterion and not changes[second].deduction:
+                old_points = left[first].points
+                offset(first, second, -deduction)
+                deduction += old_points - left[first].points
     return [change for change in left if change.points]
 
 
@@ -354,11 +383,13 @@ def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Deci
     A formula's recomputation is nobody's change. Neither are a line's first points where units do
     not score themselves.
     """
-    scored = set()
+    seen_lines = set()
     for row in postings:
         facts, line = row.event.facts, row.criterion
-        provisional = type(facts) is CriterionScored and facts.no_self_score and line not in scored
-        scored.add(line)
+        provisional = (
+            type(facts) is CriterionScored and facts.no_self_score and line not in seen_lines
+        )
+        seen_lines.add(line)
         is_change = row.kind in {"SCORING", "CHANGE"} and not keeps_stated(facts)
         if line and row.amount and is_change and not provisional:
             yield row.event, line, row.before, row.after

@@ -40,7 +40,7 @@ _SHORT = {"GOOD": "tot"}
 """How tables of criteria also call a level."""
 
 
-class _Otherwise(NamedTuple):
+class _Contradiction(NamedTuple):
     """What the ledger says against a line, and the points that its own table gives for that."""
 
     says: str
@@ -68,6 +68,7 @@ def contradicted(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _rewarding(leaves: Sequence[Criterion]) -> Iterator[tuple[Criterion, RewardedFact]]:
+    """Yield each criterion that rewards a recorded fact, with that fact."""
     may_guess = all(leaf.rewards != "REGISTERED_IN_TIME" for leaf in leaves)
     for leaf in leaves:
         if leaf.rewards:
@@ -85,12 +86,12 @@ def _is_full(unit: UnitRecord, code: str) -> bool:
 
 
 def _signal(
-    record: ClusterRecord, unit: UnitRecord, against: Sequence[tuple[Criterion, _Otherwise]]
+    record: ClusterRecord, unit: UnitRecord, against: Sequence[tuple[Criterion, _Contradiction]]
 ) -> SignalView:
     sentences, figures, positions, points = [], [], [], NO_POINTS
     for leaf, otherwise in against:
-        given = unit.lines[leaf.code]
-        set_at, stated = max(
+        full_points = unit.lines[leaf.code]
+        set_at, stated_points = max(
             ((c.position, c.after) for c in unit.changes if c.criterion == leaf.code),
             default=(
                 unit.self_score.position,
@@ -102,7 +103,7 @@ def _signal(
                 "{unit} đạt tối đa {points} điểm ở tiêu chí {criterion} «{name}»; "
                 "{records}{guessed}.",
                 unit=unit.name,
-                points=given,
+                points=full_points,
                 criterion=leaf.code,
                 name=leaf.name,
                 records=otherwise.says,
@@ -111,12 +112,16 @@ def _signal(
         )
         figures.append(
             SignalFigure(
-                name=f"Điểm tiêu chí {leaf.code}", value=given, unit=unit.code, criterion=leaf.code,
-                position=set_at if stated == given else None,  # else a formula has moved it
+                name=f"Điểm tiêu chí {leaf.code}",
+                value=full_points,
+                unit=unit.code,
+                criterion=leaf.code,
+                # If the two differ, a formula has changed the points since.
+                position=set_at if stated_points == full_points else None,
             )
-        )  # fmt: skip
+        )
         positions += [set_at, *otherwise.positions]
-        points += given - otherwise.due
+        points += full_points - otherwise.due
     too_many = {leaf.code: unit.lines[leaf.code] - otherwise.due for leaf, otherwise in against}
     lead = phrase("Nếu bớt {points} điểm này", points=points)
     stake = record.stakes.of(unit, deducted=too_many, lead=lead)
@@ -132,22 +137,24 @@ class _RecordedFacts:
     def __init__(self, dossier: Dossier) -> None:
         self._of = dossier
 
-    def against(self, unit: UnitRecord, leaf: Criterion, fact: RewardedFact) -> _Otherwise | None:
+    def against(
+        self, unit: UnitRecord, leaf: Criterion, fact: RewardedFact
+    ) -> _Contradiction | None:
         """Return what speaks against a line's full points; None: nothing does."""
         if fact == "REGISTERED_IN_TIME":
-            return self._unregistered.get(unit.code)
+            return self._registration_failures.get(unit.code)
         return self._attendance(unit) if fact == "ATTENDED" else self._rating(unit, leaf)
 
     @cached_property
-    def _unregistered(self) -> Mapping[str | None, _Otherwise]:
+    def _registration_failures(self) -> Mapping[str | None, _Contradiction]:
         """A missing one counts only if half the cluster registered in time: else none are kept."""
         duties = [*models(self._of)]
         in_time = sum(duty.state in _IN_TIME for duty in duties)
-        failed = {}
+        failures = {}
         for duty in duties:
             if duty.state == "LATE":
                 says = phrase("sổ ghi đơn vị đăng ký muộn {days} ngày", days=duty.days)
-                failed[duty.unit] = _Otherwise(says, duty.done_by)
+                failures[duty.unit] = _Contradiction(says, duty.done_by)
             elif (duty.state == "MISSING" or duty.before_ledger) and 2 * in_time >= len(duties):
                 says = phrase(
                     "sổ không ghi đơn vị đăng ký đầy đủ đến hạn {day}, trong khi {count} đơn "
@@ -155,25 +162,31 @@ class _RecordedFacts:
                     day=duty.last,
                     count=in_time,
                 )
-                failed[duty.unit] = _Otherwise(says, ())
-        return failed
+                failures[duty.unit] = _Contradiction(says, ())
+        return failures
 
     @cached_property
     def _absences(self) -> Sequence[Finding]:
         return [absence for absence in stayed_away(self._of) if absence.cured_on is None]
 
-    def _attendance(self, unit: UnitRecord) -> _Otherwise | None:
+    def _attendance(self, unit: UnitRecord) -> _Contradiction | None:
         """Explained absences do not count, nor do those since the day the scores were agreed."""
-        agreed = (r.on for r in unit.card.past if isinstance(r.facts, ScoresAgreed))
-        until = max(agreed, default=date.max)
-        missed = [one for one in self._absences if one.unit == unit.code and one.arose_on < until]
-        if not missed:
+        agreement_days = (r.on for r in unit.card.past if isinstance(r.facts, ScoresAgreed))
+        until = max(agreement_days, default=date.max)
+        absences = [
+            absence
+            for absence in self._absences
+            if absence.unit == unit.code and absence.arose_on < until
+        ]
+        if not absences:
             return None
-        days = sorted({one.arose_on for one in missed})
+        days = sorted({absence.arose_on for absence in absences})
         says = phrase("sổ ghi đơn vị vắng họp ngày {days}, không nêu lý do", days=days)
-        return _Otherwise(says, tuple(at for one in missed for at in one.positions))
+        return _Contradiction(
+            says, tuple(position for absence in absences for position in absence.positions)
+        )
 
-    def _rating(self, unit: UnitRecord, leaf: Criterion) -> _Otherwise | None:
+    def _rating(self, unit: UnitRecord, leaf: Criterion) -> _Contradiction | None:
         """Full points are for the highest level, unless the line's table gives them for less."""
         facts, level = unit.facts, unit.facts.party_rating
         ratings = {r.position for r in self._of.of(Event, "party-rating")}  # not what replaces one
@@ -186,4 +199,4 @@ class _RecordedFacts:
         if due >= unit.lines[leaf.code]:
             return None
         says = phrase("sổ ghi tổ chức đảng xếp loại «{level}»", level=phrase(PARTY_LEVELS[level]))
-        return _Otherwise(says, facts.party_positions, due)
+        return _Contradiction(says, facts.party_positions, due)

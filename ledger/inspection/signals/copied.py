@@ -34,9 +34,9 @@ def copied(scores: Sequence[SentScore]) -> Iterator[SignalView]:
         tables[tuple((leaf.code, leaf.name, leaf.max) for leaf in unit.leaves)].append(unit)
     for units in tables.values():
         leaves = units[0].leaves
-        for unit, earlier, differing, partial in _alike(leaves, units):
+        for unit, earlier, differing, partial in _closest_pairs(leaves, units):
             agreeing = len(leaves) - differing
-            where = phrase(
+            extent = phrase(
                 "{some} trong {count}" if differing else "cả {count}",
                 some=agreeing,
                 count=len(leaves),
@@ -47,7 +47,7 @@ def copied(scores: Sequence[SentScore]) -> Iterator[SignalView]:
                     "đó {partial} tiêu chí không đạt điểm tối đa.",
                     unit=unit.name,
                     other=earlier.name,
-                    where=where,
+                    where=extent,
                     partial=partial,
                 ),
                 cluster=unit.cluster,
@@ -66,7 +66,7 @@ def copied(scores: Sequence[SentScore]) -> Iterator[SignalView]:
             )
 
 
-def _alike(
+def _closest_pairs(
     leaves: Sequence[Criterion], units: Sequence[SentScore]
 ) -> Iterator[tuple[SentScore, SentScore, int, int]]:
     """Yield a unit, the closest earlier one, the lines that differ, and equal ones below full.
@@ -86,22 +86,22 @@ def _alike(
                 partial.add(mark)
         if len(partial) >= _FEWEST_PARTIAL:
             forms.append((unit, frozenset(marks), frozenset(partial)))
-    times = Counter(mark for _, _, partial in forms for mark in partial)
-    having: dict[tuple[int, int], list[int]] = defaultdict(list)
-    for n, (unit, own, own_partial) in enumerate(forms):
-        rarest = sorted(own_partial, key=lambda mark: (times[mark], mark))[: most + 2]
+    frequency = Counter(mark for _, _, partial in forms for mark in partial)
+    forms_by_pair: dict[tuple[int, int], list[int]] = defaultdict(list)
+    for index, (unit, own_marks, own_partial) in enumerate(forms):
+        rarest = sorted(own_partial, key=lambda mark: (frequency[mark], mark))[: most + 2]
         pairs = [*combinations(rarest, 2)]
-        candidates = {other for pair in pairs for other in having.get(pair, ())}
+        candidates = {other for pair in pairs for other in forms_by_pair.get(pair, ())}
         near = [
-            (differing, -shared, other)
+            (differing, -shared_count, other)
             for other in candidates
-            if (differing := len(own - forms[other][1])) <= most
-            and (shared := len(own_partial & forms[other][2])) >= _FEWEST_PARTIAL
+            if (differing := len(own_marks - forms[other][1])) <= most
+            and (shared_count := len(own_partial & forms[other][2])) >= _FEWEST_PARTIAL
         ]
         if near:
-            differing, shared, other = min(near)
-            yield unit, forms[other][0], differing, -shared
+            differing, shared_count, other = min(near)
+            yield unit, forms[other][0], differing, -shared_count
             if not differing:  # the earlier one stands for both
                 continue
         for pair in pairs:
-            having[pair].append(n)
+            forms_by_pair[pair].append(index)

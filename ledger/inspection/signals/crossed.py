@@ -81,50 +81,56 @@ class _Effect(NamedTuple):
 
 
 def crossed(
-    record: ClusterRecord, of_season: Prices = (), related: Collection[ClusterRecord] = ()
+    record: ClusterRecord, of_season: Prices = (), rival_clusters: Collection[ClusterRecord] = ()
 ) -> Iterator[SignalView]:
     """Yield at most one signal for each unit, the strongest.
 
-    If a rival's points moved a unit, the unit is named in the rival's signal. `related` are the
-    clusters in which its units' former rivals are now.
+    If a rival's points moved a unit, the unit is named in the rival's signal. `rival_clusters` are
+    the clusters in which its units' former rivals are now.
     """
     by_unit = {
         unit.code: [signal]
         for unit in record.units.values()
-        if unit.changes and (signal := _in_review(unit, record))
+        if unit.changes and (signal := _review_signal(unit, record))
     }
-    clusters = record, *related
-    papers = (paper for one in clusters for paper in priced_papers(one, of_season))
+    clusters = record, *rival_clusters
+    papers = (paper for cluster in clusters for paper in priced_papers(cluster, of_season))
     with_rivals = replace(
         record,
-        units={code: unit for one in clusters for code, unit in one.units.items()},
-        outcomes={code: past for one in clusters for code, past in one.outcomes.items()},
+        units={code: unit for cluster in clusters for code, unit in cluster.units.items()},
+        outcomes={
+            code: history for cluster in clusters for code, history in cluster.outcomes.items()
+        },
     )
     for history, groups in weighed(record, papers):
         new_signals = [
-            _caused(with_rivals, history, weight, effect)
+            _effect_signal(with_rivals, history, weight, effect)
             for weight in _WHEN
             if weight in groups and (effect := _effect(record, history, groups[weight]))
         ]
         by_unit[history.unit] = [*new_signals, *by_unit.get(history.unit, ())]
-    yield from _joined([max(some, key=_is_strong) for some in by_unit.values() if some])
+    yield from _merge_signals(
+        [max(candidates, key=_is_strong) for candidates in by_unit.values() if candidates]
+    )
 
 
-def _joined(signals: Sequence[SignalView]) -> list[SignalView]:
+def _merge_signals(signals: Sequence[SignalView]) -> list[SignalView]:
     """Return the signals; one without points only adds its unit to another that has its events."""
-    told: list[SignalView] = []
+    distinct: list[SignalView] = []
     for signal in sorted(signals, key=lambda s: not s.points):
-        same = (
-            n
-            for n, other in enumerate(told)
+        covering = (
+            index
+            for index, other in enumerate(distinct)
             if _is_strong(other) >= _is_strong(signal) and not other.routine
             if {*signal.positions} <= {*other.positions}
         )
-        if signal.points or (n := next(same, None)) is None:
-            told.append(signal)
+        if signal.points or (index := next(covering, None)) is None:
+            distinct.append(signal)
         else:
-            told[n] = replace(told[n], units=(*told[n].units, *signal.units))
-    return told
+            distinct[index] = replace(
+                distinct[index], units=(*distinct[index].units, *signal.units)
+            )
+    return distinct
 
 
 def _is_strong(signal: SignalView) -> bool:
@@ -135,25 +141,27 @@ def _effect(
     record: ClusterRecord,
     history: OutcomeHistory,
     steps: Sequence[OutcomeStep],
-    known: Sequence[Baseline] = (),
+    baselines: Sequence[Baseline] = (),
 ) -> _Effect | None:
     """Return the effect of some steps, if they changed the outcome or their points decide it.
 
-    Points count from the first of the `known` outcomes that they changed.
+    Points count from the first of the `baselines` outcomes that they changed.
     """
-    known = known or known_from(history, steps[0])
-    by_anybody = _lines(history.since(known[0]))
-    net = {line: remaining(points, by_anybody[line]) for line, points in _lines(steps).items()}
+    baselines = baselines or known_from(history, steps[0])
+    by_anybody = _points_by_line(history.since(baselines[0]))
+    net = {
+        line: remaining(points, by_anybody[line]) for line, points in _points_by_line(steps).items()
+    }
     unit, stake = record.units.get(history.unit), NO_STAKE
     if unit and sum(net.values()):
         stake = _stake(record, unit, steps, {line: p for line, p in net.items() if p})
-    first = next((baseline for baseline in known if _lasts(steps, baseline, history)), None)
-    if stake.is_award or first is known[0]:
-        return _Effect(steps, net, stake, known, first.outcome if first else None)
+    first = next((baseline for baseline in baselines if _lasts(steps, baseline, history)), None)
+    if stake.is_award or first is baselines[0]:
+        return _Effect(steps, net, stake, baselines, first.outcome if first else None)
     if first is None:
         return None
     later = [step for step in steps if step.position > first.position]
-    return _effect(record, history, later, [b for b in known if _lasts(steps, b, history)])
+    return _effect(record, history, later, [b for b in baselines if _lasts(steps, b, history)])
 
 
 def _stake(
@@ -171,7 +179,7 @@ def _stake(
     return record.stakes.of(unit, deducted=net)
 
 
-def _deciding(
+def _deciding_steps(
     record: ClusterRecord, history: OutcomeHistory, effect: _Effect
 ) -> tuple[list[OutcomeStep], list[OutcomeStep]]:
     """Return the steps that made an effect: those on the unit's own points, and the others."""
@@ -179,24 +187,26 @@ def _deciding(
     def decide(steps: Sequence[OutcomeStep]) -> bool:
         return any(_lasts(steps, baseline, history) for baseline in effect.known)
 
-    own = [step for step in effect.steps if any(effect.lines[line] for line in step.lines)]
+    own_steps = [step for step in effect.steps if any(effect.lines[line] for line in step.lines)]
     moving = (step for step in effect.steps if step.moved and not step.lines)
     others = [step for step in moving if not _is_undone(record, history.unit, step)]
     if not decide(others):
-        return own, []
-    return own if effect.stake.is_award or decide(own) else [], others
+        return own_steps, []
+    return own_steps if effect.stake.is_award or decide(own_steps) else [], others
 
 
-def _caused(
+def _effect_signal(
     record: ClusterRecord, history: OutcomeHistory, weight: Weight, effect: _Effect
 ) -> SignalView:
-    """Return the signal that tells an effect by its deciding steps."""
+    """Return the signal for an effect, citing the steps that decided it."""
     code = history.unit
-    own, others = _deciding(record, history, effect)
-    steps = sorted((*own, *others), key=attrgetter("position")) or effect.steps
+    own_steps, others = _deciding_steps(record, history, effect)
+    steps = sorted((*own_steps, *others), key=attrgetter("position")) or effect.steps
     events = [r for step in steps for r in _events_on(record, code, step)]
-    points = sum(effect.lines.values(), NO_POINTS) if own else NO_POINTS
-    stake, gains = _told(effect.stake, effect.then, steps[-1].after, history, record.rules)
+    points = sum(effect.lines.values(), NO_POINTS) if own_steps else NO_POINTS
+    stake, gains = _describe_stake(
+        effect.stake, effect.then, steps[-1].after, history, record.rules
+    )
     leads = code in {record.head, *(step.author.body for step in steps)}
     strong = weight == "INTERESTED" or (weight == "MEETING" and leads and (gains or points > 0))
 
@@ -210,9 +220,9 @@ def _caused(
         figures += totals_around(code, before, after)
     when = _WHEN[weight]
     if when == _AFTER_NOTICE and not any(step.late for step in steps):
-        agreed = history.baseline("AGREEMENT")
-        when = _AFTER_AGREEMENT if agreed and agreed.position < steps[-1].position else when
-    when = joined("", (when, _through(record, code, own or steps)))
+        agreement = history.baseline("AGREEMENT")
+        when = _AFTER_AGREEMENT if agreement and agreement.position < steps[-1].position else when
+    when = joined("", (when, _cause_phrase(record, code, own_steps or steps)))
     return CROSSED.seen(
         _sentence(record.names[code], points, when, totals, stake),
         cluster=record.code,
@@ -225,7 +235,7 @@ def _caused(
     )
 
 
-def _through(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
+def _cause_phrase(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
     """Return in words the last step that matters, unless it simply changed the unit's points."""
     cause = max(reversed(steps), key=lambda step: step.moved or not step.corrector)
     last = max(
@@ -241,8 +251,12 @@ def _through(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> 
         return phrase(", do một việc bị tuyên bố ghi nhầm")
     if type(last.facts) not in {CriterionScored, CriterionAdjusted}:
         return phrase(", qua việc «{event}»", event=event_name(last.facts))
-    scored = Scorecard.part(last.stream, "unit")
-    return "" if scored == unit else phrase(", do đổi điểm của {unit}", unit=record.names[scored])
+    scored_unit = Scorecard.part(last.stream, "unit")
+    return (
+        ""
+        if scored_unit == unit
+        else phrase(", do đổi điểm của {unit}", unit=record.names[scored_unit])
+    )
 
 
 def _line_figures(
@@ -266,9 +280,9 @@ def _is_undone(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
     )
 
 
-def _told(
+def _describe_stake(
     stake: Stake,
-    then: AwardOutcome | None,
+    before: AwardOutcome | None,
     now: AwardOutcome,
     history: OutcomeHistory,
     rules: Regulation,
@@ -277,52 +291,55 @@ def _told(
 
     `now` is the outcome just after the signal's steps: what later acts brought is not theirs.
     """
-    if then is None:
+    if before is None:
         return stake, False
-    known = (rules, *history.regulations.values())
-    kept = tuple(level for level in now.nominated if level in then.nominated)
-    now = now._replace(waiting=(), granted=(), nominated=kept)
-    said = differences(then._replace(waiting=(), granted=()), now, *known)
+    regulations = (rules, *history.regulations.values())
+    still_nominated_for = tuple(level for level in now.nominated if level in before.nominated)
+    now = now._replace(waiting=(), granted=(), nominated=still_nominated_for)
+    changes = differences(before._replace(waiting=(), granted=()), now, *regulations)
     if not stake.is_award:
-        says = joined("; ", (words for _, words in said)) or phrase("kết quả xét thay đổi")
+        says = joined("; ", (words for _, words in changes)) or phrase("kết quả xét thay đổi")
         stake = Stake("AWARD", capitalised(says))
-    return stake, any(gained for gained, _ in said)
+    return stake, any(is_gain for is_gain, _ in changes)
 
 
 def _voided_figures(record: ClusterRecord, event: AnyRecorded) -> Iterator[SignalFigure]:
     """Yield a line's points before and after the change that an event declared an error."""
     if type(event.facts) is not EnteredInError or not Scorecard.owns(event.stream):
         return
-    for r in record.histories[event.stream]:
-        if r.position == event.facts.position and isinstance(r.facts, _OF_ONE_LINE):
-            before = getattr(r.facts, "before", None)  # first points have none
-            for when, value in (("trước", before), ("sau", r.facts.after)):
+    for change in record.histories[event.stream]:
+        if change.position == event.facts.position and isinstance(change.facts, _OF_ONE_LINE):
+            before = getattr(change.facts, "before", None)  # first points have none
+            for when, value in (("trước", before), ("sau", change.facts.after)):
                 if value is not None:
                     yield SignalFigure(
-                        name=f"Điểm tiêu chí {r.facts.criterion} {when} việc ghi nhầm", value=value,
-                        position=r.position, unit=unit_of(r), criterion=r.facts.criterion,
-                    )  # fmt: skip
+                        name=f"Điểm tiêu chí {change.facts.criterion} {when} việc ghi nhầm",
+                        value=value,
+                        position=change.position,
+                        unit=unit_of(change),
+                        criterion=change.facts.criterion,
+                    )
 
 
-def _lines(steps: Sequence[OutcomeStep]) -> Mapping[str, Decimal]:
+def _points_by_line(steps: Sequence[OutcomeStep]) -> Mapping[str, Decimal]:
     """Return the points that some steps gave each line."""
-    gained: dict[str, Decimal] = defaultdict(lambda: NO_POINTS)
+    gains: dict[str, Decimal] = defaultdict(lambda: NO_POINTS)
     for step in steps:
         for line, points in step.lines.items():
-            gained[line] += points
-    return gained
+            gains[line] += points
+    return gains
 
 
 def _lasts(steps: Sequence[OutcomeStep], since: Baseline, history: OutcomeHistory) -> bool:
     """Return whether the steps after a baseline, taken together, made a difference that is left."""
-    moved: Counter[tuple[str, str]] = Counter()
+    balance: Counter[tuple[str, str]] = Counter()
     for step in (step for step in steps if step.position > since.position):
-        moved.update(_parts(step.after))
-        moved.subtract(_parts(step.before))
-    then, now = _parts(since.outcome), _parts(history.outcome)
-    gained, lost = now - then, then - now
-    return any(moved[part] > 0 for part in gained if part[0] != "nominated") or any(
-        moved[part] < 0 for part in lost
+        balance.update(_parts(step.after))
+        balance.subtract(_parts(step.before))
+    before, now = _parts(since.outcome), _parts(history.outcome)
+    gains, losses = now - before, before - now
+    return any(balance[part] > 0 for part in gains if part[0] != "nominated") or any(
+        balance[part] < 0 for part in losses
     )
 
 
@@ -330,11 +347,11 @@ def _parts(outcome: AwardOutcome) -> set[tuple[str, str]]:
     """Return an outcome as pairs of field and code; grants have signals of their own."""
     return {
         *(
-            (of, code)
-            for of in ("open", "inside", "outside", "tied", "nominated")
-            for code in getattr(outcome, of)
+            (field, code)
+            for field in ("open", "inside", "outside", "tied", "nominated")
+            for code in getattr(outcome, field)
         ),
-        *((of, code) for of in ("grade", "graded") if (code := getattr(outcome, of))),
+        *((field, code) for field in ("grade", "graded") if (code := getattr(outcome, field))),
         *([("left", "")] if outcome.left else ()),
     }
 
@@ -344,48 +361,56 @@ def _events_on(record: ClusterRecord, unit: str, step: OutcomeStep) -> Sequence[
 
     An agreement gives way to the meeting's changes that it made count.
     """
-    own = [r for r in step.events if step.lines and unit_of(r) == unit]
-    events = own or beyond_tariff(record, step.events) or step.events
-    agreed = (record.units.get(unit_of(r) or "") for r in events if type(r.facts) is ScoresAgreed)
-    return [change.event for one in agreed if one for change in _at_meeting(one)] or events
+    own_events = [event for event in step.events if step.lines and unit_of(event) == unit]
+    events = own_events or beyond_tariff(record, step.events) or step.events
+    agreed_units = (
+        record.units.get(unit_of(event) or "")
+        for event in events
+        if type(event.facts) is ScoresAgreed
+    )
+    return [
+        change.event for member in agreed_units if member for change in _at_meeting(member)
+    ] or events
 
 
 def _at_meeting(unit: UnitRecord) -> list[ScoreChange]:
     return [c for c in unit.judged if getattr(c.event.facts, "is_of_meeting", False)]
 
 
-def _in_review(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
+def _review_signal(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
     """Return the signal of unprompted raises, or else of all changes that end near a threshold.
 
-    A meeting's changes are told here until the agreement makes them part of the outcome.
+    A meeting's changes are reported here until the agreement makes them part of the outcome.
     """
     near, stakes = unit.scaled(NEAR), cluster.stakes
     pending = _at_meeting(unit) if unit.notice is None or unit.card.stage not in LOCKED else []
     if pending and (stake := stakes.of_changes(unit, pending)).is_award:
         leads = unit.code in {cluster.head, *(change.event.whose for change in pending)}
         strong = leads and unit.lasting(pending)[1] > 0
-        return _of_changes(unit, pending, stake, _WHEN["MEETING"], strong=strong)
+        return _changes_signal(unit, pending, stake, _WHEN["MEETING"], strong=strong)
 
-    unprompted = [change for change in unit.judged if not change.prompted]
-    net = unit.net_of(unprompted)
-    raises = [change for change in unprompted if net.get(change.criterion, 0) > 0]
+    own_changes = [change for change in unit.judged if not change.prompted]
+    net = unit.net_of(own_changes)
+    raises = [change for change in own_changes if net.get(change.criterion, 0) > 0]
     if raises and (stake := stakes.of_changes(unit, raises)).is_award:
-        gained = unit.lasting(raises)[1]
-        just_above = stake.mark is not None and (stake.without or 0) + gained - stake.mark <= near
+        gain = unit.lasting(raises)[1]
+        just_above = stake.mark is not None and (stake.without or 0) + gain - stake.mark <= near
         by_itself = any(change.event.whose == unit.code for change in raises)
-        strong = just_above and (by_itself or gained >= unit.scaled(LEAST_RAISE))
+        strong = just_above and (by_itself or gain >= unit.scaled(LEAST_RAISE))
         when = phrase("khi rà soát, không qua giải trình")
-        return _of_changes(unit, raises, stake, when, strong=strong)
+        return _changes_signal(unit, raises, stake, when, strong=strong)
 
     is_near = any(abs(unit.total - least) <= near for least in stakes.thresholds(unit))
     is_tariff = all(change.position in cluster.at_tariff for change in unit.changes)
     if is_near and not is_tariff and (stake := stakes.of_changes(unit, unit.changes)).is_award:
-        signal = _of_changes(unit, unit.changes, stake, phrase("so với điểm ban đầu"), strong=False)
+        signal = _changes_signal(
+            unit, unit.changes, stake, phrase("so với điểm ban đầu"), strong=False
+        )
         return replace(signal, routine=True)
     return None
 
 
-def _of_changes(
+def _changes_signal(
     unit: UnitRecord, changes: Sequence[ScoreChange], stake: Stake, when: str, *, strong: bool
 ) -> SignalView:
     changes, points = unit.lasting(changes)
@@ -413,9 +438,11 @@ def _sentence(
     if stake.mark is None:
         return phrase("{change}; kết quả xét khen thưởng thay đổi.", change=says)
     crossing = totals and min(totals) < stake.mark <= max(totals)
-    where = phrase(
+    side_of_mark = phrase(
         "đạt mốc {mark}" if points > 0 else "dưới mốc {mark}", mark=whole_points(stake.mark)
     )
     return phrase(
-        "{change}, {where}." if crossing else "{change}; vì thế {where}.", change=says, where=where
+        "{change}, {where}." if crossing else "{change}; vì thế {where}.",
+        change=says,
+        where=side_of_mark,
     )

@@ -57,9 +57,9 @@ def standing_grants(record: ClusterRecord) -> Iterator[StandingGrant]:
     """Yield the grants to a cluster's members, also to those without a self-score."""
     for unit in record.members:
         award = record.result.units[unit].award
-        granted = {one.position for one in award.decisions.values() if one.stands}
-        for decided in (r for r in award.past if r.position in granted):
-            yield StandingGrant(unit, record.names[unit], record.code, decided, award.past)
+        positions = {decision.position for decision in award.decisions.values() if decision.stands}
+        for event in (r for r in award.past if r.position in positions):
+            yield StandingGrant(unit, record.names[unit], record.code, event, award.past)
 
 
 def nominations(record: ClusterRecord) -> Iterator[tuple[Recorded[AwardNominated], UnitRecord]]:

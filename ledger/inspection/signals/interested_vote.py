@@ -25,27 +25,27 @@ _DECIDES_AWARD = Stake("AWARD", phrase("Quyết định đổi kết quả xét"
 def interested_vote(reckoning: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
     """Yield a strong signal for each such ballot, by the stake as it was known before it."""
     for stream, history in record.dossier.streams.items():
-        for r in (r for r in history if type(r.facts) is CouncilBallotRecorded):
-            voted, matter = r.facts, r.facts.matter
+        for event in (event for event in history if type(event.facts) is CouncilBallotRecorded):
+            facts, matter = event.facts, event.facts.matter
             if (matter.unit or matter.raised_by) not in record.members:
                 continue
-            if not voted.hung_on({vote.unit for vote in voted.votes}):
+            if not facts.hung_on({vote.unit for vote in facts.votes}):
                 continue
-            then = reckoning.at(r.stands_at - 1)
-            dispute = then.state(Dispute, *stream.split("/")[1:])
-            stake = stake_of(then, dispute, voted.motion and voted.motion.points)
-            head = None if outside_fact(dispute, then.below) else record.head
-            if units := voted.hung_on({*matter.parties, head, *stake.units}):
-                named = ", ".join(record.names.get(unit, unit) for unit in units)
-                count = voted.ballot
+            before_ballot = reckoning.at(event.stands_at - 1)
+            dispute = before_ballot.state(Dispute, *stream.split("/")[1:])
+            stake = stake_of(before_ballot, dispute, facts.motion and facts.motion.points)
+            head = None if outside_fact(dispute, before_ballot.below) else record.head
+            if units := facts.hung_on({*matter.parties, head, *stake.units}):
+                unit_names = ", ".join(record.names.get(unit, unit) for unit in units)
+                count = facts.ballot
                 says = phrase(
                     "{units}: phương án được {votes} trên {members} phiếu; không có phiếu của "
                     "thành viên công tác tại đây thì không quá nửa.",
-                    units=named, votes=count.votes_for, members=count.members,
+                    units=unit_names, votes=count.votes_for, members=count.members,
                 )  # fmt: skip
                 yield INTERESTED_VOTE.seen(
                     says,
-                    cluster=record.code, units=units, about=[str(r.stands_at)],
-                    positions=[r.position], strong=True,
+                    cluster=record.code, units=units, about=[str(event.stands_at)],
+                    positions=[event.position], strong=True,
                     stake=_DECIDES_AWARD if stake.awards else Stake(),
                 )  # fmt: skip

@@ -21,7 +21,7 @@ LENIENT = SignalKind(
     rests_on="FACT",
 )
 _FEWEST_CLUSTERS = 3
-_LEVEL = Fraction(1, 20)
+_SIGNIFICANCE_LEVEL = Fraction(1, 20)
 
 
 class ClusterCuts(NamedTuple):
@@ -41,21 +41,21 @@ class ClusterCuts(NamedTuple):
     @property
     def stands_out(self) -> bool:
         """Whether it raises the signal."""
-        return self.chance is not None and self.chance <= _LEVEL
+        return self.chance is not None and self.chance <= _SIGNIFICANCE_LEVEL
 
 
 def cluster_cuts(record: SeasonRecord) -> tuple[ClusterCuts, ...]:
     """Return a row for each cluster, by code."""
-    reviewed = {code: cluster.reviewed for code, cluster in record.clusters.items()}
-    cuts = {code: sum(unit.net < 0 for unit in units) for code, units in reviewed.items()}
-    compared = sum(map(bool, reviewed.values()))
-    all_reviewed, all_cut = sum(map(len, reviewed.values())), sum(cuts.values())
+    reviewed_units = {code: cluster.reviewed for code, cluster in record.clusters.items()}
+    cuts = {code: sum(unit.net < 0 for unit in units) for code, units in reviewed_units.items()}
+    cluster_count = sum(map(bool, reviewed_units.values()))
+    all_reviewed, all_cut = sum(map(len, reviewed_units.values())), sum(cuts.values())
     rows = []
-    for code, units in reviewed.items():
+    for code, units in reviewed_units.items():
         others = all_reviewed - len(units), all_cut - cuts[code]
         chance = None
-        if units and compared >= _FEWEST_CLUSTERS:
-            chance = min(compared * fisher(len(units), cuts[code], *others), Fraction(1))
+        if units and cluster_count >= _FEWEST_CLUSTERS:
+            chance = min(cluster_count * fisher(len(units), cuts[code], *others), Fraction(1))
         rows.append(ClusterCuts(record.clusters[code], units, cuts[code], *others, chance))
     return tuple(rows)
 

@@ -89,8 +89,8 @@ class OverrideView(Value):
     def naming(self, others: str) -> str:
         """Return its sentence, which tells a typist's own entry from what `others` recorded."""
         is_own = all(s.earlier.by.body == self.by.body for s in self.steps if s.earlier)
-        whose = f" {'mình đã ghi thay' if is_own else 'của'} {others}" if self.of_others else ""
-        return self.deed + whose
+        owner = f" {'mình đã ghi thay' if is_own else 'của'} {others}" if self.of_others else ""
+        return self.deed + owner
 
 
 class OverridesView(Answer):
@@ -113,26 +113,26 @@ class OverrideFilter(NamedTuple):
 
 
 def overrides(
-    ledger: Ledger, wanted: OverrideFilter, *, as_of: Moment = None, valid_on: date | None = None
+    ledger: Ledger, selection: OverrideFilter, *, as_of: Moment = None, valid_on: date | None = None
 ) -> OverridesView:
     """Return overrides with their texts and effects. Unknown: no such season or cluster by then."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, point_in_time = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
-    listed, harmless = ranked_overrides(ledger, reckoning, wanted)
-    views = override_views(ledger, reckoning, harmless if wanted.corrections else listed)
+    notable, harmless = ranked_overrides(ledger, reckoning, selection)
+    views = override_views(ledger, reckoning, harmless if selection.corrections else notable)
     return OverridesView(
-        as_of=cut_view(at), valid_on=valid_on, overrides=views, corrections=len(harmless)
+        as_of=cut_view(point_in_time), valid_on=valid_on, overrides=views, corrections=len(harmless)
     )
 
 
 def ranked_overrides(
-    ledger: Ledger, reckoning: Reckoning, wanted: OverrideFilter
+    ledger: Ledger, reckoning: Reckoning, selection: OverrideFilter
 ) -> tuple[list[Override], list[Override]]:
     """Return overrides, the strong ones first, then the latest; and the harmless corrections.
 
     Unknown: as for `overrides`.
     """
-    season, cluster, person, body, _ = wanted
+    season, cluster, person, body, _ = selection
     on = reckoning.valid_on or ledger.today()
     if season:
         season_at(ledger, season, reckoning.cut)
@@ -159,15 +159,15 @@ def ranked_overrides(
 
 
 def override_views(
-    ledger: Ledger, reckoning: Reckoning, listed: Sequence[Override]
+    ledger: Ledger, reckoning: Reckoning, changes: Sequence[Override]
 ) -> tuple[OverrideView, ...]:
     """Return overrides with what they changed, and their events with the texts that are left."""
     on = reckoning.valid_on or ledger.today()
-    links = [link for one in listed for link in one.links]
-    named = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
-    named += [r for one in listed for r in one.objections]
+    links = [link for change in changes for link in change.links]
+    events = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
+    events += [r for change in changes for r in change.objections]
     histories = reckoning.histories(
-        sorted({r.stream for r in named}), whole=True, undated=True
+        sorted({r.stream for r in events}), whole=True, undated=True
     ).values()
     versions = FactVersions((r for history in histories for r in history), reckoning)
 
@@ -187,24 +187,24 @@ def override_views(
 
     return tuple(
         OverrideView(
-            season=one.season,
-            position=one.event.position,
-            strong=is_strong(reckoning, one, on),
-            by=one.by,
-            says=override_said(one),
-            over=one.over,
-            units=one.units,
-            clusters=one.clusters,
-            objections=tuple(map(view, one.objections)),
-            deed=override_deed(one),
-            of_others=is_of_others(one),
-            steps=tuple(map(step_view, one.links)),
+            season=change.season,
+            position=change.event.position,
+            strong=is_strong(reckoning, change, on),
+            by=change.by,
+            says=override_said(change),
+            over=change.over,
+            units=change.units,
+            clusters=change.clusters,
+            objections=tuple(map(view, change.objections)),
+            deed=override_deed(change),
+            of_others=is_of_others(change),
+            steps=tuple(map(step_view, change.links)),
             effects=tuple(
                 OverrideChange(kind=effect.kind, unit=effect.unit, says=effect.says)
-                for effect in effects_of(reckoning, one, on)
+                for effect in effects_of(reckoning, change, on)
             ),
         )
-        for one in listed
+        for change in changes
     )
 
 
@@ -212,17 +212,21 @@ def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[O
     """Return how the events of a rehearsal would be listed."""
     if not events:
         return ()
-    _, read = before_and_after(ledger, events)
-    listed = (one for one in changes_by(read, events) if not is_harmless(read, one, ledger.today()))
-    return override_views(ledger, read, [*listed])
+    _, reckoning = before_and_after(ledger, events)
+    notable = (
+        change
+        for change in changes_by(reckoning, events)
+        if not is_harmless(reckoning, change, ledger.today())
+    )
+    return override_views(ledger, reckoning, [*notable])
 
 
 def bodies_concerned(override: Override) -> set[str]:
     """Return who is told and may object: those it goes over, is about, or names as approver."""
-    about = () if override.kinds == ("CONTESTED",) else override.units
-    e = override.event.facts
-    approving = [e.approver.body] if type(e) is ErasureOrdered else []
-    return {*override.over, *about, *approving} - {override.by.body}
+    units = () if override.kinds == ("CONTESTED",) else override.units
+    facts = override.event.facts
+    approving = [facts.approver.body] if type(facts) is ErasureOrdered else []
+    return {*override.over, *units, *approving} - {override.by.body}
 
 
 def overrides_of_body(
@@ -235,29 +239,29 @@ def overrides_of_body(
     in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
     streams = [Unit.stream_id(body)] if in_cluster else None
     acts = {
-        one.entry: one
+        change.entry: change
         for season in seasons
-        for one in changes_in(reckoning, season, streams)
-        if body in bodies_concerned(one) and one.kinds != ("CONTESTED",)
+        for change in changes_in(reckoning, season, streams)
+        if body in bodies_concerned(change) and change.kinds != ("CONTESTED",)
     }
-    in_order = sorted(acts.values(), key=lambda one: one.event.position)
-    is_valid = {one.undone_entry: one.undoes.is_again for one in in_order if one.undoes}
+    in_order = sorted(acts.values(), key=lambda change: change.event.position)
+    is_valid = {change.undone_entry: change.undoes.is_again for change in in_order if change.undoes}
     return sorted(
-        (one for act, one in acts.items() if is_valid.get(act, True)),
-        key=lambda one: (
-            one.is_clerical and body not in one.losing | one.gaining,
-            -one.event.position,
+        (change for act, change in acts.items() if is_valid.get(act, True)),
+        key=lambda change: (
+            change.is_clerical and body not in change.losing | change.gaining,
+            -change.event.position,
         ),
     )
 
 
 def seasons_in_use(ledger: Ledger) -> list[str]:
     """Return the two latest seasons, and those in which something was recorded lately."""
-    known = directory(ledger)
-    seasons = [one.season for one in known.seasons]
+    listing = directory(ledger)
+    seasons = [entry.season for entry in listing.seasons]
     if not seasons[2:]:
         return seasons
-    since, _ = ledger.cut(known.as_of.recorded_at - _LATELY)
+    since, _ = ledger.cut(listing.as_of.recorded_at - _LATELY)
     query = "select distinct season from reading.event where at_position > %s"
-    used = set(ledger.column(query, (since.position,)))
-    return [*seasons[:2], *(season for season in seasons[2:] if season in used)]
+    active_seasons = set(ledger.column(query, (since.position,)))
+    return [*seasons[:2], *(season for season in seasons[2:] if season in active_seasons)]

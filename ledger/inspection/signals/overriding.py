@@ -135,7 +135,7 @@ class OverrideEffect(NamedTuple):
     held: str = ""
 
 
-class _Seen(NamedTuple):
+class _Snapshot(NamedTuple):
     """A cluster at a position: its outcomes, and by a lasting key what could be removed."""
 
     outcomes: Mapping[str, AwardOutcome]
@@ -149,25 +149,31 @@ class _Seen(NamedTuple):
         """Return a unit's outcome if its cluster had had these ceilings."""
         if not (self.known and unit in self.outcomes):
             return _GONE
-        capped = [replace(r, ceilings=ceilings) for r in self.known.results if r.cluster == cluster]
-        return replace(self.known, results=capped).outcome(unit)
+        results = [
+            replace(result, ceilings=ceilings)
+            for result in self.known.results
+            if result.cluster == cluster
+        ]
+        return replace(self.known, results=results).outcome(unit)
 
     def held_and_lost(self, unit: str, later: AwardOutcome) -> str:
         """Return in words the furthest step of an award that a unit can have here, but not later.
 
         It is empty if there is none, or if the unit gave that place up for a higher one.
         """
-        if not (self.known and (was := self.outcomes.get(unit))):
+        if not (self.known and (outcome := self.outcomes.get(unit))):
             return ""
         award, rank = self.known.units[unit].award, self.rules.rank
-        won = [rank[code] for code in later.inside if code in rank and code not in was.inside]
-        lost = ({*was.inside} - {*later.inside}) | ({*was.open} - {*later.open})
-        for stage, said in _STAGES.items():
-            for code in self.rules.in_order(lost):
+        won_ranks = [
+            rank[code] for code in later.inside if code in rank and code not in outcome.inside
+        ]
+        lost_awards = ({*outcome.inside} - {*later.inside}) | ({*outcome.open} - {*later.open})
+        for stage, stage_name in _STAGES.items():
+            for code in self.rules.in_order(lost_awards):
                 if stage not in award.stages_in_quota(code):
                     continue
-                if all(other > rank.get(code, -1) for other in won):
-                    return joined(" ", (said, award_name(self.rules, code)))
+                if all(other > rank.get(code, -1) for other in won_ranks):
+                    return joined(" ", (stage_name, award_name(self.rules, code)))
         return ""
 
 
@@ -175,16 +181,29 @@ def effects_of(reckoning: Reckoning, override: Override, on: date) -> list[Overr
     """Return what an override changed, the weightiest first, without what was mended as a slip."""
     events = (link.event for link in override.links)
     is_change = any(r.corrects or r.inserted_at or type(r.facts) is EnteredInError for r in events)
-    asked = (_changed, _removed) if is_change else (_changed,)
-    changed = (
-        e for s in override.spans for ask in asked for e in ask(reckoning, override.season, s, on)
+    comparisons = (_major_effects, _minor_removals) if is_change else (_major_effects,)
+    differing = (
+        effect
+        for span in override.spans
+        for compare in comparisons
+        for effect in compare(reckoning, override.season, span, on)
     )
     effects = dict.fromkeys(
-        (*_renamed(reckoning, override), *changed, *_reworded(reckoning, override))
+        (
+            *_renaming_effects(reckoning, override),
+            *differing,
+            *_statement_effects(reckoning, override),
+        )
     )
-    act = reckoning.with_its_act(override.event) if any(e.kind == "MATTER" for e in effects) else ()
+    act = (
+        reckoning.with_its_act(override.event)
+        if any(effect.kind == "MATTER" for effect in effects)
+        else ()
+    )
     if any(type(r.facts) is DisagreementSettled and not r.corrects for r in act):
-        effects = {e: None for e in effects if e.kind != "MATTER"}  # it ends in the open
+        effects = {
+            effect: None for effect in effects if effect.kind != "MATTER"
+        }  # it ends in the open
     return sorted(effects, key=lambda effect: [*EFFECT_KINDS].index(effect.kind))
 
 
@@ -210,7 +229,11 @@ def _awards_taken(reckoning: Reckoning, override: Override, on: date) -> list[Ov
     streams = [link.event.stream for link in override.links if link.event.corrects]
     if not (streams and override.is_after_awards) or any(map(Award.owns, streams)):
         return []
-    effects = (e for span in override.spans for e in _changed(reckoning, override.season, span, on))
+    effects = (
+        effect
+        for span in override.spans
+        for effect in _major_effects(reckoning, override.season, span, on)
+    )
     return [effect for effect in effects if effect.held and not effect.has_lapsed]
 
 
@@ -228,19 +251,21 @@ def _follows_places(reckoning: Reckoning, override: Override, on: date) -> bool:
             return False
         [unit] = units_of(event)
         ceilings = cluster_result(reckoning, season, cluster).as_asked.ceilings
-        then, now = (
-            _seen(reckoning, season, cluster, on, at).outcome_under(unit, cluster, ceilings)
-            for at in (earlier.position, override.spans[0].own[0])
+        earlier_outcome, now = (
+            _snapshot_at(reckoning, season, cluster, on, position).outcome_under(
+                unit, cluster, ceilings
+            )
+            for position in (earlier.position, override.spans[0].own[0])
         )
         level, before = event.facts.level, reckoning.at(override.spans[0].own[0])
-        is_won = level in {*now.inside} - {*then.inside}
+        is_won = level in {*now.inside} - {*earlier_outcome.inside}
         if not (is_won or (unit, level) in vacated_places(before, season, cluster)):
             return False
     return True
 
 
 def is_harmless(reckoning: Reckoning, change: Override, on: date) -> bool:
-    """Tell whether a plain correction mended a slip in time, or changed nothing that is judged."""
+    """Return whether a plain correction fixed a typo in time, or changed nothing judged."""
     is_plain = change.is_plain and not (
         _cleared_by_day(change) or _awards_taken(reckoning, change, on)
     )
@@ -250,46 +275,74 @@ def is_harmless(reckoning: Reckoning, change: Override, on: date) -> bool:
 def override_signals(
     reckoning: Reckoning, overrides: Sequence[Override], on: date, others: Sequence[SignalView]
 ) -> Iterator[SignalView]:
-    """Yield a signal for each strong override: one of the `others`, if that tells all it did.
+    """Yield a signal for each strong override: one of the `others`, if that covers all it did.
 
-    The undoing of a correction is told with that correction, if both are strong.
+    A correction and its undoing share one signal, if both are strong.
     """
-    told = {at: s for s in reversed(others) if s.strength == "STRONG" for at in s.positions}
-    strong = {one.entry: one for one in overrides if is_strong(reckoning, one, on)}
-    undone = {act: one.undone_entry for act, one in strong.items() if one.undoes}
-    for act, one in strong.items():
-        if undone.get(act) in strong and not one.objections:
+    strong_signal_at = {
+        position: signal
+        for signal in reversed(others)
+        if signal.strength == "STRONG"
+        for position in signal.positions
+    }
+    strong = {
+        override.entry: override for override in overrides if is_strong(reckoning, override, on)
+    }
+    undone = {act: override.undone_entry for act, override in strong.items() if override.undoes}
+    for act, override in strong.items():
+        if undone.get(act) in strong and not override.objections:
             continue
-        effects = [effect for effect in effects_of(reckoning, one, on) if effect.kind != "REMARK"]
-        undoing = [strong[other] for other, of in undone.items() if of == act]
-        positions = [link.event.position for o in (one, *undoing) for link in o.links]
+        effects = [
+            effect for effect in effects_of(reckoning, override, on) if effect.kind != "REMARK"
+        ]
+        undoing = [strong[other] for other, target in undone.items() if target == act]
+        positions = [
+            link.event.position
+            for related_act in (override, *undoing)
+            for link in related_act.links
+        ]
         kinds = dict.fromkeys(effect.kind for effect in effects)
-        mended = {span.mended for span in one.spans}
-        story = (o for o in overrides if any(span.mended in mended for span in o.spans))
-        cited = told.keys() & (link.event.position for o in story for link in o.links)
-        taken = _awards_taken(reckoning, one, on)
-        if [*kinds] == ["OUTCOME"] and cited and not (one.objections or taken):
-            yield _at_the_top(told[min(cited)])
+        mended_spans = {span.mended for span in override.spans}
+        story = (
+            related_act
+            for related_act in overrides
+            if any(span.mended in mended_spans for span in related_act.spans)
+        )
+        cited_positions = strong_signal_at.keys() & (
+            link.event.position for related_act in story for link in related_act.links
+        )
+        lost_awards = _awards_taken(reckoning, override, on)
+        if [*kinds] == ["OUTCOME"] and cited_positions and not (override.objections or lost_awards):
+            yield _at_the_top(strong_signal_at[min(cited_positions)])
             continue
-        moved = [effect.unit for effect in effects if effect.unit]
-        units = [*dict.fromkeys((*(u for u in one.units if u in moved), *moved))] or one.units
+        moved_units = [effect.unit for effect in effects if effect.unit]
+        units = [
+            *dict.fromkeys((*(u for u in override.units if u in moved_units), *moved_units))
+        ] or override.units
         stake = [phrase(EFFECT_KINDS[kind]) for kind in kinds]
-        stake += [phrase("bị phản đối")] if one.objections else []
-        dropped = [phrase("Lần sửa này đã bị bỏ.")] * (len(undoing) % 2)
-        clusters = rosters(reckoning, one.season)
-        homes = (c for unit in units for c in one.clusters if unit in dict(clusters.get(c, ())))
-        home = next(homes, None) or next(iter(one.clusters or clusters), "")
+        stake += [phrase("bị phản đối")] if override.objections else []
+        undo_note = [phrase("Lần sửa này đã bị bỏ.")] * (len(undoing) % 2)
+        clusters = rosters(reckoning, override.season)
+        homes = (
+            cluster
+            for unit in units
+            for cluster in override.clusters
+            if unit in dict(clusters.get(cluster, ()))
+        )
+        home = next(homes, None) or next(iter(override.clusters or clusters), "")
         level: StakeLevel = "AWARD" if kinds.keys() & {"OUTCOME", "FINDING"} else "NONE"
-        is_on_points = [*kinds] == ["OUTCOME"] and Scorecard.owns(one.event.stream)
-        supposed = _stake(reckoning, one, home, units, on) if taken or is_on_points else None
+        is_on_points = [*kinds] == ["OUTCOME"] and Scorecard.owns(override.event.stream)
+        computed_stake = (
+            _stake(reckoning, override, home, units, on) if lost_awards or is_on_points else None
+        )
         signal = OVERRIDE.seen(
-            joined(" ", (_sentence(reckoning, one, units, taken), *dropped)),
+            joined(" ", (_sentence(reckoning, override, units, lost_awards), *undo_note)),
             cluster=home,
             units=units,
-            about=[str(one.event.position)],
-            positions=(*positions, *(r.position for r in one.objections)),
+            about=[str(override.event.position)],
+            positions=(*positions, *(r.position for r in override.objections)),
             strong=True,
-            stake=supposed or Stake(level, capitalised(joined("; ", stake))),
+            stake=computed_stake or Stake(level, capitalised(joined("; ", stake))),
         )
         yield _at_the_top(signal)
 
@@ -326,8 +379,8 @@ def _stake(
 
 def override_said(override: Override) -> str:
     """Return what was done, as the end of a sentence about who did it."""
-    whose = phrase(" của nơi khác") if is_of_others(override) else ""
-    return joined("", (override_deed(override), whose, _cleared_by_day(override)))
+    owner = phrase(" của nơi khác") if is_of_others(override) else ""
+    return joined("", (override_deed(override), owner, _cleared_by_day(override)))
 
 
 def _cleared_by_day(override: Override) -> str:
@@ -351,53 +404,53 @@ def is_of_others(override: Override) -> bool:
 
 def override_deed(override: Override) -> str:
     """Return what was done, without saying to whose act."""
-    kind, event, earlier, rested = override.links[0]
-    new, old = map(_entry, (event, earlier or event))
+    kind, event, earlier, dependent = override.links[0]
+    new, old = map(_event_phrase, (event, earlier or event))
     if undone := override.undoes:
-        what = phrase(
+        target = phrase(
             "một văn bản ghi muộn" if undone.declaration.makes_room else "lần sửa {entry}",
-            entry=_entry(undone.fact),
+            entry=_event_phrase(undone.fact),
         )
-        return phrase("khôi phục {what}" if undone.is_again else "bỏ {what}", what=what)
+        return phrase("khôi phục {what}" if undone.is_again else "bỏ {what}", what=target)
     if earlier and type(earlier.facts) is EnteredInError:
         return phrase("khôi phục một việc đã bỏ")
     keeps_day = event.corrects and (earlier is None or earlier.on == event.on)
-    if kind == "BACKDATED" and rested and not (override.losing or keeps_day):
+    if kind == "BACKDATED" and dependent and not (override.losing or keeps_day):
         return phrase(
             "ghi muộn {entry} khi đã có quyết định ngày {day}"
             if has_day_of_document(event)
             else "ghi lùi ngày {entry} khi đã có quyết định ngày {day}",
             entry=new,
-            day=rested.on,
+            day=dependent.on,
         )
     if NameRegister.owns(event.stream) and not earlier:
         return phrase(
             "sửa hoặc xóa họ tên một thành viên đã biểu quyết"
-            if rested
+            if dependent
             else "sửa hoặc xóa họ tên một người"
         )
-    did = _did(override.links[0], new, old)
-    is_itself = rested == earlier or (
-        rested and replaces(override.links[0]) and rested.topic == event.topic
+    deed = _describe_link(override.links[0], new, old)
+    is_itself = dependent == earlier or (
+        dependent and replaces(override.links[0]) and dependent.topic == event.topic
     )
-    if kind in {"OTHERS", "LATE"} or not rested or is_itself:
-        return did
-    return phrase("{deed} sau «{event}»", deed=did, event=event_name(rested.facts))
+    if kind in {"OTHERS", "LATE"} or not dependent or is_itself:
+        return deed
+    return phrase("{deed} sau «{event}»", deed=deed, event=event_name(dependent.facts))
 
 
-def _entry(event: AnyRecorded) -> str:
+def _event_phrase(event: AnyRecorded) -> str:
     return phrase("việc «{event}»", event=event_name(event.facts))
 
 
-def _did(link: OverrideLink, new: str, old: str) -> str:  # noqa: PLR0911 — one for each deed
-    kind, event, earlier, rested = link
-    if kind == "LATE" and rested:
+def _describe_link(link: OverrideLink, new: str, old: str) -> str:  # noqa: PLR0911 — one for each deed
+    kind, event, earlier, dependent = link
+    if kind == "LATE" and dependent:
         return phrase(
             "ghi muộn {entry} ngày {day}, vào trước «{later}» ngày {later_day}",
             entry=new,
             day=event.on,
-            later=event_name(rested.facts),
-            later_day=rested.on,
+            later=event_name(dependent.facts),
+            later_day=dependent.on,
         )
     if type(event.facts) in {EnteredInError, NameCorrected}:
         is_voiding = type(event.facts) is EnteredInError
@@ -416,60 +469,69 @@ def _did(link: OverrideLink, new: str, old: str) -> str:  # noqa: PLR0911 — on
     if kind == "OTHERS":
         return phrase("sửa {entry}", entry=old)
     entry = phrase("{entry} lần nữa", entry=new) if earlier and new == old else new
-    if rested and event.on < rested.on and has_day_of_document(event):
+    if dependent and event.on < dependent.on and has_day_of_document(event):
         return phrase("ghi muộn {entry}", entry=entry)
     return phrase("ghi thay {entry}" if event.entered_for else "ghi {entry}", entry=entry)
 
 
 def _sentence(
-    reckoning: Reckoning, override: Override, units: Sequence[str], taken: Sequence[OverrideEffect]
+    reckoning: Reckoning,
+    override: Override,
+    units: Sequence[str],
+    lost_awards: Sequence[OverrideEffect],
 ) -> str:
     year = reckoning.state(Season, override.season)
     day = year.within(override.event.on) if year.starts_on else override.event.on
-    who = phrase(override.by.role.called(reckoning.regulations.of(year, day).names))
+    role = phrase(override.by.role.called(reckoning.regulations.of(year, day).names))
 
     def name(unit: str) -> str:
         return reckoning.state(Unit, unit).names.on(day) or unit
 
-    if units and taken:
-        held = (
-            phrase("{unit} đã được {step}", unit=name(e.unit), step=e.held) for e in taken if e.unit
+    if units and lost_awards:
+        holdings = (
+            phrase("{unit} đã được {step}", unit=name(effect.unit), step=effect.held)
+            for effect in lost_awards
+            if effect.unit
         )
         return phrase(
             "{unit}: {who} sửa {entry} ngày {day} khi {held}. Lần sửa làm đổi kết quả đó.",
             unit=name(units[0]),
-            who=who,
-            entry=_entry(override.event),
+            who=role,
+            entry=_event_phrase(override.event),
             day=override.event.on,
-            held=joined("; ", held),
+            held=joined("; ", holdings),
         )
-    deed = phrase("{who} {deed}.", who=who, deed=override_said(override))
+    deed = phrase("{who} {deed}.", who=role, deed=override_said(override))
     return joined(": ", (with_others(name(units[0]), len(units) - 1), deed)) if units else deed
 
 
 @reckoned
-def _changed(
+def _major_effects(
     reckoning: Reckoning, season: str, span: ClusterSpan, on: date
 ) -> list[OverrideEffect]:
-    for whole in (span.retyped or span.mended, span.mended):
-        first, last = (_seen(reckoning, season, span.cluster, on, at) for at in whole)
+    for bounds in (span.retyped or span.mended, span.mended):
+        first, last = (
+            _snapshot_at(reckoning, season, span.cluster, on, position) for position in bounds
+        )
         if first.outcomes == last.outcomes and first.removable.keys() <= last.removable.keys():
             return []
-    before, after = (_seen(reckoning, season, span.cluster, on, at) for at in span.own)
+    before, after = (
+        _snapshot_at(reckoning, season, span.cluster, on, position) for position in span.own
+    )
     effects = []
     for unit in {**before.outcomes, **after.outcomes}:
-        was, now, *around = (s.outcomes.get(unit, _GONE) for s in (before, after, first, last))
-        if _moved(was, now) & _moved(*around):
-            said = differences(was, now, after.rules, before.rules)
+        old, now, *around = (s.outcomes.get(unit, _GONE) for s in (before, after, first, last))
+        if _outcome_changes(old, now) & _outcome_changes(*around):
+            changes = differences(old, now, after.rules, before.rules)
             ceilings = dict(_final_ceilings(reckoning, season, span.cluster))
             sides = (side.outcome_under(unit, span.cluster, ceilings) for side in (before, after))
-            says = "; ".join(words for _, words in said)
-            has_lapsed = bool(ceilings) and not _moved(*sides)
+            says = "; ".join(words for _, words in changes)
+            has_lapsed = bool(ceilings) and not _outcome_changes(*sides)
             effects.append(
                 OverrideEffect("OUTCOME", unit, says, has_lapsed, before.held_and_lost(unit, now))
             )
-    removed = first.removable.keys() - after.removable.keys() - last.removable.keys()
-    return [*effects, *(effect for key, effect in before.removable.items() if key in removed)]
+    removed_keys = first.removable.keys() - after.removable.keys() - last.removable.keys()
+    return [*effects, *(effect for key, effect in before.removable.items() if key in removed_keys)]
 
 
 @reckoned
@@ -484,34 +546,40 @@ def _final_ceilings(reckoning: Reckoning, season: str, cluster: str) -> tuple[tu
 
 
 @reckoned
-def _removed(
+def _minor_removals(
     reckoning: Reckoning, season: str, span: ClusterSpan, on: date
 ) -> list[OverrideEffect]:
     """Return the weak signals, and the findings on anything but awards, that went with a change."""
-    first, last = (_seen(reckoning, season, span.cluster, on, at) for at in span.mended)
-    if not (gone := first.minor.keys() - last.minor.keys()):
+    first, last = (
+        _snapshot_at(reckoning, season, span.cluster, on, position) for position in span.mended
+    )
+    if not (removed_keys := first.minor.keys() - last.minor.keys()):
         return []
-    before, after = (_seen(reckoning, season, span.cluster, on, at) for at in span.own)
-    gone -= after.minor.keys() | before.removable.keys()
-    return [effect for key, effect in before.minor.items() if key in gone]
+    before, after = (
+        _snapshot_at(reckoning, season, span.cluster, on, position) for position in span.own
+    )
+    removed_keys -= after.minor.keys() | before.removable.keys()
+    return [effect for key, effect in before.minor.items() if key in removed_keys]
 
 
-def _other_findings(found: Sequence[Finding]) -> dict[object, OverrideEffect]:
+def _other_findings(all_findings: Sequence[Finding]) -> dict[object, OverrideEffect]:
     """Return findings, cured ones too, by code, unit and number; none on awards."""
     effects: dict[object, OverrideEffect] = {}
-    counted = Counter[object]()
-    for f in found:
-        if (kind := kind_by_code(f.code)).code != "AWARDS":
-            counted[f.code, f.unit] += 1
-            effect = OverrideEffect("SCORING" if kind.serious else "REMARK", f.unit, f.says)
-            effects[f.code, f.unit, counted[f.code, f.unit]] = effect
+    counts = Counter[object]()
+    for finding in all_findings:
+        if (kind := kind_by_code(finding.code)).code != "AWARDS":
+            counts[finding.code, finding.unit] += 1
+            effect = OverrideEffect(
+                "SCORING" if kind.serious else "REMARK", finding.unit, finding.says
+            )
+            effects[finding.code, finding.unit, counts[finding.code, finding.unit]] = effect
     return effects
 
 
-def _reworded(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:
-    """Yield the words that were changed or taken back after others had them before them."""
+def _statement_effects(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:
+    """Yield an effect for each text that was changed or withdrawn after others received it."""
     for link in override.links:
-        kind, event, earlier, rested = link
+        kind, event, earlier, dependent = link
         if earlier is None:
             continue
         unit = next(iter(units_of(earlier)), None)
@@ -520,14 +588,14 @@ def _reworded(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffe
             yield OverrideEffect("STATEMENT", None, "lý do phản đối của nơi khác")
         elif ErasureRegister.owns(event.stream) and is_statement(earlier):
             yield OverrideEffect("STATEMENT", unit, says)
-        elif rested and _takes_words(link):
+        elif dependent and _takes_words(link):
             until = max([event.position, *(span.mended[1] for span in override.spans)])
             if not _is_said_again(reckoning, earlier, until):
                 yield OverrideEffect("STATEMENT", unit, says)
 
 
 def _takes_words(link: OverrideLink) -> bool:
-    """Tell, without reading erasable texts, whether a link voids a statement or rewords a text."""
+    """Return whether a link voids a statement or rewords a text; erasable texts are not read."""
     _, event, earlier, _ = link
     if not (earlier and earlier.commitment):
         return False
@@ -539,8 +607,8 @@ def _takes_words(link: OverrideLink) -> bool:
     if was_idle != is_idle and (is_idle or earlier.corrects):
         return False
     model: type[Event] = type(earlier.facts)
-    stated = (words_of(model.model_fields[name]) for name in fields_with(model, STATED))
-    labels = {(words.label if words else "nội dung").lower() for words in stated}
+    text_fields = (words_of(model.model_fields[name]) for name in fields_with(model, STATED))
+    labels = {(words.label if words else "nội dung").lower() for words in text_fields}
     return any(change.lower() in labels for change in event.corrects.changes)
 
 
@@ -548,96 +616,121 @@ def _moves_no_points(event: AnyRecorded) -> bool:
     return all(line.before == line.after for line in lines_set(event.facts))
 
 
-def _is_said_again(reckoning: Reckoning, said: AnyRecorded, until: int) -> bool:
+def _is_said_again(reckoning: Reckoning, original: AnyRecorded, until: int) -> bool:
     """Return whether an event's words stood again by a position; erased words are not known to."""
-    [history] = reckoning.histories([said.stream], whole=True, undated=True).values()
-    words = reason_of(history[said.version - 1].facts)
-    line = vars(said.facts).get("criterion")
+    [history] = reckoning.histories([original.stream], whole=True, undated=True).values()
+    words = reason_of(history[original.version - 1].facts)
+    line = vars(original.facts).get("criterion")
     return words is not None and any(
-        (r.topic, reason_of(r.facts), vars(r.facts).get("criterion")) == (said.topic, words, line)
-        for r in standing([r for r in history if r.position <= until])
+        (event.topic, reason_of(event.facts), vars(event.facts).get("criterion"))
+        == (original.topic, words, line)
+        for event in standing([event for event in history if event.position <= until])
     )
 
 
-def _moved(was: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:
+def _outcome_changes(before: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:
     """Return what a unit gained or lost, with a nomination or an award that was to be expected."""
-    gained = traits_of(now) - traits_of(was)
-    return {*changed_traits(was, now), *(one for one in gained if one[0] in _CONFERRED)}
+    new_traits = traits_of(now) - traits_of(before)
+    return {
+        *changed_traits(before, now),
+        *(trait for trait in new_traits if trait[0] in _CONFERRED),
+    }
 
 
 @reckoned
-def _seen(reckoning: Reckoning, season: str, cluster: str, on: date, position: int) -> _Seen:
-    then = reckoning.at(position)
-    year = then.state(Season, season)
-    histories = then.histories(streams_of(then, season, cluster))
-    removable = {key: one for h in histories.values() for key, one in _pending(standing(h))}
-    members = dict(rosters(then, season, on).get(cluster, ()))
-    exists = cluster in rosters(then, season, on) and cluster in then.states(Cluster)
-    found = findings(cluster_dossier(then, season, cluster, on)) if exists else ()
-    minor = _other_findings(found)
-    if record := season_record(then, season, on, members).clusters.get(cluster):
-        removable |= _award_findings(record, found)
-        for signal in signals_within(then, record):
+def _snapshot_at(
+    reckoning: Reckoning, season: str, cluster: str, on: date, position: int
+) -> _Snapshot:
+    earlier = reckoning.at(position)
+    year = earlier.state(Season, season)
+    histories = earlier.histories(streams_of(earlier, season, cluster))
+    removable = {
+        key: effect
+        for history in histories.values()
+        for key, effect in _matters_and_ballots(standing(history))
+    }
+    members = dict(rosters(earlier, season, on).get(cluster, ()))
+    exists = cluster in rosters(earlier, season, on) and cluster in earlier.states(Cluster)
+    all_findings = findings(cluster_dossier(earlier, season, cluster, on)) if exists else ()
+    minor = _other_findings(all_findings)
+    if record := season_record(earlier, season, on, members).clusters.get(cluster):
+        removable |= _award_findings(record, all_findings)
+        for signal in signals_within(earlier, record):
             unit = next(iter(signal.units), None)
             if signal.strength == "STRONG":
                 removable[signal.key] = OverrideEffect("SIGNAL", unit, signal.says)
             minor[signal.key] = OverrideEffect("REMARK", unit, signal.says)
     # What is still ahead counts, as in the standings. If nothing is, the record's replay serves.
     days = on, max(on, year.ends_on or on)
-    now, ahead = ((rosters(then, season, day).get(cluster), year.regulation(day)) for day in days)
+    now, ahead = (
+        (rosters(earlier, season, day).get(cluster), year.regulation(day)) for day in days
+    )
     day = min(days) if now == ahead else max(days)
-    past = replayed_year(then, season, cluster, day, False) if members else None  # noqa: FBT003
+    past = replayed_year(earlier, season, cluster, day, False) if members else None  # noqa: FBT003
     outcomes = {unit: history.outcome for unit, history in past.histories.items()} if past else {}
-    rules = then.regulations.of(year, on)
-    return _Seen(outcomes, removable, rules, minor, past.now if past else None)
+    rules = earlier.regulations.of(year, on)
+    return _Snapshot(outcomes, removable, rules, minor, past.now if past else None)
 
 
-def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEffect]]:
+def _matters_and_ballots(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEffect]]:
     """Yield a stream's matters for the council or an inspector, and its ballots' results."""
-    ends = (r for r in events if type(r.facts) in {DisagreementSettled, DisagreementWithdrawn})
-    settled = max((r.stands_at for r in ends), default=0)
-    ballots = {r.subject: r for r in events if type(r.facts) in _BALLOTS}
-    for subject, r in ballots.items():
-        unit = next(iter(units_of(r)), None)
-        says = r.facts.words()
-        on_award = type(r.facts) is AwardBallotRecorded
-        has_passed = r.facts.met if on_award else r.facts.ballot.carried
+    ends = (
+        event
+        for event in events
+        if type(event.facts) in {DisagreementSettled, DisagreementWithdrawn}
+    )
+    ended_at = max((event.stands_at for event in ends), default=0)
+    ballots = {event.subject: event for event in events if type(event.facts) in _BALLOTS}
+    for subject, event in ballots.items():
+        unit = next(iter(units_of(event)), None)
+        says = event.facts.words()
+        on_award = type(event.facts) is AwardBallotRecorded
+        has_passed = event.facts.met if on_award else event.facts.ballot.carried
         if on_award and not has_passed:
             yield subject, OverrideEffect("FINDING", unit, says)
         else:
             yield (subject, has_passed), OverrideEffect("OUTCOME", unit, f"không còn «{says}»")
-    for subject in dict.fromkeys(r.subject for r in events if type(r.facts) in _MATTERS):
-        for n, r in enumerate(r for r in events if r.subject == subject and r.stands_at > settled):
-            unit = next(iter(units_of(r)), None)
-            yield (subject, n), OverrideEffect("MATTER", unit, r.facts.words())
+    for subject in dict.fromkeys(
+        event.subject for event in events if type(event.facts) in _MATTERS
+    ):
+        for index, event in enumerate(
+            event for event in events if event.subject == subject and event.stands_at > ended_at
+        ):
+            unit = next(iter(units_of(event)), None)
+            yield (subject, index), OverrideEffect("MATTER", unit, event.facts.words())
 
 
 def _award_findings(
-    record: ClusterRecord, found: Sequence[Finding]
+    record: ClusterRecord, all_findings: Sequence[Finding]
 ) -> dict[object, OverrideEffect]:
     """Return the open findings on awards and grades, by code, unit and award."""
     steps = record.dossier.of(Event, "award", "grade")
     levels = {r.position: getattr(r.facts, "level", None) for r in steps}
     effects: dict[object, OverrideEffect] = {}
-    for f in found if levels else ():
-        is_open_on_award = f.cured_on is None and kind_by_code(f.code).code == "AWARDS"
-        if is_open_on_award and not f.only_unrecorded:
-            key = (f.code, f.unit, *map(levels.get, f.positions[:1]))
-            effects[key] = OverrideEffect("FINDING", f.unit, f.says)
+    for finding in all_findings if levels else ():
+        is_open_on_award = finding.cured_on is None and kind_by_code(finding.code).code == "AWARDS"
+        if is_open_on_award and not finding.only_unrecorded:
+            key = (finding.code, finding.unit, *map(levels.get, finding.positions[:1]))
+            effects[key] = OverrideEffect("FINDING", finding.unit, finding.says)
     return effects
 
 
-def _renamed(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:
+def _renaming_effects(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:
     """Yield the results that now stand under another unit's name, or a quite different one."""
-    for _, event, _, rested in override.links:
-        if not (rested and Unit.owns(event.stream)):
+    for _, event, _, dependent in override.links:
+        if not (dependent and Unit.owns(event.stream)):
             continue
         unit = Unit.part(event.stream, "unit")
-        around = [*map(reckoning.at, (rested.position, override.spans[0].own[0], event.position))]
-        was, last, now = (then.state(Unit, unit).names.on(rested.on) for then in around)
-        if not (was and now) or now in {was, last}:
+        around = [
+            *map(reckoning.at, (dependent.position, override.spans[0].own[0], event.position))
+        ]
+        old_name, last, now = (state.state(Unit, unit).names.on(dependent.on) for state in around)
+        if not (old_name and now) or now in {old_name, last}:
             continue
         others = (r for code, u in around[2].states(Unit).items() if code != unit for r in u.past)
         is_taken = any(getattr(r.facts, "name", "").casefold() == now.casefold() for r in others)
-        if is_taken or SequenceMatcher(None, fold_marks(was), fold_marks(now)).ratio() < _SAME_NAME:
-            yield OverrideEffect("OUTCOME", unit, f"kết quả của «{was}» nay mang tên «{now}»")
+        if (
+            is_taken
+            or SequenceMatcher(None, fold_marks(old_name), fold_marks(now)).ratio() < _SAME_NAME
+        ):
+            yield OverrideEffect("OUTCOME", unit, f"kết quả của «{old_name}» nay mang tên «{now}»")

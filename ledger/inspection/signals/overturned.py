@@ -53,7 +53,9 @@ def _is_returned_by_council(unit: UnitRecord, change: ScoreChange) -> bool:
     if type(decision) is not CouncilScoreDetermined or decision.reprimands:
         return False
     undone = [
-        c for c in unit.changes if (c.criterion, -c.points) == (change.criterion, change.points)
+        other
+        for other in unit.changes
+        if (other.criterion, -other.points) == (change.criterion, change.points)
     ]
     is_of_reprimand = bool(undone) and all(cut.deduction for cut in undone)
     return change.points > 0 and not is_of_reprimand
@@ -74,33 +76,35 @@ def _signal(
     answers: Sequence[ScoreChange],
 ) -> SignalView | None:
     """Return the signal; None if neither the returned points nor the rest decide an award."""
-    taken = -points_of(cuts)
+    cut_points = -points_of(cuts)
     lines = [cut.criterion for cut in cuts]
-    returned = min(points_of(answers), taken)
+    returned_points = min(points_of(answers), cut_points)
     stakes = [
-        record.stakes.of_points(unit, part, lines) for part in (returned, returned - taken) if part
+        record.stakes.of_points(unit, part, lines)
+        for part in (returned_points, returned_points - cut_points)
+        if part
     ]
     rank = min((stake.rank for stake in stakes if stake.is_award), default=None)
     if rank is None:
         return None
-    moved = {row.unit for stake in stakes if stake.table for row in stake.table.rows}
+    affected_units = {row.unit for stake in stakes if stake.table for row in stake.table.rows}
     signal = OVERTURNED.seen(
         phrase(
             "{author} giảm {taken} điểm của {unit} ngày {day}; Hội đồng trả lại "
             "{returned} điểm ngày {returned_on}.",
             author=record.names.get(author, author),
-            taken=taken,
+            taken=cut_points,
             unit=unit.name,
             day=cuts[-1].on,
-            returned=returned,
+            returned=returned_points,
             returned_on=answers[-1].on,
         ),
         cluster=record.code,
         units=[author, unit.code] if author in record.members else [unit.code],
         about=[author, unit.code],
         positions=(change.position for change in (*cuts, *answers)),
-        strong=author in moved,
-        points=taken,
+        strong=author in affected_units,
+        points=cut_points,
         figures=unit.figures((*cuts, *answers)),
     )
     part = CROSSES_MARK if rank == NO_AWARD else MOVES_AWARD

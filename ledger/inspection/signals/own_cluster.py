@@ -20,12 +20,17 @@ OWN_CLUSTER = SignalKind(
 def own_cluster(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield a signal for such a cluster; strong if an entry changed somebody's points."""
     for unit in (unit for unit in record.units.values() if unit.code in record.bodies):
-        entered = {event.position: event for event in _entered_for_others(record, unit.code)}
-        if not entered:
+        entries = {event.position: event for event in _entered_for_others(record, unit.code)}
+        if not entries:
             continue
-        acts = {*map(first_acts(entered.values()), entered.values())}
-        moved = [c for one in record.units.values() for c in one.changes if c.position in entered]
-        changes = phrase(", trong đó có {count} lần đổi điểm", count=len(moved))
+        acts = {*map(first_acts(entries.values()), entries.values())}
+        point_changes = [
+            change
+            for member in record.units.values()
+            for change in member.changes
+            if change.position in entries
+        ]
+        changes = phrase(", trong đó có {count} lần đổi điểm", count=len(point_changes))
         yield OWN_CLUSTER.seen(
             phrase(
                 "{unit} là Thường trực Hội đồng, cùng thi đua ở {cluster} và đã ghi thay "
@@ -33,12 +38,12 @@ def own_cluster(record: ClusterRecord) -> Iterator[SignalView]:
                 unit=unit.name,
                 cluster=record.name,
                 count=len(acts),
-                changes=changes if moved else "",
+                changes=changes if point_changes else "",
             ),
             cluster=record.code,
             units=[unit.code],
-            positions=[change.position for change in moved] or entered,
-            strong=bool(moved),
+            positions=[change.position for change in point_changes] or entries,
+            strong=bool(point_changes),
         )
 
 

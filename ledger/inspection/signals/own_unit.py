@@ -43,9 +43,11 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
         stake = cluster.stakes.of_lasting(unit, unit.judged) if unit.net > 0 else NO_STAKE
         # A reprimand or the council can change the total without an adjustment.
         is_kept = unit.total == unit.self_score.facts.total
-        fared = phrase("giữ nguyên điểm" if is_kept else "không bị cụm, khối tự điều chỉnh điểm")
+        own_change = phrase(
+            "giữ nguyên điểm" if is_kept else "không bị cụm, khối tự điều chỉnh điểm"
+        )
         if unit.net:
-            fared = gain_or_loss(unit.net)
+            own_change = gain_or_loss(unit.net)
         low, high = signed_change(nets[0]), signed_change(nets[-1])
         span = phrase(
             "thay đổi {low} điểm" if low == high else "thay đổi từ {low} đến {high}",
@@ -69,7 +71,7 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
                 "{unit} ({role}) {fared} {when}; {count} đơn vị thành viên {span}.",
                 unit=unit.name,
                 role=leaders[unit.code],
-                fared=fared,
+                fared=own_change,
                 when=when,
                 count=len(members),
                 span=span,

@@ -48,37 +48,45 @@ def passed_over(record: ClusterRecord) -> Iterator[SignalView]:
     `units` are the nominated ones, the lowest first, then those passed over.
     """
     by_level: dict[str, list[_Passing]] = defaultdict(list)
-    for one in _passings(record):
-        by_level[one.nomination.facts.level].append(one)
+    for passing in _passings(record):
+        by_level[passing.nomination.facts.level].append(passing)
     for level, passings in by_level.items():
-        bare = [one for one in passings if not is_reasoned(one.nomination, record.reasoned)]
-        nomination, unit, passed = min(bare or passings, key=lambda one: _share(one.unit))
-        totals = {one.code: one.total_at(nomination.order) for one in (unit, *passed)}
-        award, best = award_name(record.rules, level), passed[0]
+        without_reason = [
+            passing for passing in passings if not is_reasoned(passing.nomination, record.reasoned)
+        ]
+        nomination, unit, passed_units = min(
+            without_reason or passings, key=lambda passing: _share(passing.unit)
+        )
+        totals = {
+            member.code: member.total_at(nomination.order) for member in (unit, *passed_units)
+        }
+        award, best = award_name(record.rules, level), passed_units[0]
         yield PASSED_OVER.seen(
             phrase(
                 "{unit} ({total} điểm) được suy tôn {award}, bỏ qua {count} đơn vị đủ điều "
                 "kiện, cao nhất là {best} ({best_total} điểm); {reason}."
-                if passed[1:]
+                if passed_units[1:]
                 else "{unit} ({total} điểm) được suy tôn {award}, bỏ qua {best} ({best_total} "
                 "điểm) cũng đủ điều kiện; {reason}.",
                 unit=unit.name,
                 total=totals[unit.code],
                 award=award,
-                count=len(passed),
+                count=len(passed_units),
                 best=best.name,
                 best_total=totals[best.code],
-                reason=phrase("sổ không ghi lý do" if bare else "sổ có ghi lý do"),
+                reason=phrase("sổ không ghi lý do" if without_reason else "sổ có ghi lý do"),
             ),
             cluster=record.code,
             units=[*dict.fromkeys((unit.code, *(p.unit.code for p in passings), *totals))],
             about=[record.code, level],
-            positions=(one.nomination.position for one in passings),
-            strong=bool(bare),
+            positions=(passing.nomination.position for passing in passings),
+            strong=bool(without_reason),
             stake=nomination_stake(record.rules, level, award),
             figures=[
-                SignalFigure(name=f"Điểm của {one.name}", value=totals[one.code], unit=one.code)
-                for one in (unit, *passed)
+                SignalFigure(
+                    name=f"Điểm của {member.name}", value=totals[member.code], unit=member.code
+                )
+                for member in (unit, *passed_units)
             ],
         )
 
@@ -87,24 +95,28 @@ def _passings(record: ClusterRecord) -> Iterator[_Passing]:
     """Yield the nominations that passed over a unit which stood higher then, and still does."""
     rules, members, votes = record.rules, record.result.units, record.result.votes
     units = sorted((u for u in record.units.values() if not u.left), key=_share, reverse=True)
-    ruled = defaultdict(list)
+    rulings = defaultdict(list)
     for decision in record.dossier.of(CouncilDecisionIssued, "dispute"):
-        ruled[decision.facts.matter.level].append(decision)
-    for r, unit in nominations(record):
-        level = r.facts.level
+        rulings[decision.facts.matter.level].append(decision)
+    for event, unit in nominations(record):
+        level = event.facts.level
         if any(
-            one.order < r.order and carries_out(one.facts, one.stream, r) for one in ruled[level]
+            ruling.order < event.order and carries_out(ruling.facts, ruling.stream, event)
+            for ruling in rulings[level]
         ):
             continue
-        won = votes.get(unit.code, {}).get(level)
-        passed = []
-        for other in _ranked_above(unit, units, r.order):
+        own_votes = votes.get(unit.code, {}).get(level)
+        passed_units = []
+        for other in _ranked_above(unit, units, event.order):
             if level in rules.rank and _is_left_out(other, members[other.code].award, level, rules):
-                is_outvoted = won is not None and votes.get(other.code, {}).get(level, won) < won
+                is_outvoted = (
+                    own_votes is not None
+                    and votes.get(other.code, {}).get(level, own_votes) < own_votes
+                )
                 if not is_outvoted:
-                    passed.append(other)
-        if passed:
-            yield _Passing(r, unit, passed)
+                    passed_units.append(other)
+        if passed_units:
+            yield _Passing(event, unit, passed_units)
 
 
 def _ranked_above(
@@ -125,10 +137,10 @@ def _share(unit: UnitRecord) -> Decimal:
 
 def _is_left_out(unit: UnitRecord, award: Award, level: str, rules: Regulation) -> bool:
     """Return whether a unit may have an award, and is up neither for that nor for a higher one."""
-    higher = [one.code for one in rules.awards[: rules.rank[level] + 1] if not one.beside]
-    proposed = {of for _, of in award.proposals}
+    higher = [rule.code for rule in rules.awards[: rules.rank[level] + 1] if not rule.beside]
+    proposals = {code for _, code in award.proposals}
     for code in [level] if level in rules.titles else higher:
-        if award.is_nominated(code) or code in proposed | award.ended or award.granted(code):
+        if award.is_nominated(code) or code in proposals | award.ended or award.granted(code):
             return False
     facts = unit.facts._replace(points=unit.total, scale=unit.card.scale.total)
     grounds = UnitGrounds(facts, rules)

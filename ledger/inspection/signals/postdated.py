@@ -39,32 +39,36 @@ _OF_A_SITTING = re.compile(
 
 def postdated(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each such paper in a cluster; strong if its points decide an award."""
-    of, cluster = record.dossier, record.code
+    dossier, cluster = record.dossier, record.code
     citing: dict[tuple[DocumentRef, date], list[tuple[AnyRecorded, UnitRecord]]] = defaultdict(list)
     for unit, kind in product(record.units.values(), _CITING):
-        for r in of.streams.get(kind.stream_id(of.code, unit.code), ()):
-            for paper in documents_of(r.facts):
-                if (dated := paper.date or printed_day(paper.printed)) and dated > r.on:
-                    known = (one for one, day in citing if day == dated and same_paper(one, paper))
-                    citing[next(known, paper), dated].append((r, unit))
-    for (paper, day), cited in citing.items():
-        cited.sort(key=lambda one: one[0].order)
-        first, positions = cited[0][0], {r.position for r, _ in cited}
-        units = {unit.code: unit for _, unit in cited}
-        moved = {
+        for event in dossier.streams.get(kind.stream_id(dossier.code, unit.code), ()):
+            for paper in documents_of(event.facts):
+                if (paper_day := paper.date or printed_day(paper.printed)) and paper_day > event.on:
+                    same_papers = (
+                        other
+                        for other, day in citing
+                        if day == paper_day and same_paper(other, paper)
+                    )
+                    citing[next(same_papers, paper), paper_day].append((event, unit))
+    for (paper, day), citations in citing.items():
+        citations.sort(key=lambda citation: citation[0].order)
+        first, positions = citations[0][0], {event.position for event, _ in citations}
+        units = {unit.code: unit for _, unit in citations}
+        lasting_changes = {
             code: unit.lasting([c for c in unit.changes if c.position in positions])
             for code, unit in units.items()
         }
         stakes = {
-            u: record.stakes.of_changes(units[u], changes) if changes else NO_STAKE
-            for u, (changes, _) in moved.items()
+            code: record.stakes.of_changes(units[code], changes) if changes else NO_STAKE
+            for code, (changes, _) in lasting_changes.items()
         }
-        main = units[min(units, key=lambda u: [*STAKES].index(stakes[u].level))]
-        changes, points = moved[main.code]
+        main = units[min(units, key=lambda code: [*STAKES].index(stakes[code].level))]
+        changes, points = lasting_changes[main.code]
         is_notice = (
             _OF_A_SITTING.search(fold_marks(paper.printed)) is not None
-            and all(_is_of_sitting(r) for r, _ in cited)
-            and (day - min(r.on for r, _ in cited)).days <= _NOTICE_DAYS
+            and all(_is_of_sitting(event) for event, _ in citations)
+            and (day - min(event.on for event, _ in citations)).days <= _NOTICE_DAYS
         )
         signal = POSTDATED.seen(
             phrase(

@@ -56,28 +56,31 @@ def signals(
 
     `cluster` narrows the list after it is computed for the whole season.
     """
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, point_in_time = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
     record = read_record(ledger, reckoning, season, cluster)
     year = reckoning.state(Season, season)
     rules = ledger.regulations.of(year, record.on)
-    beside = streams_outside_seasons([rules.id], record.clusters, record.units)
-    found = signals_in(reckoning, record, cited_pdfs(ledger, season, cut, beside))
-    ranked = in_order(reckoning, found, changes_in(reckoning, season), record.on)
+    other_streams = streams_outside_seasons([rules.id], record.clusters, record.units)
+    unsorted_signals = signals_in(reckoning, record, cited_pdfs(ledger, season, cut, other_streams))
+    sorted_signals = in_order(reckoning, unsorted_signals, changes_in(reckoning, season), record.on)
     return SignalsView(
-        as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
-        regulation=rules.id,
+        as_of=cut_view(point_in_time), valid_on=valid_on, season=season, cluster=cluster,
+        on=record.on, regulation=rules.id,
         regulation_status=ledger.regulations.status(rules, year, record.on, cut),
-        signals=tuple(s for s in ranked if cluster in {None, s.cluster}),
+        signals=tuple(s for s in sorted_signals if cluster in {None, s.cluster}),
     )  # fmt: skip
 
 
 def in_order(
-    reckoning: Reckoning, found: Sequence[SignalView], overrides: Sequence[Override], on: date
+    reckoning: Reckoning, candidates: Sequence[SignalView], overrides: Sequence[Override], on: date
 ) -> list[SignalView]:
     """Return some signals together with those of the strong overrides, sorted."""
-    every = {s.key: s for s in (*found, *override_signals(reckoning, overrides, on, found))}
-    return sorted(every.values(), key=lambda signal: (signal.order, signal.key))
+    by_key = {
+        signal.key: signal
+        for signal in (*candidates, *override_signals(reckoning, overrides, on, candidates))
+    }
+    return sorted(by_key.values(), key=lambda signal: (signal.order, signal.key))
 
 
 def read_record(
@@ -103,17 +106,22 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
     Only the clusters of the units that they concern are read, and of those that
     cite the same files; other comparisons with the rest of the season are missing.
     """
-    own = [event for event in events if unit_of(event)]
-    if not own:
+    unit_events = [event for event in events if unit_of(event)]
+    if not unit_events:
         return ()
-    stream, cut = own[0].stream, Cut(events[0].position - 1)
+    stream, cut = unit_events[0].stream, Cut(events[0].position - 1)
     season = STREAMS[kind_of(stream)].part(stream, "season")
-    only = {*filter(None, map(unit_of, own)), *units_citing(ledger, season, own, _CITERS)}
+    only = {
+        *filter(None, map(unit_of, unit_events)),
+        *units_citing(ledger, season, unit_events, _CITERS),
+    }
 
     def strong(reckoning: Reckoning) -> list[SignalView]:
         record = season_record(reckoning, season, ledger.today(), only)
-        raised = (signal for signal in signals_in(reckoning, record) if signal.strength == "STRONG")
-        return sorted(raised, key=lambda signal: signal.order)
+        strong_signals = (
+            signal for signal in signals_in(reckoning, record) if signal.strength == "STRONG"
+        )
+        return sorted(strong_signals, key=lambda signal: signal.order)
 
     recorded = ledger.reckoning(cut)
     after = strong(recorded.supposing(events))

@@ -115,12 +115,13 @@ class ClusterRecord:
     def is_refigured(self, event: AnyRecorded, since: AnyRecorded) -> bool:
         """Return whether a correction has changed an event's figures after the act of another."""
         versions = self._versions.of(self._versions.present(event))
-        then = [
-            r
-            for r in versions
-            if r.position <= since.position or self._entry_of(r) == self._entry_of(since)
+        earlier = [
+            version
+            for version in versions
+            if version.position <= since.position
+            or self._entry_of(version) == self._entry_of(since)
         ]
-        return bool(then) and figures_of(then[-1]) != figures_of(versions[-1])
+        return bool(earlier) and figures_of(earlier[-1]) != figures_of(versions[-1])
 
     def is_clerical(self, event: AnyRecorded) -> bool:
         """Return whether an event belongs to one of the `clerical` corrections."""
@@ -146,7 +147,9 @@ class SeasonRecord:
     @cached_property
     def units(self) -> Mapping[str, UnitRecord]:
         """The units of all clusters, by code."""
-        return {code: unit for one in self.clusters.values() for code, unit in one.units.items()}
+        return {
+            code: unit for cluster in self.clusters.values() for code, unit in cluster.units.items()
+        }
 
 
 def season_record(
@@ -171,17 +174,21 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
     members = sorted(unit for unit, _ in roster if homes[unit] == cluster)
 
     outcomes = cluster_outcomes(reckoning, season, cluster, on, False)  # noqa: FBT003 — without reviews
-    acts = [r for history in outcomes.values() for step in history.steps for r in step.events]
-    named = {*members, *outcomes, *filter(None, map(unit_of, acts))}
-    names = {unit: reckoning.state(Unit, unit).names.on(day) for unit in named}
+    acts = [
+        event for history in outcomes.values() for step in history.steps for event in step.events
+    ]
+    unit_codes = {*members, *outcomes, *filter(None, map(unit_of, acts))}
+    names = {unit: reckoning.state(Unit, unit).names.on(day) for unit in unit_codes}
     inquiries = reckoning.histories([Inquiries.stream_id(season, unit) for unit in members])
-    reasoned = reasoned_acts(r for history in inquiries.values() for r in standing(history))
+    reasoned_commands = reasoned_acts(
+        event for history in inquiries.values() for event in standing(history)
+    )
     papers = _papers(reckoning, season)
-    disputed = _disputed(dossier)
+    first_disputes = _first_disputes(dossier)
     units = {
         unit: unit_record(
             result.units[unit], name=names[unit], cluster=cluster, left=(unit, None) not in roster,
-            papers=papers.get(unit, ()), disputed=disputed[unit], reasoned=reasoned,
+            papers=papers.get(unit, ()), disputed=first_disputes[unit], reasoned=reasoned_commands,
         )
         for unit in members
         if (card := result.units[unit].card).submitted_at and card.outcome not in _NOT_ASSESSED
@@ -189,16 +196,16 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
 
     days = (change.on for unit in units.values() for change in unit.judged)
     state = dossier.cluster
-    reviewed = dossier.season.within(max(days, default=day))
-    is_mended = any(r.corrects or type(r.facts) is EnteredInError for r in acts)
+    review_day = dossier.season.within(max(days, default=day))
+    is_mended = any(event.corrects or type(event.facts) is EnteredInError for event in acts)
     council = reckoning.state(Council, dossier.season.council)
     return ClusterRecord(
-        code=cluster, name=state.names.on(day), head=state.holder("HEAD", reviewed, season),
-        deputy=state.holder("DEPUTY", reviewed, season), rules=rules, result=result,
+        code=cluster, name=state.names.on(day), head=state.holder("HEAD", review_day, season),
+        deputy=state.holder("DEPUTY", review_day, season), rules=rules, result=result,
         events=cluster_events(reckoning, season, cluster),
         dossier=dossier, members=members, units=units, tables=[*_tables(reckoning, units.values())],
-        outcomes=outcomes, names=names, histories=reckoning.histories([*{r.stream for r in acts}]),
-        reasoned=reasoned, bodies={getattr(r.facts, "body", None) for r in council.past},
+        outcomes=outcomes, names=names, histories=reckoning.histories([*{event.stream for event in acts}]),
+        reasoned=reasoned_commands, bodies={getattr(event.facts, "body", None) for event in council.past},
         clerical=clerical_acts(reckoning, season, cluster) if is_mended else (),
     )  # fmt: skip
 
@@ -206,11 +213,11 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
 @reckoned
 def _homes(reckoning: Reckoning, season: str, on: date) -> Mapping[str, str]:
     """Return the cluster of each unit; one that changed its cluster counts in the last."""
-    established = reckoning.states(Cluster)
+    clusters = reckoning.states(Cluster)
     stays = sorted(
         (left_on or date.max, cluster, unit)
         for cluster, roster in rosters(reckoning, season, on).items()
-        if cluster in established
+        if cluster in clusters
         for unit, left_on in roster
     )
     return {unit: cluster for _, cluster, unit in stays}
@@ -218,30 +225,34 @@ def _homes(reckoning: Reckoning, season: str, on: date) -> Mapping[str, str]:
 
 def _tables(reckoning: Reckoning, units: Iterable[UnitRecord]) -> Iterator[ScoredTable]:
     users: dict[tuple[str, int], list[UnitRecord]] = defaultdict(list)
-    for unit in (one for one in units if not one.card.is_total_only):
+    for unit in (unit for unit in units if not unit.card.is_total_only):
         users[unit.card.criteria, unit.card.criteria_version].append(unit)
-    for (stream, version), scored in users.items():
+    for (stream, version), scored_units in users.items():
         criteria = CriteriaSet.folded(stream, reckoning.histories([stream])[stream])
-        if issued := criteria.sets.get(version):
-            leaves = tuple(leaf for leaf in issued.criteria if leaf.type)
-            yield ScoredTable(leaves, scored, issued.criteria)
+        if edition := criteria.sets.get(version):
+            leaves = tuple(leaf for leaf in edition.criteria if leaf.type)
+            yield ScoredTable(leaves, scored_units, edition.criteria)
 
 
 @reckoned
 def _papers(reckoning: Reckoning, season: str) -> Mapping[str, list[Listed]]:
     """Return by unit the reprimands of the season's council."""
     seasons = reckoning.states(Season)
-    ours = {code for code, one in seasons.items() if one.council == seasons[season].council}
+    council_seasons = {
+        code for code, year in seasons.items() if year.council == seasons[season].council
+    }
     streams = reckoning.streams(ReprimandBatch.stream_prefix())
-    batches = reckoning.histories([s for s in streams if ReprimandBatch.part(s, "season") in ours])
+    batches = reckoning.histories(
+        [s for s in streams if ReprimandBatch.part(s, "season") in council_seasons]
+    )
     return listed(batches, seasons)
 
 
-def _disputed(dossier: Dossier) -> Mapping[str, dict[str, int]]:
+def _first_disputes(dossier: Dossier) -> Mapping[str, dict[str, int]]:
     """Return by unit and line the position of the unit's first disagreement on it."""
     first: dict[str, dict[str, int]] = defaultdict(dict)
-    for raised in sorted(dossier.of(DisagreementRaised, "dispute"), key=lambda r: r.stands_at):
-        matter = raised.facts.matter
+    for event in sorted(dossier.of(DisagreementRaised, "dispute"), key=lambda r: r.stands_at):
+        matter = event.facts.matter
         if matter.criterion and matter.unit in {None, matter.raised_by}:
-            first[matter.raised_by].setdefault(matter.criterion, raised.stands_at)
+            first[matter.raised_by].setdefault(matter.criterion, event.stands_at)
     return first

@@ -29,17 +29,23 @@ def rival(cluster: ClusterRecord) -> Iterator[SignalView]:
     if head is None or not head.card.own:
         return
     claiming = (unit for unit in cluster.units.values() if unit.card.own)
-    above = [u for u in claiming if u is not head and _claimed(u) >= _claimed(head)]
-    for unit in sorted(above, key=_claimed)[:NEAREST]:
-        if unit.net < 0 and (signal := _overtaken(cluster, unit, head)):
+    above = [
+        other
+        for other in claiming
+        if other is not head and _self_score_share(other) >= _self_score_share(head)
+    ]
+    for unit in sorted(above, key=_self_score_share)[:NEAREST]:
+        if unit.net < 0 and (signal := _overtaking_signal(cluster, unit, head)):
             yield signal
 
 
-def _claimed(unit: UnitRecord) -> Decimal:
+def _self_score_share(unit: UnitRecord) -> Decimal:
     return unit.per_cent(unit.self_score.facts.total)
 
 
-def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> SignalView | None:
+def _overtaking_signal(
+    cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord
+) -> SignalView | None:
     others = [u for u in cluster.units.values() if u is not unit and u is not head]
     nets = [u.lasting(u.judged)[1] for u in others]  # without what the council gave back
     if not nets or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
@@ -51,8 +57,8 @@ def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> Si
     without = unit.per_cent(stake.without or NO_POINTS)
     if not unit.per_cent(unit.total) < head.per_cent(head.total) <= without:
         return None
-    lead = (_claimed(unit) - _claimed(head)) * unit.card.scale.total / 100
-    claimed = phrase(
+    lead = (_self_score_share(unit) - _self_score_share(head)) * unit.card.scale.total / 100
+    comparison = phrase(
         "cao hơn {head} (cụm, khối trưởng) {points} điểm"
         if lead
         else "bằng {head} (cụm, khối trưởng)",
@@ -69,7 +75,7 @@ def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> Si
         phrase(
             "{unit} tự chấm {claimed}, bị giảm {cut} điểm{most}, và nay xếp sau.",
             unit=unit.name,
-            claimed=claimed,
+            claimed=comparison,
             cut=cut,
             most=most,
         ),

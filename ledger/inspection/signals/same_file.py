@@ -39,19 +39,19 @@ def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
         if not 1 < len(by_unit) <= _MOST_UNITS:
             continue
         units = [by_code[code] for code in by_unit]
-        differ = not all(_share(*two) for two in combinations(by_unit.values(), 2))
-        printed = [*dict.fromkeys(f"«{cited[0].printed}»" for cited in by_unit.values())]
-        how = phrase(
+        differ = not all(_is_same_citation(*two) for two in combinations(by_unit.values(), 2))
+        titles = [*dict.fromkeys(f"«{papers[0].printed}»" for papers in by_unit.values())]
+        citation = phrase(
             "dưới tên khác nhau: {titles}" if differ else "là {title}",
-            titles=printed,
-            title=printed[0],
+            titles=titles,
+            title=titles[0],
         )
         yield SAME_FILE.seen(
             phrase(
                 "Cùng một tệp là minh chứng của {units} và {last}, {how}.",
                 units=[unit.name for unit in units[:-1]],
                 last=units[-1].name,
-                how=how,
+                how=citation,
             ),
             cluster=units[0].cluster,
             units=[*by_unit],
@@ -61,10 +61,10 @@ def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
         )
 
 
-def _share(mine: Sequence[DocumentRef], its: Sequence[DocumentRef]) -> bool:
+def _is_same_citation(first: Sequence[DocumentRef], second: Sequence[DocumentRef]) -> bool:
     """Return whether two units cite a file as the same document, or under the same title."""
     return any(
-        same_paper(one, other)
-        or fold_marks(one.printed).split() == fold_marks(other.printed).split()
-        for one, other in product(mine, its)
+        same_paper(paper, other)
+        or fold_marks(paper.printed).split() == fold_marks(other.printed).split()
+        for paper, other in product(first, second)
     )

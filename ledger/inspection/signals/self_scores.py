@@ -1,4 +1,7 @@
-"""What is compared of self-scores across clusters. A review leaves it equal, so none is redone."""
+"""The data by which self-scores are compared across clusters, for COPIED and SAME_FILE.
+
+A review does not change this data, so the cached comparisons need not be redone.
+"""
 
 from collections.abc import Mapping
 from datetime import date

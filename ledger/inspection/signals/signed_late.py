@@ -28,45 +28,47 @@ def signed_late(record: SeasonRecord, pdfs: Sequence[CitedPdf]) -> Iterator[Sign
     day is typed, are often signed later as copies.
     """
     citing: dict[tuple[str, str], list[CitedPdf]] = defaultdict(list)
-    files = {one.document.file for one in pdfs if one.report.signatures and _lateness(one)}
-    for one in (one for one in pdfs if one.document.file in files):
-        homes = {record.units[u].cluster for u in units_of(one.event) if u in record.units}
-        for cluster in homes or {one.cluster} & record.clusters.keys() or [*record.clusters][:1]:
-            citing[str(cluster), str(one.document.file)].append(one)
-    for (cluster, file), cited in citing.items():
-        if (lateness := _lateness(cited[0])) is None:
+    files = {pdf.document.file for pdf in pdfs if pdf.report.signatures and _lateness(pdf)}
+    for pdf in (pdf for pdf in pdfs if pdf.document.file in files):
+        homes = {record.units[u].cluster for u in units_of(pdf.event) if u in record.units}
+        for cluster in homes or {pdf.cluster} & record.clusters.keys() or [*record.clusters][:1]:
+            citing[str(cluster), str(pdf.document.file)].append(pdf)
+    for (cluster, file), citations in citing.items():
+        if (lateness := _lateness(citations[0])) is None:
             continue
-        paper, report = cited[0].document, cited[0].report
-        signed, late, proven = lateness
-        concerned = {unit for one in cited for unit in units_of(one.event)}
+        paper, report = citations[0].document, citations[0].report
+        signing_day, late, proven = lateness
+        unit_codes = {unit for pdf in citations for unit in units_of(pdf.event)}
         source = phrase("theo dấu thời gian" if proven else "ngày do người ký tự ghi")
-        is_own = concerned & record.units.keys() or any(one.cluster == cluster for one in cited)
-        shared = "" if is_own else phrase(" Văn bản này không thuộc riêng cụm, khối nào.")
+        is_own = unit_codes & record.units.keys() or any(
+            pdf.cluster == cluster for pdf in citations
+        )
+        note = "" if is_own else phrase(" Văn bản này không thuộc riêng cụm, khối nào.")
         yield SIGNED_LATE.seen(
             phrase(
                 "«{document}» được ký số ngày {day}, sau ngày đề {days} ngày ({source}; "
                 "xét theo chứng thư sổ có hôm nay).{shared}",
                 document=paper.printed,
-                day=signed,
+                day=signing_day,
                 days=late,
                 source=source,
-                shared=shared,
+                shared=note,
             ),
             cluster=cluster,
-            units=[unit for unit in record.clusters[cluster].units if unit in concerned],
+            units=[unit for unit in record.clusters[cluster].units if unit in unit_codes],
             about=[cluster, file[:_KEY_DIGITS]],
-            positions=(one.event.position for one in cited),
+            positions=(pdf.event.position for pdf in citations),
             strong=proven and report.head.day is not None,
         )
 
 
-def _lateness(cited: CitedPdf) -> tuple[date, int, bool] | None:
+def _lateness(pdf: CitedPdf) -> tuple[date, int, bool] | None:
     """Return a late signature's day, the days that it is late, and whether it has a timestamp."""
-    paper, report = cited.document, cited.report
-    dated = report.head.day or paper.date or printed_day(paper.printed)
+    paper, report = pdf.document, pdf.report
+    paper_day = report.head.day or paper.date or printed_day(paper.printed)
     times = [(s.signed_at, s.timestamped) for s in report.signatures if s.signed_at]
-    if not dated or not times or report.verdict == "BROKEN":
+    if not paper_day or not times or report.verdict == "BROKEN":
         return None
-    at, proven = min(times)
-    signed = at.astimezone(VIETNAM).date()
-    return (signed, late, proven) if (late := (signed - dated).days) > _DAYS else None
+    signed_at, proven = min(times)
+    signing_day = signed_at.astimezone(VIETNAM).date()
+    return (signing_day, late, proven) if (late := (signing_day - paper_day).days) > _DAYS else None

@@ -54,7 +54,7 @@ class Stakes:
     def thresholds(self, unit: UnitRecord) -> dict[Decimal, str]:
         """Return the totals that awards and grades ask of a unit, each with what it is for."""
         rules = self._rules
-        grounds = UnitGrounds(_undeferred(unit.facts), rules)
+        grounds = UnitGrounds(_without_deferrals(unit.facts), rules)
         rungs: list[Rung] = [award for award in rules.awards if grounds.admits(award.code)]
         if rules.grades and (best := grounds.grade().highest):
             rungs += rules.grades[rules.grade_rank[best] :]
@@ -62,7 +62,7 @@ class Stakes:
         for rung in rungs:
             if least := self._least(rung, unit):
                 names.setdefault(least, []).append(self._name(rung))
-        return {least: joined(", ", called) for least, called in names.items()}
+        return {least: joined(", ", rung_names) for least, rung_names in names.items()}
 
     def got_less(self, unit: UnitRecord, other: UnitRecord) -> bool:
         """Return whether `other` was granted a higher award, for which `unit` qualifies too."""
@@ -72,8 +72,10 @@ class Stakes:
         """Return the awards granted to `other` that are above a unit's, and that `facts` admit."""
         rules = self._rules
         grounds = UnitGrounds(facts, rules)
-        own, others = (self._result.units[code].entrant.facts.holds for code in (unit, other))
-        best = min((rank_of(rules, code) for code in own), default=NO_AWARD)
+        own_awards, others = (
+            self._result.units[code].entrant.facts.holds for code in (unit, other)
+        )
+        best = min((rank_of(rules, code) for code in own_awards), default=NO_AWARD)
         return [code for code in others if rank_of(rules, code) < best and grounds.admits(code)]
 
     def _grants_by_rank(self, unit: str, effect: ClusterEffect) -> dict[str, list[str]]:
@@ -81,13 +83,13 @@ class Stakes:
 
         Where no quota is recorded, only the grants show that a rank decided an award.
         """
-        ranks, supposed = effect.before.placing.ranks, effect.after.placing.ranks
-        if effect.before.has_places or unit not in ranks.keys() & supposed.keys():
+        ranks, new_ranks = effect.before.placing.ranks, effect.after.placing.ranks
+        if effect.before.has_places or unit not in ranks.keys() & new_ranks.keys():
             return {}
         grants = {}
-        for rival in filter(supposed.__contains__, ranks):
+        for rival in filter(new_ranks.__contains__, ranks):
             ahead, behind = sorted((unit, rival), key=ranks.__getitem__)
-            if ranks[ahead] < ranks[behind] and supposed[behind] < supposed[ahead]:
+            if ranks[ahead] < ranks[behind] and new_ranks[behind] < new_ranks[ahead]:
                 facts = effect.after.placing.grounds[behind].facts
                 grants[rival] = self._higher_grants(facts, behind, ahead)
         return {rival: awards for rival, awards in grants.items() if awards}
@@ -124,7 +126,7 @@ class Stakes:
         )
 
     def of_points(
-        self, unit: UnitRecord, gained: Decimal, lines: Sequence[str] = (), lead: str = WITHOUT_THIS
+        self, unit: UnitRecord, gain: Decimal, lines: Sequence[str] = (), lead: str = WITHOUT_THIS
     ) -> Stake:
         """Return what points decide that a unit has gained, or lost if they are negative.
 
@@ -133,14 +135,12 @@ class Stakes:
         """
         leaves = unit.card.leaves
         penalties = (code for code, leaf in leaves.items() if leaf.type == "penalty")
-        known = (code for code in (*lines, *penalties, *leaves) if unit.card.has(code))
-        spans = ((code, unit.points(code), *unit.card.span_of(code)) for code in known)
+        codes = (code for code in (*lines, *penalties, *leaves) if unit.card.has(code))
+        spans = ((code, unit.points(code), *unit.card.span_of(code)) for code in codes)
         fitting = (
-            c for c, now, low, high in spans if now is not None and low <= now - gained <= high
+            code for code, now, low, high in spans if now is not None and low <= now - gain <= high
         )
-        return next(
-            (self.of(unit, deducted={code: gained}, lead=lead) for code in fitting), NO_STAKE
-        )
+        return next((self.of(unit, deducted={code: gain}, lead=lead) for code in fitting), NO_STAKE)
 
     def of(
         self,
@@ -187,8 +187,10 @@ class Stakes:
         figures: tuple[SignalFigure, ...] = ()
         if mark is not None:
             figures = (SignalFigure(name=f"Mốc {thresholds[mark]}", value=mark, part="MARK"),)
-        has, would = (allotment(side.placing, code) for side in (effect.before, effect.after))
-        if (has.total, would.total) != (unit.total, total):
+        actual, supposition = (
+            allotment(side.placing, code) for side in (effect.before, effect.after)
+        )
+        if (actual.total, supposition.total) != (unit.total, total):
             # These points do not count for the ranking yet, so only a threshold can be at stake.
             if mark is None:
                 return Stake(without=total)
@@ -211,10 +213,10 @@ class Stakes:
         shifts = effect.shifts
         losers = frozenset(shift.unit for shift in shifts if shift.loses)
         stake = Stake("AWARD", "", total, mark, figures, scenario, losers=losers)
-        moved = {rung for shift in shifts for rung in shift.at_stake}
+        rungs_at_stake = {rung for shift in shifts for rung in shift.at_stake}
         subjects = [code]
-        if not moved and mark is None:
-            if has.rank == would.rank:  # a tie with this unit still changes another's rank
+        if not rungs_at_stake and mark is None:
+            if actual.rank == supposition.rank:  # a tie with this unit still changes another's rank
                 before, after = effect.before.placing.ranks, effect.after.placing.ranks
                 others = [other for other in before if after.get(other) != before[other]]
                 if not others:
@@ -224,12 +226,12 @@ class Stakes:
             stake = stake._replace(level="PLACE")
             for rival, awards in self._grants_by_rank(code, effect).items():
                 subjects.append(rival)
-                moved.update(awards)
+                rungs_at_stake.update(awards)
         pairs = state_pairs(effect.before, effect.after, subjects)
         table = effect_table(pairs, self._rules, effect.after.rules)
         return stake._replace(
             says=joined(": ", (lead, joined(". ", table.lines(self._names)))),
-            rank=min((rank_of(self._rules, rung) for rung in moved), default=NO_AWARD),
+            rank=min((rank_of(self._rules, rung) for rung in rungs_at_stake), default=NO_AWARD),
             supposes=lead,
             table=table,
         )
@@ -277,7 +279,7 @@ def rank_of(rules: Regulation, code: str | None) -> int:
     return next((n for n, rung in enumerate(_rungs(rules)) if rung.code == code), NO_AWARD)
 
 
-def _undeferred(facts: Facts) -> Facts:
+def _without_deferrals(facts: Facts) -> Facts:
     """Return facts without inspections and matters, which only put an award off."""
     return facts._replace(inspections=(), matters=())
 

@@ -59,22 +59,26 @@ def weighed(
     A card that is sent again after the notice of other members counts as after the notice.
     """
     ordinary = {
-        one.first.position
-        for one in papers
-        if one.first and one.cost <= (one.usual or one.unit.scaled(_SMALL_PRICE))
+        paper.first.position
+        for paper in papers
+        if paper.first and paper.cost <= (paper.usual or paper.unit.scaled(_SMALL_PRICE))
     }
-    notified = [b.position for history in record.outcomes.values() for b in history.baselines[1:2]]
+    notice_positions = [
+        baseline.position
+        for history in record.outcomes.values()
+        for baseline in history.baselines[1:2]
+    ]
     for history in record.outcomes.values():
         groups: dict[Weight, list[OutcomeStep]] = defaultdict(list)
         for step in history.steps:
-            if any(step.position > known.position for known in history.baselines[1:2]):
+            if any(step.position > notice.position for notice in history.baselines[1:2]):
                 weight = _weight(record, step, ordinary)
                 if weight and (
                     weight == "INTERESTED" or not _is_tariff(record, history.unit, step)
                 ):
                     groups[weight].append(step)
             elif _replaces_card(step) and not _is_clerks_mend(record, step):
-                late = any(step.position > at for at in notified)
+                late = any(step.position > position for position in notice_positions)
                 groups["INTERESTED" if late else "SENT_AGAIN"].append(step)
         if groups:
             yield history, groups
@@ -82,8 +86,8 @@ def weighed(
 
 def known_from(history: OutcomeHistory, step: OutcomeStep) -> list[Baseline]:
     """Return what a step is compared with: notices and agreements, or else the first score."""
-    first, *told = history.baselines
-    return told if told and told[0].position < step.position else [first._replace(position=0)]
+    first, *later = history.baselines
+    return later if later and later[0].position < step.position else [first._replace(position=0)]
 
 
 def _replaces_card(step: OutcomeStep) -> bool:
@@ -112,34 +116,38 @@ def beyond_tariff(record: ClusterRecord, events: Sequence[AnyRecorded]) -> Seque
 
 def _is_tariff(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
     """Return whether a step took only the tariff: from the unit, or else from its rivals."""
-    own = [r for r in step.events if step.lines and unit_of(r) == unit]
-    return not (step.corrector or beyond_tariff(record, own or step.events))
+    own_events = [r for r in step.events if step.lines and unit_of(r) == unit]
+    return not (step.corrector or beyond_tariff(record, own_events or step.events))
 
 
 def _weight(record: ClusterRecord, step: OutcomeStep, ordinary: Collection[int]) -> Weight | None:
     """Return the weight of an act after the notice; None if it raises no signal."""
     role = step.author.role
     facts = [event.facts for event in step.events]
-    voids = step.corrector or any(type(one) is EnteredInError for one in facts)
+    voids = step.corrector or any(type(fact) is EnteredInError for fact in facts)
     if role in _DECIDING or (not voids and CouncilScoreDetermined in map(type, facts)):
         verifying: Weight = "INTERESTED" if step.author.body in record.units else "OTHER"
         return None if role in _DECIDING else verifying
     if not voids:
         if all(
-            record.present(r) in ordinary or type(r.facts) is ReprimandReversed for r in step.events
+            record.present(event) in ordinary or type(event.facts) is ReprimandReversed
+            for event in step.events
         ):
             return None
-        if all(kind_of(r.stream) in _OF_FACTS for r in step.events) and role not in _INTERESTED:
+        if (
+            all(kind_of(event.stream) in _OF_FACTS for event in step.events)
+            and role not in _INTERESTED
+        ):
             return None
-        if all(Award.owns(r.stream) for r in step.events):
+        if all(Award.owns(event.stream) for event in step.events):
             return "MEETING" if role in _INTERESTED else None
         if any(
-            type(one) is ScoresAgreed or (type(one) is CriterionAdjusted and one.is_of_meeting)
-            for one in facts
+            type(fact) is ScoresAgreed or (type(fact) is CriterionAdjusted and fact.is_of_meeting)
+            for fact in facts
         ):
             return "MEETING"
     is_copying = step.corrector and step.events[0].source and record.is_clerical(step.events[0])
     as_reviewer = role is Role.STANDING_BODY and (voids or not record.rules.scoring.review)
-    on_cards = any(Scorecard.owns(r.stream) for r in step.events)
+    on_cards = any(Scorecard.owns(event.stream) for event in step.events)
     is_interested = role in _INTERESTED or (as_reviewer and on_cards and not is_copying)
     return "INTERESTED" if is_interested else "OTHER"

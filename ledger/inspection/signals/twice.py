@@ -41,27 +41,27 @@ def twice(record: ClusterRecord) -> Iterator[SignalView]:
     It is strong for a reprimand, and for another document if those points decide an award.
     """
     for unit in record.units.values():
-        for repeated in (*_for_reprimands(unit), *_for_other_documents(unit)):
-            first, *later = repeated.points.values()
+        for repeat in (*_for_reprimands(unit), *_for_other_documents(unit)):
+            first, *later = repeat.points.values()
             points = sum(later, NO_POINTS)
             condition = phrase("Nếu chỉ trừ một lần")
-            stake = record.stakes.of_points(unit, -points, repeated.criteria, condition)
-            changes = (change for change in unit.changes if change.position in repeated.points)
+            stake = record.stakes.of_points(unit, -points, repeat.criteria, condition)
+            changes = (change for change in unit.changes if change.position in repeat.points)
             yield TWICE.seen(
                 phrase(
                     "{document} được dẫn ở {count} lần trừ điểm của {unit}: lần đầu {first} "
                     "điểm, sau đó thêm {more} điểm.",
-                    document=repeated.document.printed,
-                    count=len(repeated.points),
+                    document=repeat.document.printed,
+                    count=len(repeat.points),
                     unit=unit.name,
                     first=first,
                     more=points,
                 ),
                 cluster=unit.cluster,
                 units=[unit.code],
-                about=[unit.code, *repeated.codes],
-                positions=repeated.points,
-                strong=repeated.is_reprimand or stake.decides_award,
+                about=[unit.code, *repeat.codes],
+                positions=repeat.points,
+                strong=repeat.is_reprimand or stake.decides_award,
                 points=points,
                 stake=stake,
                 figures=[

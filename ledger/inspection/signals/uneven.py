@@ -94,18 +94,18 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
     for unit in record.units.values():
         for first, papers in _by_deduction(unit):
             prices = [usual(paper) for paper in papers]
-            mixed = len({price is None for price, _ in prices}) > 1
+            is_mixed = len({price is None for price, _ in prices}) > 1
             costs = _shares(first.points if first else NO_POINTS, [price for price, _ in prices])
             for paper, cost, (price, basis) in zip(papers, costs, prices, strict=True):
                 lines = first.criteria if first else (*charged_to[paper.kind],)
                 no_room = price is not None and cost < price and _at_limit(record, unit, lines)
-                excused = _excuse(record, unit, first, no_room=no_room, mixed=mixed)
-                excused = "Hội đồng trả lại điểm" if paper.is_returned else excused
-                if first and not (first.is_exact or papers[1:] or excused) and cost > (price or 0):
-                    excused = "không rõ số điểm trừ theo văn bản"
-                if unit.card.groups and not (first or excused):
-                    excused = _unitemised_excuse(unit, price)
-                rows.append(PricedPaper(unit, paper, first, cost, price, basis, excused))
+                excuse = _excuse(record, unit, first, no_room=no_room, is_mixed=is_mixed)
+                excuse = "Hội đồng trả lại điểm" if paper.is_returned else excuse
+                if first and not (first.is_exact or papers[1:] or excuse) and cost > (price or 0):
+                    excuse = "không rõ số điểm trừ theo văn bản"
+                if unit.card.groups and not (first or excuse):
+                    excuse = _unitemised_excuse(unit, price)
+                rows.append(PricedPaper(unit, paper, first, cost, price, basis, excuse))
     return tuple(rows)
 
 
@@ -115,18 +115,20 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
     for unit, paper, first, cost, usual, basis, _ in rows:
         if usual is None or basis is None:
             continue
-        gained = usual - cost
+        gain = usual - cost
         lead = phrase("Nếu trừ {points} điểm", points=usual)
-        spared = [row.usual or NO_POINTS for row in rows if row.unit is unit and not row.first]
-        if not first and spared[1:]:  # Each alone may be too small to decide anything.
-            gained = sum(spared, NO_POINTS)
+        unpaid_prices = [
+            row.usual or NO_POINTS for row in rows if row.unit is unit and not row.first
+        ]
+        if not first and unpaid_prices[1:]:  # Each alone may be too small to decide anything.
+            gain = sum(unpaid_prices, NO_POINTS)
             lead = phrase(
                 "Nếu trừ {points} điểm cho cả {count} văn bản chưa trừ",
-                points=gained,
-                count=len(spared),
+                points=gain,
+                count=len(unpaid_prices),
             )
-        stake = record.stakes.of_points(unit, gained, first.criteria if first else (), lead)
-        taken = phrase(
+        stake = record.stakes.of_points(unit, gain, first.criteria if first else (), lead)
+        deduction_note = phrase(
             "và đã bị trừ {points} điểm" if first else "nhưng chưa bị trừ điểm", points=cost
         )
         kind = names_of(ReprimandKind)[paper.kind]
@@ -136,7 +138,7 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
                 unit=unit.name,
                 kind=both(kind, english(kind).lower()),
                 document=paper.document.printed,
-                taken=taken,
+                taken=deduction_note,
                 usually=_USUALLY[basis],
                 usual=usual,
             ),
@@ -144,7 +146,7 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
             units=[unit.code],
             about=[unit.code, paper.batch, paper.code],
             positions=[paper.forwarded, *([first.position] if first else ())],
-            strong=stake.decides_award and abs(gained) >= unit.scaled(_STRONG_FROM),
+            strong=stake.decides_award and abs(gain) >= unit.scaled(_STRONG_FROM),
             points=usual - cost,
             stake=stake,
             figures=[
@@ -168,7 +170,7 @@ def _by_deduction(unit: UnitRecord) -> Iterator[tuple[PaperCost | None, list[Uni
 
 def _paid_alone(units: Iterable[UnitRecord]) -> Iterator[tuple[str, PaperCost]]:
     """Yield the first deductions that are for one paper only, each with that paper's kind."""
-    deductions = (one for unit in units if unit.papers for one in _by_deduction(unit))
+    deductions = (pair for unit in units if unit.papers for pair in _by_deduction(unit))
     return ((papers[0].kind, first) for first, papers in deductions if first and len(papers) == 1)
 
 
@@ -199,14 +201,22 @@ def _unitemised_excuse(unit: UnitRecord, price: Decimal | None) -> str:
 
 
 def _excuse(
-    record: ClusterRecord, unit: UnitRecord, first: PaperCost | None, *, no_room: bool, mixed: bool
+    record: ClusterRecord,
+    unit: UnitRecord,
+    first: PaperCost | None,
+    *,
+    no_room: bool,
+    is_mixed: bool,
 ) -> str:
-    """Return why a price is not compared; `mixed`: it was paid with a paper that has no price."""
+    """Return why a reprimand's price is not compared with the usual one; empty if it is.
+
+    `is_mixed`: it was deducted together with a reprimand that has no usual price.
+    """
     if first and first.by == "UNIT":
         return "đơn vị tự trừ"
     holds_award = record.result.units[unit.code].entrant.facts.holds
     if not holds_award and LOCKED.isdisjoint({unit.card.stage, unit.card.closed_from}):
         return "phiếu chưa thống nhất điểm"
-    if mixed:
+    if is_mixed:
         return "trừ chung với văn bản khác"
     return "đã trừ hết mức" if no_room else ""

@@ -25,24 +25,25 @@ def unexplained(record: ClusterRecord) -> Iterator[SignalView]:
 
     Where most units have them and no change has a reason, the cluster does not enter reasons.
     """
-    found = [*_of_units(record)]
+    signals = [*_unit_signals(record)]
     units = record.units.values()
-    is_common = 2 * len(found) > max(len(units), 2)
+    is_common = 2 * len(signals) > max(len(units), 2)
     if is_common and not any(change.explained for unit in units for change in unit.changes):
-        found = [
-            replace(s, strength="WEAK", routine=True, unrecorded="lý do đổi điểm") for s in found
+        signals = [
+            replace(signal, strength="WEAK", routine=True, unrecorded="lý do đổi điểm")
+            for signal in signals
         ]
-    yield from found
+    yield from signals
 
 
-def _of_units(record: ClusterRecord) -> Iterator[SignalView]:
+def _unit_signals(record: ClusterRecord) -> Iterator[SignalView]:
     for unit in record.units.values():
         changes, points = unit.lasting([change for change in unit.changes if not change.explained])
         if not changes:
             continue
         stake = record.stakes.of_changes(unit, changes)
         criteria = {change.criterion for change in changes}
-        what = phrase(
+        description = phrase(
             "{count} tiêu chí của {unit} được chấm khác tự chấm, cộng lại {points}",
             count=len(criteria),
             unit=unit.name,
@@ -55,7 +56,7 @@ def _of_units(record: ClusterRecord) -> Iterator[SignalView]:
                 if code == TOTAL_LINE
                 else both(f"Tiêu chí {code}", f"Criterion {code}")
             )
-            what = phrase(
+            description = phrase(
                 "{line} của {unit} được chấm cao hơn tự chấm {points}"
                 if points > 0
                 else "{line} của {unit} được chấm thấp hơn tự chấm {points}",
@@ -70,7 +71,7 @@ def _of_units(record: ClusterRecord) -> Iterator[SignalView]:
         yield UNEXPLAINED.seen(
             phrase(
                 "{what} điểm{crossing}; sổ không ghi lý do hay văn bản.",
-                what=what,
+                what=description,
                 crossing=crossing,
             ),
             cluster=unit.cluster,

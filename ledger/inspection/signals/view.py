@@ -1,4 +1,4 @@
-"""What a signal says: its kind, its sentence, its events, its stake and its figures."""
+"""The types of a signal: its kind, its sentence, its events, its stake and its figures."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -68,7 +68,7 @@ class SignalScenario:
     @property
     def deductions(self) -> str:
         """The deductions as the address of a page has them, such as `I.1:5.00,II:-2.00`."""
-        return ",".join(f"{one.criterion}:{one.points}" for one in self.decisions)
+        return ",".join(f"{cut.criterion}:{cut.points}" for cut in self.decisions)
 
 
 @dataclass(frozen=True, kw_only=True)
