@@ -166,7 +166,8 @@ def case_of(events: Sequence[Shown], about: dict[str, str], card: ReplayedCard) 
     current = card.layers[-1] if card.reached else "COUNCIL"
     case = ReplayedCase(points=card.total(current) if card.reached else None)
     if card.lines:
-        case.scale, case.zero = points(card.scale["total"]), card.has_zero(current)
+        case.scale = points(card.scale["total"])
+        case.zero = card.has_zero(current)
     case.no_self_score = card.unsent or (card.stage != "EMPTY" and not card.reached)
     for event in counting([e for e in events if e.stream == f"grade/{season}/{unit}"]):
         case.grade = event.facts["grade"] if event.topic == GRADED else case.grade
@@ -333,14 +334,12 @@ class _Judge:
         """Return the rank of the decided grade, else of the earned one; past the last for none."""
         if self.case.grade in self.rank:
             return self.rank[self.case.grade]
-        earned = (
-            n
-            for n, grade in enumerate(self.grades)
-            if n >= bar.grade
-            and self._reaches(grade, bar)
-            and not (grade.get("no_zero") and (self.case.zero or bar.zero))
-        )
-        return next(earned, len(self.grades))
+        has_zero = self.case.zero or bar.zero
+        for rank, grade in enumerate(self.grades):
+            fails_on_zero = grade.get("no_zero") and has_zero
+            if rank >= bar.grade and self._reaches(grade, bar) and not fails_on_zero:
+                return rank
+        return len(self.grades)
 
     def _reaches(self, rule: Ground, bar: _Bar) -> bool:
         """Return whether the points reach a threshold; on another scale, the same share of it."""

@@ -50,7 +50,8 @@ def ends(ledger: Ledger, streams: Sequence[str]) -> list[StreamHead]:
     """
     checked = ledger.checked
     with ledger.reading() as connection:
-        found, keys = heads(connection, streams), stream_keys(connection, streams)
+        found = heads(connection, streams)
+        keys = stream_keys(connection, streams)
     histories = ledger.journal.histories(streams, whole=True)
     with ledger.glancing() as connection:
         checked.expect_no_gaps(connection, on_damage=checked.raise_unless_lost)

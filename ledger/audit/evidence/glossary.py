@@ -66,12 +66,12 @@ def glossary() -> Glossary:
         return key
 
     def form_of(field: FieldInfo) -> str:
-        marks, code = [*marks_of(field, object), *_types(field.annotation)], names_something(field)
+        marks = [*marks_of(field, object), *_types(field.annotation)]
+        code = names_something(field)
         forms = (form for mark, form in _FORMS if mark in marks)
         inner = (described(m) for m in marks if isinstance(m, type) and issubclass(m, Value))
-        if get_origin(hint := plain(field.annotation)) is tuple and [
-            *map(plain, get_args(hint))
-        ] == [int, int]:
+        hint = plain(field.annotation)
+        if get_origin(hint) is tuple and [*map(plain, get_args(hint))] == [int, int]:
             return "fraction"
         return next(forms, "") or next(inner, code.kinds[0] if code else "")
 

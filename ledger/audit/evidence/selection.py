@@ -97,6 +97,15 @@ def story_of(
             if not shown.keys().isdisjoint(earlier):
                 shown[r.position] = r
 
+    def concerns_bundle(link: OverrideLink, override: Override) -> bool:
+        target = link.earlier or link.event
+        return bool(
+            unit in units_of(target)
+            or target.position in shown
+            or link.event.stream in whole
+            or (not override.units and link.rested and link.rested.position in shown)
+        )
+
     own = events_of(whole)
     shown = {r.position: r for r in own}
     common = Guidance.stream_id(season), Council.stream_id(reckoning.state(Season, season).council)
@@ -106,14 +115,7 @@ def story_of(
 
     links: list[OverrideLink] = []
     for override in overrides_in(reckoning, season, [Scorecard.stream_id(season, unit)]):
-        near = [
-            n
-            for n in override.links
-            if unit in units_of(n.earlier or n.event)
-            or (n.earlier or n.event).position in shown
-            or n.event.stream in whole
-            or (not override.units and n.rested and n.rested.position in shown)
-        ]
+        near = [link for link in override.links if concerns_bundle(link, override)]
         links += near or (override.links if moves(override) else ())
     show([r for n in links for r in (n.event, n.earlier) if r])
     stored = [r.model_dump(mode="json", exclude_none=True) for r in shown.values()]

@@ -161,7 +161,8 @@ def _clock_steps(events: list[Shown], findings: BundleFindings) -> ClockSteps:
     for event in (event for event in events if event.topic == CLOCK_CONFIRMED):
         first, last, back = map(event.facts.get, ("first", "last", "set_back_from"))
         named = range(first, last + 1) if isinstance(first, int) and isinstance(last, int) else None
-        doubtful[event.position], where = named or range(0), f"sự kiện {event.position}"
+        doubtful[event.position] = named or range(0)
+        where = f"sự kiện {event.position}"
         if named:
             findings.remark(where, f"khai rằng sự kiện {first} tới {last} mang giờ không chắc")
         if back:
