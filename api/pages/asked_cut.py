@@ -38,12 +38,11 @@ def asked_cut(request: Request, problem: Problem) -> AskedCut | None:
     if problem.status not in {404, 422} or not any(query.get(name) for name in _FIELDS):
         return None
     as_of, valid_on = (query.get(name, "").strip()[:60] for name in _FIELDS)
-    faults = {
-        name: _ACCEPTED[name] if _unreadable(query.get(name, "")) else error.says
-        for error in problem.errors or ()
-        for name in _FIELDS
-        if error.pointer == f"/query/{name}"
-    }
+    faults = {}
+    for error in problem.errors or ():
+        for name in _FIELDS:
+            if error.pointer == f"/query/{name}":
+                faults[name] = _ACCEPTED[name] if _unreadable(query.get(name, "")) else error.says
     refused = {
         e.pointer.removeprefix("/query/") for e in problem.errors or () if e.code == "not-taken"
     }

@@ -58,12 +58,11 @@ def debt_forms(
     office = standing_bodies(ledger, ledger.today()).get(council_of(ledger, season))
     clerk = next((by for by in roles if (by.body, by.role) == (office, Role.STANDING_BODY)), None)
     for way in debt.ways:
-        owed, action, asked = (
-            way.by or debt.debtor,
-            ACTIONS[way.act],
-            {"season": season, **way.asked},
-        )
-        by, says = next(filter(owed.is_owed_by, roles), None), action.says
+        owed = way.by or debt.debtor
+        action = ACTIONS[way.act]
+        asked = {"season": season, **way.asked}
+        by = next(filter(owed.is_owed_by, roles), None)
+        says = action.says
         says = "Trả lời Hội đồng" if way.act == "dispute.state-position" else says
         says = names_now(ledger).within(way.label) if way.label else says
         if not by and clerk and owed.code:

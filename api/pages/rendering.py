@@ -224,7 +224,8 @@ def render(
     caller: Caller | None = getattr(request.state, "caller", None)
     ledger: Ledger = request.app.state.ledger
     failed = status >= _ERRORS and template in _ERROR_PAGES  # not a form with faults in it
-    menu, to_do = menu_of_error(status, caller), list[Offer]()
+    menu = menu_of_error(status, caller)
+    to_do: list[Offer] = []
     answer = given.get("answer")
     card = answer if isinstance(answer, Explanation) else None
     is_refused_as_damaged = status == HTTPStatus.LOCKED  # such a page says so itself
@@ -319,7 +320,8 @@ def _with_objections(drawing: _Drawing, body: str) -> str:
         return f'{link[1]} <mark class="contested">{CONTESTED}</mark></a>' if is_marked else link[0]
 
     top, _, main = body.partition("<!--objections-->")
-    main, names = _EVENT_LINK.sub(marked, main), names_over_time(ledger, page.as_of, page.valid_on)
+    main = _EVENT_LINK.sub(marked, main)
+    names = names_over_time(ledger, page.as_of, page.valid_on)
     said = (with_events(one.words(names)) for one in concerning(every, drawing.shown))
     banners = [f'<p class="warn">{one}</p>' for one in said]
     if more := banners[2:]:
@@ -444,7 +446,8 @@ def award_said(code: str | None, under: str | None = None) -> str:
     """Return the short name of an award under a regulation; without one, under that of the page."""
     if code is None:
         return "—"
-    rules, drawing = rules_of(under), _DRAWN.get(None)
+    rules = rules_of(under)
+    drawing = _DRAWN.get(None)
     return award_named(drawing.ledger, code, rules) if drawing else rules.award_label(code)
 
 

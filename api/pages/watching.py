@@ -23,7 +23,8 @@ def watched[T](ledger: Ledger, key: Hashable, came: float, ask: Callable[[], T])
             return answer
         sleep(max(pauses_until - monotonic(), 0))
     began, head = monotonic(), ledger.journal.head()[0]
-    answer, ended = ask(), monotonic()
+    answer = ask()
+    ended = monotonic()
     is_busy = ledger.journal.head()[0] - head >= _BUSY
     pause = min(_PAUSE * (ended - began), _LONGEST_PAUSE) if is_busy else 0
     last[key] = answer, began, ended + pause

@@ -31,7 +31,8 @@ from ledger.questions.supposing.what_if import Supposition, what_if
 router = APIRouter(prefix="/v1", dependencies=[Depends(reader)], route_class=Route)
 
 _Names = list[Annotated[str, Field(pattern=r"^[A-Za-z0-9._/+-]{1,300}$")]] | None
-_CARD, _CARDS = Scorecard.stream_id("2024", "PA"), Scorecard.stream_prefix("2024")
+_CARD = Scorecard.stream_id("2024", "PA")
+_CARDS = Scorecard.stream_prefix("2024")
 _FILTERS_MOST = 100
 _RETRY_SECONDS = 5
 _HEADERS = {

@@ -201,7 +201,8 @@ def _program(request: Request, ledger: Ledger, secret: str, came: float) -> Call
 
     None: the session decides, since a browser goes on sending a password that it was once given.
     """
-    reading, acting = pass_opens(request.method, request.scope["path"]), offers_acting_pass(request)
+    reading = pass_opens(request.method, request.scope["path"])
+    acting = offers_acting_pass(request)
     if reading or acting:
         ledger.kept.look(came)
         if issued := admitted(ledger, secret, reading=reading, acting=acting):

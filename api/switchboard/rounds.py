@@ -127,9 +127,11 @@ class _Tended:
         """Open what the jobs share; no connection is made yet."""
         if self.tools is None and (checked := self.slot.checked):
             settings = checked.settings
-            view, keys = log_view(settings), keyring(settings)
+            view = log_view(settings)
+            keys = keyring(settings)
             ledger = open_ledger(checked.where.service, None, pool=3, log=view, named_by=keys)
-            self.tools, self._promises = _Tools(checked, ledger), promise_file(settings)
+            self._promises = promise_file(settings)
+            self.tools = _Tools(checked, ledger)
 
     def release(self) -> None:
         """Give back connections and memory, unless a job is running."""

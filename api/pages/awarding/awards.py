@@ -55,7 +55,8 @@ def awards_page(  # noqa: PLR0913, PLR0917 — the page's filters
     awards = sorted(answer.awards, key=lambda a: (a.cluster or "", called(a.unit, names)))
     ends = loose_ends(ledger, season, **cut._asdict()) if awards else []
     still_open = open_ends(awards, ends)
-    faults, tasks = awards_at_fault(awards), awards_with_tasks(awards, still_open)
+    faults = awards_at_fault(awards)
+    tasks = awards_with_tasks(awards, still_open)
     step = step if step in STEPS else ""
     rows = [award for award, _ in (faults if against else tasks)] if against or waiting else awards
     rows = [award for award in rows if cluster in {"", award.cluster}]

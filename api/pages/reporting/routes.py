@@ -34,8 +34,11 @@ class _Reports:
 
     def __init__(self, ledger: Ledger, season: str, cut: PageCut) -> None:
         self.basis = basis = ReportBasis(ledger, season, *cut)
-        self.units, self.clusters, self.losses = basis.units(), basis.clusters(), basis.losses()
-        self.awards, self.disagreements = basis.awards(), basis.disagreements()
+        self.units = basis.units()
+        self.clusters = basis.clusters()
+        self.losses = basis.losses()
+        self.awards = basis.awards()
+        self.disagreements = basis.disagreements()
         self.whole = means(self.units, None, None)
         self.measure = Measure(self.whole.compared > 0, self.whole.out_of)
         self.before = season_in_words(ledger, basis.previous) if basis.previous else ""
@@ -53,7 +56,8 @@ class _Reports:
 @router.get("/seasons/{season}/reports")
 def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return the reports of a season."""
-    reports, page = _Reports(ledger, season, cut), Page(f"Báo cáo, năm {season}", *cut)
+    reports = _Reports(ledger, season, cut)
+    page = Page(f"Báo cáo, năm {season}", *cut)
     basis, measure = reports.basis, reports.measure
 
     def by_cluster(table: str, rows: Sequence[ReportRow], caller: Callable[..., str]) -> Markup:

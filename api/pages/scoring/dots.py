@@ -41,9 +41,8 @@ class BarScale(NamedTuple):
     def round_figures(self, least: Decimal = Decimal(0)) -> Iterator[Decimal]:
         """Yield at most six round figures of the axis, none below `least` or at its very end."""
         span = self.high - self.low
-        step = next(
-            s for n in range(-1, 9) for m in (1, 2, 5) if (s := m * Decimal(10) ** n) * 6 > span
-        )
+        steps = (digit * Decimal(10) ** power for power in range(-1, 9) for digit in (1, 2, 5))
+        step = next(size for size in steps if size * 6 > span)
         value = (max(self.low, least) / step).to_integral_value(ROUND_CEILING) * step + 0
         while value < self.high - span / 24:
             yield value
@@ -148,7 +147,9 @@ def dot_chart(
 
     totals = [_drawn(row, None, scale) for rows in ranked.values() for row in rows]
     claims = [_drawn(row, row.own, scale) for rows in ranked.values() for row in rows]
-    low, high, whole = min(*totals, *claims), max(*totals, *claims), scale or Decimal(100)
+    low = min(*totals, *claims)
+    high = max(*totals, *claims)
+    whole = scale or Decimal(100)
     reach = max((high - low) / 2, whole / 20)
     near = (limit.value for limit in limits if low - reach <= limit.value <= high + reach)
     axis = scale_of([low, high, *near], whole)
@@ -191,8 +192,10 @@ def _row(cluster: str, rows: tuple[Standing, ...], names: tuple[str, ...], frame
     called = {row.unit: name for row, name in zip(rows, names, strict=True)}
     short, dots = short_names(called, called), []
     for row in (row for row in rows if row.rank):
-        now, own = _drawn(row, None, scale), _drawn(row, row.own, scale)
-        says, tail = brief(now) + ("" if scale else " %"), None if own == now else axis.place(own)
+        now = _drawn(row, None, scale)
+        own = _drawn(row, row.own, scale)
+        says = brief(now) + ("" if scale else " %")
+        tail = None if own == now else axis.place(own)
         fell = any(now < limit.value <= own for limit in limits)
         dots.append(Dot(row, says, axis.place(now), tail, fell, is_past(row, "COUNCIL")))
     height, laid = _in_lanes(dots, short, close=close, all_named=named and len(dots) <= _MOST_NAMED)

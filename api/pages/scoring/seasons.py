@@ -110,7 +110,8 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
     rules = ledger.regulations.by_id(answer.regulation)
     steps = summary.steps_of(rules)
     register = award_register(ledger, season, as_of=at, valid_on=on)
-    reckoning, day = ledger.reckoning(Cut(at, on)), ledger.day_asked(*cut)
+    reckoning = ledger.reckoning(Cut(at, on))
+    day = ledger.day_asked(*cut)
     years = dossiers_in(ledger, reckoning, season, day)
     matters = season_matters(ledger, season, *cut).listed()
     disputed = disputes(ledger, season, as_of=at, valid_on=on).disputes

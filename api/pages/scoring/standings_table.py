@@ -70,9 +70,8 @@ class StandingsTable:
         if layer := _LAYER_ENDED.get(stage or ""):
             answer = self.answer
             reckoning = self._ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
-            return stage, *cluster_overview(reckoning, answer.season, answer.cluster).progress[
-                layer
-            ]
+            overview = cluster_overview(reckoning, answer.season, answer.cluster)
+            return stage, *overview.progress[layer]
         return stage, count, len(awaited)
 
     def outcome(self, row: Standing) -> str:

@@ -94,10 +94,13 @@ def step_chart(
     asked = [(c, total_on(c.raised_on) if c.stood is None else c.stood) for c in claims]
     figures = [*totals.values(), *(stood + claim.more for claim, stood in asked)]
     figures.append(totals[days[0].on] - days[0].delta)
-    least, most, near = min(figures), max(figures), out_of * _NEAR
+    least = min(figures)
+    most = max(figures)
+    near = out_of * _NEAR
     above = min((points for points in thresholds if points > most), default=most)
     on_axis = [p for p in thresholds if least - near <= p <= max(most + near, above)]
-    low, high = min([least, *on_axis]), max([most, *on_axis])
+    low = min([least, *on_axis])
+    high = max([most, *on_axis])
     low = min(low, high - out_of * _LEAST)
 
     def y(points: Decimal) -> int:

@@ -230,12 +230,11 @@ def _is_grave(event: EventTold, grounds: Container[int]) -> bool:
 
 def _slips(rows: Iterable[TimelineRow]) -> set[int]:
     """Return the changes that were declared errors on their own day, and those declarations."""
-    return {
-        event.position
-        for row in rows
-        if row.move and row.voided and row.voided.on <= row.event.on
-        for event in (row.event, row.voided)
-    }
+    positions: set[int] = set()
+    for row in rows:
+        if row.move and row.voided and row.voided.on <= row.event.on:
+            positions.update((row.event.position, row.voided.position))
+    return positions
 
 
 def days_of(

@@ -86,10 +86,10 @@ class UnitCourse(NamedTuple):
     def is_self_score_corrected(self) -> bool:
         """Return whether a self-score was voided, or its points were corrected."""
         events = (event for month in self.months for event in month.events)
+        self_scores = (event for event in events if event.topic == SelfScoreSubmitted.topic)
         return any(
             event.voided_by or any(r.moves_figure and not r.is_late for r in event.revisions)
-            for event in events
-            if event.topic == SelfScoreSubmitted.topic
+            for event in self_scores
         )
 
     @property
@@ -167,17 +167,16 @@ def course_of(
             lambda: own_disagreements(ledger, season, unit, as_of=at, valid_on=valid_on),
         )  # fmt: skip
     day_of = {event.position: event.on for event in events}
-    claims = [
-        Claim(
-            row.raised_on,
-            row.decided_on or (None if row.turn else day_of.get(row.position)),
-            row.in_dispute,
-            _total_when_raised(row.dispute, events, rows),
-        )
-        for row in (one.row for one in disagreements)
-        if row.in_dispute and row.unit == unit
-        if not (too_early and _is_about_a_void_figure(row, card))
-    ]
+    claims = []
+    for disagreement in disagreements:
+        row = disagreement.row
+        if not row.in_dispute or row.unit != unit:
+            continue
+        if too_early and _is_about_a_void_figure(row, card):
+            continue
+        ended_on = row.decided_on or (None if row.turn else day_of.get(row.position))
+        total_then = _total_when_raised(row.dispute, events, rows)
+        claims.append(Claim(row.raised_on, ended_on, row.in_dispute, total_then))
     keep = {claim.raised_on for claim in claims} | ({ground.event.on} if ground else set())
     errors = (e.position for e in (*events, *later) if e.topic == EnteredInError.topic)
     days = days_of(rows, later, keep, {at for at in errors if undone_by(ledger, at)}, meetings)
@@ -199,14 +198,18 @@ def _without_typing_errors(history: Sequence[AnyRecorded]) -> Sequence[AnyRecord
     after it, with an earlier date, did not have the wrong points, so the chart must not show them.
     """
     targets = {r.position: r.facts.position for r in history if type(r.facts) is EnteredInError}
-    unseen = {
-        position
-        for r in history
-        if (target := targets.get(r.position)) and not r.corrects
-        if target not in targets and r.position not in targets.values()
-        if any(n.facts.settles and n.order > r.order and n.on < r.on for n in history)
-        for position in (r.position, target)
-    }
+    unseen: set[int] = set()
+    for event in history:
+        target = targets.get(event.position)
+        if not target or event.corrects:
+            continue
+        if target in targets or event.position in targets.values():  # undoes a voiding, or is void
+            continue
+        if any(
+            notice.facts.settles and notice.order > event.order and notice.on < event.on
+            for notice in history
+        ):
+            unseen.update((event.position, target))
     return [r for r in history if r.position not in unseen]
 
 

@@ -1,7 +1,7 @@
 """The page «Cần xem»: a season's one list of matters, and the addresses that open it filtered."""
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import Annotated
@@ -138,15 +138,10 @@ def matters_page(
         found = findings_of_cluster(ledger, season, cluster, **cut._asdict())
     units, findings = wanted.unit.split(","), found.findings if found else ()
     seen = answer.signals if isinstance(answer, SignalsView) else ()
+    with_gaps = (signal for signal in seen if signal.unrecorded and cluster in {"", signal.cluster})
     unrecorded = unrecorded_steps(
         (f for f in findings if not wanted.unit or f.unit in units),
-        (
-            (s.cluster, s.unrecorded)
-            for s in seen
-            if s.unrecorded
-            and cluster in {"", s.cluster}
-            and (not wanted.unit or s.units[0] in units)
-        ),
+        ((s.cluster, s.unrecorded) for s in with_gaps if not wanted.unit or s.units[0] in units),
     )
     if found and found.unrecorded_duties and not wanted.unit:
         unrecorded[""] = unrecorded_duties_said(found.unrecorded_duties)
@@ -166,9 +161,7 @@ def matters_page(
         if not wanted.why or any(tag in matter.labels for tag in wanted.why):
             parts["" if matter.part in unfolded else matter.part].append(matter)
     topics = {
-        part: Counter(
-            t for m in parts[part] if part != "late" for t in m.topics(wanted.why or TAGS)
-        )
+        part: _count_topics([] if part == "late" else parts[part], wanted.why or TAGS)
         for part in FOLDS
     }
     listed, is_now = parts.pop(""), cut == (None, None)
@@ -210,11 +203,19 @@ def findings_of_season_page(
     return matters_page(request, ledger, cut, asked, wanted, season=season, cluster=cluster)
 
 
+def _count_topics(
+    matters: Sequence[SeasonMatter], labels: Collection[str]
+) -> Counter[tuple[str, str]]:
+    """Return how many matters have each kind of remark, among the remarks with these labels."""
+    return Counter(topic for matter in matters for topic in matter.topics(labels))
+
+
 def _all_overrides(
     ledger: Ledger, cut: PageCut
 ) -> tuple[Reckoning, Answer, Sequence[SeasonMatter]]:
     """Return the overrides of all seasons as matters."""
-    (until, at), on = ledger.cut(*cut), ledger.day_asked(*cut)
+    until, at = ledger.cut(*cut)
+    on = ledger.day_asked(*cut)
     reckoning = ledger.reckoning(until)
     every = (one for some in ranked_overrides(ledger, reckoning, OverrideFilter()) for one in some)
     matters = [SeasonMatter(one.season, "", [override_remark(reckoning, one, on)]) for one in every]

@@ -100,7 +100,9 @@ def papers_to_enter(
 
 def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the disagreements, reprimands and ballots that nobody owes, while they can matter."""
-    names, rules, others = names_now(ledger), rules_at_hand(ledger, season), {}
+    names = names_now(ledger)
+    rules = rules_at_hand(ledger, season)
+    others = {}
     offer = partial(hat.offer, ledger, season=season)
     for cluster in clusters_of(ledger, season):
         stages = stages_in(ledger.reckoning(), season, cluster)
@@ -125,7 +127,8 @@ def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the units of each cluster that have criteria and have sent no self-score."""
     if not is_open(ledger, "scorecard.submit", {"season": season}):  # spares asking for each unit
         return
-    reckoning, offer = ledger.reckoning(), partial(hat.offer, ledger, season=season)
+    reckoning = ledger.reckoning()
+    offer = partial(hat.offer, ledger, season=season)
     for cluster in clusters_with_criteria(reckoning, season):
         stages = stages_in(reckoning, season, cluster)
         units = tuple(unit for unit, stage in stages.items() if stage in _UNSENT)

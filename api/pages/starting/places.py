@@ -75,13 +75,11 @@ def places(
     `only` names the seasons to look at.
     """
     seasons = dict.fromkeys([at.season, *(s for role in at.roles for s in role.seasons)])
-    working = [
-        (role, season)
-        for season in seasons
-        if only is None or season in only
-        for role in at_work(ledger, person, ledger.today(), season).roles
-        if season in role.seasons
-    ]
+    working: list[tuple[PresentRole, str | None]] = []
+    for season in seasons:
+        if only is None or season in only:
+            roles = at_work(ledger, person, ledger.today(), season).roles
+            working += [(role, season) for role in roles if season in role.seasons]
     idle = [(role, None) for role in at.roles if not role.seasons]
     known: dict[tuple[str | None, str | None], Sequence[DutyTold]] = {}
 

@@ -38,7 +38,8 @@ class Door(NamedTuple):
     @property
     def levels(self) -> list[Level]:
         """Return the figures as the steps of a chart."""
-        high, count = max(self.figures), len(self.figures)
+        high = max(self.figures)
+        count = len(self.figures)
         span = high - min(self.figures) or 1
         edges = pairwise(1 + 98 * n // count for n in range(count + 1))
         return [

@@ -4,9 +4,9 @@ In the demo a visitor chooses a person here and gets a session. Elsewhere people
 office's own service, and this page says so or names the missing setting.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Annotated, NamedTuple
+from typing import Annotated, Any, NamedTuple
 
 from fastapi import APIRouter, Depends, Form
 from starlette.requests import Request
@@ -35,7 +35,7 @@ from ledger.importing.documents.inbox import waiting_files
 from ledger.inspection.case_files.cases import INSPECTING
 from ledger.inspection.case_files.pinning import signals_of
 from ledger.inspection.case_files.reading import concluded_signals, is_closed
-from ledger.inspection.scrutiny.matters import matters_said, season_matters
+from ledger.inspection.scrutiny.matters import SeasonMatter, matters_said, season_matters
 from ledger.inspection.signals.override_list import overrides_of_body, seasons_in_use
 from ledger.inspection.signals.overriding import override_deed
 from ledger.journal.checking.checked_reads import Damaged
@@ -43,7 +43,8 @@ from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.operations.backup.last_backup import last_backup
 from ledger.operations.first_start.address import is_awaited
-from ledger.questions.inspecting.entries import entered_for
+from ledger.questions.inspecting.entries import EnteredAct, entered_for
+from ledger.questions.inspecting.overrides import Override
 from ledger.questions.organising.accounts import ever_linked
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import (
@@ -55,8 +56,8 @@ from ledger.questions.organising.directory import (
     people,
 )
 from ledger.questions.organising.present_roles import NOWHERE, PresentRole, at_work, bygone_seasons
-from ledger.questions.scoring.notified import outdated_notice
-from ledger.questions.scoring.own_card import own_disagreements
+from ledger.questions.scoring.notified import ToldTotal, outdated_notice
+from ledger.questions.scoring.own_card import OwnDisagreement, own_disagreements
 from ledger.rulebook.regulation import Regulation
 
 router = APIRouter(include_in_schema=False, route_class=Route)
@@ -125,14 +126,9 @@ def start(request: Request, ledger: Asked) -> Response:
     waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
     inspected = next((p.season for p in own if p.role.role in INSPECTING and p.season), None)
     signalled = unless_damaged(lambda: season_matters(ledger, inspected)) if inspected else None
-    matters = signalled.listed() if signalled else []
-    pinnable = [signal for matter in matters for signal in signals_of(matter)]
-    concluded = (
-        concluded_signals(ledger, caller.person, inspected, pinnable)
-        if caller and inspected
-        else {}
+    inspection = _matters_context(
+        ledger, caller, inspected, signalled.listed() if signalled else []
     )
-    left = [matter for matter in matters if not is_closed(signals_of(matter), concluded)]
     checklist = preparations(ledger, at.roles) if caller else []
     bodies = [place.role.body for place in own if place.role.role is Role.STANDING_BODY][:1]
     clerks = [
@@ -158,58 +154,90 @@ def start(request: Request, ledger: Asked) -> Response:
         unfounded=caller is None and is_awaited(ledger, identity.data),
         places=sorted(own, key=lambda place: place.role.role is Role.ADMIN),
         inspected=signalled and inspected,
-        matters=left,
-        reopened={
-            matter: [concluded[s.key] for s in signals_of(matter) if s.key in concluded]
-            for matter in left
-        },
-        matters_said=matters_said(len(left), len(matters) - len(left)),
+        **inspection,
         agenda=agenda(tasks, ledger.today(), presented, bygone)._replace(
             awaited=sum(place.awaited for place in own),
             files=sum(len(files) for by in clerks for files in waiting_files(ledger, by)),
         ),
         objecting=(objecting := objecting_desks(ledger, caller.person) if caller else {}),
-        entered=unless_damaged(
-            lambda: {
-                body: acts
-                for body in dict.fromkeys(r.body for r in at.roles if r.role in REPRESENTABLE)
-                if body in objecting and (acts := entered_for(ledger, body))
-            }
-        )
-        or {},
-        overridden=unless_damaged(
-            lambda: {
-                body: overrides_of_body(ledger.reckoning(), seasons_in_use(ledger), body, roles)
-                for body in objecting
-                for roles in [{r.role for r in at.roles if r.body == body} & OBJECTING]
-            }
-        )
-        or {},
+        entered=unless_damaged(lambda: _entries_on_behalf(ledger, at.roles, objecting)) or {},
+        overridden=unless_damaged(lambda: _overrides_by_body(ledger, at.roles, objecting)) or {},
         override_deed=override_deed,
-        outdated=unless_damaged(
-            lambda: [
-                (season, unit, told)
-                for season, unit in cards
-                if (told := outdated_notice(ledger.reckoning(), season, unit))
-            ]
-        ),
+        outdated=unless_damaged(lambda: _outdated_notices(ledger, cards)),
         waiting=waiting,
-        disagreements=unless_damaged(
-            lambda: [
-                (season, unit, disagreement)
-                for season, unit in cards
-                for disagreement in own_disagreements(ledger, season, unit)
-            ]
-        ),
+        disagreements=unless_damaged(lambda: _disagreements_on(ledger, cards)),
         is_incomplete=bool(damages) or any(place.is_damaged for place in everywhere),
     )
+
+
+def _matters_context(
+    ledger: Ledger, caller: Caller | None, season: str | None, matters: Sequence[SeasonMatter]
+) -> dict[str, Any]:
+    """Return the template's variables for the matters that an inspector has not closed yet."""
+    pinnable = [signal for matter in matters for signal in signals_of(matter)]
+    conclusions = (
+        concluded_signals(ledger, caller.person, season, pinnable) if caller and season else {}
+    )
+    open_matters = [matter for matter in matters if not is_closed(signals_of(matter), conclusions)]
+    return {
+        "matters": open_matters,
+        "reopened": {
+            matter: [conclusions[s.key] for s in signals_of(matter) if s.key in conclusions]
+            for matter in open_matters
+        },
+        "matters_said": matters_said(len(open_matters), len(matters) - len(open_matters)),
+    }
+
+
+def _entries_on_behalf(
+    ledger: Ledger, roles: Sequence[PresentRole], objecting: Collection[str]
+) -> dict[str, list[EnteredAct]]:
+    """Return by body the latest acts entered for it, for the bodies that the reader objects for."""
+    bodies = dict.fromkeys(role.body for role in roles if role.role in REPRESENTABLE)
+    return {
+        body: acts for body in bodies if body in objecting and (acts := entered_for(ledger, body))
+    }
+
+
+def _overrides_by_body(
+    ledger: Ledger, roles: Sequence[PresentRole], bodies: Iterable[str]
+) -> dict[str, list[Override]]:
+    overrides = {}
+    for body in bodies:
+        own_roles = {role.role for role in roles if role.body == body} & OBJECTING
+        overrides[body] = overrides_of_body(
+            ledger.reckoning(), seasons_in_use(ledger), body, own_roles
+        )
+    return overrides
+
+
+def _outdated_notices(
+    ledger: Ledger, cards: Iterable[tuple[str, str]]
+) -> list[tuple[str, str, ToldTotal]]:
+    """Return season, unit and last notice of each scorecard whose total has changed since."""
+    return [
+        (season, unit, notice)
+        for season, unit in cards
+        if (notice := outdated_notice(ledger.reckoning(), season, unit))
+    ]
+
+
+def _disagreements_on(
+    ledger: Ledger, cards: Iterable[tuple[str, str]]
+) -> list[tuple[str, str, OwnDisagreement]]:
+    return [
+        (season, unit, disagreement)
+        for season, unit in cards
+        for disagreement in own_disagreements(ledger, season, unit)
+    ]
 
 
 @router.get("/who-may", dependencies=[Depends(reader)])
 def who_may(request: Request) -> Response:
     """Return the page that says which acts each role may record."""
     title = "Ai được làm việc gì"
-    page, rules = Page(title, trail=((title, "/who-may"),)), rules_at_hand(ledger_of(request))
+    page = Page(title, trail=((title, "/who-may"),))
+    rules = rules_at_hand(ledger_of(request))
     return render(request, "who_may.html", page, duties=duties(rules))
 
 
@@ -272,14 +300,13 @@ def groups(
     listed: Iterable[PersonListed], known: Directory, names: Mapping[str, str]
 ) -> tuple[SeatGroup, ...]:
     """Return all persons who can be chosen: offices first, then the members of each cluster."""
-    leads = {
-        (code, title): f"{noun} {title} {cluster.name}"
-        for season in known.seasons
-        for cluster in season.clusters
-        for noun in ["khối" if cluster.kind == "KHOI" else "cụm"]
-        for code, title in ((cluster.head, "trưởng"), (cluster.deputy, "phó"))
-        if code
-    }
+    leads = {}
+    for season in known.seasons:
+        for cluster in season.clusters:
+            noun = "khối" if cluster.kind == "KHOI" else "cụm"
+            for leader, post in ((cluster.head, "trưởng"), (cluster.deputy, "phó")):
+                if leader:
+                    leads[leader, post] = f"{noun} {post} {cluster.name}"
     offices: list[Seat] = []
     members: list[Seat] = []
     for person in listed:

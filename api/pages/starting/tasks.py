@@ -129,16 +129,19 @@ def agenda(
 def of_turns(turns: Iterable[tuple[Turn, str]], season: str, today: date) -> list[Task]:
     """Return the tasks that no calendar has; a disagreement or complaint outlasts its season."""
     drafts = f"/seasons/{season}/papers/dispute-decision"
-    return [
-        Task(
-            plainly(t.says), path, season, t.cluster, t.units, t.act, t.due,
-            days_late(t.due, today),
-            lasting=bool(t.dispute or "complaint" in t.asked or (t.debt and t.debt.complaint)),
-            grounds=page_of_debt(t.debt, season) if t.debt and t.act else None,
-            draft=address(f"{drafts}/{t.dispute}") + "?format=docx" if t.voted else None,
-        )
-        for t, path in turns
-    ]  # fmt: skip
+    tasks = []
+    for turn, path in turns:
+        debt = turn.debt
+        is_complaint = "complaint" in turn.asked or (debt and debt.complaint)
+        task = Task(
+            plainly(turn.says), path, season, turn.cluster, turn.units, turn.act, turn.due,
+            days_late(turn.due, today),
+            lasting=bool(turn.dispute or is_complaint),
+            grounds=page_of_debt(debt, season) if debt and turn.act else None,
+            draft=address(f"{drafts}/{turn.dispute}") + "?format=docx" if turn.voted else None,
+        )  # fmt: skip
+        tasks.append(task)
+    return tasks
 
 
 def page_of_debt(debt: Debt, season: str) -> str:
@@ -151,31 +154,41 @@ def page_of_debt(debt: Debt, season: str) -> str:
 def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:
     """Return the questions of inspectors that a unit has not answered, as a unit or as a head."""
     head, member = (Hat(Actor(person=person, body=unit, role=r)) for r in (Role.HEAD, Role.MEMBER))
-    return [
-        Task(
-            f"Trả lời yêu cầu số {one.position} của thanh tra, "
-            + season_in_words(ledger, one.season, "năm"),
-            hat.form_of("inquiry.answer", season=one.season, unit=unit, inquiry=one.position),
-            one.season, units=(one.about,), due=one.due, late=days_late(one.due, ledger.today()),
+    tasks = []
+    for inquiry in unanswered(ledger, unit):
+        season, position = inquiry.season, inquiry.position
+        if not allows(ledger, member.actor, "inquiry.answer", {"season": season, "unit": unit}):
+            continue
+        hat = head if inquiry.as_head else member
+        task = Task(
+            f"Trả lời yêu cầu số {position} của thanh tra, "
+            + season_in_words(ledger, season, "năm"),
+            hat.form_of("inquiry.answer", season=season, unit=unit, inquiry=position),
+            season,
+            units=(inquiry.about,),
+            due=inquiry.due,
+            late=days_late(inquiry.due, ledger.today()),
             lasting=True,
         )
-        for one in unanswered(ledger, unit)
-        if allows(ledger, member.actor, "inquiry.answer", {"season": one.season, "unit": unit})
-        for hat in [head if one.as_head else member]
-    ]  # fmt: skip
+        tasks.append(task)
+    return tasks
 
 
 def of_objections(ledger: Ledger, actor: Actor, season: str) -> list[Task]:
     """Return for a standing body its entries that stand though their body has objected."""
-    return [
-        Task(
-            f"Xem lại việc {'ghi thay' if one.on_behalf_of else 'ghi đè'} bị phản đối",
-            address(f"/events/{one.position}"), season,
-            units=(one.on_behalf_of,) if one.on_behalf_of else (), lasting=True,
-        )
-        for one in (contested(ledger) if actor.role is Role.STANDING_BODY else ())
-        if one.by.body == actor.body and named_by_stream(one.stream).get("season", season) == season
-    ]  # fmt: skip
+    if actor.role is not Role.STANDING_BODY:
+        return []
+    tasks = []
+    for event in contested(ledger):
+        if event.by.body != actor.body:
+            continue
+        if named_by_stream(event.stream).get("season", season) != season:
+            continue
+        says = f"Xem lại việc {'ghi thay' if event.on_behalf_of else 'ghi đè'} bị phản đối"
+        path = address(f"/events/{event.position}")
+        units = (event.on_behalf_of,) if event.on_behalf_of else ()
+        tasks.append(Task(says, path, season, units=units, lasting=True))
+    return tasks
 
 
 def of_duties(ledger: Ledger, hat: Hat, season: str, own: Iterable[WorkView]) -> list[Task]:

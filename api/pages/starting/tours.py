@@ -213,7 +213,8 @@ def strip(request: Request, template: str, given: Mapping[str, object]) -> Strip
     cast = cast_for(request.app.state.ledger, name, person) if name in TOURS else None
     if cast is None:
         return None
-    steps, ours = steps_of(name, cast), getattr(given.get("form"), "act", _ACTS).startswith(_ACTS)
+    steps = steps_of(name, cast)
+    ours = getattr(given.get("form"), "act", _ACTS).startswith(_ACTS)
     heard = given.get("answer")
     voted = heard.ballot if isinstance(heard, HearingSheet) else None
     if TOURS[name].role is Role.COUNCIL and voted and voted.ballot.carried:

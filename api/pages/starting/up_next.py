@@ -14,7 +14,8 @@ def up_next(
     """Return by cluster what waits for others or for the clerk, beginning with one cluster."""
     if not season or not keeps_small_office(ledger, hat, season):
         return {}
-    clusters, others = clusters_of(ledger, season), papers_to_enter(ledger, hat, season)
+    clusters = clusters_of(ledger, season)
+    others = papers_to_enter(ledger, hat, season)
     found = {of: [*others.get(of, ())] for of in (cluster, *clusters, None)}
     for turn in open_turns(ledger, season, hat.actor):
         path = address_of(turn, season, f"/desk/{hat.written}")

@@ -128,29 +128,32 @@ def duties_asked_for(
     A duty that all clusters have in common is also one of each cluster. Those from before the
     ledger are left out.
     """
-    return tuple(
-        duty
-        for duty in duties
-        if not duty.before_ledger
-        and (not asked.month or _same_month(duty.due, on))
-        and (not asked.turn or (duty.lateness != "LATE" and duty.owed_by.role == asked.turn))
-        and (not asked.cluster or duty.cluster in {None, asked.cluster})
-        and (not asked.kind or subject_of(duty) == asked.kind)
-    )
+
+    def passes_filters(duty: DutyOfMany) -> bool:
+        return (
+            (not asked.month or _same_month(duty.due, on))
+            and (not asked.turn or (duty.lateness != "LATE" and duty.owed_by.role == asked.turn))
+            and (not asked.cluster or duty.cluster in {None, asked.cluster})
+            and (not asked.kind or subject_of(duty) == asked.kind)
+        )
+
+    return tuple(duty for duty in duties if not duty.before_ledger and passes_filters(duty))
 
 
 def disputes_asked_for(
     disputes: Iterable[DisputeRow], asked: Narrowed, on: date
 ) -> tuple[DisputeRow, ...]:
     """Return the open disagreements that are asked for, by the same filters as duties."""
-    return tuple(
-        row
-        for row in disputes
-        if not asked.kind
-        and (not asked.month or _same_month(row.due, on))
-        and (not asked.turn or (row.turn is not None and row.turn.role == asked.turn))
-        and (not asked.cluster or row.cluster == asked.cluster)
-    )
+
+    def passes_filters(row: DisputeRow) -> bool:
+        return (
+            not asked.kind
+            and (not asked.month or _same_month(row.due, on))
+            and (not asked.turn or (row.turn is not None and row.turn.role == asked.turn))
+            and (not asked.cluster or row.cluster == asked.cluster)
+        )
+
+    return tuple(row for row in disputes if passes_filters(row))
 
 
 def findings_shown(
@@ -159,15 +162,18 @@ def findings_shown(
     """Return the findings that are asked for, the worst first; a turn is what is not mended."""
     known = list(findings)
     turns = {f.unit: called(f.unit) for f in known if f.unit and f.cured_on is None}
-    rows = [
-        finding
-        for finding in known
-        if (not asked.late or (finding.finding.startswith(_LATE) and not finding.before_ledger))
-        and (not asked.month or _same_month(finding.arose_on, on))
-        and (not asked.turn or (finding.cured_on is None and finding.unit == asked.turn))
-        and asked.cluster in {"", finding.cluster}
-        and asked.kind in {"", finding.finding, kind_of(finding).code}
-    ]
+
+    def passes_filters(finding: DutyFinding) -> bool:
+        if asked.late and (not finding.finding.startswith(_LATE) or finding.before_ledger):
+            return False
+        return (
+            (not asked.month or _same_month(finding.arose_on, on))
+            and (not asked.turn or (finding.cured_on is None and finding.unit == asked.turn))
+            and asked.cluster in {"", finding.cluster}
+            and asked.kind in {"", finding.finding, kind_of(finding).code}
+        )
+
+    rows = [finding for finding in known if passes_filters(finding)]
     return page_of(by_harm(rows), asked, turns)
 
 
