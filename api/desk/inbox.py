@@ -136,12 +136,12 @@ def _by_hand(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> str:
 
 def _acts_with_paper(hat: Hat) -> dict[str, str]:
     """Return the names of the acts on whose slip a role can cite any file, in their order."""
-    return {
-        act: action.says
-        for act, action in sorted(ACTIONS.items(), key=lambda one: one[1].says)
-        if (hat.may(act) or hat.enters(act)) and paper_of(hat, act)
-        if act not in {*SHEETS, REGULATION} and "position" not in action.parameters
-    }
+    labels = {}
+    for act, action in sorted(ACTIONS.items(), key=lambda pair: pair[1].says):
+        can_cite = (hat.may(act) or hat.enters(act)) and paper_of(hat, act)
+        if can_cite and act not in {*SHEETS, REGULATION} and "position" not in action.parameters:
+            labels[act] = action.says
+    return labels
 
 
 def _form_asked(ledger: Ledger, hat: Hat, file: DroppedFile, asked: Mapping[str, str]) -> str:
@@ -163,10 +163,8 @@ def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
     if is_open(ledger, "dispute.decide", place):
         kept = office_file(ledger, file.id, hat.actor)
         lines = paragraphs(kept) if kept else ()
-        ruling, row = (
-            ruling_on(lines, author),
-            next(r for r, _ in file.undecided if r.dispute == dispute),
-        )
+        ruling = ruling_on(lines, author)
+        row = next(r for r, _ in file.undecided if r.dispute == dispute)
         if row.unit and row.criterion:
             choices = Choices(ledger, hat.actor, ACTIONS["dispute.decide"], {**place})
             place |= ruled_points(ruling, row.unit, row.criterion, choices)
@@ -178,7 +176,8 @@ def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
 @router.post("/inbox/{id}")
 def overrule(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
     """Store what the clerk says that a file is, or remove it."""
-    file, place = office_file(ledger, id, hat.actor), dict(sent.typed)
+    file = office_file(ledger, id, hat.actor)
+    place = dict(sent.typed)
     if file is None or GLANCE not in file.answers:
         raise Unknown(_GONE)
     if sent.own.get("_do") == "drop":

@@ -136,7 +136,8 @@ class ShownPreview:
         self.open = [ShownQuestion(one, first[one.key]) for one in questions_of(faults)]
         self.wrong = [fault for fault in faults if not fault.question]
         self.wrong += () if self.open else not_followed(preview)
-        self.rulings, self.is_answered = rulings_said(preview), bool(answers_in(said))
+        self.rulings = rulings_said(preview)
+        self.is_answered = bool(answers_in(said))
         self.window, self._files = window, preview.sheets
         self.confirmations = [*preview.confirmations.values()]
         answered = (
@@ -204,7 +205,8 @@ class ShownPreview:
 
     def _row(self, file: str, sheet: Sheet, row: SheetRow, width: int) -> GridRow:
         at = file, sheet.name, row.number
-        faults, asked = self._faults.get(at, []), self._asked.pop(at, [])
+        faults = self._faults.get(at, [])
+        asked = self._asked.pop(at, [])
         wrong = {one.cell for one in (*faults, *(q.at for q in asked if not q.answer))}
         cells = [*_cells(sheet, row, width, wrong)]
         self.anchors |= {
@@ -226,11 +228,11 @@ def _cells(sheet: Sheet, row: SheetRow, width: int, wrong: set[str]) -> Iterator
     is_read = bool(wrong) or role not in {"out", "heading"} or grid.ruled_rows.get(number) == "line"
     is_title = role == "out" and not is_read and not any(map(_FIGURE.fullmatch, texts))
     runs_on = is_title or grid.header_rows[:-1][:1] == (number,)
-    starts = [
-        at
-        for at, text in enumerate(texts)
-        if text or not runs_on or not at or (number, at) in grid.ruled_cells
-    ]
+
+    def starts_cell(column: int) -> bool:
+        return bool(texts[column]) or column == 0 or (number, column) in grid.ruled_cells
+
+    starts = [at for at in range(width) if not runs_on or starts_cell(at)]
     for at, end in zip(starts, [*starts[1:], width], strict=False):
         place, text = f"{letters(at)}{number}", texts[at]
         typed = grid.ruled_cells.get((number, at), text)

@@ -101,7 +101,8 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
 
     def _left_in_draft(self, form: FilledForm) -> list[str]:
         """Return a doubt that names the rows which somebody has typed into the shared draft."""
-        typed, names = dict(form.typed), names_now(self.ledger)
+        typed = dict(form.typed)
+        names = names_now(self.ledger)
         rows = self._typed_rows
         codes = (typed.get(f"{row}unit") or typed.get(f"{row}organisation") for row in rows)
         left = ", ".join(dict.fromkeys(names.get(code, code) for code in codes if code))
@@ -127,15 +128,17 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         return overdue(self.ledger, self.before)
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
-        """Return each file that has errors with its own."""
+        """Return the content and errors of each file that has errors, by its name."""
         if not self.files[1:]:
             return super().faulty()
-        return {
-            file.name: (file.content, [f._replace(sheet=f.sheet.removesuffix(end)) for f in own])
-            for file in self.files
-            for end in [f" ({file.name})"]
-            if (own := [f for f in self.faults if f.sheet.endswith(end) or not f.sheet])
-        }
+        by_name = {}
+        for file in self.files:
+            suffix = f" ({file.name})"
+            faults = [f for f in self.faults if f.sheet.endswith(suffix) or not f.sheet]
+            if faults:
+                faults = [f._replace(sheet=f.sheet.removesuffix(suffix)) for f in faults]
+                by_name[file.name] = (file.content, faults)
+        return by_name
 
     def drawn(self, _request: Request) -> Mapping[str, object]:
         """Return what the preview shows besides the table."""
@@ -172,7 +175,9 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         """Fill the act's form, and lead to its check."""
         ledger, file, asked = self.ledger, self.file, super().asked()
         said = {one.name: one.value for one in asked if one.kind != "upload"}
-        reason, keeps, refused = said.pop("reason", ""), bool(said.pop(KEEPS, "")), {}
+        reason = said.pop("reason", "")
+        keeps = bool(said.pop(KEEPS, ""))
+        refused = {}
         if filled.reason_in and not reason:
             refused["reason"] = ["Hãy ghi lý do thay các số đã gửi"]
         if "_mark" in sent.own and any(f.name == DAY and f.required for f in asked):
@@ -247,9 +252,11 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         usual = {plain(h): c.name for c in self.kind.columns for h in (c.name, *c.headings)}
         meanings = dict(self.file.meanings)
         for part in self.table.parts:
-            grid, written = part.sheet.grid, Counter(plain(one.says) for one in part.headings)
+            grid = part.sheet.grid
+            written = Counter(plain(one.says) for one in part.headings)
             for at, says, _ in part.headings:
-                means, heading = names.get(grid.meanings.get(at, ""), IGNORED), plain(says)
+                means = names.get(grid.meanings.get(at, ""), IGNORED)
+                heading = plain(says)
                 before = meanings.get(heading) or usual.get(heading, IGNORED)
                 is_said = at in grid.ruled_columns or means in self._lacking
                 if is_said and heading and written[heading] == 1 and means != before:

@@ -297,7 +297,7 @@ def _row_awards(
 ) -> dict[str, AwardTold | None]:
     """Return the awards for which a unit gets a row, by code; "" is the row with a choice of award.
 
-    The others await the step: titles held beside the chosen award, or proposals that the role grants.
+    The others await the step: titles beside the chosen award, or proposals that the role grants.
     """
     if step.chooses_level:
         awards_by_level = {award.level: award for award in candidate.awards}

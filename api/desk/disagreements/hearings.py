@@ -282,7 +282,7 @@ def _reprimand_fields(
 
 
 def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandTold]) -> list[ReprimandTold]:
-    """Return the unapplied reprimands that a dispute cites or concerns, unless it seeks no deduction."""
+    """Return the unapplied reprimands that a dispute cites or concerns, if points may be cut."""
     matter = answer.matter
     motion = answer.ballot.motion if answer.ballot and matter.voted else None
     target_points = motion.points if motion else matter.claimed

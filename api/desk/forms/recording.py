@@ -29,7 +29,7 @@ from api.desk.forms.sent import Sent, SentForm
 from api.desk.forms.sheets import OPEN, SHEETS, new_form
 from api.desk.forms.signed_files import files_checked
 from api.desk.forms.slips import action_of, slip
-from api.desk.forms.trying import MovedFigure, go_on, tried, whole_body, without
+from api.desk.forms.trying import MovedFigure, Tried, go_on, tried, whole_body, without
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.starting.preparations import next_preparation
@@ -192,9 +192,10 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     sheet = None if corrects else SHEETS.get(act)
     typed = with_rows(sent.typed, sent.own.get("_do", ""))
     typed = sheet.cleaned(typed) if sheet else typed
-    typed = (
-        with_attendance(typed) if act == HOLD else with_motion(typed) if act == BALLOT else typed
-    )
+    if act == HOLD:
+        typed = with_attendance(typed)
+    elif act == BALLOT:
+        typed = with_motion(typed)
     if act == "dispute.raise":
         typed = with_matter(ledger, typed, hat.actor.body)
     if act == "award.propose-all" and sent.own.get("_do", "check") in {"check", "draft"}:
@@ -209,7 +210,8 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     is_own = corrects or (not sheet and is_of_letter(ledger, hat, sent))
     if not is_own and (owner := shared.owner(ledger, hat.actor, act, place)):
         seen_in, _, seen = sent.own.get("_seen", "").rpartition(":")
-        parts, do = sent.own.get("_parts", "").split(), sent.own.get("_do", "")
+        parts = sent.own.get("_parts", "").split()
+        do = sent.own.get("_do", "")
         if parts and do.startswith(DROP):  # a row can be dropped without being open
             parts.append(f"{do.removeprefix(DROP)}.")
         page = shared.OpenedPage(sent.own.get("_page", ""), _number(seen), parts, seen_in)
@@ -249,21 +251,13 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     form = opened_form(ledger, hat, id)
     if form.recorded is not None:
         return _to(hat, form, "/receipt")
-    hat, files = hat.about(form.place.get("season")), uploads.listed(ledger, form)
+    hat = hat.about(form.place.get("season"))
+    files = uploads.listed(ledger, form)
     if "edit" in request.query_params:
         if "slip" not in request.query_params and (page := page_of(ledger, hat, form)):
             return RedirectResponse(page, 303)
         return slip(request, ledger, hat, form, Filled(form.typed, files=files))
-    found, overtaken = tried(ledger, form, files), []
-    if (
-        found.faults
-        and not is_correction(form.typed)
-        and (free := renumbered(ledger, form)) != form
-    ):
-        again = tried(ledger, free, files)
-        if again.faults != found.faults:  # another form was recorded under its number
-            form, found = forms.retyped(ledger, free, free.typed, form.opened), again
-            overtaken = ["Sổ vừa có thêm một việc cùng loại; hãy xem phiếu này có ghi trùng không"]
+    form, found, overtaken = _try_or_renumber(ledger, form, files)
     if found.faults:
         if page := page_of(ledger, hat, form, faults=True):
             return RedirectResponse(page, 303)
@@ -271,7 +265,8 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     events, marks = (found.rehearsal.events, found.rehearsal.marks) if found.rehearsal else ((), ())
     if not found.moved:
         form = _as_shown(ledger, form, found.typed, marks)
-    names, why = names_now(ledger), dict(form.typed).get(WHY, "")
+    names = names_now(ledger)
+    why = dict(form.typed).get(WHY, "")
     corrects = is_correction(form.typed)
     rewrites = corrects or any(r.makes_room for r in events)
     own = net_effect(ledger, events).changed if rewrites else events
@@ -342,6 +337,26 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     )
 
 
+def _try_or_renumber(
+    ledger: Ledger, form: Form, files: Sequence[uploads.Upload]
+) -> tuple[Form, Tried, list[str]]:
+    """Try a form, and renumber it if another form was recorded under its automatic code.
+
+    Return the form, its trial, and a warning of a possible duplicate if it was renumbered.
+    """
+    trial = tried(ledger, form, files)
+    if not trial.faults or is_correction(form.typed):
+        return form, trial, []
+    free_form = renumbered(ledger, form)
+    if free_form == form:
+        return form, trial, []
+    retrial = tried(ledger, free_form, files)
+    if retrial.faults == trial.faults:
+        return form, trial, []
+    warning = "Sổ vừa có thêm một việc cùng loại; hãy xem phiếu này có ghi trùng không"
+    return forms.retyped(ledger, free_form, free_form.typed, form.opened), retrial, [warning]
+
+
 @router.get("/forms/{id}/draft")
 def draft(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
     """Lead to the paper that a form's act will cite; or return the form, with what is wrong."""
@@ -366,7 +381,8 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     if form.marks is None or sent.own.get("_version") != str(form.version):
         return _back(ledger, hat, form, why, "?changed")
     files = uploads.listed(ledger, form)
-    since, tables = ledger.journal.head()[0], planned_files(ledger, form)
+    since = ledger.journal.head()[0]
+    tables = planned_files(ledger, form)
     if preview := outdated_preview(ledger, hat, tables, since):
         return RedirectResponse(preview, 303)
     is_needed = form.act in _FOUNDING or form.rulings or tables
@@ -413,7 +429,8 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     form = opened_form(ledger, hat, id)
     if form.recorded is None:
         return _to(hat, form)
-    hat, names = hat.about(form.place.get("season")), names_now(ledger)
+    hat = hat.about(form.place.get("season"))
+    names = names_now(ledger)
     events = tuple(r for r in already_recorded(ledger, form.by, form.command) if not r.makes_room)
     if (
         events
@@ -424,7 +441,8 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     adopted = any(isinstance(event.facts, RegulationAdopted) for event in events)
     offer = action_of(form.act).offer
     made = named_by_stream(events[0].stream) if events and offer.numbered else {}
-    done, stages = form._replace(place={**made, **form.place}), offer.then_at
+    done = form._replace(place={**made, **form.place})
+    stages = offer.then_at
     onward = after_act(ledger, hat, form.act, done.place, names)
     if positions := still_to_erase(form.notices):
         order, council = action_of("erasure.order"), form.place["council"]
@@ -480,7 +498,8 @@ def _place_of(
     ledger: Ledger, hat: Hat, form: Form, names: Mapping[str, str], events: Sequence[AnyRecorded]
 ) -> list[tuple[str, str]]:
     """Return what a form concerns, as (label, name); batches are those that its events are in."""
-    action, place = action_of(form.act), dict(form.place)
+    action = action_of(form.act)
+    place = dict(form.place)
     if "batch" in place and events:
         batches = dict.fromkeys(e.stream for e in events if e.stream.startswith(_BATCHES))
         place["batch"] = "; ".join(batch_named(stream.rpartition("/")[2]) for stream in batches)
@@ -509,7 +528,8 @@ def described(
     A declaration of error also says what it is about. An event that is not recorded yet has no
     number that anybody could look up.
     """
-    meant, head = declared_errors(ledger, events), ledger.journal.head()[0]
+    meant = declared_errors(ledger, events)
+    head = ledger.journal.head()[0]
     coming = [f"sự kiện số {n}" for n in range(max([0, *(e.position for e in events)]), head, -1)]
     found = []
     for event, view in zip(events, act_views(ledger, events), strict=True):

@@ -24,7 +24,8 @@ class FilesChecked(NamedTuple):
 
 def files_checked(ledger: Ledger, events: Sequence[AnyRecorded]) -> FilesChecked:
     """Return what is to be said of the files of rehearsed events."""
-    papers, checked = papers_with_files(events), FilesChecked([], [])
+    papers = papers_with_files(events)
+    checked = FilesChecked([], [])
     answers = signatures_of(ledger, (paper.file for paper in papers))
     for paper in papers:
         if (answer := answers.get(str(paper.file))) is None:

@@ -69,7 +69,8 @@ def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
 @router.get("/acts/{act}")
 def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     """Return the new form of an act; or first ask what it concerns, if the address does not say."""
-    action, asked = action_of(act), dict(request.query_params)
+    action = action_of(act)
+    asked = dict(request.query_params)
     if action.stream == PASSES:  # a slip is stored as it is typed, and a secret must not be
         return RedirectResponse(hat.link("/reading-passes"), 303)
     if "position" in action.parameters:
@@ -160,7 +161,8 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     except (Refused, Unknown, NotAllowed) as refusal:
         if not form.id:
             raise
-        action, names = action_of(form.act), names_over_time(ledger, None, None)
+        action = action_of(form.act)
+        names = names_over_time(ledger, None, None)
         fields = drawn(action.body, Filled(form.typed, files=[*filled.files.values()]))
         reason = FormField(REASON, "line", "Nhầm ở chỗ nào?", value=filled.value(REASON))
         return render(
@@ -172,7 +174,8 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
 
 def _form_page(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
     """Return the page that a form has: that of a correction, a sheet or a slip."""
-    action, names = action_of(form.act), names_over_time(ledger, None, None)
+    action = action_of(form.act)
+    names = names_over_time(ledger, None, None)
     if "position" in action.parameters:
         return _to_correction(hat, form.place)
     filled.faults = {
@@ -199,7 +202,8 @@ def _form_page(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: F
         for field in fields
     )
     place = chosen(ledger, hat.actor, action, {**form.place, **besides}).named
-    batch, month = batch_named(form.place.get("batch", "")), dict(form.typed).get("month")
+    batch = batch_named(form.place.get("batch", ""))
+    month = dict(form.typed).get("month")
     if month and f" {month}" in batch:  # another month makes it another batch
         place += [
             part for part in concerned(action, form.place, names, choices) if part[1] == batch

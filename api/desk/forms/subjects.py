@@ -106,19 +106,23 @@ def subjects(
     'Chuyển văn bản phê bình, nhắc nhở hằng tháng'
     """
     words = fold_marks(sought).split()
+
+    def is_offered(act: str) -> bool:
+        return act in entered or any(r.role in {role, None} for r in rights_among(scopes, act))
+
+    def has_words(text: str) -> bool:
+        return all(word in fold_marks(text) for word in words)
+
     found = []
     for heading, _ in _SUBJECTS:
-        acts = tuple(
+        acts = [
             action
             for action in ACTIONS.values()
             if subject_of(action.name) == heading
-            and (
-                action.name in entered
-                or any(right.role in {role, None} for right in rights_among(scopes, action.name))
-            )
-            and all(word in fold_marks(f"{action.says} {heading}") for word in words)
-        )
-        named = sorted(acts, key=lambda act: not all(w in fold_marks(act.says) for w in words))
+            and is_offered(action.name)
+            and has_words(f"{action.says} {heading}")
+        ]
+        named = sorted(acts, key=lambda act: not has_words(act.says))
         if named:
             found.append(ActGroup(heading, tuple(named)))
     return found
@@ -147,7 +151,8 @@ def _hindered(
 ) -> Iterator[tuple[str, str]]:
     """Yield the acts that a season does not allow now, and others' rare acts, with the reason."""
     choices = Choices(ledger, hat.actor, ACTIONS["season.close"], {"season": season})
-    absent, clusters = choices.absent(), choices.names("cluster")
+    absent = choices.absent()
+    clusters = choices.names("cluster")
     missing = {kind: says for kind, says in _FOUNDED.items() if not choices.names(kind)}
     scopes = [scope for scope in hat.scopes if scope.season == season] or hat.scopes
     for act in acts:

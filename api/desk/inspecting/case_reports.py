@@ -42,7 +42,8 @@ def report_page(request: Request, ledger: Asked, person: CaseReader, case: str) 
     """Return the choice of notes for the report, and how far its archive has come."""
     file = case_file(ledger, case, person)
     sections = report_sections(ledger, file)
-    plan, at = proof_plan(ledger, file.season, sections), f"/cases/{file.id}"
+    plan = proof_plan(ledger, file.season, sections)
+    at = f"/cases/{file.id}"
     trail = ((TITLE, "/cases"), (file.title, at), ("Báo cáo", f"{at}/report"))
     return render(
         request,

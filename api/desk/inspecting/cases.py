@@ -186,7 +186,8 @@ def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
 
 def _asked(form: CaseForm) -> questioning.MatterQuestion:
     unit, _, head = form.text("whom").partition(":")
-    matter, text = form.code("matter"), form.text("question")
+    matter = form.code("matter")
+    text = form.text("question")
     return questioning.MatterQuestion(matter, unit, text, bool(head), form.text("due"))
 
 

@@ -145,7 +145,8 @@ class CheckedFile(FileFlow):
 
     def asked(self) -> Sequence[FormField]:
         """Return the choice of a regulation, then three fields for each award of the table."""
-        said, rows = self.file.answers, (row for one in self.results for row in one.summary.rows)
+        said = self.file.answers
+        rows = (row for one in self.results for row in one.summary.rows)
         names = [
             *dict.fromkeys(n for row in rows for n in several(row.said("award"), AWARD_BEGINS))
         ]

@@ -87,11 +87,13 @@ def _members(coming: ComingSeason) -> tuple[NextMember, ...]:
 def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, action, names = form.place["season"], ACTIONS[ACT], names_now(ledger)
-    coming, (scope,) = coming_season(ledger, season), scopes_of(ledger, hat.actor, [season])
+    coming = coming_season(ledger, season)
+    (scope,) = scopes_of(ledger, hat.actor, [season])
     regulation = coming.regulation
     with suppress(Unknown):  # the act says so
         regulation = ledger.regulations.by_id(filled.value("regulation") or regulation).id
-    led, this = ledger.regulations.by_id(regulation).scoring.review, scope.season_state
+    led = ledger.regulations.by_id(regulation).scoring.review
+    this = scope.season_state
     choices = Choices(ledger, hat.actor, action, form.place)
     of_season = drawn(action.body, filled, choices=choices, only=_OF_SEASON)
     besides = ("from_day", "document", "on") if led else ("document", "on")

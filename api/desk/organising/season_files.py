@@ -174,7 +174,8 @@ class _SeasonFiles(FileFlow):
             return self.shown(request)
         twin = recording_as_seen(self.ledger, self.seen.marks)
         loaded = self._load(twin, answered(self.file.answers, Preview()))
-        page, names = Page("Đã ghi vào sổ"), names_now(self.ledger)
+        page = Page("Đã ghi vào sổ")
+        names = names_now(self.ledger)
         return render(
             request, "desk/season_loaded.html", page, hat=self.hat, names=names, loaded=loaded
         )

@@ -270,7 +270,8 @@ def step_page(request: Request, ledger: Asked, hat: Worn, id: Id, name: str) -> 
 
     `?with=` names a topic that is drawn as applying.
     """
-    form, step = _form(ledger, hat, id), _step(name)
+    form = _form(ledger, hat, id)
+    step = _step(name)
     if form.recorded is not None or is_taken(form.typed):
         return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
     draft = Draft(form.typed, regulations_named(ledger))
@@ -299,10 +300,12 @@ def step_page(request: Request, ledger: Asked, hat: Worn, id: Id, name: str) -> 
 @router.post("/{id}/{name}")
 def save(ledger: Asked, hat: Worn, id: Id, name: str, sent: SentForm) -> Response:  # noqa: A002
     """Store a step, do what its button says, and lead on."""
-    form, step = _form(ledger, hat, id), _step(name)
+    form = _form(ledger, hat, id)
+    step = _step(name)
     if form.recorded is not None or is_taken(form.typed):
         return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
-    draft, button = Draft(form.typed, regulations_named(ledger)), sent.own.get("_do", "save")
+    draft = Draft(form.typed, regulations_named(ledger))
+    button = sent.own.get("_do", "save")
     paper = _signed_paper(draft)
     draft.take(step, sent.typed)
     for field in paper if paper != _signed_paper(draft) else ():

@@ -104,11 +104,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     fields = {field.name: field for field in drawn(action.body, filled, choices=choices)}
     names = names_in_season(ledger, season, None, None)
     rows = list(_rows(choices, fields, unit))
-    lacking = [
-        row.criterion.code
-        for row in rows
-        if row.counted and row.evidence and not row.evidence.filled and row.leaf
-    ]
+    lacking = [row.criterion.code for row in rows if _lacks_evidence(row)]
     scored = [row for row in rows if row.leaf]
     # A blank bonus or deduction is neither scored nor owed.
     asked = [r for r in scored if not r.points or r.points.value.strip() or _is_owed(r)]
@@ -155,6 +151,11 @@ def correction_rows(ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> lis
     return [*_rows(choices, fields, unit)]
 
 
+def _lacks_evidence(row: ScoredRow) -> bool:
+    """Return whether a criterion claims points while its evidence field is empty."""
+    return bool(row.counted and row.evidence and not row.evidence.filled and row.leaf)
+
+
 def _is_owed(row: ScoredRow) -> bool:
     """Return whether a row's points are blank and may not be."""
     is_blank = row.points is not None and not row.points.value.strip()
@@ -180,15 +181,7 @@ def _wrong(
 ) -> Iterator[tuple[str, str]]:
     """Yield everything that is wrong, with where that can be put right on the page."""
     scored = [row for row in rows if row.leaf]
-    criteria = {
-        name: row.criterion.code
-        for row in scored
-        for name in (
-            *((field.name for field in every(row.row.fields)) if row.row else ()),
-            f"lines.{row.row.number}" if row.row else "",
-            row.note.name if row.note else "",
-        )
-    }
+    criteria = {name: row.criterion.code for row in scored for name in _field_names(row)}
     blank = next((r.points.name for r in scored if r.points and _is_owed(r)), "")
     for field in every(fields):
         code = criteria.get(field.name, "")
@@ -199,6 +192,14 @@ def _wrong(
             yield at, says if named else f"{code}{what}: {says}"
     for says, at in elsewhere(fields, filled).items():
         yield f"c-{criteria[at]}" if at in criteria else "", says
+
+
+def _field_names(row: ScoredRow) -> Iterator[str]:
+    """Yield the names under which a criterion's faults are reported; "" for a missing part."""
+    if row.row:
+        yield from (field.name for field in every(row.row.fields))
+    yield f"lines.{row.row.number}" if row.row else ""
+    yield row.note.name if row.note else ""
 
 
 def _rows(choices: Choices, fields: Mapping[str, FormField], unit: str) -> Iterator[ScoredRow]:

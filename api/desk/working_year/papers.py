@@ -127,13 +127,15 @@ def of_cluster(
     units = sorted((row.unit for row in rows if row.has_points), key=lambda u: names.get(u, u))
     unsent = {row.unit for row in rows if row.own is None}
     council = council_of(ledger, season)
-    of_units = {
-        WantedPaper(kind, unit): council if kind is PaperKind.RESULT_STATEMENT else unit
-        for unit in units
-        for kind in kinds_about("unit", rules)
-        if kind is not PaperKind.SELF_SCORE or unit not in unsent
-    }
-    own, said = dict.fromkeys(of, cluster), _said(found, names)
+    of_units = {}
+    for unit in units:
+        for kind in kinds_about("unit", rules):
+            if kind is PaperKind.SELF_SCORE and unit in unsent:
+                continue
+            issuer = council if kind is PaperKind.RESULT_STATEMENT else unit
+            of_units[WantedPaper(kind, unit)] = issuer
+    own = dict.fromkeys(of, cluster)
+    said = _said(found, names)
     return render(
         request,
         "desk/papers.html",
@@ -201,8 +203,10 @@ def go_on(
     sent: SentForm,
 ) -> Response:
     """Do the step that was chosen: a draft, the paper with its number, or the signed file."""
-    wanted, do = WantedPaper(paper, about), sent.own.get("_do", "issue")
-    filled, form = Filled(sent.typed), _drafted_for(request, ledger, hat)
+    wanted = WantedPaper(paper, about)
+    do = sent.own.get("_do", "issue")
+    filled = Filled(sent.typed)
+    form = _drafted_for(request, ledger, hat)
     typed, filled.faults = read_as(Particulars, filled)
     if typed is None:
         return _steps(request, ledger, hat, season, wanted, _as_refused(do, filled))
@@ -301,7 +305,8 @@ def _steps(
     issues = form is None or office in letterheads.offices(ledger, hat.actor)
     if issues:
         letterheads.expect_own(ledger, office, hat.actor)
-    names, fields = names_in_season(ledger, season, None, None), _fields(paper_request, filled)
+    names = names_in_season(ledger, season, None, None)
+    fields = _fields(paper_request, filled)
     shown = {field.name for field in fields}
     return render(
         request,

@@ -30,7 +30,8 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
     place = {"season": season, "cluster": cluster}
     names = names_in_season(ledger, season, None, None)
     answer = reminder_letter(ledger, season, cluster)
-    rules, was = rules_at_hand(ledger, season), reopened(ledger, hat, ACT, request)
+    rules = rules_at_hand(ledger, season)
+    was = reopened(ledger, hat, ACT, request)
 
     def said(one: Overdue) -> str:
         whom = f", của {', '.join(called(unit, names) for unit in one.units)}" if one.units else ""
