@@ -17,6 +17,7 @@ from ledger.aggregates.scorecard import (
     SelfScored,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.review import ChangeOrigin
 from ledger.kernel.events import Event
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.leaf import Leaf
@@ -97,7 +98,8 @@ def submit(points=FULL, **more):
 
 
 def adjust(criterion="I.1", points="585.00", *, seen="590.00", **more):
-    facts = {"reason": "thiếu minh chứng", "documents": [MINUTES], **more}
+    origin = ChangeOrigin(**{name: more.pop(name) for name in ChangeOrigin._fields if name in more})
+    facts = {"reason": "thiếu minh chứng", "documents": [MINUTES], "origin": origin, **more}
     return lambda c: c.adjust(criterion, Decimal(points), seen=Decimal(seen), **facts)
 
 

@@ -161,7 +161,7 @@ def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -
     relies_on |= (
         shared_cases.relies_on
         | read_versions
-        | ({} if alone else _restorable(desk, fallout, positions))
+        | ({} if alone else _require_restorable(desk, fallout, positions))
     )
     acts += shared_cases.acts
     return desk.record(
@@ -170,23 +170,25 @@ def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -
 
 
 @resuming_folds()
-def _restorable(desk: Desk, of: Falling, positions: Mapping[str, Sequence[int]]) -> dict[str, int]:
+def _require_restorable(
+    desk: Desk, fallout: Falling, positions: Mapping[str, Sequence[int]]
+) -> dict[str, int]:
     """Return the versions that a restoring relies on.
 
     Refused: had the events counted all along, one of them or a later step would now be refused or
     say something else.
     """
-    if not of.restored:
+    if not fallout.restored:
         return {}
     ledger, to_void = desk.ledger, {*chain(*positions.values())}
-    since, restored_positions = of.meant[0].position, {r.position for r in of.restored}
+    since, restored_positions = fallout.meant[0].position, {r.position for r in fallout.restored}
     before_voiding, present, past = (
         Past(ledger, upto=since - 1),
         Past(ledger),
         Past(ledger, to_void),
     )
-    near = set[str]().union(*(borne_on(ledger, r) for r in of.restored))
-    for step in valid_from(ledger.journal, min(r.stands_at for r in of.restored), to_void):
+    near = set[str]().union(*(borne_on(ledger, r) for r in fallout.restored))
+    for step in valid_from(ledger.journal, min(r.stands_at for r in fallout.restored), to_void):
         is_restored = step.position in restored_positions
         if not is_restored and (step.position < since or not is_near(step, near)):
             continue

@@ -19,6 +19,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.review import ChangeOrigin
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import LedgerError, Refused
@@ -89,7 +90,7 @@ def restatements(
         if not is_known:
             raise _question(closing, code, stated_card, card)
         adjustment = card.adjust(
-            code, points, seen=current, documents=documents, by_meeting=by_meeting,
+            code, points, seen=current, documents=documents, origin=ChangeOrigin(by_meeting),
             meeting=meeting or card.meeting_that_set(code), for_other=True,
             with_deputy=bool(vars(closing.facts).get("with_deputy")),
             reason="Điểm tự chấm được sửa sai; văn bản của cụm, khối vẫn ghi điểm này",
