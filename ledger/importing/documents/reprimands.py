@@ -108,9 +108,9 @@ class _Paper:
 
     def listed(self, choices: Choices) -> list[resent.ListedReprimand]:
         """Return what is compared with the ledger; nothing if its form will refuse it."""
-        whose = partial(is_of_another, self.row, choices)
+        is_foreign = partial(is_of_another, self.row, choices)
         return [
-            resent.ListedReprimand(part.document, kind, (*part.units,), whose)
+            resent.ListedReprimand(part.document, kind, (*part.units,), is_foreign)
             for kind, part in self.parts.items()
             if part.document
         ]
@@ -125,13 +125,15 @@ class _Papers(dict[str, _Paper]):
     def title_of(self, row: RowReading) -> str:
         """Return the title of the document whose number a row has; a new document is added."""
         title = row.said("printed")
-        own = as_stored(_document_fields(title, row))
-        marks = paper_marks(own) if own else ()
-        for known in sorted({one for mark in marks for one in self._titles[mark]}):
-            if own and (other := self[known].document) and same_paper(other, own):
-                return known
+        document = as_stored(_document_fields(title, row))
+        marks = paper_marks(document) if document else ()
+        for known_title in sorted(
+            {candidate for mark in marks for candidate in self._titles[mark]}
+        ):
+            if document and (other := self[known_title].document) and same_paper(other, document):
+                return known_title
         if title and title not in self:
-            self[title] = _Paper(row, own)
+            self[title] = _Paper(row, document)
             for mark in marks:
                 self._titles[mark].append(title)
         return title
@@ -143,44 +145,50 @@ class _Papers(dict[str, _Paper]):
 
 
 def fill(
-    table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
+    table: TableReading, choices: Choices, typed_fields: Typed, plan: FilePlan | None = None
 ) -> FilledForm:
     """Return the form of a month's documents with those of a file, without those known already."""
     if refuse_if_too_long(table, _documents_in(table)):
-        return FilledForm(typed, is_empty=True)
+        return FilledForm(typed_fields, is_empty=True)
     table.name_ignored()
     names = choices.named_in_season(*choices.names("unit"))
-    form, papers, again = FilledForm(typed), {}, []
-    for printed, paper in _papers(table, names, [*choices.names("body").values()]).items():
+    form, papers, known_titles = FilledForm(typed_fields), {}, []
+    for printed_title, paper in _papers(table, names, [*choices.names("body").values()]).items():
         if paper.is_stopped:
-            form.doubts.append(f"chưa ghi văn bản {shown(printed)}: {STOPPED}")
+            form.doubts.append(f"chưa ghi văn bản {shown(printed_title)}: {STOPPED}")
         elif paper.parts:
-            papers[printed] = paper
-    taken: Mapping[str, Collection[str]] = {}
+            papers[printed_title] = paper
+    new_units: Mapping[str, Collection[str]] = {}
     if plan:
-        listed = {title: of for title, paper in papers.items() if (of := paper.listed(choices))}
+        file_papers = {
+            title: parts for title, paper in papers.items() if (parts := paper.listed(choices))
+        }
         last = max(_days(papers.values()), default=None)
         month = titled(list_heads(table.sheets), plan.day or last)
         is_letter = any(part.sheet.marks.is_prose for part in table.parts[:1])
-        taken = resent.compare(plan, listed, names, month, is_letter=is_letter)
-        again = [title for title in listed if (title,) in plan.same and title not in taken]
-        papers = {t: paper for t, paper in papers.items() if t in taken or t not in listed}
-    filled = [(name, value) for name, value in typed if not name.startswith("documents.")]
-    filled = [field for field in filled if field[0] != "adds_units"]
-    filled += [("adds_units", "1")] if plan and plan.answer in {NEW, PART} else []
+        new_units = resent.compare(plan, file_papers, names, month, is_letter=is_letter)
+        known_titles = [
+            title for title in file_papers if (title,) in plan.same and title not in new_units
+        ]
+        papers = {t: paper for t, paper in papers.items() if t in new_units or t not in file_papers}
+    fields = [(name, value) for name, value in typed_fields if not name.startswith("documents.")]
+    fields = [field for field in fields if field[0] != "adds_units"]
+    fields += [("adds_units", "1")] if plan and plan.answer in {NEW, PART} else []
     rows = list[RowReading]()
     for title, paper in papers.items():
         for kind, part in paper.parts.items():
-            if units := [unit for unit in part.units if unit in taken.get(title, part.units)]:
+            if units := [unit for unit in part.units if unit in new_units.get(title, part.units)]:
                 code = choices.new_code("documents", nth=len(rows))
-                filled += _fields(f"documents.{len(rows)}.", code, part.fields, kind, units)
+                fields += _fields(f"documents.{len(rows)}.", code, part.fields, kind, units)
                 rows.append(paper.row)
-    form.typed = filled
+    form.typed = fields
     form.cite_as_listing(table, [f"documents.{n}.document" for n in range(len(rows))])
     form.read += [f"{len(papers)} văn bản"] if papers or not (plan and plan.differences) else []
     as_forwarded(form, table, rows, _days(papers.values()), choices)
-    if again:
-        form.read.append(f"{len(again)} văn bản đã có trong sổ, không ghi lại: {', '.join(again)}")
+    if known_titles:
+        form.read.append(
+            f"{len(known_titles)} văn bản đã có trong sổ, không ghi lại: {', '.join(known_titles)}"
+        )
     form.is_empty = not papers
     form.is_known = bool(plan and plan.has_rows) and not (papers or table.faults or form.doubts)
     return form
@@ -199,28 +207,33 @@ def _days(papers: Iterable[_Paper]) -> list[date]:
 def _papers(table: TableReading, names: Mapping[str, str], bodies: Sequence[str] = ()) -> _Papers:
     """Return the documents of a file; any other row is an error, or is named as passed over."""
     papers = _Papers()
-    read = _rows(table, papers, names, bodies)
-    stated = {(title, kind) for title, row, _ in read for kind in kinds_named(row.text("kind"))}
-    for title, row, units in read:
+    rows = _rows(table, papers, names, bodies)
+    stated_kinds = {
+        (title, kind) for title, row, _ in rows for kind in kinds_named(row.text("kind"))
+    }
+    for title, row, units in rows:
         paper = papers.get(title) or _Paper(row, None)
         kind, doubt = _kind(row, paper.kind), "" if row.said("kind") else paper.doubt
-        doubt = _against(row, kind, [k for k in _KINDS if (title, k) not in stated]) or doubt
+        doubt = (
+            _contradicting_cell(row, kind, [k for k in _KINDS if (title, k) not in stated_kinds])
+            or doubt
+        )
         paper.kind, paper.doubt = kind, doubt
         if doubt:
-            asks = f"Văn bản {title} ghi «{shown(doubt)}». {row.text('units')} thế nào?"
-            at = row.at("", f"không rõ có bị phê bình, nhắc nhở không: «{shown(doubt)}»")
-            if (kind := choose(table, at, asks, _ANSWERS)) == NO:
+            question = f"Văn bản {title} ghi «{shown(doubt)}». {row.text('units')} thế nào?"
+            fault = row.at("", f"không rõ có bị phê bình, nhắc nhở không: «{shown(doubt)}»")
+            if (kind := choose(table, fault, question, _ANSWERS)) == NO:
                 table.leave_out(row, "không phải là phê bình, nhắc nhở")
                 continue
             if kind is None:
                 paper.is_stopped = True
                 continue
-        found = [*_codes(row, units, names)]
-        codes = dict.fromkeys(filter(None, found))
+        unit_codes = [*_codes(row, units, names)]
+        codes = dict.fromkeys(filter(None, unit_codes))
         row.records("units", "; ".join(names[code] for code in codes) or None)
         row.records("printed", title)
         paper.add(row, title, kind, codes)
-        paper.is_stopped |= None in found
+        paper.is_stopped |= None in unit_codes
     return papers
 
 
@@ -228,35 +241,37 @@ def _rows(
     table: TableReading, papers: _Papers, names: Mapping[str, str], bodies: Sequence[str]
 ) -> list[_Row]:
     """Return the rows that belong to a document, each with its title and its units."""
-    read = list[_Row]()
+    rows = list[_Row]()
     for part in table.parts:
-        printed = ""
+        title = ""
         for row in table.walk(part):
-            above, printed = printed, ""
+            above, title = title, ""
             if not row.is_usable():
                 papers.stop(row, above)
                 continue
-            named = without_own_place(row.said("units"), names, bodies)
-            own = row.text("printed")
-            units = list(_units(named, names))
+            unit_text = without_own_place(row.said("units"), names, bodies)
+            own_title = row.text("printed")
+            units = list(_units(unit_text, names))
             if row.is_signing() or not (row.ruled or _is_a_paper(row, units)):
                 table.leave_out(row, "không ghi số văn bản và đơn vị")
                 continue
             if row.fails("date"):
                 papers.stop(row, above)
                 continue
-            printed = papers.title_of(row) if own else above
-            paper = papers.get(printed)
-            columns = ("date",) if own else ("date", "kind", "subject")
-            other = [column for column in columns if paper and _differs(row, column, paper, read)]
-            if paper is None or (other and not own):
+            title = papers.title_of(row) if own_title else above
+            paper = papers.get(title)
+            columns = ("date",) if own_title else ("date", "kind", "subject")
+            conflicts = [
+                column for column in columns if paper and _differs(row, column, paper, rows)
+            ]
+            if paper is None or (conflicts and not own_title):
                 table.fault(row, "printed", "để trống, nên không rõ là văn bản nào")
-                printed = ""
-            elif other:
-                table.fault(row, other[0], f"khác với dòng {paper.row.number} của cùng văn bản")
+                title = ""
+            elif conflicts:
+                table.fault(row, conflicts[0], f"khác với dòng {paper.row.number} của cùng văn bản")
                 paper.is_stopped = True
-            read.append((printed, row, units))
-    return read
+            rows.append((title, row, units))
+    return rows
 
 
 def _differs(row: RowReading, column: str, paper: _Paper, earlier_rows: Sequence[_Row]) -> bool:
@@ -264,10 +279,10 @@ def _differs(row: RowReading, column: str, paper: _Paper, earlier_rows: Sequence
 
     A kind or a subject must also differ from that of the previous row.
     """
-    content = _said(row, column)
-    if content in {"", _said(paper.row, column)}:
+    content = _cell_content(row, column)
+    if content in {"", _cell_content(paper.row, column)}:
         return False
-    return column == "date" or content != _said(earlier_rows[-1][1], column)
+    return column == "date" or content != _cell_content(earlier_rows[-1][1], column)
 
 
 def _kind(row: RowReading, above: str | None) -> str | None:
@@ -279,21 +294,25 @@ def _kind(row: RowReading, above: str | None) -> str | None:
     return None if row.said("kind") else above
 
 
-def _against(row: RowReading, kind: str | None, unstated: Collection[str]) -> str:
+def _contradicting_cell(row: RowReading, kind: str | None, unstated_kinds: Collection[str]) -> str:
     """Return a cell that speaks against a row's kind: it praises, denies it, or names the other.
 
     A letter's subject may be about other units. So it may name a kind that another of its rows
     states, or praise beside the kind that this row states.
     """
-    own, is_stated = _KINDS.get(kind or ""), kinds_named(row.text("kind")) == [kind]
-    others = [_LEADS + _KINDS[one] for one in unstated if own and one != kind]
-    for at, text in enumerate(map(words, row.cells)):
+    kind_words, is_stated = _KINDS.get(kind or ""), kinds_named(row.text("kind")) == [kind]
+    others = [
+        _LEADS + _KINDS[other_kind]
+        for other_kind in unstated_kinds
+        if kind_words and other_kind != kind
+    ]
+    for column, text in enumerate(map(words, row.cells)):
         says = " ".join(fold_marks(text).split())  # `plain` would drop what stands in brackets
-        has_own = bool(own and own in says)
-        is_general = is_stated and has_own and at != row.part.places.get("kind")
+        has_own = bool(kind_words and kind_words in says)
+        is_general = is_stated and has_own and column != row.part.places.get("kind")
         if (
             (_PRAISE.search(says) and not is_general)
-            or (own and re.search(_DENIED + own, says))
+            or (kind_words and re.search(_DENIED + kind_words, says))
             or (not has_own and any(re.match(other, says) for other in others))
         ):
             return text
@@ -301,19 +320,19 @@ def _against(row: RowReading, kind: str | None, unstated: Collection[str]) -> st
 
 
 def _is_a_paper(row: RowReading, units: Sequence[tuple[str, str | None]]) -> bool:
-    """Tell a document's row from a heading, a total or a signature."""
-    printed = row.text("printed")
-    if any(code for _, code in units) or _NUMBER.search(printed):
+    """Return whether a row is a document, rather than a heading, a total or a signature."""
+    title = row.text("printed")
+    if any(code for _, code in units) or _NUMBER.search(title):
         return True
     if units:
-        return bool(printed and row.text("date")) or not (
+        return bool(title and row.text("date")) or not (
             is_foot(row.cells) or any(map(is_total, row.cells))
         )
-    return bool(row.text("date") and (printed or row.text("subject"))) and not is_foot(row.cells)
+    return bool(row.text("date") and (title or row.text("subject"))) and not is_foot(row.cells)
 
 
-def _said(row: RowReading, column: str) -> object:
-    """Return what a cell says, however it is written."""
+def _cell_content(row: RowReading, column: str) -> object:
+    """Return a cell's content in a form that can be compared, however it is written."""
     return (column == "date" and row.value(column)) or plain(row.text(column))
 
 
@@ -327,9 +346,9 @@ def _codes(
         if code:
             yield code
         else:
-            which = "" if name == row.text("units") else f"«{name}» "
-            at = row.at("units", f"không rõ {which}là đơn vị nào")
-            yield listed_unit(row.table, at, name, names)
+            name_prefix = "" if name == row.text("units") else f"«{name}» "
+            fault = row.at("units", f"không rõ {name_prefix}là đơn vị nào")
+            yield listed_unit(row.table, fault, name, names)
 
 
 def _units(

@@ -43,7 +43,7 @@ def compare(
     rows = dict.fromkeys(listed, _row(_GRANTED))
     histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
     entries = entries_in(histories, (AwardDecided,))
-    own = of_paper(
+    own_entries = of_paper(
         plan,
         entries,
         shares_a_row=lambda events: any(key in rows for key in _rows(events)),
@@ -55,62 +55,75 @@ def compare(
             )
         ),
     )
-    entered = {entry: _rows(entry.events) for entry in own}
-    stated, standing, former = headings(plan, own)
-    sharing = [entry for entry in own if not rows.keys().isdisjoint(entered[entry])]
-    if plan.reason and len(own) == 1 and len(entered[own[0]]) > 1:
-        sharing = own  # every row may have been wrong
-    sharing = [*with_annexes(plan, sharing, entered)]
-    granted = [key for one in sharing for key, row in entered[one].items() if row == _row(_GRANTED)]
+    rows_by_entry = {entry: _rows(entry.events) for entry in own_entries}
+    file_heads, standing, former = headings(plan, own_entries)
+    sharing = [entry for entry in own_entries if not rows.keys().isdisjoint(rows_by_entry[entry])]
+    if plan.reason and len(own_entries) == 1 and len(rows_by_entry[own_entries[0]]) > 1:
+        sharing = own_entries  # every row may have been wrong
+    sharing = [*with_annexes(plan, sharing, rows_by_entry)]
+    granted_keys = [
+        key
+        for entry in sharing
+        for key, row in rows_by_entry[entry].items()
+        if row == _row(_GRANTED)
+    ]
     plan.compare(
-        stated | rows,
-        standing | {key: row for of in entered.values() for key, row in of.items()},
-        [*former, *(row for entry in own for r in entry.void for row in _rows([r]).items())],
+        file_heads | rows,
+        standing
+        | {key: row for its_rows in rows_by_entry.values() for key, row in its_rows.items()},
+        [
+            *former,
+            *(row for entry in own_entries for r in entry.void for row in _rows([r]).items()),
+        ],
         _naming(choices, "Quyết định"),
-        omitted=[key for of in entered.values() for key in of],
-        may_go=granted if is_whole else (),
+        omitted=[key for its_rows in rows_by_entry.values() for key in its_rows],
+        may_go=granted_keys if is_whole else (),
     )
     holders = {key: entry for entry in entries for key in _rows(entry.events)}
-    held: dict[PaperEntry, Collection[Key]] = {}
+    other_grants: dict[PaperEntry, Collection[Key]] = {}
     for key in (key for key in listed if choices.is_granted(*key)):
-        if plan.answer == NEW or holders[key] not in own:
-            held[holders[key]] = (*held.get(holders[key], ()), key)
-    taken = {key for key in listed if plan.takes(key)}
-    added = [key for key in listed if key in taken and not choices.is_granted(*key)]
-    for entry in own if plan.corrects else ():
-        if not added and entered[entry].keys() <= plan.dropped:
+        if plan.answer == NEW or holders[key] not in own_entries:
+            other_grants[holders[key]] = (*other_grants.get(holders[key], ()), key)
+    new_keys = {key for key in listed if plan.takes(key)}
+    added_keys = [key for key in listed if key in new_keys and not choices.is_granted(*key)]
+    for entry in own_entries if plan.corrects else ():
+        if not added_keys and rows_by_entry[entry].keys() <= plan.dropped:
             plan.acts += taking_back(plan, entry)
-        elif entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
-            patch = partial(_patch, plan, entry, added)
+        elif entry.events and {entry.head, *rows_by_entry[entry]} & (plan.changed | plan.dropped):
+            patch = partial(_patch, plan, entry, added_keys)
             plan.acts.append(correction(plan, entry, "award.decide-all", patch))
-            taken, added = taken - {*added}, []
-    return taken, held
+            new_keys, added_keys = new_keys - {*added_keys}, []
+    return new_keys, other_grants
 
 
 def compare_proposals(
-    plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole: bool
+    plan: FilePlan, choices: Choices, file_keys: Sequence[Key], *, is_whole: bool
 ) -> set[Key]:
     """Plan a file's proposals, each a unit and a level; return those for the act's own form."""
     histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
     entries = entries_in(histories, (AwardProposed,))
-    own = of_paper(plan, entries, shares_a_row=lambda _: False, is_probable=lambda _: False)
-    entered = {entry: _rows(entry.events) for entry in own}
-    standing = {key: row for of in entered.values() for key, row in of.items()}
+    own_entries = of_paper(plan, entries, shares_a_row=lambda _: False, is_probable=lambda _: False)
+    rows_by_entry = {entry: _rows(entry.events) for entry in own_entries}
+    standing = {key: row for rows in rows_by_entry.values() for key, row in rows.items()}
     plan.compare(
-        dict.fromkeys(listed, _PROPOSED), standing, (), _naming(choices, ""), omitted=standing,
+        dict.fromkeys(file_keys, _PROPOSED), standing, (), _naming(choices, ""), omitted=standing,
         may_go=standing if is_whole else (), may_be_new=True,
     )  # fmt: skip
-    taken = {key for key in listed if plan.takes(key)}
-    proposed = choices.proposed_levels
-    added = [key for key in listed if key in taken and key[1] not in proposed.get(key[0], ())]
-    for entry in own if plan.corrects else ():
-        if not added and entered[entry].keys() <= plan.dropped:
+    new_keys = {key for key in file_keys if plan.takes(key)}
+    proposed_levels = choices.proposed_levels
+    added_keys = [
+        key
+        for key in file_keys
+        if key in new_keys and key[1] not in proposed_levels.get(key[0], ())
+    ]
+    for entry in own_entries if plan.corrects else ():
+        if not added_keys and rows_by_entry[entry].keys() <= plan.dropped:
             plan.acts += taking_back(plan, entry)
-        elif entered[entry].keys() & plan.dropped:
-            patch = partial(_patch, plan, entry, added)
+        elif rows_by_entry[entry].keys() & plan.dropped:
+            patch = partial(_patch, plan, entry, added_keys)
             plan.acts.append(correction(plan, entry, "award.propose-all", patch))
-            taken, added = taken - {*added}, []
-    return taken
+            new_keys, added_keys = new_keys - {*added_keys}, []
+    return new_keys
 
 
 def _naming(choices: Choices, heading: str) -> Callable[[Key], str]:
@@ -125,17 +138,17 @@ def _row(outcome: str) -> Values:
 
 def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Values]:
     return {
-        (Award.part(r.stream, "unit"), r.facts.level): (
-            _row(r.facts.outcome) if isinstance(r.facts, AwardDecided) else _PROPOSED
+        (Award.part(event.stream, "unit"), event.facts.level): (
+            _row(event.facts.outcome) if isinstance(event.facts, AwardDecided) else _PROPOSED
         )
-        for r in events
+        for event in events
     }
 
 
-def _patch(plan: FilePlan, entry: PaperEntry, added: Sequence[Key], known: Known) -> None:
+def _patch(plan: FilePlan, entry: PaperEntry, added_keys: Sequence[Key], request: Known) -> None:
     """Put the file's awards into a decision; an added one takes the place of a dropped one."""
-    with_heading(plan, entry, known)
-    lines = {(line["unit"], line["level"]): line for line in known["lines"]}
-    granted = (*(key for key in lines if key in plan.changed), *added)
-    lines |= {key: {"unit": key[0], "level": key[1], "outcome": _GRANTED} for key in granted}
-    known["lines"] = [line for key, line in lines.items() if key not in plan.dropped]
+    with_heading(plan, entry, request)
+    lines = {(line["unit"], line["level"]): line for line in request["lines"]}
+    granted_keys = (*(key for key in lines if key in plan.changed), *added_keys)
+    lines |= {key: {"unit": key[0], "level": key[1], "outcome": _GRANTED} for key in granted_keys}
+    request["lines"] = [line for key, line in lines.items() if key not in plan.dropped]

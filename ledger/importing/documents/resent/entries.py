@@ -29,7 +29,7 @@ _AUTHOR = "ghi thay"
 
 @dataclass(eq=False)
 class PaperEntry:
-    """What one act has entered: the events that stand, in their order, and the void ones."""
+    """What one command has recorded: its valid events, in their order, and its voided ones."""
 
     events: list[AnyRecorded] = field(default_factory=list)
     void: list[AnyRecorded] = field(default_factory=list)
@@ -55,23 +55,25 @@ def entries_in(
         events += history
         void |= voided(history)
     act_of = first_acts(events)
-    found: dict[object, PaperEntry] = {}
-    for r in sorted((r for r in events if isinstance(r.facts, kinds)), key=attrgetter("order")):
-        entry = found.setdefault(act_of(r), PaperEntry())
-        (entry.void if r.position in void else entry.events).append(r)
-    return [*found.values()]
+    entries: dict[object, PaperEntry] = {}
+    for event in sorted(
+        (event for event in events if isinstance(event.facts, kinds)), key=attrgetter("order")
+    ):
+        entry = entries.setdefault(act_of(event), PaperEntry())
+        (entry.void if event.position in void else entry.events).append(event)
+    return [*entries.values()]
 
 
 def paper_of(recorded: AnyRecorded) -> DocumentRef | None:
     """Return the paper from which an event was entered, or else the first that it cites."""
     facts = vars(recorded.facts)
-    cited = (
+    candidates = (
         recorded.source,
         facts.get("minutes"),
         facts.get("document"),
         *facts.get("documents", ()),
     )
-    return next((one for one in cited if isinstance(one, DocumentRef)), None)
+    return next((paper for paper in candidates if isinstance(paper, DocumentRef)), None)
 
 
 def of_paper(
@@ -81,21 +83,25 @@ def of_paper(
     shares_a_row: Callable[[Sequence[AnyRecorded]], bool],
     is_probable: Callable[[PaperEntry], bool],
 ) -> list[PaperEntry]:
-    """Return the entries that have or had the file's number; else those that are probably its."""
+    """Return the entries that cite, or once cited, the file's document; else the likely ones."""
 
     def cite(events: Iterable[AnyRecorded], paper: DocumentRef | None) -> bool:
-        return any(is_one_paper(paper, one) for one in {*map(paper_of, events)})
+        return any(is_one_paper(paper, other) for other in {*map(paper_of, events)})
 
     standing = [entry for entry in entries if entry.events]
-    own = {entry for entry in standing if cite([entry.lead], plan.paper)}
-    former = {paper_of(r) for entry in own for r in entry.void}
-    own |= {e for e in entries if cite(e.void, plan.paper) and shares_a_row(e.void)}
-    # A paper's entries get its mended number one after the other.
-    own |= {
-        e for e in standing if any(cite([e.lead], p) for p in former) and shares_a_row(e.events)
+    own_entries = {entry for entry in standing if cite([entry.lead], plan.paper)}
+    former = {paper_of(r) for entry in own_entries for r in entry.void}
+    own_entries |= {
+        entry for entry in entries if cite(entry.void, plan.paper) and shares_a_row(entry.void)
     }
-    if any(entry.events for entry in own):
-        return [entry for entry in entries if entry in own]
+    # A paper's entries get its mended number one after the other.
+    own_entries |= {
+        entry
+        for entry in standing
+        if any(cite([entry.lead], p) for p in former) and shares_a_row(entry.events)
+    }
+    if any(entry.events for entry in own_entries):
+        return [entry for entry in entries if entry in own_entries]
     number = plan.paper and number_of(plan.paper)
     probable_entries = []
     for entry in standing:
@@ -109,8 +115,8 @@ def of_paper(
 def headings(
     plan: FilePlan,
     entries: Sequence[PaperEntry],
-    stated: Mapping[str, object] = {},
-    entered: Callable[[Sequence[AnyRecorded]], Values] = lambda _: {},
+    file_values: Mapping[str, object] = {},
+    ledger_values: Callable[[Sequence[AnyRecorded]], Values] = lambda _: {},
 ) -> tuple[dict[Key, Values], dict[Key, Values], list[tuple[Key, Values]]]:
     """Return the heading as a row for each entry: the file's, the entry's, and its former ones."""
     names = names_now(plan.ledger) if entries else {}
@@ -120,7 +126,7 @@ def headings(
 
     def of(event: AnyRecorded, events: Sequence[AnyRecorded]) -> Values:
         return row(paper_of(event), event.on if event.dated else None, event.on_behalf_of) | {
-            **entered(events)
+            **ledger_values(events)
         }
 
     def former(entry: PaperEntry) -> Iterator[Values]:
@@ -128,12 +134,12 @@ def headings(
             events = [*(r for r in entry.void if r.act == act), *entry.events]
             yield of(PaperEntry(events).lead, events)
 
-    ours = row(plan.paper, plan.day, plan.stated.get("on_behalf_of", "").partition(":")[0])
+    file_row = row(plan.paper, plan.day, plan.stated.get("on_behalf_of", "").partition(":")[0])
     standing = [entry for entry in entries if entry.events]
     return (
-        {entry.head: {**ours, **stated} for entry in standing},
+        {entry.head: {**file_row, **file_values} for entry in standing},
         {entry.head: of(entry.lead, entry.events) for entry in standing},
-        [(entry.head, one) for entry in standing for one in former(entry)],
+        [(entry.head, version) for entry in standing for version in former(entry)],
     )
 
 
@@ -153,28 +159,33 @@ def correction(
     """
     action, position = ACTIONS[act], entry.events[0].position
     events = entry_at(plan.ledger, position, whole=whole)
-    known = request_of(plan.ledger, action, events)
+    request = request_of(plan.ledger, action, events)
     lead = leading(events)
     fields = action.body
-    own = next((name for name in OWN_PAPERS if name in fields.model_fields), "")
-    is_own = isinstance(known.get(own), DocumentRef) and lead.source in {None, known[own]}
-    known |= {"on_behalf_of": lead.on_behalf_of, "source": None if is_own else lead.source}
-    known["represented"] = lead.represented if lead.source else None
-    patch(known)
+    paper_field = next((name for name in OWN_PAPERS if name in fields.model_fields), "")
+    is_own = isinstance(request.get(paper_field), DocumentRef) and lead.source in {
+        None,
+        request[paper_field],
+    }
+    request |= {"on_behalf_of": lead.on_behalf_of, "source": None if is_own else lead.source}
+    request["represented"] = lead.represented if lead.source else None
+    patch(request)
     corrects = {"position": str(position), "whole": "1" * whole, "reason": plan.reason}
-    typed = [*typed_fields(fields, known), ("corrects.keep_files", "1")]
-    typed += ((f"corrects.{name}", value) for name, value in corrects.items())
-    place = {name: str(known[name]) for name in action.parameters}
-    papers = (cited or _own_paper)(known)
+    form_values = [*typed_fields(fields, request), ("corrects.keep_files", "1")]
+    form_values += ((f"corrects.{name}", value) for name, value in corrects.items())
+    place = {name: str(request[name]) for name in action.parameters}
+    papers = (cited or _own_paper)(request)
     kinds = (plan.ledger.file(paper.file)[0] for paper in papers.values() if paper.file)
     is_signed = any(kind.startswith(("application/pdf", "image/")) for kind in kinds)
-    outdated = () if is_signed else [f"{name}.file" for name in papers]
-    typed = [(name, value) for name, value in typed if name not in outdated]
-    return PlannedAct(act, place, typed, [*papers], is_signed)
+    stale_fields = () if is_signed else [f"{name}.file" for name in papers]
+    form_values = [(name, value) for name, value in form_values if name not in stale_fields]
+    return PlannedAct(act, place, form_values, [*papers], is_signed)
 
 
 def with_annexes(
-    plan: FilePlan, sharing: Sequence[PaperEntry], entered: Mapping[PaperEntry, Collection[Key]]
+    plan: FilePlan,
+    sharing: Sequence[PaperEntry],
+    rows_by_entry: Mapping[PaperEntry, Collection[Key]],
 ) -> Sequence[PaperEntry]:
     """Return the entries that may lose rows: if a correction is asked for, all of its paper's.
 
@@ -182,8 +193,10 @@ def with_annexes(
     """
     if not (plan.reason and sharing):
         return sharing
-    plan.apart = {key for entry, keys in entered.items() if entry not in sharing for key in keys}
-    return [*entered]
+    plan.apart = {
+        key for entry, keys in rows_by_entry.items() if entry not in sharing for key in keys
+    }
+    return [*rows_by_entry]
 
 
 def taking_back(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
@@ -194,44 +207,45 @@ def taking_back(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
     ]
 
 
-def _own_paper(known: Known) -> dict[str, DocumentRef]:
+def _own_paper(request: Known) -> dict[str, DocumentRef]:
     """Return a request's own paper by its field; nothing if it cites none."""
-    papers = {name: known.get(name) for name in ("listing", "source", *OWN_PAPERS)}
-    papers["documents.0"] = next(iter(known.get("documents", ())), None)
+    papers = {name: request.get(name) for name in ("listing", "source", *OWN_PAPERS)}
+    papers["documents.0"] = next(iter(request.get("documents", ())), None)
     return next(({name: p} for name, p in papers.items() if isinstance(p, DocumentRef)), {})
 
 
-def with_heading(plan: FilePlan, entry: PaperEntry, known: Known) -> None:
+def with_heading(plan: FilePlan, entry: PaperEntry, request: Known) -> None:
     """Give a request the file's paper, day and author, if its heading has changed."""
     if entry.head not in plan.changed:
         return
     old, new = paper_of(entry.lead), plan.paper
     if old and new:
         new = mended(old, new)
-        known |= _with_paper(known, old, new)
+        request |= _with_paper(request, old, new)
     if plan.day:
-        known["on"] = plan.day
+        request["on"] = plan.day
     author, _, role = plan.stated.get("on_behalf_of", "").partition(":")
-    if author and known["on_behalf_of"] not in {None, author}:
-        known |= {"on_behalf_of": author, "represented": role or None}
+    if author and request["on_behalf_of"] not in {None, author}:
+        request |= {"on_behalf_of": author, "represented": role or None}
 
 
 def mended(old: DocumentRef, new: DocumentRef) -> DocumentRef:
     """Return a document as a file states it, with the details that only the ledger has."""
-    stated = {name: value for name, value in new if value is not None}
+    details = {name: value for name, value in new if value is not None}
     if old.issuer and same_issuer(old, new):  # no difference was shown, so none is recorded
-        stated["issuer"] = old.issuer
+        details["issuer"] = old.issuer
     if number_of(old) and not number_of(new):  # a table's title is not the name of its paper
-        del stated["printed"]
+        del details["printed"]
     elif number_of(new) != number_of(old):  # also if the new one stands only in its title
-        stated |= {"number": new.number, "symbol": new.symbol}
-    return old.model_copy(update=stated | {"date": day_of(new) or old.date})
+        details |= {"number": new.number, "symbol": new.symbol}
+    return old.model_copy(update=details | {"date": day_of(new) or old.date})
 
 
 def _with_paper(value: Any, old: DocumentRef, new: DocumentRef) -> Any:  # noqa: ANN401 — any part of a request
+    """Return a part of a request with every reference to `old` replaced by `new`."""
     if isinstance(value, DocumentRef):
         return new.model_copy(update={"file": value.file}) if same_paper(value, old) else value
     if isinstance(value, Mapping):
         return {name: _with_paper(part, old, new) for name, part in value.items()}
     is_list = type(value) in {tuple, list}
-    return type(value)(_with_paper(one, old, new) for one in value) if is_list else value
+    return type(value)(_with_paper(part, old, new) for part in value) if is_list else value

@@ -77,62 +77,87 @@ def compare(
     histories = plan.ledger.journal.below(prefix).values()
     events = [event for history in histories for event in history]
     standing, void = _valid_and_void_copies(histories)
-    copies, voids = _matched(listed, standing), _matched(listed, void)
-    entered = {title: [copy.paper for copy in of] for title, of in copies.items()}
-    more = {t: [u for u in _kinds(listed[t]) if u not in _kinds(entered[t])] for t in copies}
+    copies, voids = _match_copies(listed, standing), _match_copies(listed, void)
+    ledger_papers = {title: [copy.paper for copy in group] for title, group in copies.items()}
+    added_units = {
+        title: [u for u in _kinds(listed[title]) if u not in _kinds(ledger_papers[title])]
+        for title in copies
+    }
     is_part = plan.stated.get(ANSWER) == PART  # the list names only some of a document's units
-    wanted = {t: _completed(listed[t], of, is_part=is_part) for t, of in entered.items()}
+    targets = {
+        title: _complete_parts(listed[title], group, is_part=is_part)
+        for title, group in ledger_papers.items()
+    }
 
-    batches = {copy.batch.position: copy.batch for of in copies.values() for copy in of}
-    matched = {(copy.batch.position, copy.paper.code) for of in copies.values() for copy in of}
-    others = [c for c in standing if (c.batch.position, c.paper.code) not in matched]
-    omitted = [(c.paper.document.printed,) for c in others if c.batch.position in batches]
+    batches = {copy.batch.position: copy.batch for group in copies.values() for copy in group}
+    matched_rows = {
+        (copy.batch.position, copy.paper.code) for group in copies.values() for copy in group
+    }
+    others = [c for c in standing if (c.batch.position, c.paper.code) not in matched_rows]
+    omitted_keys = [(c.paper.document.printed,) for c in others if c.batch.position in batches]
     is_again = len({*map(first_acts(events), batches.values())}) == 1
-    is_again &= len(copies) == len(listed) or all(r.facts.month == month for r in batches.values())
+    is_again &= len(copies) == len(listed) or all(
+        batch.facts.month == month for batch in batches.values()
+    )
     number = number_of(plan.paper) if plan.paper else ""
-    is_again &= not any(_is_other_list(r, number, plan.day) for r in batches.values())
-    heads = {(HEAD, str(at)): r for at, r in batches.items() if is_again and not omitted}
-    stated: Values = {_SENT: plan.day, _MONTH: month and batch_named(month), _LIST: number or None}
-    foreign = _foreign_issuers(listed, entered)
-    former = [(t, version) for t, of in voids.items() for version in _by_batch(of).values()]
-    void_batches = {of[0].batch.position: of[0].batch for _, of in former}.values()
+    is_again &= not any(_is_other_list(batch, number, plan.day) for batch in batches.values())
+    heads = {
+        (HEAD, str(position)): batch
+        for position, batch in batches.items()
+        if is_again and not omitted_keys
+    }
+    file_head: Values = {
+        _SENT: plan.day,
+        _MONTH: month and batch_named(month),
+        _LIST: number or None,
+    }
+    foreign = _foreign_issuers(listed, ledger_papers)
+    former = [
+        (title, version) for title, group in voids.items() for version in _by_batch(group).values()
+    ]
+    void_batches = {group[0].batch.position: group[0].batch for _, group in former}.values()
     plan.compare(
-        dict.fromkeys(heads, stated)
+        dict.fromkeys(heads, file_head)
         | {
-            (t,): _row(wanted.get(t, of), names, is_listed=True) | foreign.get(t, {})
-            for t, of in listed.items()
+            (title,): _row(targets.get(title, group), names, is_listed=True)
+            | foreign.get(title, {})
+            for title, group in listed.items()
         },
-        {key: _heading(r) for key, r in heads.items()}
-        | {(title,): _row(of, names) for title, of in entered.items()},
+        {key: _heading(batch) for key, batch in heads.items()}
+        | {(title,): _row(group, names) for title, group in ledger_papers.items()},
         [
-            *(((title,), _row([c.paper for c in of], names)) for title, of in former),
-            *((key, _heading(r)) for key in heads for r in void_batches),
+            *(((title,), _row([c.paper for c in group], names)) for title, group in former),
+            *((key, _heading(batch)) for key in heads for batch in void_batches),
         ],
         lambda key: f"Văn bản {key[0]}" if key[0] != HEAD else "Danh sách",
-        omitted=omitted,
-        may_be_part=any(_kinds(listed[t]).keys() != _kinds(entered[t]).keys() for t in copies),
-        was_corrected=not {r.stream for r in void_batches}.isdisjoint(
+        omitted=omitted_keys,
+        may_be_part=any(
+            _kinds(listed[title]).keys() != _kinds(ledger_papers[title]).keys() for title in copies
+        ),
+        was_corrected=not {batch.stream for batch in void_batches}.isdisjoint(
             copy.batch.stream for copy in standing
         ),
         has_grown=len(voids) < len(listed),
     )
-    by_batch = defaultdict[int, list[_Mended]](list)
-    for title in (t for t in copies if plan.corrects and (t,) in plan.changed):
-        for n, (position, of) in enumerate(_by_batch(copies[title]).items()):
-            units = [*_kinds([c.paper for c in of]), *(() if n else more[title])]
-            by_batch[position] += _shared_out(plan, of, wanted[title], units)
+    by_batch = defaultdict[int, list[_CorrectedPart]](list)
+    for title in (title for title in copies if plan.corrects and (title,) in plan.changed):
+        for index, (position, group) in enumerate(_by_batch(copies[title]).items()):
+            units = [*_kinds([c.paper for c in group]), *(() if index else added_units[title])]
+            by_batch[position] += _assign_parts(plan, group, targets[title], units)
     for position, batch in sorted(batches.items()) if plan.corrects else ():
         is_changed = (HEAD, str(position)) in plan.changed
         if is_changed or by_batch[position]:
             head = (plan.paper, plan.day, month) if is_changed else (None, None, None)
             patch = partial(_patch, by_batch[position], *head)
-            cited = partial(_rows_of_letter, by_batch[position]) if is_letter else None
+            find_papers = partial(_rows_of_letter, by_batch[position]) if is_letter else None
             entry = PaperEntry([batch])
-            plan.acts.append(correction(plan, entry, _ACT, patch, whole=False, cited=cited))
-    taken: dict[str, Collection[str]] = {
-        t: _kinds(of) for t, of in listed.items() if plan.takes((t,)) and (t,) not in plan.same
+            plan.acts.append(correction(plan, entry, _ACT, patch, whole=False, cited=find_papers))
+    new_units: dict[str, Collection[str]] = {
+        title: _kinds(group)
+        for title, group in listed.items()
+        if plan.takes((title,)) and (title,) not in plan.same
     }
-    return taken | {title: units for title, units in more.items() if units and is_part}
+    return new_units | {title: units for title, units in added_units.items() if units and is_part}
 
 
 def _valid_and_void_copies(
@@ -175,41 +200,46 @@ def _kinds(parts: _Parts) -> dict[str, str | None]:
     return kinds
 
 
-def _completed(
-    listed: Sequence[ListedReprimand], entered: Sequence[ReprimandDocument], *, is_part: bool
+def _complete_parts(
+    file_parts: Sequence[ListedReprimand],
+    ledger_parts: Sequence[ReprimandDocument],
+    *,
+    is_part: bool,
 ) -> list[ListedReprimand]:
     """Return a listed document as a correction would store it.
 
     A kind that the list does not say stays. If the list `is_part`, so do the document's units.
     """
-    old = _kinds(entered)
-    new = _kinds(listed)
+    old = _kinds(ledger_parts)
+    new = _kinds(file_parts)
     units = defaultdict[str | None, list[str]](list)
     for unit in old if is_part else new:
-        units[new.get(unit) or old.get(unit, entered[0].kind)].append(unit)
-    parts = {part.kind: part for part in listed}
-    unsaid = listed[0].document.model_copy(update={"subject": None})
-    other = parts.get(None) or listed[0]._replace(document=unsaid)
-    return [parts.get(kind, other)._replace(kind=kind, units=(*of,)) for kind, of in units.items()]
+        units[new.get(unit) or old.get(unit, ledger_parts[0].kind)].append(unit)
+    parts = {part.kind: part for part in file_parts}
+    unsaid = file_parts[0].document.model_copy(update={"subject": None})
+    other = parts.get(None) or file_parts[0]._replace(document=unsaid)
+    return [
+        parts.get(kind, other)._replace(kind=kind, units=(*codes,)) for kind, codes in units.items()
+    ]
 
 
 def _row(parts: _Parts, names: Mapping[str, str], *, is_listed: bool = False) -> dict[str, object]:
     """Return the values of a document that are compared."""
 
-    def named(units: Iterable[str]) -> str:
+    def unit_names(units: Iterable[str]) -> str:
         return "; ".join(sorted(names.get(unit, unit) for unit in units))
 
     kinds, first = _kinds(parts), {part.kind or "": part.document for part in parts[::-1]}
     says = _KINDS.get(parts[0].kind or "")
     if len({*kinds.values()}) > 1:
         says = ", ".join(
-            f"{called} {named(unit for unit in kinds if kinds[unit] == kind)}"
-            for kind, called in _KINDS.items()
+            f"{label} {unit_names(unit for unit in kinds if kinds[unit] == kind)}"
+            for kind, label in _KINDS.items()
         )
     subjects = [first[kind].subject or "" for kind in sorted(first, reverse=True)]
     subject = "; ".join(dict.fromkeys(subjects)) if all(subjects) else None
     paper = parts[0].document.model_copy(update={"subject": subject})
-    row: dict[str, object] = {PAPER: paper, "loại": says, "đơn vị": named(kinds)}
+    row: dict[str, object] = {PAPER: paper, "loại": says, "đơn vị": unit_names(kinds)}
     if not is_listed:
         return row | {NUMBER: _figure(paper), ISSUER: UNSTATED}
     return row if number_of(paper) else row | {NUMBER: _figure(paper)}
@@ -217,18 +247,18 @@ def _row(parts: _Parts, names: Mapping[str, str], *, is_listed: bool = False) ->
 
 def _figure(document: DocumentRef) -> str | None:
     """Return a document's number without its symbol, which a list may leave out."""
-    found = _FIGURE.search(document.number or PRINTED_SUBJECT.sub("", document.printed))
-    return found[1] if found else None
+    match = _FIGURE.search(document.number or PRINTED_SUBJECT.sub("", document.printed))
+    return match[1] if match else None
 
 
 def _by_batch(copies: Iterable[_Copy]) -> dict[int, list[_Copy]]:
-    found = defaultdict[int, list[_Copy]](list)
+    groups = defaultdict[int, list[_Copy]](list)
     for copy in copies:
-        found[copy.batch.position].append(copy)
-    return found
+        groups[copy.batch.position].append(copy)
+    return groups
 
 
-class _Mended(NamedTuple):
+class _CorrectedPart(NamedTuple):
     """A part as it is to be, and the code of the row that it takes over or `is_split` from."""
 
     code: str
@@ -236,48 +266,58 @@ class _Mended(NamedTuple):
     is_split: bool = False
 
 
-def _shared_out(
-    plan: FilePlan, copies: Sequence[_Copy], wanted: Sequence[ListedReprimand], units: Sequence[str]
-) -> Iterator[_Mended]:
+def _assign_parts(
+    plan: FilePlan,
+    copies: Sequence[_Copy],
+    targets: Sequence[ListedReprimand],
+    units: Sequence[str],
+) -> Iterator[_CorrectedPart]:
     """Give the parts of a document to its rows in one batch; a row that gets none has no units.
 
     Deductions name a row by its code, so that stays with the units that were charged.
     """
-    parts = [p._replace(units=own) for p in wanted if (own := (*filter(p.units.count, units),))]
+    parts = [
+        target._replace(units=its_units)
+        for target in targets
+        if (its_units := (*filter(target.units.count, units),))
+    ]
 
     def fit(candidate: tuple[_Copy, ListedReprimand]) -> tuple[bool, ...]:
         (batch, paper), part = candidate
-        shared = {*paper.units} & {*part.units}
-        cards = (plan.ledger.state(Scorecard, plan.place["season"], unit) for unit in shared)
+        common_units = {*paper.units} & {*part.units}
+        cards = (plan.ledger.state(Scorecard, plan.place["season"], unit) for unit in common_units)
         is_charged = any((batch.stream, paper.code) in card.reprimands for card in cards)
-        return is_charged, bool(shared), paper.kind == part.kind
+        return is_charged, bool(common_units), paper.kind == part.kind
 
     free = [*copies]
     while free and parts:
         pairs = [*product(free, parts)]
         copy, part = max(pairs, key=fit) if pairs[1:] else pairs[0]
-        yield _Mended(copy.paper.code, part)
-        free, parts = [c for c in free if c is not copy], [p for p in parts if p is not part]
-    yield from (_Mended(copy.paper.code, wanted[0]._replace(units=())) for copy in free)
-    yield from (_Mended(copies[0].paper.code, part, is_split=True) for part in parts)
+        yield _CorrectedPart(copy.paper.code, part)
+        free, parts = (
+            [c for c in free if c is not copy],
+            [other for other in parts if other is not part],
+        )
+    yield from (_CorrectedPart(copy.paper.code, targets[0]._replace(units=())) for copy in free)
+    yield from (_CorrectedPart(copies[0].paper.code, part, is_split=True) for part in parts)
 
 
-def _rows_of_letter(parts: Sequence[_Mended], known: Known) -> dict[str, DocumentRef]:
+def _rows_of_letter(parts: Sequence[_CorrectedPart], request: Known) -> dict[str, DocumentRef]:
     """Return the documents of a corrected batch that are one letter, by their fields."""
     return {
-        f"documents.{n}.document": row["document"]
-        for n, row in enumerate(known["documents"])
-        if any(is_one_paper(row["document"], one.part.document) for one in parts)
+        f"documents.{index}.document": row["document"]
+        for index, row in enumerate(request["documents"])
+        if any(is_one_paper(row["document"], target.part.document) for target in parts)
     }
 
 
 def _heading(batch: AnyRecorded) -> Values:
-    e = batch.facts
-    said = {"sent_on": e.sent_on, "month": batch_named(e.month)}
-    said |= dict.fromkeys(e.stand_ins, UNSTATED)
+    facts = batch.facts
+    values = {"sent_on": facts.sent_on, "month": batch_named(facts.month)}
+    values |= dict.fromkeys(facts.stand_ins, UNSTATED)
     return {
-        _SENT: None if e.direct else said["sent_on"],
-        _MONTH: said["month"],
+        _SENT: None if facts.direct else values["sent_on"],
+        _MONTH: values["month"],
         _LIST: _number(batch) or None,
     }
 
@@ -291,32 +331,32 @@ def _is_other_list(batch: AnyRecorded, number: str, day: date | None) -> bool:
     return bool(number) and _number(batch) not in {"", number} and day != batch.facts.sent_on
 
 
-def _matched(
-    listed: Mapping[str, Sequence[ListedReprimand]], copies: Sequence[_Copy]
+def _match_copies(
+    file_papers: Mapping[str, Sequence[ListedReprimand]], copies: Sequence[_Copy]
 ) -> dict[str, list[_Copy]]:
     """Return each document's copies: those with its number, or one alike but for number or day."""
-    named = defaultdict[str, list[_Copy]](list)
+    copies_by_name = defaultdict[str, list[_Copy]](list)
     for copy in copies:
-        named[document_name(copy.paper.document)].append(copy)
-    found = {
+        copies_by_name[document_name(copy.paper.document)].append(copy)
+    matches = {
         title: [
             copy
-            for copy in named[document_name(one.document)]
-            if is_one_paper(copy.paper.document, one.document) or not number_of(one.document)
+            for copy in copies_by_name[document_name(first.document)]
+            if is_one_paper(copy.paper.document, first.document) or not number_of(first.document)
         ]
-        for title, (one, *_) in listed.items()
+        for title, (first, *_) in file_papers.items()
     }
-    taken = {id(copy) for of in found.values() for copy in of}
+    matched_ids = {id(copy) for group in matches.values() for copy in group}
     free = defaultdict[object, list[_Copy]](list)  # the parts of one document go together
-    for copy in (copy for copy in copies if id(copy) not in taken):
+    for copy in (copy for copy in copies if id(copy) not in matched_ids):
         paper = copy.paper.document
         free[copy.batch.position, paper.printed, paper.date, paper.issuer].append(copy)
-    alike = pair(
-        {title: _likenesses(listed[title]) for title, of in found.items() if not of},
-        {key: _likenesses([copy.paper for copy in of]) for key, of in free.items()},
+    pairs = pair(
+        {title: _likenesses(file_papers[title]) for title, group in matches.items() if not group},
+        {key: _likenesses([copy.paper for copy in group]) for key, group in free.items()},
     )
-    found |= {title: free[key] for title, key in alike.items()}
-    return {title: of for title, of in found.items() if of}
+    matches |= {title: free[key] for title, key in pairs.items()}
+    return {title: group for title, group in matches.items() if group}
 
 
 def _likenesses(parts: _Parts) -> list[Hashable]:
@@ -327,36 +367,36 @@ def _likenesses(parts: _Parts) -> list[Hashable]:
 
 
 def _patch(
-    papers: Sequence[_Mended],
+    papers: Sequence[_CorrectedPart],
     listing: DocumentRef | None,
-    sent: date | None,
+    sent_on: date | None,
     month: str | None,
-    known: Known,
+    request: Known,
 ) -> None:
     """Mend a batch's documents and heading. A day or month that was taken from them follows."""
-    before = {row["code"]: row for row in known["documents"]}
+    before = {row["code"]: row for row in request["documents"]}
     rows, days = dict(before), [row["document"].date for row in before.values()]
     codes = (code for n in count(1) if (code := f"VB-{n:02d}") not in before)
     for old, new, is_split in papers:
-        code, was = next(codes) if is_split else old, before[old]["document"]
+        code, document = next(codes) if is_split else old, before[old]["document"]
         row = rows[code] = before[old] | {"code": code, "kind": new.kind, "units": new.units}
-        if new.document.issuer and not (was.issuer and same_issuer(was, new.document)):
+        if new.document.issuer and not (document.issuer and same_issuer(document, new.document)):
             row["issued_by_district"] = not new.is_of_another()
-        if not number_of(new.document) and _figure(new.document) not in {None, _figure(was)}:
+        if not number_of(new.document) and _figure(new.document) not in {None, _figure(document)}:
             bare = {"printed": new.document.printed, "number": None, "symbol": None}
-            was = was.model_copy(update=bare)
-        row["document"] = mended(was, new.document)
-    known["documents"] = [row for row in rows.values() if row["units"]]
-    now = [row["document"].date for row in known["documents"]] or days
-    marks = {*(known.get("assumed") or ())} - ({"month"} if month else set())
-    if known["on"] == max(days) and known.get("sent_on") in {None, max(days)}:
-        known |= {"on": max(now), "sent_on": known.get("sent_on") and max(now)}
+            document = document.model_copy(update=bare)
+        row["document"] = mended(document, new.document)
+    request["documents"] = [row for row in rows.values() if row["units"]]
+    now = [row["document"].date for row in request["documents"]] or days
+    marks = {*(request.get("assumed") or ())} - ({"month"} if month else set())
+    if request["on"] == max(days) and request.get("sent_on") in {None, max(days)}:
+        request |= {"on": max(now), "sent_on": request.get("sent_on") and max(now)}
     if "sent_on" in marks:  # a form takes any day that it is given for a stated one
-        known["on"] = None
-    was_in, is_in = ({f"{day:%Y-%m}" for day in of} for of in (days, now))
-    if "month" in marks and was_in == {known["month"]} and len(is_in) == 1:
-        (known["month"],) = is_in
-    known |= {"month": month or known["month"], "assumed": (*sorted(marks),)}
-    if listing and number_of(listing) and known.get("listing"):
-        known["listing"] = mended(known["listing"], listing)
-    known |= {"on": sent, "sent_on": sent} if sent else {}
+        request["on"] = None
+    was_in, is_in = ({f"{day:%Y-%m}" for day in dates} for dates in (days, now))
+    if "month" in marks and was_in == {request["month"]} and len(is_in) == 1:
+        (request["month"],) = is_in
+    request |= {"month": month or request["month"], "assumed": (*sorted(marks),)}
+    if listing and number_of(listing) and request.get("listing"):
+        request["listing"] = mended(request["listing"], listing)
+    request |= {"on": sent_on, "sent_on": sent_on} if sent_on else {}

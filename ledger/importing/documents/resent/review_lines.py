@@ -53,86 +53,94 @@ class MendedTable(NamedTuple):
 
 
 def is_self_score(recorded: AnyRecorded) -> bool:
-    """Tell whether an event is a unit's own points, and not the first ones that others gave it."""
+    """Return whether an event is a unit's own score, not first points that others gave it."""
     return isinstance(recorded.facts, SelfScoreSubmitted) and not recorded.facts.entered_by
 
 
 def with_lines(
-    plan: FilePlan, entry: PaperEntry, table: MendedTable, keys: Sequence[Key], known: Known
+    plan: FilePlan, entry: PaperEntry, table: MendedTable, keys: Sequence[Key], request: Known
 ) -> None:
-    """Mend the lines with these keys; a key without a criterion drops its unit."""
+    """Patch the request's lines with these keys; a key without a criterion drops its unit."""
     past, season = Past(plan.ledger), plan.place["season"]
     past.before = entry.events[0].order
-    reader, rows = table.reader(past.ledger), {row["unit"]: row for row in known["table"]}
-    lines = {(line["unit"], line["criterion"]): line for line in known["lines"]}
+    reader, rows = table.reader(past.ledger), {row["unit"]: row for row in request["table"]}
+    lines = {(line["unit"], line["criterion"]): line for line in request["lines"]}
     for unit, of_unit in groupby(keys, itemgetter(0)):
         row, codes = rows.setdefault(unit, {"unit": unit}), [c for key in of_unit for c in key[1:]]
         if not codes:
             rows[unit] = {name: row[name] for name in row if name.startswith(("unit", "at_"))}
             lines = {key: line for key, line in lines.items() if key[0] != unit}
             continue
-        card, read = past.ledger.state(Scorecard, season, unit), table.cards[unit]
+        card, file_card = past.ledger.state(Scorecard, season, unit), table.cards[unit]
         before = {c: n for c, n in card.figures(Layer.AGREED).items() if c in card.leaves}
         groups = reader.groups_of(unit)
-        unstated: list[str] = []
-        wanted = {code: read.lines[code] for code in codes}
+        unstated_codes: list[str] = []
+        targets = {code: file_card.lines[code] for code in codes}
         if row.get("first"):
             is_own = any(is_self_score(r) and r.stream == card.stream for r in entry.events)
-            before = _with_first(row, table.repeated.get(unit) if is_own else read, codes)
-        if TOTAL_LINE in read.lines and TOTAL_LINE not in before:
-            moved = [code for of, code in lines if of == unit]
-            moved += (one["criterion"] for one in row.get("reprimands", ()))
-            wanted = {code: ReadLine(figure=before[code]) for code in moved if code in before}
-            wanted |= reader.stated_lines(unit, read.lines[TOTAL_LINE].figure or Decimal(0))
-            unstated = [code for code in moved if code not in wanted]
-        new = reader.request(unit, wanted, before)
+            before = _with_first(row, table.repeated.get(unit) if is_own else file_card, codes)
+        if TOTAL_LINE in file_card.lines and TOTAL_LINE not in before:
+            changed_codes = [code for line_unit, code in lines if line_unit == unit]
+            changed_codes += (use["criterion"] for use in row.get("reprimands", ()))
+            targets = {
+                code: ReadLine(figure=before[code]) for code in changed_codes if code in before
+            }
+            targets |= reader.stated_lines(unit, file_card.lines[TOTAL_LINE].figure or Decimal(0))
+            unstated_codes = [code for code in changed_codes if code not in targets]
+        new = reader.request(unit, targets, before)
         is_locked = plan.ledger.state(Scorecard, season, unit).stage not in TAKES
-        adjusted = {line["criterion"]: line for line in new.get("lines", ())}
-        for code in (*wanted, *unstated):
+        adjustments = {line["criterion"]: line for line in new.get("lines", ())}
+        for code in (*targets, *unstated_codes):
             old = lines.get((unit, code), {})
-            if code in adjusted:
-                lines[unit, code] = _with_reason(adjusted[code], old.get("reason"), unit, reader)
+            if code in adjustments:
+                lines[unit, code] = _with_reason(adjustments[code], old.get("reason"), unit, reader)
                 if is_locked and old.get("documents"):  # a locked line keeps citing its papers
                     lines[unit, code]["documents"] = old["documents"]
             elif old and is_locked:  # a locked cut cannot go, so it comes to nothing
-                points = wanted[code].figure if code in groups and code in wanted else old["seen"]
+                points = targets[code].figure if code in groups and code in targets else old["seen"]
                 old |= {"points": before.get(code, points), "reason": _NO_CUT}
                 old["seen"] = before.get(code, old["seen"])
             else:
                 lines.pop((unit, code), None)
-        cited = {_PAPER(one) for of in new.get("table", ()) for one in of.get("reprimands", ())}
+        cited_papers = {
+            _PAPER(use) for new_row in new.get("table", ()) for use in new_row.get("reprimands", ())
+        }
         nothing = {"amount": Decimal(0), "points": None, "seen": None, "reason": _NO_CUT}
         spent = [
-            one | nothing
-            for one in row.get("reprimands", ())
-            if is_locked and one["criterion"] in (*wanted, *unstated) and _PAPER(one) not in cited
+            use | nothing
+            for use in row.get("reprimands", ())
+            if is_locked
+            and use["criterion"] in (*targets, *unstated_codes)
+            and _PAPER(use) not in cited_papers
         ]
         new["table"] = [*new.get("table", ()), {"reprimands": spent}]
         for step in _STEPS_ON_LINES:
-            kept = (
-                one for one in row.get(step, ()) if one["criterion"] not in (*wanted, *unstated)
+            old_steps = (
+                change
+                for change in row.get(step, ())
+                if change["criterion"] not in (*targets, *unstated_codes)
             )
-            made = (
-                {"reason": _BY_PAPER} | one
-                for of in new.get("table", ())
-                for one in of.get(step, ())
+            new_steps = (
+                {"reason": _BY_PAPER} | change
+                for new_row in new.get("table", ())
+                for change in new_row.get(step, ())
             )
-            row |= {step: steps} if (steps := [*kept, *made]) or step in row else {}
-    known["lines"], known["table"] = [*lines.values()], [r for r in rows.values() if len(r) > 1]
+            row |= {step: steps} if (steps := [*old_steps, *new_steps]) or step in row else {}
+    request["lines"], request["table"] = [*lines.values()], [r for r in rows.values() if len(r) > 1]
 
 
 def _with_reason(line: Known, earlier: str | None, unit: str, reader: LineReader) -> Known:
-    why = line.get("reason") or earlier or reader.reason_for(unit, line["criterion"])
-    return line | {"reason": why}
+    reason = line.get("reason") or earlier or reader.reason_for(unit, line["criterion"])
+    return line | {"reason": reason}
 
 
-def _with_first(row: Known, read: ReadCard | None, codes: Sequence[str]) -> dict[str, Decimal]:
+def _with_first(row: Known, card: ReadCard | None, codes: Sequence[str]) -> dict[str, Decimal]:
     """Mend the first points that a table gave a unit; return them."""
     first = {line["criterion"]: line for line in row["first"]}
     figures = {code: line["points"] for code, line in first.items()}
     for code in codes:
-        if not (read and code in first and (line := read.lines.get(code))):
+        if not (card and code in first and (line := card.lines.get(code))):
             continue
-        first[code] |= {"computed": None, "points": None, **line_values(line, read.leaves[code])}
+        first[code] |= {"computed": None, "points": None, **line_values(line, card.leaves[code])}
         figures[code] = figures[code] if line.figure is None else line.figure
     return figures

@@ -76,9 +76,13 @@ class ResentReview:
         self._streams = {unit: Scorecard.stream_id(season, unit) for unit in self._names}
         self._histories = journal.histories([*self._streams.values()], whole=True)
         meetings = journal.below(Meeting.stream_prefix(season)).values()
-        ours = (h for h in meetings if any(vars(r.facts).get("cluster") == cluster for r in h))
+        own_meetings = (
+            history
+            for history in meetings
+            if any(vars(r.facts).get("cluster") == cluster for r in history)
+        )
         awards = journal.histories([Award.stream_id(season, u) for u in self._names], whole=True)
-        histories = *self._histories.values(), *ours, *awards.values()
+        histories = *self._histories.values(), *own_meetings, *awards.values()
         entries = entries_in(histories, (*_STEPS, LineRecomputed, AwardNominated))
         self._entries = [entry for entry in entries if _is_review_entry(entry)]
         self.own: list[PaperEntry] = []
@@ -95,48 +99,54 @@ class ResentReview:
         plan = self._plan
 
         def is_probable(entry: PaperEntry) -> bool:
-            if kind_of(entry) != kind or not (entered := self._rows(entry)):
+            if kind_of(entry) != kind or not (ledger_rows := self._rows(entry)):
                 return False
-            is_alike = all(entered.get(k, {}).get(_POINTS) == r[_POINTS] for k, r in rows.items())
+            is_alike = all(
+                ledger_rows.get(key, {}).get(_POINTS) == row[_POINTS] for key, row in rows.items()
+            )
             is_its_day = entry.lead.on == (plan.day or plan.ledger.today())
-            return (is_its_day and any(unit in listed for unit, _ in entered)) or (
+            return (is_its_day and any(unit in listed for unit, _ in ledger_rows)) or (
                 bool(kind) and is_alike
             )
 
         def shares(events: Sequence[AnyRecorded]) -> bool:
-            return not {r.stream for r in events}.isdisjoint(map(self._streams.get, listed))
+            return not {event.stream for event in events}.isdisjoint(map(self._streams.get, listed))
 
-        self.own = own = of_paper(plan, self._entries, shares_a_row=shares, is_probable=is_probable)
-        entered = dict[Key, Values]()
-        for entry in own:
-            entered |= (its := self._rows(entry))
+        self.own = own_entries = of_paper(
+            plan, self._entries, shares_a_row=shares, is_probable=is_probable
+        )
+        entry_rows = dict[Key, Values]()
+        for entry in own_entries:
+            entry_rows |= (its := self._rows(entry))
             self._of_unit |= {unit: entry for unit, _ in its}
-        stated, standing_, former = headings(plan, own, self._roll, self._roll_of)
-        moved = [key for entry in own for key, _ in self._moves(entry.events)]
-        known = {key: row for key, row in rows.items() if key[0] in self._of_unit}
-        added: dict[Key, Values] = {(unit,): {} for unit in sorted({*listed} - {*self._of_unit})}
-        sharing = {entry for entry in own if is_whole and shares(entry.events)}
-        nominated = {key: entry for entry in own for key in _nominations(entry.events)}
-        voided = [key for entry in own for key in _nominations(entry.void)]
+        file_heads, ledger_heads, former = headings(plan, own_entries, self._roll, self._roll_of)
+        changed_keys = [key for entry in own_entries for key, _ in self._moves(entry.events)]
+        known_rows = {key: row for key, row in rows.items() if key[0] in self._of_unit}
+        added_rows: dict[Key, Values] = {
+            (unit,): {} for unit in sorted({*listed} - {*self._of_unit})
+        }
+        sharing = {entry for entry in own_entries if is_whole and shares(entry.events)}
+        nominations = {key: entry for entry in own_entries for key in _nominations(entry.events)}
+        void_nominations = [key for entry in own_entries for key in _nominations(entry.void)]
         # Only a paper that has nominated before can differ in that.
-        nominees = self._nominees if nominated or voided else {}
-        self._of_nomination = nominated
-        former += ((key, {}) for key in voided)
+        nominees = self._nominees if nominations or void_nominations else {}
+        self._of_nomination = nominations
+        former += ((key, {}) for key in void_nominations)
         plan.compare(
-            stated | known | added | nominees,
-            standing_ | entered | {key: {} for key in nominated},
-            [*former, *(row for entry in own for row in self._former(entry))],
+            file_heads | known_rows | added_rows | nominees,
+            ledger_heads | entry_rows | {key: {} for key in nominations},
+            [*former, *(row for entry in own_entries for row in self._former(entry))],
             self._name,
             omitted=[
                 key
-                for key in moved
+                for key in changed_keys
                 if (key[0], TOTAL_LINE) not in rows and (key[0] in listed or not is_whole)
             ],
             may_go=[
                 *((u,) for u, e in self._of_unit.items() if e in sharing and u not in listed),
-                *(nominated if self._names_nominees else ()),
+                *(nominations if self._names_nominees else ()),
             ],
-            barred=self._barred,
+            barred=self._advice_if_locked,
         )
         if plan.answer == NEW:
             self.own, self._of_unit, self._of_nomination = [], {}, {}
@@ -148,11 +158,14 @@ class ResentReview:
         plan = self._plan
         waiting = plan.added if plan.gone & self._of_nomination.keys() else set()
         is_held = plan.corrects or plan.unanswered
-        kept = plan.replaced | (waiting if is_held else set()) if self.own else set()
-        return {key[1:] for key in kept if key[0] == _NOMINATED}
+        held_keys = plan.replaced | (waiting if is_held else set()) if self.own else set()
+        return {key[1:] for key in held_keys if key[0] == _NOMINATED}
 
-    def _barred(self, keys: Collection[Key]) -> str:
-        """Return the way on for figures that a head has recorded and locked; else nothing."""
+    def _advice_if_locked(self, keys: Collection[Key]) -> str:
+        """Return what to do instead if a cluster's head recorded points that are now locked.
+
+        Empty if the file can correct all these rows.
+        """
         for unit in sorted({key[0] for key in keys} & self._of_unit.keys()):
             lead = self._of_unit[unit].lead
             if lead.by.role not in ABOVE_THE_LOCK and self._card_of(unit).stage not in TAKES:
@@ -169,25 +182,29 @@ class ResentReview:
         for entry in (entry for entry in self.own if entry.events and plan.corrects):
             if entry.head in plan.changed:
                 patch = partial(self._with_heading, entry)
-                plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
+                plan.acts.append(
+                    correction(plan, entry, ACT, partial(_prepare_and_patch, entry, patch))
+                )
             keys = [k for k in plan.changed | plan.dropped if self._of_unit.get(k[0]) is entry]
             if keys:
                 patch = partial(with_lines, plan, entry, table, sorted(keys))
-                plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
+                plan.acts.append(
+                    correction(plan, entry, ACT, partial(_prepare_and_patch, entry, patch))
+                )
             if any(self._of_nomination.get(key) is entry for key in plan.dropped):
-                patch = partial(_patched, entry, self._with_nominees)
+                patch = partial(_prepare_and_patch, entry, self._with_nominees)
                 plan.acts.append(correction(plan, entry, ACT, patch))
 
-    def _with_nominees(self, known: Known) -> None:
+    def _with_nominees(self, request: Known) -> None:
         """Take the dropped nominations out of a request, and put the added ones in."""
-        plan, rows = self._plan, {row["unit"]: row for row in known["table"]}
+        plan, rows = self._plan, {row["unit"]: row for row in request["table"]}
         for _, unit, level in sorted(plan.added & self._nominees.keys()):
             row = rows.setdefault(unit, {"unit": unit})
             row["nominated"] = (*row.get("nominated", ()), level)
         for unit, row in rows.items():
             levels = row.get("nominated") or ()
             row["nominated"] = tuple(n for n in levels if (_NOMINATED, unit, n) not in plan.dropped)
-        known["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
+        request["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
 
     @property
     def _roll(self) -> Values:
@@ -196,25 +213,27 @@ class ResentReview:
         return {_ABSENT: absent, _CHAIR: self._names.get(self._chair or "")}
 
     def _roll_of(self, events: Sequence[AnyRecorded]) -> Values:
-        for e in (r.facts for r in events if isinstance(r.facts, MeetingHeld)):
-            roll = {"present": self._named(self._names.keys() - {*e.present})}
-            roll["chair"] = self._names.get(e.chair, e.chair)
-            roll |= dict.fromkeys(e.stand_ins, UNSTATED)
+        for facts in (r.facts for r in events if isinstance(r.facts, MeetingHeld)):
+            roll = {"present": self._named(self._names.keys() - {*facts.present})}
+            roll["chair"] = self._names.get(facts.chair, facts.chair)
+            roll |= dict.fromkeys(facts.stand_ins, UNSTATED)
             return {_ABSENT: roll["present"], _CHAIR: roll["chair"]}
         return {}
 
     def _named(self, units: Collection[str]) -> str:
         return ", ".join(name for unit, name in self._names.items() if unit in units) or "không ai"
 
-    def _with_heading(self, entry: PaperEntry, known: Known) -> None:
-        with_heading(self._plan, entry, known)
-        rows = {row["unit"]: row for row in known["table"]}
-        for at in _AT & {name for row in rows.values() for name in row}:
+    def _with_heading(self, entry: PaperEntry, request: Known) -> None:
+        with_heading(self._plan, entry, request)
+        rows = {row["unit"]: row for row in request["table"]}
+        for attendance in _AT & {name for row in rows.values() for name in row}:
             for unit in self._names:
                 row = rows.setdefault(unit, {"unit": unit})
-                row.update({at: unit in self._came or None, _ASSUMED: None} if self._came else {})
+                row.update(
+                    {attendance: unit in self._came or None, _ASSUMED: None} if self._came else {}
+                )
                 row.update({"chaired": unit == self._chair or None} if self._chair else {})
-        known["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
+        request["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
 
     def _name(self, key: Key) -> str:
         if key[0] == HEAD:
@@ -228,7 +247,7 @@ class ResentReview:
         """Return the lines and totals of the cards whose review an entry left complete."""
         rows, last = dict[Key, Values](), {r.stream: r for r in entry.events}
         reasons = {key: row.get(_REASON) for key, row in self._moves(entry.events)}
-        sent = {r.stream for r in entry.events if is_self_score(r)}
+        self_scored_streams = {r.stream for r in entry.events if is_self_score(r)}
         for unit, stream in ((u, s) for u, s in self._streams.items() if s in last):
             past = [r for r in standing(self._histories[stream]) if r.order <= last[stream].order]
             card = Scorecard.folded(stream, past)
@@ -240,31 +259,37 @@ class ResentReview:
             for code in (*card.leaves, *card.groups):
                 if (figure := card.figure(code, Layer.AGREED)) is None or (unit, code) in rows:
                     continue
-                own = card.own.get(code) if stream in sent else None
-                rows[unit, code] = {_POINTS: figure, _REASON: reasons.get((unit, code)), _OWN: own}
+                self_score = card.own.get(code) if stream in self_scored_streams else None
+                rows[unit, code] = {
+                    _POINTS: figure,
+                    _REASON: reasons.get((unit, code)),
+                    _OWN: self_score,
+                }
         return rows
 
     def _moves(self, events: Sequence[AnyRecorded]) -> Iterator[tuple[Key, Values]]:
-        for r in (r for r in events if isinstance(r.facts, _MOVES)):
-            key = Scorecard.part(r.stream, "unit"), r.facts.criterion
-            yield key, {_POINTS: r.facts.after, _REASON: vars(r.facts).get("reason")}
+        for event in (event for event in events if isinstance(event.facts, _MOVES)):
+            key = Scorecard.part(event.stream, "unit"), event.facts.criterion
+            yield key, {_POINTS: event.facts.after, _REASON: vars(event.facts).get("reason")}
 
     def _former(self, entry: PaperEntry) -> Iterator[tuple[Key, Values]]:
         """Yield the lines and totals as they were before each correction."""
         versions = dict[tuple[object, Key], Values]()
-        for r in (r for r in entry.void if Scorecard.owns(r.stream)):
-            unit = Scorecard.part(r.stream, "unit")
-            if isinstance(r.facts, SelfScoreSubmitted) and r.facts.entered_by:
-                lines = lines_set(r.facts)
-                versions |= {(r.act, (unit, n.criterion)): {_POINTS: n.after} for n in lines}
-            versions |= {(r.act, key): row for key, row in self._moves([r])}
-            if r.facts.settles or isinstance(r.facts, ReviewCompleted):
-                versions[r.act, (unit, TOTAL_LINE)] = {_POINTS: r.facts.total}
+        for event in (event for event in entry.void if Scorecard.owns(event.stream)):
+            unit = Scorecard.part(event.stream, "unit")
+            if isinstance(event.facts, SelfScoreSubmitted) and event.facts.entered_by:
+                lines = lines_set(event.facts)
+                versions |= {(event.act, (unit, n.criterion)): {_POINTS: n.after} for n in lines}
+            versions |= {(event.act, key): row for key, row in self._moves([event])}
+            if event.facts.settles or isinstance(event.facts, ReviewCompleted):
+                versions[event.act, (unit, TOTAL_LINE)] = {_POINTS: event.facts.total}
         yield from ((key, row) for (_, key), row in versions.items())
-        for r in (r for r in entry.events if r.corrects and not r.corrects.replaced):
-            before = vars(r.facts).get("before")
+        for event in (
+            event for event in entry.events if event.corrects and not event.corrects.replaced
+        ):
+            before = vars(event.facts).get("before")
             yield from (
-                (key, {_POINTS: before}) for key, _ in self._moves([r]) if before is not None
+                (key, {_POINTS: before}) for key, _ in self._moves([event]) if before is not None
             )
 
 
@@ -275,31 +300,39 @@ def _is_review_entry(entry: PaperEntry) -> bool:
 
 
 def _nominations(events: Sequence[AnyRecorded]) -> Iterator[Key]:
-    for r in (r for r in events if isinstance(r.facts, AwardNominated)):
-        yield _NOMINATED, Award.part(r.stream, "unit"), r.facts.level
+    for event in (event for event in events if isinstance(event.facts, AwardNominated)):
+        yield _NOMINATED, Award.part(event.stream, "unit"), event.facts.level
 
 
-def row_of(line: ReadLine, own: ReadLine | None = None) -> Values:
-    """Return a line of a file as a row; `own` is the self-score that the file repeats."""
-    return {_POINTS: line.figure, _REASON: line.note or None, _OWN: own.figure if own else None}
+def row_of(line: ReadLine, self_score: ReadLine | None = None) -> Values:
+    """Return a line of a file as a row; `self_score` is the self-score that the file repeats."""
+    return {
+        _POINTS: line.figure,
+        _REASON: line.note or None,
+        _OWN: self_score.figure if self_score else None,
+    }
 
 
 def kind_of(entry: PaperEntry) -> str:
     """Return the meeting whose minutes an entry is; empty for a mere review."""
-    held = {r.facts.kind for r in entry.events if isinstance(r.facts, MeetingHeld)}
-    if MeetingKind.YEAREND in held:
+    meeting_kinds = {r.facts.kind for r in entry.events if isinstance(r.facts, MeetingHeld)}
+    if MeetingKind.YEAREND in meeting_kinds:
         return "tong-ket"
-    return "thong-nhat" if held or any(type(r.facts) is ScoresAgreed for r in entry.events) else ""
+    return (
+        "thong-nhat"
+        if meeting_kinds or any(type(r.facts) is ScoresAgreed for r in entry.events)
+        else ""
+    )
 
 
-def _patched(entry: PaperEntry, patch: Callable[[Known], None], known: Known) -> None:
+def _prepare_and_patch(entry: PaperEntry, patch: Callable[[Known], None], request: Known) -> None:
     """Patch a table's request, after giving each line its own papers and the figure that it saw."""
     paper = paper_of(entry.lead)
-    for line in known["lines"]:
-        cited = line["documents"] or known["documents"]
-        is_plain = paper and all(same_paper(one, paper) for one in cited)
-        line |= {"documents": () if is_plain else cited, "seen": line["before"]}
-    known["documents"] = () if known["source"] or not paper else (paper,)
-    for row in (row for steps in known["table"] for row in steps.get("reprimands", ())):
+    for line in request["lines"]:
+        documents = line["documents"] or request["documents"]
+        is_plain = paper and all(same_paper(document, paper) for document in documents)
+        line |= {"documents": () if is_plain else documents, "seen": line["before"]}
+    request["documents"] = () if request["source"] or not paper else (paper,)
+    for row in (row for steps in request["table"] for row in steps.get("reprimands", ())):
         row["seen"] = None if row["points"] is None else row["before"]
-    patch(known)
+    patch(request)

@@ -25,9 +25,9 @@ def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> 
     card was returned, or scores under other criteria is a new submission, and is not asked about.
     """
     rows: dict[Key, Values] = {}
-    entered: dict[Key, Values] = {}
+    ledger_rows: dict[Key, Values] = {}
     former: list[tuple[Key, Values]] = []
-    copied: dict[str, AnyRecorded] = {}
+    copies: dict[str, AnyRecorded] = {}
     for unit, card in cards.items():
         stream = Scorecard.stream_id(choices.season, unit)
         codes = choices.sent_as(unit)
@@ -35,20 +35,20 @@ def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> 
         last = next((entry for entry in reversed(entries) if entry.events), None)
         if not last or card.is_stopped or not card.lines.keys() <= codes.keys():
             continue
-        sent, is_returned = last.events[-1], choices.card_of(unit).stage is CardStage.RETURNED
-        is_copy = sent.by.body == plan.by.body and sent.on_behalf_of == unit
+        submission, is_returned = last.events[-1], choices.card_of(unit).stage is CardStage.RETURNED
+        is_copy = submission.by.body == plan.by.body and submission.on_behalf_of == unit
         if is_copy and not is_returned:
-            copied[unit] = sent
+            copies[unit] = submission
             rows |= {(unit, code): _row(values) for code, values in _values(card).items()}
-            entered |= _rows(unit, sent, codes)
+            ledger_rows |= _rows(unit, submission, codes)
             former += (row for r in last.void for row in _rows(unit, r, codes))
-    differing = {key[0] for key in rows if rows[key] != entered.get(key)}
+    differing = {key[0] for key in rows if rows[key] != ledger_rows.get(key)}
     plan.labels[NEW] = "Đơn vị gửi lại điểm tự chấm: ghi là lần gửi mới"
     if plan.stated.get("reason") and not plan.reason:  # only a new submission is asked for that
         plan.stated = {ANSWER: NEW, **plan.stated}
     plan.compare(
         rows,
-        entered,
+        ledger_rows,
         former,
         lambda key: f"{choices.names_of_units[key[0]]}, {key[1]}",
         may_be_new=any(map(choices.takes, differing)),
@@ -56,9 +56,9 @@ def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> 
     for unit in sorted({unit for unit, _ in plan.changed}) if plan.corrects else ():
         codes = choices.sent_as(unit)
         lines = {codes[c]: v for c, v in _values(cards[unit]).items() if (unit, c) in plan.changed}
-        patch = partial(_patch, unit, copied[unit], lines)
-        plan.acts.append(correction(plan, PaperEntry([copied[unit]]), _ACT, patch, whole=False))
-    return copied.keys() - (differing if plan.answer == NEW else set())
+        patch = partial(_patch, unit, copies[unit], lines)
+        plan.acts.append(correction(plan, PaperEntry([copies[unit]]), _ACT, patch, whole=False))
+    return copies.keys() - (differing if plan.answer == NEW else set())
 
 
 def _values(card: ReadCard) -> dict[str, dict[str, str]]:
@@ -75,22 +75,26 @@ def _row(values: Mapping[str, str]) -> Values:
     return {"": text}
 
 
-def _rows(unit: str, sent: AnyRecorded, codes: Mapping[str, str]) -> Iterator[tuple[Key, Values]]:
+def _rows(
+    unit: str, submission: AnyRecorded, codes: Mapping[str, str]
+) -> Iterator[tuple[Key, Values]]:
     """Yield the rows of a self-score, under the present codes of its criteria."""
-    lines = {line.criterion: line for line in sent.facts.lines}
-    for code, line in ((now, lines[then]) for now, then in codes.items() if then in lines):
+    lines = {line.criterion: line for line in submission.facts.lines}
+    for code, line in (
+        (new_code, lines[old_code]) for new_code, old_code in codes.items() if old_code in lines
+    ):
         part = "points" if line.rule is None else "key" if line.key else "measured"
         value = getattr(line, part)
         yield (unit, code), _row({part: "" if value is None else str(value).replace(".", ",")})
 
 
 def _patch(
-    unit: str, sent: AnyRecorded, lines: Mapping[str, Mapping[str, str]], known: Known
+    unit: str, submission: AnyRecorded, lines: Mapping[str, Mapping[str, str]], request: Known
 ) -> None:
     """Put the file's figures into one unit's self-score; the act names the unit in its lines."""
     # A locked card is corrected only by a paper; where none was cited, the file is that.
-    paper = known.get("document") or known["source"] or DocumentRef(printed="Bảng tự chấm điểm")
-    known |= {"document": paper, **dict.fromkeys(("on_behalf_of", "represented", "source"))}
-    known["lines"] = [{**line, **lines.get(line["criterion"], {})} for line in known["lines"]]
-    if sent.facts.assumed:
-        known["papers"] = [{"unit": unit, "assumed": sent.facts.assumed}]
+    paper = request.get("document") or request["source"] or DocumentRef(printed="Bảng tự chấm điểm")
+    request |= {"document": paper, **dict.fromkeys(("on_behalf_of", "represented", "source"))}
+    request["lines"] = [{**line, **lines.get(line["criterion"], {})} for line in request["lines"]]
+    if submission.facts.assumed:
+        request["papers"] = [{"unit": unit, "assumed": submission.facts.assumed}]

@@ -34,7 +34,7 @@ def compare(
     Lines that its document has not changed yet are left to that form.
     """
     histories = plan.ledger.journal.below(Scorecard.stream_prefix(plan.place["season"])).values()
-    own = of_paper(
+    own_entries = of_paper(
         plan,
         entries_in(histories, (CouncilScoreDetermined,)),
         shares_a_row=lambda _: False,
@@ -42,23 +42,27 @@ def compare(
     )
     lines = {
         entry: _lines(entry.events)
-        for entry in own
+        for entry in own_entries
         for events in [entry_at(plan.ledger, entry.events[0].position, whole=True)]
         if any(act.name == VERIFY for act in acts_that_record(events))
     }
-    entered = {key: {_POINTS: line.after} for of in lines.values() for key, line in of.items()}
-    stated = {key: figures[key[0]].get(key[1]) for key in entered if key[0] in figures}
-    rows = {key: {_POINTS: points} for key, points in stated.items()}
+    ledger_rows = {
+        key: {_POINTS: line.after}
+        for its_lines in lines.values()
+        for key, line in its_lines.items()
+    }
+    file_points = {key: figures[key[0]].get(key[1]) for key in ledger_rows if key[0] in figures}
+    rows = {key: {_POINTS: points} for key, points in file_points.items()}
     plan.compare(
-        rows, entered, (), name, omitted=entered, may_go=entered if is_whole else (),
+        rows, ledger_rows, (), name, omitted=ledger_rows, may_go=ledger_rows if is_whole else (),
         may_be_new=True,
     )  # fmt: skip
     for entry, keys in lines.items() if plan.corrects else ():
         # A locked card cannot lose a line by a correction, so that line is taken back.
-        unmoved = [event for event in entry.events if _is_undone(plan, event, stated)]
-        plan.acts += taking_back(plan, PaperEntry(unmoved))
-        if (keys.keys() - _lines(unmoved).keys()) & plan.changed:
-            plan.acts.append(correction(plan, entry, VERIFY, partial(_patch, plan, stated)))
+        undone_events = [event for event in entry.events if _is_undone(plan, event, file_points)]
+        plan.acts += taking_back(plan, PaperEntry(undone_events))
+        if (keys.keys() - _lines(undone_events).keys()) & plan.changed:
+            plan.acts.append(correction(plan, entry, VERIFY, partial(_patch, plan, file_points)))
     plan.goes_on = bool(plan.acts)
     return () if plan.answer == NEW else plan.changed
 
@@ -80,8 +84,8 @@ def _lines(events: Iterable[AnyRecorded]) -> dict[Key, Figure]:
     }
 
 
-def _patch(plan: FilePlan, stated: Mapping[Key, Decimal | None], known: Known) -> None:
+def _patch(plan: FilePlan, file_points: Mapping[Key, Decimal | None], request: Known) -> None:
     """Give a verification's changed lines the file's points."""
-    for line in known["lines"]:
+    for line in request["lines"]:
         if (key := (line["unit"], line["criterion"])) in plan.changed:
-            line["points"] = stated[key]
+            line["points"] = file_points[key]
