@@ -90,7 +90,9 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form with the results of a file, without those that are known or refused."""
     table.parts = tuple(_with_heads(table, choices.names("unit")))
     table.name_ignored()
-    listed, lines, again = choices.result_list(), list[dict[str, str]](), list[str]()
+    listed = choices.result_list()
+    lines: list[dict[str, str]] = []
+    again: list[str] = []
     form = FilledForm([(name, value) for name, value in typed if not name.startswith("lines.")])
     for row, unit in _rows_of_units(table, choices.names("unit")):
         for column, kind, name, year, printed in _lines(row):

@@ -141,17 +141,22 @@ class Deductions:
         self._papers = self._choices.reprimands_of(self._unit)
         costs = [line for paper in self._papers for line in paper.lines]
         groups = self._choices.groups_of(self._unit)
-        cells = {
-            code: NotedCell(
-                code, leaves[code], line.figure if was is None else was, line.figure,
-                line.note or reason, line_called(code, groups),
-                sum((c.least for c in costs if c.criterion == code), NOTHING),
+        cells: dict[str, NotedCell] = {}
+        for code, line in lines.items():
+            if line.figure is None or code not in leaves:
+                continue
+            was = now.get(code)
+            if was is None and not (self._in_steps and leaves[code].scored_by == "HEAD"):
+                continue
+            cells[code] = NotedCell(
+                code,
+                leaves[code],
+                line.figure if was is None else was,
+                line.figure,
+                line.note or reason,
+                line_called(code, groups),
+                sum((cost.least for cost in costs if cost.criterion == code), NOTHING),
             )
-            for code, line in lines.items()
-            for was in [now.get(code)]
-            if line.figure is not None and code in leaves
-            if was is not None or (self._in_steps and leaves[code].scored_by == "HEAD")
-        }  # fmt: skip
         self._tell_lacking([cell.note for cell in cells.values() if cell.cut > 0])
         notes = Counter(cell.note for cell in cells.values())
         for cell in cells.values():
@@ -268,10 +273,10 @@ class Deductions:
     def _by_kind(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
         """Return the only cut that says «bị nhắc nhở» without a number, if only this paper fits."""
         alike = [p for p in self._papers if p.kind == paper.kind and not p.duplicate_of]
+        unnumbered = (cell for cell in cells if cell.cut > 0 and not read_note(cell.note).mentions)
         cuts = [
             cell.code
-            for cell in cells
-            if cell.cut > 0 and not read_note(cell.note).mentions
+            for cell in unnumbered
             if kinds_named(cell.note) == [paper.kind] and not _DENIED.search(plain(cell.note))
         ]
         return cuts[0] if len(cuts) == len(alike) == 1 else ""
@@ -317,12 +322,11 @@ class Deductions:
         note = read_note(cell.note)
         own = [self._mention(paper, cell) for paper in papers]
         stated = [mention.amount if mention else None for mention in own]
-        others = [
-            m.amount
-            for m in note.mentions
-            if m not in own and m.may_reprimand and not m.is_spared
-            if not _held(self._paper(m), cell)
-        ]
+        others = []
+        for mention in note.mentions:
+            is_other_charge = mention not in own and mention.may_reprimand and not mention.is_spared
+            if is_other_charge and not _held(self._paper(mention), cell):
+                others.append(mention.amount)
         whole = cut if cut > 0 or cell.leaf.type != "penalty" else cell.room
         left = whole - sum(filter(None, (*stated, *others)))
         left -= sum(one for one in note.loose if one < whole) if any(own) else 0

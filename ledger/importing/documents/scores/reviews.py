@@ -163,13 +163,14 @@ def has_no_scores(sheets: Sheets) -> bool:
 
 def _as_stored(choices: Choices) -> dict[str, ReadCard]:
     """Return the points by criterion that the ledger has, as if a table repeated them."""
-    return {
-        unit: ReadCard(card.leaves, lines, is_from_ledger=True)
-        for unit in choices.names_of_units
-        if (card := choices.card_of(unit)).stage in TAKES | LOCKED
-        if not card.is_total_only
-        if (lines := {code: line_of(n) for code, n in _points_of(card).items()})
-    }
+    cards = {}
+    for unit in choices.names_of_units:
+        card = choices.card_of(unit)
+        if card.stage not in TAKES | LOCKED or card.is_total_only:
+            continue
+        if lines := {code: line_of(points) for code, points in _points_of(card).items()}:
+            cards[unit] = ReadCard(card.leaves, lines, is_from_ledger=True)
+    return cards
 
 
 def _layers(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard], ...]:
@@ -192,6 +193,11 @@ def _points_of(card: Scorecard) -> Mapping[str, Decimal]:
     return {code: figures[code] for code in card.leaves if code in figures}
 
 
+def _has_same_points(card: Scorecard, file_card: ReadCard) -> bool:
+    layer = _compared(card)
+    return all(line.figure == card.figure(code, layer) for code, line in file_card.lines.items())
+
+
 def _is_whole(card: ReadCard) -> bool:
     return all(code in card.lines or leaf.may_be_blank for code, leaf in card.leaves.items())
 
@@ -206,7 +212,9 @@ class _Review:
     def __init__(self, table: TableReading, choices: Choices, typed: Typed, title: str) -> None:
         self._table, self._choices, self._names = table, choices, choices.names_of_units
         self._disputes = choices.open_disputes
-        self.draft, self.form, self.fields = Filled(typed), FilledForm(typed), dict[str, str]()
+        self.draft = Filled(typed)
+        self.form = FilledForm(typed)
+        self.fields: dict[str, str] = {}
         self.ask = partial(self.form.ask, table)
         self.replaced: tuple[str, ...] = ()
         self._appends = False
@@ -273,12 +281,13 @@ class _Review:
                 line = line_of(total, self._totals.reasons.get(unit, ""))
                 parts = {code: line_of(n) for code, n in self._totals.parts.get(unit, {}).items()}
                 read[unit] = ReadCard(choices.card_of(unit).leaves, parts | {TOTAL_LINE: line})
-        rows: dict[Key, Values] = {
-            (unit, code): row_of(line, repeated[unit].lines.get(code) if unit in repeated else None)
-            for unit, card in read.items()
-            if not (card.is_stopped or (unit in cards and choices.card_of(unit).is_total_only))
-            for code, line in card.lines.items()
-        }
+        rows: dict[Key, Values] = {}
+        for unit, card in read.items():
+            if card.is_stopped or (unit in cards and choices.card_of(unit).is_total_only):
+                continue
+            self_scores = repeated[unit].lines if unit in repeated else {}
+            for code, line in card.lines.items():
+                rows[unit, code] = row_of(line, self_scores.get(code))
         is_whole = not self._table.faults and (bool(totals) or any(map(_is_whole, cards.values())))
         again = ResentReview(plan, choices, meeting or {})
         kind = _MINUTES.get(paper, "")
@@ -287,13 +296,13 @@ class _Review:
         self._planned = again.planned_nominations
         plan.goes_on = bool(kind) and any(choices.card_of(unit).stage in TAKES for unit in units)
         differing = {key[0] for key in rows.keys() - plan.same}
-        return {
-            unit
-            for unit in units
-            for card in [choices.card_with_groups(unit)]
-            if unit in differing or unit not in read or card.stage not in TAKES
-            or any(n.figure != card.figure(c, _compared(card)) for c, n in read[unit].lines.items())
-        }  # fmt: skip
+        done_units = set()
+        for unit in units:
+            scorecard = choices.card_with_groups(unit)
+            is_open = unit not in differing and unit in read and scorecard.stage in TAKES
+            if not (is_open and _has_same_points(scorecard, read[unit])):
+                done_units.add(unit)
+        return done_units
 
     def on_its_day(self, plan: FilePlan, units: Collection[str], paper: str) -> Choices:
         """Read on against the cards of the paper's day, if some have steps of later days."""
@@ -674,7 +683,8 @@ class _Review:
         now, form, places = stated.now, self.form, count()
         lacking = [c for c in card.missing if not (card.leaves[c].may_be_blank and now.get(c) == 0)]
         for n, (code, line) in enumerate(stated.lines.items()):
-            row, what = self._line(unit, code), self._line_of(unit, code)
+            row = self._line(unit, code)
+            what = self._line_of(unit, code)
             cell, is_group, answer = cells.get(code), code in stated.card.groups, {}
             # Reprimands follow the adjustment of a criterion, and precede the figure of a group.
             points = (
@@ -706,7 +716,8 @@ class _Review:
 
     def _changed(self, unit: str, code: str, line: ReadLine, was: Decimal | None) -> dict[str, str]:
         """Show that a line differs from the ledger's; return its own reason, if it has one."""
-        own, what = self._choices.card_of(unit).own.get(code), self._line_of(unit, code)
+        own = self._choices.card_of(unit).own.get(code)
+        what = self._line_of(unit, code)
         is_raised = own is not None and was == own < (line.figure or 0)
         link = self._correction(unit, {code: line}) if is_raised else ""
         self.form.sent.append(FileDifference(what, viet(was), viet(line.figure), correction=link))

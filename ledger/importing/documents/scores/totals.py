@@ -181,16 +181,16 @@ class TotalsTable:
     ) -> Iterator[str]:
         """Keep a row's figures if they add up to its total; else yield a doubt."""
         layer = next((one for one in _LATEST_FIRST if one in totals), "own")
-        figures = {
-            column: -abs(figure) if column.kind == "penalty" else figure
-            for column in row.table.columns.figures.values()
-            if column.kind in _PARTS and column.layer in {None, layer}
-            if (figure := row.figures.get(column.at)) is not None
-        }
+        figures: dict[FigureColumn, Decimal] = {}
+        for column in row.table.columns.figures.values():
+            is_part = column.kind in _PARTS and column.layer in {None, layer}
+            if is_part and (figure := row.figures.get(column.at)) is not None:
+                figures[column] = -abs(figure) if column.kind == "penalty" else figure
         parts = {code: n for column, n in figures.items() if (code := columns.get(column))}
         if layer == "own" or not parts:
             return
-        card, summed = self.choices.card_with_groups(unit), sum(figures.values(), NOTHING)
+        card = self.choices.card_with_groups(unit)
+        summed = sum(figures.values(), NOTHING)
         is_once = len(parts) == sum(bool(columns.get(column)) for column in figures)
         if is_once and totals[layer] in {summed, _total_with(card, parts)}:
             self.parts[unit] = parts
@@ -237,11 +237,11 @@ class TotalsTable:
 
     def _said_of(self, unit: str) -> list[str]:
         """Return the sentences around the table that add or deduct points of a unit."""
+        changes = filter(_changes_points, sentences_of(self._form.prose))
         return [
-            says
-            for says in sentences_of(self._form.prose)
-            if _CHANGES.search(plain(says)) and not _UNDECIDED.search(plain(says))
-            if _POINTS.search(says) and unit in units_mentioned(says, self.choices.names_of_units)
+            sentence
+            for sentence in changes
+            if unit in units_mentioned(sentence, self.choices.names_of_units)
         ]
 
     def _named_in(
@@ -293,6 +293,12 @@ class TotalsTable:
         self._form.links[f"Tổng điểm của {name}"] = f"/events/{at}"
         is_whole = figures.keys() == read.leaves.keys() and not read.is_stopped
         return summing.total(figures) if summing and is_whole else None
+
+
+def _changes_points(sentence: str) -> bool:
+    """Return whether a sentence decides to add or deduct a number of points."""
+    text = plain(sentence)
+    return bool(_CHANGES.search(text) and not _UNDECIDED.search(text) and _POINTS.search(sentence))
 
 
 def _total_with(card: Scorecard, parts: Mapping[str, Decimal]) -> Decimal | None:

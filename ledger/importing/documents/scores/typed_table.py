@@ -33,7 +33,8 @@ def open_cards(choices: Choices) -> dict[str, Mapping[str, Leaf]]:
 
 def _groups(choices: Choices, unit: str) -> dict[str, Leaf]:
     """Return the groups and the total of a unit's card, each as if it were a criterion."""
-    card, groups = choices.card_with_groups(unit), choices.groups_of(unit)
+    card = choices.card_with_groups(unit)
+    groups = choices.groups_of(unit)
     return {
         c: card.leaf_or_group(c)._replace(name=groups[c].name) for c in groups if c in card.groups
     }
@@ -60,7 +61,8 @@ def typed_cards(
     cards, faults = dict[str, ReadCard](), {}
     shown = set(cells.get(SHOWN, "").split())
     for unit, leaves in open_cards(choices).items():
-        now, reason = choices.figures_of(unit), cells.get(f"{unit}/", "")
+        now = choices.figures_of(unit)
+        reason = cells.get(f"{unit}/", "")
         groups = choices.card_with_groups(unit).groups
         criteria = {code: leaf for code, leaf in leaves.items() if code not in groups}
         for code, leaf in leaves.items():

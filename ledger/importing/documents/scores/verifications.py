@@ -157,17 +157,18 @@ def _columns_meant(table: TableReading, choices: Choices) -> list[dict[str, str]
     read_cards(reading := _apart(table, {}), choices, "", REVIEWED)
     answered = reading.answers.preview.answered.values() if reading.answers.preview else ()
     questions = (*reading.questions, *(fault.asked for fault in answered if fault.asked))
-    return [
-        {
-            question.key: fitting[0]
-            for question in questions
-            if REVIEWED in question.asks
-            if all(key == NO or _is_known(plain(says)) for key, says in question.choices)
-            for fitting in [[key for key, says in question.choices if meant.fullmatch(plain(says))]]
-            if len(fitting) == 1
-        }
-        for meant in (_VERIFIED, _OF_CLUSTER)
-    ]
+    verified_answers: dict[str, str] = {}
+    cluster_answers: dict[str, str] = {}
+    for question in questions:
+        if REVIEWED not in question.asks:
+            continue
+        if not all(key == NO or _is_known(plain(label)) for key, label in question.choices):
+            continue
+        for pattern, answers in ((_VERIFIED, verified_answers), (_OF_CLUSTER, cluster_answers)):
+            fitting = [key for key, label in question.choices if pattern.fullmatch(plain(label))]
+            if len(fitting) == 1:
+                answers[question.key] = fitting[0]
+    return [verified_answers, cluster_answers]
 
 
 def _is_known(heading: str) -> bool:
@@ -215,7 +216,8 @@ class _Verification:
             return
         if total != now and not self._is_open(unit, card):
             return
-        reason, figures = self.totals.reasons.get(unit, ""), card.figures(Layer.COUNCIL)
+        reason = self.totals.reasons.get(unit, "")
+        figures = card.figures(Layer.COUNCIL)
         lines = {code: line_of(figures[code], reason) for code in card.leaves}
         lines |= self.totals.lines(unit, total) if card.is_determinable(self._choices.rules) else {}
         self._record(unit, ReadCard(card.leaves, lines, is_from_ledger=True), f"{viet(total)} điểm")
