@@ -241,7 +241,7 @@ def keep_own(
 
 
 def _own(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
-    """Return a form of one person with other content; the files of a row go with it."""
+    """Store new content in a form that is not shared; delete the files of removed rows."""
     stored_form = forms.retyped(ledger, form, fields, opened_at)
     if removed_rows := [*subjects(form.typed).keys() - subjects(fields).keys()]:
         ledger.execute(_DELETE_FILES, (stored_form.id, removed_rows))

@@ -283,7 +283,7 @@ class Choices(KnownPlace):
         return ResultList(self._ledger, self._ledger.today())
 
     def _besides(self) -> tuple[str, ...]:
-        """Return what an act of one register never names of the other."""
+        """Return the kinds to leave out: bodies in an act on units, units in an act on bodies."""
         return {"unit": ("body",), "body": ("unit",)}.get(self._action.name.partition(".")[0], ())
 
     def names(self, *kinds: str) -> dict[str, str]:

@@ -269,7 +269,7 @@ class _Drawing:
         return ChoiceGroup("", {code: "Người khác, không có vai trò trong sổ"})
 
     def _begun(self) -> ChoiceGroup:
-        """Return what the same form is about to begin, which parts can be transferred to."""
+        """Return the things that this same form creates, as targets of a transfer."""
         code_fields = [key for key in self._filled.typed if re.fullmatch(r"new\.\d+\.code", key)]
         new_names = {
             self._filled.value(key): self._filled.value(key[:-4] + "name") for key in code_fields

@@ -71,12 +71,12 @@ class FormField:
     @property
     def filled(self) -> bool:
         """Return whether something was typed or is wrong in it, so that its fold must be open."""
-        return any(one.value or any(one.values) or one.faults for one in every([self]))
+        return any(part.value or any(part.values) or part.faults for part in every([self]))
 
     @property
     def is_wrong(self) -> bool:
         """Return whether something in it must be corrected."""
-        return any(one.faults for one in every([self]))
+        return any(part.faults for part in every([self]))
 
     @property
     def folds(self) -> Mapping[str, Sequence[FormRow]]:
@@ -100,8 +100,8 @@ class FormField:
     @property
     def is_idle(self) -> bool:
         """Return whether nothing can be chosen in it, and nothing has to be."""
-        chosen = self.kind in {"select", "checks", "ordered"} and not self.choices
-        return chosen and not (self.required or self.filled)
+        lacks_choices = self.kind in {"select", "checks", "ordered"} and not self.choices
+        return lacks_choices and not (self.required or self.filled)
 
     @property
     def choices(self) -> Mapping[str, str]:
@@ -145,13 +145,13 @@ class Filled:
 
     def __init__(
         self,
-        typed: Sequence[tuple[str, str]] = (),
+        fields: Sequence[tuple[str, str]] = (),
         faults: Mapping[str, Sequence[str]] | None = None,
         files: Sequence[Upload] = (),
     ) -> None:
         """Take them, and the files sent so far; without anything, the form is new."""
         self.typed: dict[str, list[str]] = {}
-        for name, value in typed:
+        for name, value in fields:
             self.typed.setdefault(name, []).append(value)
         self.faults = faults or {}
         self.files = {file.field: file for file in files}
@@ -166,11 +166,11 @@ class Filled:
 
     @cached_property
     def _below(self) -> Mapping[str, Sequence[str]]:
-        found: dict[str, list[str]] = {}
+        by_prefix: dict[str, list[str]] = {}
         for name in self.typed:
             for dot in re.finditer(r"\.", name):
-                found.setdefault(name[: dot.end()], []).append(name)
-        return found
+                by_prefix.setdefault(name[: dot.end()], []).append(name)
+        return by_prefix
 
     @property
     def given(self) -> frozenset[str]:
@@ -179,20 +179,20 @@ class Filled:
 
     def rows(self, name: str) -> list[int]:
         """Return the numbers of a list's rows, in order; a new form has the first one."""
-        begins = f"{name}."
-        found = {n[len(begins) :].partition(".")[0] for n in self.below(begins)}
-        return sorted(int(n) for n in found if n.isdecimal()) or [0]
+        prefix = f"{name}."
+        numbers = {n[len(prefix) :].partition(".")[0] for n in self.below(prefix)}
+        return sorted(int(n) for n in numbers if n.isdecimal()) or [0]
 
     def is_filled(self, begins: str) -> bool:
         """Return whether a person typed something in a row; `begins` is how its names begin."""
-        given = {
+        preset_names = {
             name.removesuffix(GIVEN) + part
             for name in self.below(begins)
             if name.endswith(f".{GIVEN}")  # of this row, and of rows within it
             for part in (GIVEN, *self.value(name).split())
         }
-        typed = (self.typed[name] for name in self.below(begins) if name not in given)
-        return any(value.strip() for values in typed for value in values)
+        user_values = (self.typed[name] for name in self.below(begins) if name not in preset_names)
+        return any(value.strip() for values in user_values for value in values)
 
 
 def every(fields: Sequence[FormField]) -> Iterator[FormField]:

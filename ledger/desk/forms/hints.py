@@ -20,14 +20,20 @@ def beyond_label(hint: str, label: str) -> str:
     'Bỏ trống là hôm nay.'
     """
     first, *rest = _CLAUSE_ENDS.split(hint, maxsplit=1)
-    said, named = _words(first), _words(label)
-    added = {*said} - {*named} - _EMPTY
-    begins = re.match(rf"(mã của |tên )?{' '.join(named)}\b", " ".join(said))
-    few = 3 if begins else 1
-    if not {*named} - _EMPTY <= {*said} or len(added) > few or added & _CHOICE:
+    clause_words, label_words = _words(first), _words(label)
+    extra_words = {*clause_words} - {*label_words} - _EMPTY
+    starts_with_label = re.match(
+        rf"(mã của |tên )?{' '.join(label_words)}\b", " ".join(clause_words)
+    )
+    most_extra = 3 if starts_with_label else 1
+    if (
+        not {*label_words} - _EMPTY <= {*clause_words}
+        or len(extra_words) > most_extra
+        or extra_words & _CHOICE
+    ):
         return hint
-    left = "".join(rest)
-    return left[:1].upper() + left[1:]
+    remainder = "".join(rest)
+    return remainder[:1].upper() + remainder[1:]
 
 
 def _words(text: str) -> list[str]:

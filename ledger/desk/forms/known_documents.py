@@ -31,25 +31,27 @@ def known_documents(ledger: Ledger, actor: Actor) -> Mapping[str, DocumentRef]:
         if paper.signed
     }
     positions = ledger.column(_NAMING_FILES, (_LOOKED_BACK,))
-    found: dict[str, DocumentRef] = {}
+    latest: dict[str, DocumentRef] = {}
     for recorded in reversed(ledger.journal.chosen(positions) if positions else ()):
         if recorded.by.body != actor.body:
             continue
-        for document in _within(recorded.facts):
-            if document.file and len(found) < LATEST:
-                found.setdefault(document.file, document)
-    kept = {*found} - ledger.unkept([*found]) if found else set()
-    cited = {address: document for address, document in found.items() if address in kept}
-    return {**papers, **cited}
+        for document in _documents_in(recorded.facts):
+            if document.file and len(latest) < LATEST:
+                latest.setdefault(document.file, document)
+    stored_files = {*latest} - ledger.unkept([*latest]) if latest else set()
+    cited_documents = {
+        address: document for address, document in latest.items() if address in stored_files
+    }
+    return {**papers, **cited_documents}
 
 
-def _within(value: object) -> Iterator[DocumentRef]:
+def _documents_in(value: object) -> Iterator[DocumentRef]:
     """Yield the documents in a part of an event."""
     if isinstance(value, DocumentRef):
         yield value
     elif isinstance(value, BaseModel):
         for name in type(value).model_fields:
-            yield from _within(getattr(value, name))
+            yield from _documents_in(getattr(value, name))
     elif isinstance(value, tuple | list):
-        for one in value:
-            yield from _within(one)
+        for part in value:
+            yield from _documents_in(part)

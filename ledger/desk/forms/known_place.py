@@ -1,7 +1,7 @@
-"""What the ledger already knows of the place that a form concerns: a season, a unit, a meeting.
+"""What the ledger already knows about a form's place: its season, cluster, unit, meeting.
 
-Forms begin with it, so that nobody types what was recorded. The lists to choose from are in
-`ledger.desk.forms.choices`.
+The place is the set of codes in the act's path. Forms are prefilled from it, so that nobody types
+what was recorded. The lists to choose from are in `ledger.desk.forms.choices`.
 """
 
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -132,15 +132,20 @@ class KnownPlace:
     @cached_property
     def rights(self) -> tuple[Right, ...]:
         """Return who may submit the act at the place."""
-        named = [self._place["season"]] if "season" in self._place else []
-        return rights_among(scopes_of(self._ledger, self._by, named), self._action.name)
+        seasons = [self._place["season"]] if "season" in self._place else []
+        return rights_among(scopes_of(self._ledger, self._by, seasons), self._action.name)
 
     @cached_property
     def needless(self) -> frozenset[str]:
         """Return the fields of the act that are about something the regulation does not have."""
-        required = {name for name, f in self._action.body.model_fields.items() if f.is_required()}
-        unasked = {"represented", *(() if self.entered and not self._own_paper else ("source",))}
-        return (needless_fields(self.rules, self._action.name) | unasked) - required
+        required_names = {
+            name for name, field in self._action.body.model_fields.items() if field.is_required()
+        }
+        clerk_fields = {
+            "represented",
+            *(() if self.entered and not self._own_paper else ("source",)),
+        }
+        return (needless_fields(self.rules, self._action.name) | clerk_fields) - required_names
 
     @cached_property
     def entered(self) -> Names:
@@ -184,10 +189,10 @@ class KnownPlace:
         """
         if not self.only_enters or not (self._is_heads or len(self.entered) == 1):
             return {}
-        stead = self._place.get("on_behalf_of") or next(iter(self.entered))
-        paper = last_source(self._ledger, self._by, stead.partition(":")[0], self._action)
-        printed, file = (paper.printed, paper.file or "") if paper else ("", "")
-        return {"on_behalf_of": stead, "source.printed": printed, "source.file": file}
+        principal = self._place.get("on_behalf_of") or next(iter(self.entered))
+        paper = last_source(self._ledger, self._by, principal.partition(":")[0], self._action)
+        paper_line, file = (paper.printed, paper.file or "") if paper else ("", "")
+        return {"on_behalf_of": principal, "source.printed": paper_line, "source.file": file}
 
     @property
     def _is_of_cluster_meeting(self) -> bool:
@@ -220,7 +225,7 @@ class KnownPlace:
     @property
     def one_unit(self) -> str:
         """Return the unit whose points the act is about; empty if it concerns several."""
-        return self._scored or ""
+        return self._scored_unit or ""
 
     @property
     def season(self) -> str:
@@ -236,14 +241,14 @@ class KnownPlace:
     def _registers(self) -> dict[str, dict[str, str]]:
         """Return the present names of bodies and councils."""
         with self._ledger.reading() as connection:
-            found: dict[str, dict[str, str]] = {}
+            registers: dict[str, dict[str, str]] = {}
             for kind in ("body", "council"):
-                ended = " where to_day is null" if kind == "body" else ""
+                only_active = " where to_day is null" if kind == "body" else ""
                 rows = connection.execute(
-                    f"select {kind}, name from reading.{kind}{ended} order by name"  # noqa: S608
+                    f"select {kind}, name from reading.{kind}{only_active} order by name"  # noqa: S608
                 )
-                found[kind] = dict(rows.fetchall())
-            return found
+                registers[kind] = dict(rows.fetchall())
+            return registers
 
     @cached_property
     def _seasons(self) -> dict[str, str]:
@@ -252,8 +257,14 @@ class KnownPlace:
             "select season, name, council from reading.season where starts_on is not null"
             " order by closed, starts_on desc, season"
         )
-        own = self._councils or {of for season, _, of in rows if season in self._working}
-        names = {season: name for season, name, council in rows if not own or council in own}
+        own_councils = self._councils or {
+            council for season, _, council in rows if season in self._working
+        }
+        names = {
+            season: name
+            for season, name, council in rows
+            if not own_councils or council in own_councils
+        }
         return {season: names[season] for season in (*self._working, *names) if season in names}
 
     @cached_property
@@ -297,7 +308,7 @@ class KnownPlace:
             ).fetchall()
         return (
             {cluster: (name, council) for cluster, name, council in clusters},
-            {unit: _Unit(name, tuple(dict.fromkeys(of))) for unit, name, of in units},
+            {unit: _Unit(name, tuple(dict.fromkeys(codes))) for unit, name, codes in units},
         )
 
     @cached_property
@@ -313,14 +324,22 @@ class KnownPlace:
     def _clusters(self) -> Names:
         """Return the clusters that the role may act in."""
         clusters, units = self._members
-        own = self._councils
-        found = {c: name for c, (name, council) in clusters.items() if not own or council in own}
+        councils = self._councils
+        names = {
+            cluster: name
+            for cluster, (name, council) in clusters.items()
+            if not councils or council in councils
+        }
         anywhere = Right(self._by.role, "ledger")
         if self._by.role not in {Role.MEMBER, *LEADS} or anywhere in self.rights:
-            return found
-        mine = units[self._by.body].clusters if self._by.body in units else ()
-        led = [c for c in mine if self._leads(c)] if self._by.role in LEADS else mine
-        return {code: found[code] for code in led or mine if code in found}
+            return names
+        own_clusters = units[self._by.body].clusters if self._by.body in units else ()
+        led_clusters = (
+            [cluster for cluster in own_clusters if self._leads(cluster)]
+            if self._by.role in LEADS
+            else own_clusters
+        )
+        return {code: names[code] for code in led_clusters or own_clusters if code in names}
 
     def _leads(self, cluster: str) -> bool:
         """Return whether the unit leads a cluster in a term of its own or of the season."""
@@ -331,29 +350,31 @@ class KnownPlace:
 
     def _organisations(self) -> Names:
         return {
-            stream.partition("/")[2]: given.name
+            stream.partition("/")[2]: spelling.name
             for stream, history in self._ledger.journal.below(
                 PartyOrganisation.stream_prefix()
             ).items()
-            for given in spellings(history)
+            for spelling in spellings(history)
         }
 
-    def _first(self, prefix: str, said: Callable[[AnyRecorded], str]) -> Names:
+    def _first(self, prefix: str, describe: Callable[[AnyRecorded], str]) -> Names:
         """Return the streams below a prefix by their last code, told by their first event.
 
         One is left out if its beginning was an error, though something else of it stands.
         """
-        found = {}
+        labels = {}
         for stream, history in self._ledger.journal.below(prefix).items():
-            if begun := [r for r in standing(history) if isinstance(r.facts, _BEGIN)]:
-                found[stream.rpartition("/")[2]] = said(begun[0])
-        return found
+            if beginnings := [r for r in standing(history) if isinstance(r.facts, _BEGIN)]:
+                labels[stream.rpartition("/")[2]] = describe(beginnings[0])
+        return labels
 
     @cached_property
     def _meetings(self) -> Mapping[str, Meeting]:
         """Return the meetings that the act can name, by code."""
         return {
-            one.code(2): one for one in self._held if offered(self._action.name, one, self.rules)
+            meeting.code(2): meeting
+            for meeting in self._held
+            if offered(self._action.name, meeting, self.rules)
         }
 
     @cached_property
@@ -385,8 +406,8 @@ class KnownPlace:
     @property
     def last_session(self) -> Meeting | None:
         """Return the last session of the council that was held in the season."""
-        held = [m for m in self._held if m.kind is MeetingKind.COUNCIL and m.held_on]
-        return max(held, key=lambda m: (m.held_on, m.stream), default=None)
+        sessions = [m for m in self._held if m.kind is MeetingKind.COUNCIL and m.held_on]
+        return max(sessions, key=lambda m: (m.held_on, m.stream), default=None)
 
     @property
     def council_size(self) -> int | None:
@@ -450,35 +471,35 @@ class KnownPlace:
     def nominated(self) -> str:
         """Return the award that the unit may get, by its nomination or its rank; empty if none."""
         unit = self._place.get("unit", "")
-        awaited = awaited_awards(self._ledger, self.season).get(unit)
-        if unit and not awaited and self._action.name in {"award.nominate", "award.propose"}:
-            awaited = award_by_place(self._ledger, self.season, unit)
-        elif awaited and self._action.name == "award.propose":
+        level = awaited_awards(self._ledger, self.season).get(unit)
+        if unit and not level and self._action.name in {"award.nominate", "award.propose"}:
+            level = award_by_place(self._ledger, self.season, unit)
+        elif level and self._action.name == "award.propose":
             by_place = award_by_place(self._ledger, self.season, unit)
-            awaited = awaited if by_place in {None, awaited} else None  # the author chooses
-        if awaited and is_ruled_in_words(self._ledger.reckoning(), self.season, unit, awaited):
+            level = level if by_place in {None, level} else None  # the author chooses
+        if level and is_ruled_in_words(self._ledger.reckoning(), self.season, unit, level):
             return ""
-        return awaited or ""
+        return level or ""
 
     def without_ballot(self, level: str) -> list[str]:
         """Return the units that are up for an award on which the council has not voted yet."""
-        awaited = awaited_awards(self._ledger, self.season)
+        pending = awaited_awards(self._ledger, self.season)
 
         def awaits_ballot(unit: str, award: Award) -> bool:
             return (
                 award.is_nominated(level)
-                and (unit in awaited or level in award.titles)
+                and (unit in pending or level in award.titles)
                 and "COUNCIL" not in award.procedure.of(level).ballots
             )
 
-        nominated = [unit for unit, award in self._awards.items() if awaits_ballot(unit, award)]
+        nominees = [unit for unit, award in self._awards.items() if awaits_ballot(unit, award)]
         if not level:
             return []
         register = award_register(self._ledger, self.season)
-        ended = {a.unit for a in register.awards if a.level == level and a.dropped}
+        dropped_units = {a.unit for a in register.awards if a.level == level and a.dropped}
         waiting = before_council(self._ledger, self.season, register)
         others = (a.unit for a in waiting if a.level == level and not a.ballots)
-        return [unit for unit in dict.fromkeys((*nominated, *others)) if unit not in ended]
+        return [unit for unit in dict.fromkeys((*nominees, *others)) if unit not in dropped_units]
 
     @cached_property
     def _awards(self) -> Mapping[str, Award]:
@@ -492,7 +513,7 @@ class KnownPlace:
         """
         return {
             code: rating.level if rating else ""
-            for code, _ in sorted(self._organisations().items(), key=lambda one: one[1])
+            for code, _ in sorted(self._organisations().items(), key=lambda pair: pair[1])
             if (rating := self.ratings.get(code)) is None or rating.status != "OFFICIAL"
         }
 
@@ -500,16 +521,18 @@ class KnownPlace:
     def organisation_of(self) -> Mapping[str, str]:
         """Return for each unit the party organisation that covered it last."""
         organisations = self._ledger.states(PartyOrganisation).values()
-        covered = sorted(
-            (b.from_day, b.what, o.code(1)) for o in organisations for b in o.coverages
+        coverages = sorted(
+            (coverage.from_day, coverage.what, state.code(1))
+            for state in organisations
+            for coverage in state.coverages
         )
-        return {unit: organisation for _, unit, organisation in covered}
+        return {unit: organisation for _, unit, organisation in coverages}
 
     @cached_property
     def ratings(self) -> Mapping[str, Rating]:
         """Return the present ratings of the season, by party organisation."""
-        known = self._ledger.states(PartyRating, self.season)
-        return {code: state.rating for code, state in known.items() if state.rating}
+        states = self._ledger.states(PartyRating, self.season)
+        return {code: state.rating for code, state in states.items() if state.rating}
 
     @property
     def proposed_levels(self) -> Mapping[str, tuple[Level, ...]]:
@@ -521,7 +544,7 @@ class KnownPlace:
         }
 
     def has_ballot(self, unit: str, level: Level, in_favour: int | None) -> bool:
-        """Tell whether the council's last ballot on a unit's award had so many votes in favour."""
+        """Return whether the council's last ballot on a unit's award had `in_favour` votes."""
         events = (r.facts for r in (self._awards[unit].past if unit in self._awards else ()))
         ballots = (e for e in events if isinstance(e, AwardBallotRecorded) and e.level == level)
         return [e.in_favour for e in ballots if e.voters == "COUNCIL"][-1:] == [in_favour]
@@ -541,11 +564,11 @@ class KnownPlace:
     @property
     def _scorer(self) -> Actor:
         """Return whose lines a form of scores has: the role's own, or the represented body's."""
-        body, _, named = self._place.get("on_behalf_of", "").partition(":")
+        body, _, role_name = self._place.get("on_behalf_of", "").partition(":")
         if not body or not self.entered:
             return self._by
         leads = self._ledger.state(Cluster, self._place["cluster"]).holder
-        is_head = named != "MEMBER" and body == leads("HEAD", self._ledger.today(), self.season)
+        is_head = role_name != "MEMBER" and body == leads("HEAD", self._ledger.today(), self.season)
         return self._by.model_copy(
             update={"body": body, "role": Role.HEAD if is_head else Role.SCORER}
         )
@@ -579,7 +602,7 @@ class KnownPlace:
         return self._ledger.state(Dispute, self.season, self._place["dispute"]).matter
 
     @cached_property
-    def _scored(self) -> str | None:
+    def _scored_unit(self) -> str | None:
         """Return the unit whose points the act is about; for a disagreement, the one it names."""
         if "dispute" not in self._place or "unit" in self._place:
             return self._place.get("unit")
@@ -589,16 +612,19 @@ class KnownPlace:
     @cached_property
     def _sets(self) -> list[CriteriaSet]:
         """Return the criteria sets of the season that cover the place."""
-        return self._sets_of(self._scored)
+        return self._sets_of(self._scored_unit)
 
     def _sets_of(self, unit: str | None, counts: _Counts = _all) -> list[CriteriaSet]:
-        """Return the sets that cover a unit, or else the place, as some of the events have them."""
+        """Return the criteria sets that cover a unit, or else the place.
+
+        Only the events for which `counts` is true are folded.
+        """
         _, units = self._members
         cluster = self._place.get("cluster")
         if unit in units and cluster not in units[unit].clusters:
             clusters = units[unit].clusters
-            joined = (c for c in clusters if counts is _all or self._has_had(c, unit, counts))
-            cluster = next(joined, cluster)
+            its_clusters = (c for c in clusters if counts is _all or self._has_had(c, unit, counts))
+            cluster = next(its_clusters, cluster)
         prefix = (
             CriteriaSet.stream_prefix(self.season, cluster)
             if cluster
@@ -606,8 +632,10 @@ class KnownPlace:
         )
         if prefix not in self._below:
             self._below[prefix] = self._ledger.journal.below(prefix)
-        found = self._below[prefix].items()
-        sets = [CriteriaSet.folded(stream, [*filter(counts, history)]) for stream, history in found]
+        histories = self._below[prefix].items()
+        sets = [
+            CriteriaSet.folded(stream, [*filter(counts, history)]) for stream, history in histories
+        ]
         return [s for s in sets if s.latest and (unit is None or s.covers(unit))]
 
     def _has_had(self, cluster: str, unit: str, counts: _Counts) -> bool:
@@ -623,15 +651,21 @@ class KnownPlace:
         """Return the sets and issues under which units sent their cards last, each once."""
         last = []
         for card in self._histories(*(Scorecard.stream_id(self.season, unit) for unit in units)):
-            sent = [r.facts for r in card if isinstance(r.facts, SelfScoreSubmitted) and counts(r)]
-            last += [(one.criteria, one.criteria_version) for one in sent[-1:]]
+            submissions = [
+                event.facts
+                for event in card
+                if isinstance(event.facts, SelfScoreSubmitted) and counts(event)
+            ]
+            last += [(facts.criteria, facts.criteria_version) for facts in submissions[-1:]]
         issues = [*dict.fromkeys(reversed(last))][::-1]  # the last unit's stays last
         return [(CriteriaSet.folded(s, self._histories(s)[0]), n) for s, n in issues]
 
     def _issues(self, unit: str, counts: _Counts = _all) -> list[tuple[CriteriaSet, int]]:
         """Return the sets and their issues whose codes the act means, for a unit or for none."""
-        sent = self._sent_under(unit, counts=counts) if unit and self._is_on_cards else []
-        return sent or [(one, one.latest) for one in self._sets_of(unit or None, counts)]
+        sent_issues = self._sent_under(unit, counts=counts) if unit and self._is_on_cards else []
+        return sent_issues or [
+            (table, table.latest) for table in self._sets_of(unit or None, counts)
+        ]
 
     @property
     def _is_on_cards(self) -> bool:
@@ -640,38 +674,53 @@ class KnownPlace:
     @property
     def unit_meant(self) -> str:
         """Return whose criteria a form means where it names no unit; empty if nobody's."""
-        return self._scored or (self._by.body if self._by.role is Role.MEMBER else "")
+        return self._scored_unit or (self._by.body if self._by.role is Role.MEMBER else "")
 
     @property
     def units_meant(self) -> tuple[str, ...]:
         """Return the units whose criteria a form can be about, as far as its place tells."""
-        return (self._scored,) if self._scored else (*self._cluster_units, self.unit_meant)
+        return (
+            (self._scored_unit,) if self._scored_unit else (*self._cluster_units, self.unit_meant)
+        )
 
     @property
     def _cluster_units(self) -> list[str]:
         _, units = self._members
-        return [unit for unit, one in units.items() if self._place.get("cluster") in one.clusters]
+        return [
+            unit for unit, member in units.items() if self._place.get("cluster") in member.clusters
+        ]
 
     def titles(self, unit: str, counts: _Counts = _all) -> Titles:
-        """Return what each code means for a unit in this act, as some of the events have it."""
+        """Return what each code means for a unit in this act, by the events that `counts` takes."""
         issues = self._issues(unit, counts)
-        return {c: title for one, n in issues for c, title in one.titles(unit or None, n).items()}
+        return {
+            code: title
+            for table, issue in issues
+            for code, title in table.titles(unit or None, issue).items()
+        }
 
     @property
     def criteria(self) -> tuple[Criterion, ...]:
-        """Return the same criteria as the table has them, with the headings above them."""
-        return tuple(row for one in self._sets for row in one.sets[one.latest].criteria)
+        """Return the rows of the place's latest criteria tables, headings included."""
+        return tuple(row for table in self._sets for row in table.sets[table.latest].criteria)
 
     @cached_property
     def leaves(self) -> Mapping[str, Leaf]:
         """Return the criteria on which the unit or the cluster of the place is scored."""
-        if self._scored:
-            return self._total_leaves(self._scored) or self.leaves_of(self._scored)
+        if self._scored_unit:
+            return self._total_leaves(self._scored_unit) or self.leaves_of(self._scored_unit)
         units = (*self._cluster_units, self.unit_meant) if self._is_on_cards else ()
-        sent = self._sent_under(*filter(None, units))
-        used = {one.stream for one, _ in sent}
-        issues = [*((one, one.latest) for one in self._sets if one.stream not in used), *sent]
-        leaves = {c: leaf for one, n in issues for c, leaf in one.leaves(None, n).items()}
+        sent_issues = self._sent_under(*filter(None, units))
+        used_streams = {table.stream for table, _ in sent_issues}
+        issues = [
+            *((table, table.latest) for table in self._sets if table.stream not in used_streams),
+            *sent_issues,
+        ]
+        leaves = {
+            code: leaf
+            for table, issue in issues
+            for code, leaf in table.leaves(None, issue).items()
+        }
         return leaves | self._total_leaves(*filter(None, units))
 
     def _total_leaves(self, *units: str) -> dict[str, Leaf]:
@@ -682,22 +731,24 @@ class KnownPlace:
     @cached_property
     def other_meanings(self) -> Mapping[str, Mapping[str, Sequence[str]]]:
         """Return, by code, what it is called on cards that differ from `leaves`, and on whose."""
-        found: dict[str, dict[str, list[str]]] = {}
-        units = () if self._scored or not self._is_on_cards else self._cluster_units
+        meanings: dict[str, dict[str, list[str]]] = {}
+        units = () if self._scored_unit or not self._is_on_cards else self._cluster_units
         if len(self._sent_under(*units)) > 1:
             for unit in filter(self._sent_under, units):
                 for code, leaf in self.leaves_of(unit).items():
                     if leaf.name != self.leaves[code].name:
-                        found.setdefault(code, {}).setdefault(leaf.name, []).append(unit)
-        return found
+                        meanings.setdefault(code, {}).setdefault(leaf.name, []).append(unit)
+        return meanings
 
     @cached_property
     def names_of_units(self) -> Names:
         """Return the units of the place's cluster, also where the act is about one of them."""
         _, units = self._members
         unit = units.get(self._place.get("unit", ""))
-        here = self._place.get("cluster") or next(iter(unit.clusters if unit else ()), None)
-        return self.named_in_season(*(unit for unit, one in units.items() if here in one.clusters))
+        cluster = self._place.get("cluster") or next(iter(unit.clusters if unit else ()), None)
+        return self.named_in_season(
+            *(unit for unit, member in units.items() if cluster in member.clusters)
+        )
 
     def members_on(self, day: date | None) -> Names:
         """Return those of `names_of_units` that were in the cluster on a day, by default today.
@@ -728,19 +779,19 @@ class KnownPlace:
 
     def reprimands_of(self, *units: str) -> list[ReprimandTold]:
         """Return the season's reprimands of some units; if none is named, those of all."""
-        named, season = {*filter(None, units)}, self.season
-        only = self.one_unit if named == {self.one_unit} else None
+        wanted_units, season = {*filter(None, units)}, self.season
+        only = self.one_unit if wanted_units == {self.one_unit} else None
         if only not in self._papers:
             with suppress(Unknown):  # the act says so itself
                 self._papers[only] = reprimands(self._ledger, season, unit=only).papers
-        own = (p for p in self._papers.get(only, ()) if (p.belongs_to or p.season) == season)
-        return [paper for paper in own if not named or paper.unit in named]
+        of_season = (p for p in self._papers.get(only, ()) if (p.belongs_to or p.season) == season)
+        return [paper for paper in of_season if not wanted_units or paper.unit in wanted_units]
 
     def still_named(self, code: str) -> list[str]:
         """Return the units against which a paper of the place's batch stands; by default, any."""
         batch = self._ledger.state(ReprimandBatch, self.season, self._place.get("batch", ""))
         codes = [code] if code in batch.documents else batch.documents
-        return [*dict.fromkeys(unit for one in codes for unit in batch.still_named(one))]
+        return [*dict.fromkeys(unit for paper in codes for unit in batch.still_named(paper))]
 
     @property
     def act(self) -> str:
@@ -761,28 +812,32 @@ class KnownPlace:
         leaves = self.leaves_of(unit)
         return [
             row
-            for one in self._sets_of(unit)
-            for row in one.sets[one.latest].criteria
+            for table in self._sets_of(unit)
+            for row in table.sets[table.latest].criteria
             if row.type is None or row.code in leaves
         ]
 
     def summing_of(self, unit: str) -> Summing | None:
         """Return how the lines of a unit become its total; None if it has no criteria."""
-        return next((one.summing(unit) for one in self._sets_of(unit)), None)
+        return next((table.summing(unit) for table in self._sets_of(unit)), None)
 
     def criteria_version(self, unit: str) -> int | None:
         """Return which issue of its criteria set a unit is scored by now."""
-        return next((one.latest for one in self._sets_of(unit)), None)
+        return next((table.latest for table in self._sets_of(unit)), None)
 
     def leaves_of(self, unit: str) -> dict[str, Leaf]:
         """Return what a unit is scored on."""
-        return {c: leaf for one, n in self._issues(unit) for c, leaf in one.leaves(unit, n).items()}
+        return {
+            code: leaf
+            for table, issue in self._issues(unit)
+            for code, leaf in table.leaves(unit, issue).items()
+        }
 
     def sent_by(self, unit: str) -> Mapping[str, Decimal]:
         """Return what a unit gave itself last, by the present codes; empty before that."""
         card = self.card_of(unit)
-        sent = card.figures(Layer.SELF) if card.own else {}
-        return {now: sent[then] for now, then in self.sent_as(unit).items() if then in sent}
+        points = card.figures(Layer.SELF) if card.own else {}
+        return {new: points[old] for new, old in self.sent_as(unit).items() if old in points}
 
     def card_of(self, unit: str) -> Scorecard:
         """Return a unit's scorecard of the season."""
@@ -792,11 +847,13 @@ class KnownPlace:
     def groups_of(self, unit: str) -> dict[str, CriteriaGroup]:
         """Return what a paper may score as a whole: groups of several criteria, then the total."""
         groups = {}
-        for one, n in self._issues(unit):
-            leaves = one.leaves(unit or None, n)
-            rows = one.sets[n].criteria if n in one.sets else ()  # the issue may have been voided
+        for table, issue in self._issues(unit):
+            leaves = table.leaves(unit or None, issue)
+            rows = (
+                table.sets[issue].criteria if issue in table.sets else ()
+            )  # the issue may have been voided
             for row in (row for row in rows if row.type is None):
-                below = tuple(code for code in one.below(row.code, n) if code in leaves)
+                below = tuple(code for code in table.below(row.code, issue) if code in leaves)
                 groups[row.code] = CriteriaGroup(row.name, below)
             groups[TOTAL_LINE] = CriteriaGroup("Tổng điểm", (*leaves,))
         return {code: group for code, group in groups.items() if group.covers[1:]}
@@ -820,36 +877,36 @@ class KnownPlace:
 
     def sent_as(self, unit: str) -> dict[str, str]:
         """Return the code under which a unit sent each criterion last, if it has the same name."""
-        now = self.titles(unit)
+        new_titles = self.titles(unit)
         return {
             new: old
-            for one, n in self._sent_under(unit)
-            for then in [one.titles(unit, n)]
-            for old, new in successors(then, now).items()
-            if then[old][0] == now[new][0]
+            for table, issue in self._sent_under(unit)
+            for old_titles in [table.titles(unit, issue)]
+            for old, new in successors(old_titles, new_titles).items()
+            if old_titles[old][0] == new_titles[new][0]
         }
 
     @cached_property
     def figures(self) -> Mapping[str, Decimal]:
         """Return the present points of the unit of the place, by criterion."""
-        return self._card.figures(Layer.COUNCIL) if self._scored else {}
+        return self._card.figures(Layer.COUNCIL) if self._scored_unit else {}
 
     @cached_property
     def self_scored(self) -> Mapping[str, Decimal]:
         """Return what the unit of the place gave itself last, by criterion; empty before that."""
-        return self.sent_by(self._scored) if self._scored else {}
+        return self.sent_by(self._scored_unit) if self._scored_unit else {}
 
     @cached_property
     def last_self_score(self) -> SelfScoreSubmitted | None:
         """Return what the unit of the place sent last, with its notes; None before that."""
-        past = self._card.past if self._scored else ()
-        sent = [r.position for r in past if isinstance(r.facts, SelfScoreSubmitted)]
-        whole = self._ledger.journal.chosen(sent[-1:]) if sent else []
-        return next((r.facts for r in whole if isinstance(r.facts, SelfScoreSubmitted)), None)
+        past = self._card.past if self._scored_unit else ()
+        positions = [r.position for r in past if isinstance(r.facts, SelfScoreSubmitted)]
+        events = self._ledger.journal.chosen(positions[-1:]) if positions else []
+        return next((r.facts for r in events if isinstance(r.facts, SelfScoreSubmitted)), None)
 
     @cached_property
     def _card(self) -> Scorecard:
-        return self._ledger.state(Scorecard, self.season, self._scored)
+        return self._ledger.state(Scorecard, self.season, self._scored_unit)
 
     @property
     def forwarded(self) -> frozenset[str]:

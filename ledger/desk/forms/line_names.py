@@ -15,16 +15,16 @@ _EACH = 10**9
 class LineNames:
     """How the names of each line's fields begin, such as `lines.7.`."""
 
-    def __init__(self, known: Mapping[tuple[str, str], str], order: Sequence[str]) -> None:
+    def __init__(self, existing: Mapping[tuple[str, str], str], order: Sequence[str]) -> None:
         """Take the lines typed before, by what each is about, and the order of the second."""
-        self._known = known
-        self._taken = frozenset(known.values())  # also by lines that followed their criterion
+        self._known = existing
+        self._taken = frozenset(existing.values())  # also by lines that followed their criterion
         self._order = {code: n for n, code in enumerate(order)}
 
     def __call__(self, first: str, second: str) -> str:
         """Return how the names of a line's fields begin; lines go in the order of `second`."""
-        if known := self._known.get((first, second)):
-            return known
-        own = int(sha256(f"{first} {second}".encode()).hexdigest()[:12], 16) % _EACH
-        names = (f"lines.{n}." for n in count(self._order.get(second, 0) * _EACH + own))
+        if existing := self._known.get((first, second)):
+            return existing
+        offset = int(sha256(f"{first} {second}".encode()).hexdigest()[:12], 16) % _EACH
+        names = (f"lines.{n}." for n in count(self._order.get(second, 0) * _EACH + offset))
         return next(name for name in names if name not in self._taken)

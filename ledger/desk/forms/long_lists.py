@@ -21,6 +21,6 @@ def under_headings(
     for code in names:
         groups.setdefault(heading_of.get(code) or "Khác", []).append(code)
     for heading, codes in groups.items():
-        for part, at in enumerate(range(0, len(codes), LONGEST), 1):
-            said = heading if len(codes) <= LONGEST else f"{heading}, phần {part}"
-            yield said, {code: names[code] for code in codes[at : at + LONGEST]}
+        for part, start in enumerate(range(0, len(codes), LONGEST), 1):
+            title = heading if len(codes) <= LONGEST else f"{heading}, phần {part}"
+            yield title, {code: names[code] for code in codes[start : start + LONGEST]}

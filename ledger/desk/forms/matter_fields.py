@@ -38,49 +38,70 @@ _UNRECORDED = "NONE"
 
 def as_objection(fields: Sequence[FormField]) -> tuple[FormField, ...]:
     """Return an objection to a score: figure, reason and evidence. What is known is folded."""
-    named = {field.name: field for field in fields}
-    about = [field for field in fields if field.name in {"unit", "criterion"}]
-    asked = [field for field in about if not field.value]
-    said = [named[name] for name in _OBJECTION if name in named]
-    short = (replace(f, label=_OF_OBJECTION.get(f.name, f.label)) for f in said)
-    others = (replace(f, seldom=False) for f in fields if f not in (*asked, *said))
-    more = tuple(
-        f for f in others if f.name not in {*_OF_KINDS} - {"unit", "criterion", "disputed"}
+    by_name = {field.name: field for field in fields}
+    subjects = [field for field in fields if field.name in {"unit", "criterion"}]
+    blank_subjects = [field for field in subjects if not field.value]
+    main_fields = [by_name[name] for name in _OBJECTION if name in by_name]
+    short = (
+        replace(field, label=_OF_OBJECTION.get(field.name, field.label)) for field in main_fields
     )
-    known = "; ".join(f.choices.get(f.value, f.value) for f in about if f.value)
+    others = (
+        replace(field, seldom=False)
+        for field in fields
+        if field not in (*blank_subjects, *main_fields)
+    )
+    folded_fields = tuple(
+        field
+        for field in others
+        if field.name not in {*_OF_KINDS} - {"unit", "criterion", "disputed"}
+    )
+    summary = "; ".join(
+        field.choices.get(field.value, field.value) for field in subjects if field.value
+    )
     return (
-        FormField("objection", "preset", f"Về điểm: {known}" if known else "Về điểm", parts=more),
-        *(replace(field, required=True, hint="") for field in asked),
+        FormField(
+            "objection",
+            "preset",
+            f"Về điểm: {summary}" if summary else "Về điểm",
+            parts=folded_fields,
+        ),
+        *(replace(field, required=True, hint="") for field in blank_subjects),
         *(field if field.name == "on" else replace(field, hint="") for field in short),
     )
 
 
 def by_kind(fields: Sequence[FormField], choices: Choices) -> tuple[FormField, ...]:
     """Return the fields with who raises it first, then its kind, then what each kind asks."""
-    named = {field.name: field for field in fields}
-    for name in _ASKED.keys() & named.keys():
+    by_name = {field.name: field for field in fields}
+    for name in _ASKED.keys() & by_name.keys():
         label, hint = _ASKED[name]
-        named[name] = replace(named[name], label=label, hint=hint, seldom=False, sometimes=True)
-    named["documents"] = replace(
-        named["documents"], label="Tài liệu kèm theo", seldom="source" in named
+        by_name[name] = replace(by_name[name], label=label, hint=hint, seldom=False, sometimes=True)
+    by_name["documents"] = replace(
+        by_name["documents"], label="Tài liệu kèm theo", seldom="source" in by_name
     )
-    named["disputed"] = _facts(named["disputed"], choices)
-    named["role"] = replace(
-        named["role"], hint="", value=named["role"].value or "HEAD", required=True,
-        groups=(ChoiceGroup("", {c: name for c, name in named["role"].choices.items() if c}),),
+    by_name["disputed"] = _facts(by_name["disputed"], choices)
+    by_name["role"] = replace(
+        by_name["role"], hint="", value=by_name["role"].value or "HEAD", required=True,
+        groups=(ChoiceGroup("", {c: name for c, name in by_name["role"].choices.items() if c}),),
     )  # fmt: skip
-    offered = {code: choices.led(kind.offered_as) for code, kind in KINDS.items()}
+    kind_labels = {code: choices.led(kind.offered_as) for code, kind in KINDS.items()}
     kind = replace(
-        named.pop("kind"), kind="radio", label="Ý kiến về việc gì?", hint="",
-        groups=(ChoiceGroup("", offered),),
+        by_name.pop("kind"), kind="radio", label="Ý kiến về việc gì?", hint="",
+        groups=(ChoiceGroup("", kind_labels),),
     )  # fmt: skip
-    own = [
+    kind_fields = [
         replace(field, shown_for=tuple(c for c, k in KINDS.items() if name in k.takes))
         for name in _OF_KINDS
-        if (field := named.pop(name, None))
+        if (field := by_name.pop(name, None))
     ]
-    who = [named.pop(name) for name in ["on_behalf_of"] if name in named]
-    return *who, kind, *own, *named.values(), FormField(_BY_KIND, "hidden", "", value="1")
+    author_fields = [by_name.pop(name) for name in ["on_behalf_of"] if name in by_name]
+    return (
+        *author_fields,
+        kind,
+        *kind_fields,
+        *by_name.values(),
+        FormField(_BY_KIND, "hidden", "", value="1"),
+    )
 
 
 def _facts(field: FormField, choices: Choices) -> FormField:
@@ -89,26 +110,31 @@ def _facts(field: FormField, choices: Choices) -> FormField:
     if field.value and not any(field.value in group.names for group in groups):
         groups = (ChoiceGroup("Đã chọn", choices.event(field.value)), *groups)
     groups = (*groups, ChoiceGroup("", {_UNRECORDED: "Việc chưa có trong sổ"}))
-    said = {at: says for group in groups for at, says in group.names.items()}
-    if len(said) <= _RADIOS:
-        return replace(field, kind="radio", groups=(ChoiceGroup("", said),))
+    labels = {position: says for group in groups for position, says in group.names.items()}
+    if len(labels) <= _RADIOS:
+        return replace(field, kind="radio", groups=(ChoiceGroup("", labels),))
     return replace(field, kind="select", groups=groups, is_open=True)
 
 
-def with_matter(ledger: Ledger, typed: Typed, body: str) -> Typed:
+def with_matter(ledger: Ledger, fields: Typed, body: str) -> Typed:
     """Return what such a form says: the fields of its kind, and the unit that a blank means."""
-    given = dict(typed)
-    if not (given.get(_BY_KIND) and (kind := KINDS.get(given.get("kind", "")))):
-        return typed
-    kept = [(n, v) for n, v in typed if n not in _OF_KINDS or n in kind.takes]
-    own = given.get("on_behalf_of", body).partition(":")[0]
-    if ("disputed", _UNRECORDED) in kept:
-        kept.remove(("disputed", _UNRECORDED))
-        if given.get("unit", "") in {"", own}:  # a unit's word against nothing that is recorded
-            return [*(one for one in kept if one[0] != "kind"), ("kind", "OTHER")]
-    if given.get("unit") or "unit" not in kind.needs:
-        return kept
-    named = ledger.journal.chosen([position_written(dict(kept).get("disputed", "")) or 0])
-    units = [unit for fact in named for unit in units_of(fact)]
-    unit = units[0] if len(units) == 1 else own
-    return [*((n, v) for n, v in kept if n != "unit"), ("unit", unit)]
+    values = dict(fields)
+    if not (values.get(_BY_KIND) and (kind := KINDS.get(values.get("kind", "")))):
+        return fields
+    kept_fields = [(n, v) for n, v in fields if n not in _OF_KINDS or n in kind.takes]
+    own_unit = values.get("on_behalf_of", body).partition(":")[0]
+    if ("disputed", _UNRECORDED) in kept_fields:
+        kept_fields.remove(("disputed", _UNRECORDED))
+        if values.get("unit", "") in {
+            "",
+            own_unit,
+        }:  # a unit's word against nothing that is recorded
+            return [*(pair for pair in kept_fields if pair[0] != "kind"), ("kind", "OTHER")]
+    if values.get("unit") or "unit" not in kind.needs:
+        return kept_fields
+    disputed_events = ledger.journal.chosen(
+        [position_written(dict(kept_fields).get("disputed", "")) or 0]
+    )
+    units = [unit for fact in disputed_events for unit in units_of(fact)]
+    unit = units[0] if len(units) == 1 else own_unit
+    return [*((n, v) for n, v in kept_fields if n != "unit"), ("unit", unit)]

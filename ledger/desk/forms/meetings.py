@@ -38,5 +38,5 @@ def is_anothers_meeting(
     ledger: Ledger, season: str, meeting: str | None, cluster: str | None
 ) -> bool:
     """Return whether the council, or another cluster than this one, has taken a meeting's code."""
-    taken = ledger.state(Meeting, season, meeting)
-    return bool(taken.past) and taken.cluster != cluster
+    state = ledger.state(Meeting, season, meeting)
+    return bool(state.past) and state.cluster != cluster

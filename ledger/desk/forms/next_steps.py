@@ -29,16 +29,16 @@ _OFFICES = (
 )  # fmt: skip
 
 
-def open_turns(ledger: Ledger, season: str, by: Actor, clerk: Actor | None = None) -> list[Turn]:
+def open_turns(ledger: Ledger, season: str, actor: Actor, clerk: Actor | None = None) -> list[Turn]:
     """Return what waits for a role, as far as it can do that now, or a clerk can enter it.
 
     Until its season is closed, a debt stays all the same, and leads to its page.
     """
     waiting = []
-    who = {"season": season, "on_behalf_of": clerk and by.body}
-    for turn in turns(ledger, season, by):
-        place = {"cluster": turn.cluster, **who, **turn.asked}
-        if not turn.act or allows(ledger, clerk or by, turn.act, place):
+    common_place = {"season": season, "on_behalf_of": clerk and actor.body}
+    for turn in turns(ledger, season, actor):
+        place = {"cluster": turn.cluster, **common_place, **turn.asked}
+        if not turn.act or allows(ledger, clerk or actor, turn.act, place):
             waiting.append(turn)
         elif turn.debt and not ledger.state(Season, season).closed:
             waiting.append(replace(turn, act=None))
@@ -60,13 +60,19 @@ def duty_step(
         return act, {}
     rules = rules_at_hand(ledger, season)
     meetings = ledger.reckoning().states(Meeting, season)
-    held = [m for m in meetings.values() if m.cluster == cluster and offered(later, m, rules)]
+    held_meetings = [
+        meeting
+        for meeting in meetings.values()
+        if meeting.cluster == cluster and offered(later, meeting, rules)
+    ]
     if code != "NEXT":  # that report is due before the conference
-        held = [m for m in held if m.kind == scoring_meeting(rules)]
-    if not held:
+        held_meetings = [
+            meeting for meeting in held_meetings if meeting.kind == scoring_meeting(rules)
+        ]
+    if not held_meetings:
         return (act if code == "NEXT" else None), {}
-    asked = {"role": part, "for_season": a_year_later(season) or ""} if code == "NEXT" else {}
-    return later, asked | ({} if held[1:] else {"meeting": held[0].code(2)})
+    preset = {"role": part, "for_season": a_year_later(season) or ""} if code == "NEXT" else {}
+    return later, preset | ({} if held_meetings[1:] else {"meeting": held_meetings[0].code(2)})
 
 
 def working_bodies(ledger: Ledger, person: str, season: str) -> Iterator[tuple[Actor, str]]:
@@ -84,8 +90,8 @@ def working_bodies(ledger: Ledger, person: str, season: str) -> Iterator[tuple[A
     for kind in _OFFICES:
         for body, name in bodies_of_kinds(ledger, [kind]).items():
             yield Actor(person=person, body=body, role=Role(kind.value)), name
-    sets = (one for one in ledger.states(CriteriaSet, season).values() if one.latest)
-    scorers = {leaf.scored_by for one in sets for leaf in one.sets[one.latest].criteria}
+    sets = (table for table in ledger.states(CriteriaSet, season).values() if table.latest)
+    scorers = {leaf.scored_by for table in sets for leaf in table.sets[table.latest].criteria}
     for body in sorted(names.keys() - bodies_of_kinds(ledger, _OFFICES).keys()):
         if body in scorers:
             yield Actor(person=person, body=body, role=Role.SCORER), names[body]

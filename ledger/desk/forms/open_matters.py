@@ -17,7 +17,10 @@ _STAGES = list(CardStage)
 
 
 def takes(ledger: Ledger, act: str, place: Mapping[str, str]) -> bool:
-    """Tell whether a form lists a matter: not for what is seldom meant, as reporting a held one."""
+    """Return whether an act's form lists the matter at a place.
+
+    What is seldom meant is left out, such as reporting a meeting that was already held.
+    """
     matter = matter_at(ledger, ACTIONS[act], place)
     if isinstance(matter, Meeting) and not offered(act, matter):
         return False
@@ -25,7 +28,7 @@ def takes(ledger: Ledger, act: str, place: Mapping[str, str]) -> bool:
 
 
 def is_overtaken(ledger: Ledger, form: Form) -> bool:
-    """Tell whether what a draft is about has been decided, so that it can no longer be recorded."""
+    """Return whether a draft's subject was decided, so that it can no longer be recorded."""
     place, action = form.place, ACTIONS.get(form.act)
     if action is None or not all(place.get(name) for name in action.parameters):
         return False

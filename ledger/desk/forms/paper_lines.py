@@ -8,7 +8,7 @@ from ledger.desk.drafts.forms import Typed
 from ledger.desk.drafts.uploads import Upload
 from ledger.kernel.values import PRINTED_DAY, PRINTED_SUBJECT, VIETNAM, printed_day, printed_number
 
-_SAID = {"number": "số", "symbol": "ký hiệu", "date": "ngày", "subject": "trích yếu"}
+_DETAIL_LABELS = {"number": "số", "symbol": "ký hiệu", "date": "ngày", "subject": "trích yếu"}
 
 
 def details_in(line: str) -> dict[str, str]:
@@ -22,46 +22,56 @@ def details_in(line: str) -> dict[str, str]:
     {'number': '30', 'symbol': 'QĐ-HĐTĐKT', 'date': '23/12/2024'}
     """
     line = " ".join(normalize("NFC", line).split())
-    found = printed_number(line)
+    details = printed_number(line)
     subject = PRINTED_SUBJECT.search(line)
     head = line[: subject.start()] if subject else line
     # A day still to come would get the whole form refused.
     if (day := printed_day(line)) and day <= datetime.now(VIETNAM).date():
-        found["date"] = "/".join(PRINTED_DAY.findall(head)[0])
+        details["date"] = "/".join(PRINTED_DAY.findall(head)[0])
     if subject:
-        found["subject"] = subject[0][0].upper() + subject[0][1:]
-    return found
+        details["subject"] = subject[0][0].upper() + subject[0][1:]
+    return details
 
 
-def lines_read(typed: Typed, uploads: Sequence[Upload]) -> dict[str, Upload]:
+def lines_read(fields: Typed, uploads: Sequence[Upload]) -> dict[str, Upload]:
     """Return the files whose first page fills in a blank line, by that line's name."""
-    given = {name for name, value in typed if value.strip()}
+    filled_names = {name for name, value in fields if value.strip()}
     lines = {f"{file.field.removesuffix('upload')}printed": file for file in uploads if file.line}
-    return {name: file for name, file in lines.items() if name not in given}
+    return {name: file for name, file in lines.items() if name not in filled_names}
 
 
-def with_details_read(typed: Typed) -> Typed:
+def with_details_read(fields: Typed) -> Typed:
     """Return what was typed with the details read from each line; typed details always count."""
-    read = (
-        (begins + part, value) for begins, _, found in _read(typed) for part, value in found.items()
+    extra_fields = (
+        (prefix + part, value)
+        for prefix, _, details in _read_lines(fields)
+        for part, value in details.items()
     )
-    return [*typed, *read]
+    return [*fields, *extra_fields]
 
 
-def details_read(typed: Typed) -> dict[str, str]:
+def details_read(fields: Typed) -> dict[str, str]:
     """Return, by the line of each document, what was read from it, in Vietnamese."""
     return {
-        line: ", ".join(f"{_SAID[part]} {value}" for part, value in found.items())
-        for _, line, found in _read(typed)
-        if found
+        line: ", ".join(f"{_DETAIL_LABELS[part]} {value}" for part, value in details.items())
+        for _, line, details in _read_lines(fields)
+        if details
     }
 
 
-def _read(typed: Typed) -> Iterator[tuple[str, str, dict[str, str]]]:
+def _read_lines(fields: Typed) -> Iterator[tuple[str, str, dict[str, str]]]:
     """Yield how the fields of each document begin, its line, and the details nobody typed."""
-    given = {name for name, value in typed if value.strip()}
-    for name, line in typed:
+    filled_names = {name for name, value in fields if value.strip()}
+    for name, line in fields:
         if name.endswith(".printed"):
-            begins = name.removesuffix("printed")
-            found = details_in(line)
-            yield begins, line, {p: value for p, value in found.items() if begins + p not in given}
+            prefix = name.removesuffix("printed")
+            details = details_in(line)
+            yield (
+                prefix,
+                line,
+                {
+                    part: value
+                    for part, value in details.items()
+                    if prefix + part not in filled_names
+                },
+            )

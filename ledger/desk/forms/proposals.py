@@ -37,63 +37,69 @@ Asked = Mapping[str, str]
 """The fields that the address of a form names."""
 
 
-def proposed(action: Action, choices: Choices, asked: Mapping[str, str]) -> Typed:
-    """Return the fields of a new form that are filled in; `asked` are those the address names."""
+def proposed(action: Action, choices: Choices, url_fields: Mapping[str, str]) -> Typed:
+    """Return the prefilled fields of a new form; `url_fields` come from its address."""
     fields = action.body.model_fields
-    body, in_role, _ = asked.get("on_behalf_of", "").partition(":")
+    body, in_role, _ = url_fields.get("on_behalf_of", "").partition(":")
     has_one_role = in_role and body in choices.entered  # then the choice is the body alone
-    asked = {**asked, "on_behalf_of": body} if has_one_role else asked
-    found: Typed = [
-        (name, value) for name, value in asked.items() if name.partition(".")[0] in fields and value
+    url_fields = {**url_fields, "on_behalf_of": body} if has_one_role else url_fields
+    proposals: Typed = [
+        (name, value)
+        for name, value in url_fields.items()
+        if name.partition(".")[0] in fields and value
     ]
     for name, field in fields.items():
-        if name in dict(found):
+        if name in dict(proposals):
             continue
         bare = plain(field.annotation)
         if NEW_CODE in marks_of(field, type(NEW_CODE)) and names_something(field) is None:
-            found.append((name, choices.new_code(action.name)))
+            proposals.append((name, choices.new_code(action.name)))
         elif get_origin(bare) is tuple:
             item = plain(get_args(bare)[0])
             if isinstance(item, type) and issubclass(item, BaseModel):
-                found.extend(_rows(name, item, choices, asked))
+                proposals.extend(_rows(name, item, choices, url_fields))
     # Whoever enters others' reprimands brings those of any month.
-    batch = re.match(r"(20\d\d)-(\d\d)", asked.get("batch", ""))
-    if "month" in fields and batch and not asked.get("on_behalf_of"):
-        found.append(("month", f"{batch[2]}/{batch[1]}"))
+    batch = re.match(r"(20\d\d)-(\d\d)", url_fields.get("batch", ""))
+    if "month" in fields and batch and not url_fields.get("on_behalf_of"):
+        proposals.append(("month", f"{batch[2]}/{batch[1]}"))
     if SEEN in fields and fields[SEEN].is_required() and choices.present_rating:
-        found.append((SEEN, choices.present_rating))
+        proposals.append((SEEN, choices.present_rating))
     adopts = {"regulation", "from_day"} <= fields.keys()
-    if adopts and (adoption := choices.adoption(asked.get("regulation", ""))):
+    if adopts and (adoption := choices.adoption(url_fields.get("regulation", ""))):
         likely = {"regulation": adoption[0], "from_day": viet_day(adoption[1])}
-        found += [(name, value) for name, value in likely.items() if not asked.get(name)]
-    given = {name for name, _ in found}
-    found += [(name, value) for name, value in _known(fields, choices) if name not in given]
-    held = returned(choices, asked) if {"withdrawal", "amount"} <= fields.keys() else ()
-    found += [(name, value) for name, value in held if name not in given]
-    found += _of_table(fields, choices)
-    notifies = action.name == "cluster.notify-results" and "units" not in given
-    found += [("units", unit) for unit in (choices.first_with_result if notifies else ())]
-    opens = action.name == "season.open" and "on" not in given
-    found += _first_day(asked, choices.today) if opens else ()
+        proposals += [(name, value) for name, value in likely.items() if not url_fields.get(name)]
+    filled_names = {name for name, _ in proposals}
+    proposals += [
+        (name, value) for name, value in _known_values(fields, choices) if name not in filled_names
+    ]
+    refund_fields = (
+        returned(choices, url_fields) if {"withdrawal", "amount"} <= fields.keys() else ()
+    )
+    proposals += [(name, value) for name, value in refund_fields if name not in filled_names]
+    proposals += _of_table(fields, choices)
+    notifies = action.name == "cluster.notify-results" and "units" not in filled_names
+    proposals += [("units", unit) for unit in (choices.first_with_result if notifies else ())]
+    opens = action.name == "season.open" and "on" not in filled_names
+    proposals += _first_day(url_fields, choices.today) if opens else ()
     if OWN_ADDRESS in fields and names_something(fields[OWN_ADDRESS]) is None:
         secret = token_urlsafe(SECRET_LENGTH)
-        found += [
+        proposals += [
             (OWN_ADDRESS, sha256(secret.encode()).hexdigest()),
             (f"{OWN_ADDRESS}.shown", secret),
         ]
-    return found
+    return proposals
 
 
-def _first_day(asked: Asked, today: date) -> Iterator[tuple[str, str]]:
+def _first_day(url_fields: Asked, today: date) -> Iterator[tuple[str, str]]:
     """Yield as its opening day the first day of a season that has begun.
 
     A season cannot be read as of a day before it was opened.
     """
-    if (first := typed_day(asked.get("starts_on", ""))) and first <= today:
+    if (first := typed_day(url_fields.get("starts_on", ""))) and first <= today:
         yield "on", viet_day(first)
 
 
-def _known(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
+def _known_values(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
     """Yield who inspects, and until when files are taken, as far as the ledger knows."""
     if "body" in fields and names_something(fields["body"]) is None and choices.own_name:
         yield "body", choices.own_name
@@ -158,41 +164,45 @@ def without_what_stands(
 
 
 def _rows(
-    name: str, item: type[BaseModel], choices: Choices, asked: Asked
+    name: str, item: type[BaseModel], choices: Choices, url_fields: Asked
 ) -> Iterator[tuple[str, str]]:
     """Yield a row for each thing that a list will be about, as far as the ledger knows."""
-    if known := _LISTS.get(item):
-        yield from known(name, choices, asked)
+    if known_rows := _LISTS.get(item):
+        yield from known_rows(name, choices, url_fields)
         return
-    about = item.model_fields.keys()
-    if not ({"criterion", "points"} <= about or item is LineNote) or not choices.one_unit:
+    field_names = item.model_fields.keys()
+    if not ({"criterion", "points"} <= field_names or item is LineNote) or not choices.one_unit:
         return
     sent_as = choices.sent_as(choices.one_unit)
-    owed = asked.get("criterion") if "points" in asked else None
-    leaves = sorted(choices.asked_leaves.items(), key=lambda one: one[0] != owed)
-    for n, (criterion, leaf) in enumerate(leaves):
-        row = f"{name}.{n}"
-        given = {"criterion": criterion}
+    owed_criterion = url_fields.get("criterion") if "points" in url_fields else None
+    leaves = sorted(choices.asked_leaves.items(), key=lambda pair: pair[0] != owed_criterion)
+    for index, (criterion, leaf) in enumerate(leaves):
+        row = f"{name}.{index}"
+        preset = {"criterion": criterion}
         if "unit" in item.model_fields:
-            given["unit"] = choices.one_unit
-        yield f"{row}.{GIVEN}", " ".join(given)
-        yield from ((f"{row}.{part}", value) for part, value in given.items())
-        if criterion == owed:
-            yield f"{row}.points", asked["points"]
+            preset["unit"] = choices.one_unit
+        yield f"{row}.{GIVEN}", " ".join(preset)
+        yield from ((f"{row}.{part}", value) for part, value in preset.items())
+        if criterion == owed_criterion:
+            yield f"{row}.points", url_fields["points"]
         elif issubclass(item, SelfScored):
-            sent = choices.self_scored.get(criterion) if leaf.rule is None else None
-            points = leaf.max if leaf.full_marks else sent
+            sent_points = choices.self_scored.get(criterion) if leaf.rule is None else None
+            points = leaf.max if leaf.full_marks else sent_points
             if points is not None:
-                yield f"{row}.points", _written(points)
+                yield f"{row}.points", _with_decimal_comma(points)
         yield from _as_sent(item, row, sent_as.get(criterion, ""), choices)
-    groups = [*choices.statable] if "itemises" in about else []
+    groups = [*choices.statable] if "itemises" in field_names else []
     if choices.act == "dispute.decide":
         groups = [group for group in groups if group == choices.disputed_code]
-    for n, group in enumerate(groups, len(leaves)):
-        given = {"criterion": group} | ({"unit": choices.one_unit} if "unit" in about else {})
-        yield f"{name}.{n}.{GIVEN}", " ".join(given)
-        yield from ((f"{name}.{n}.{part}", value) for part, value in given.items())
-        yield from [(f"{name}.{n}.points", asked["points"])] if group == owed else ()
+    for index, group in enumerate(groups, len(leaves)):
+        preset = {"criterion": group} | (
+            {"unit": choices.one_unit} if "unit" in field_names else {}
+        )
+        yield f"{name}.{index}.{GIVEN}", " ".join(preset)
+        yield from ((f"{name}.{index}.{part}", value) for part, value in preset.items())
+        yield from (
+            [(f"{name}.{index}.points", url_fields["points"])] if group == owed_criterion else ()
+        )
 
 
 def _as_sent(
@@ -203,11 +213,15 @@ def _as_sent(
     if last is None:
         return
     if issubclass(item, SelfScored):
-        for line in (one for one in last.lines if one.criterion == criterion):
+        for line in (
+            scored_line for scored_line in last.lines if scored_line.criterion == criterion
+        ):
             for part in ("measured", "key", "evidence"):
                 yield from typed_from(getattr(line, part), f"{row}.{part}")
     elif item is LineNote:
-        yield from ((f"{row}.note", n.note) for n in last.notes if n.criterion == criterion)
+        yield from (
+            (f"{row}.note", index.note) for index in last.notes if index.criterion == criterion
+        )
 
 
 def _of_table(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
@@ -230,56 +244,56 @@ def _of_table(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tup
 def _criteria(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield the rows of the present table, or of last year's, with room for others between them."""
     if source := choices.criteria_source:
-        for n, criterion in enumerate(source.issued.criteria, start=1):
-            row = f"{name}.{n * APART}"
+        for index, criterion in enumerate(source.issued.criteria, start=1):
+            row = f"{name}.{index * APART}"
             yield f"{row}.{GIVEN}", ""
             yield from typed_from(criterion, row)
 
 
-def _ballots(name: str, choices: Choices, asked: Asked) -> Iterator[tuple[str, str]]:
+def _ballots(name: str, choices: Choices, url_fields: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each unit on whose nomination for the award the council has not voted."""
     sole = next(iter(choices.rules.rank)) if len(choices.rules.rank) == 1 else ""
-    for n, unit in enumerate(choices.without_ballot(asked.get("level") or sole)):
-        yield f"{name}.{n}.{GIVEN}", "unit"
-        yield f"{name}.{n}.unit", unit
+    for index, unit in enumerate(choices.without_ballot(url_fields.get("level") or sole)):
+        yield f"{name}.{index}.{GIVEN}", "unit"
+        yield f"{name}.{index}.unit", unit
 
 
 def _addressees(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each unit of the cluster and for its council: all of them are notified."""
     addressees = [("UNIT", code) for code in choices.names("unit")]
     addressees += [("COUNCIL", code) for code in choices.names("council")]
-    for n, (kind, code) in enumerate(addressees):
-        yield f"{name}.{n}.kind", kind
-        yield f"{name}.{n}.code", code
+    for index, (kind, code) in enumerate(addressees):
+        yield f"{name}.{index}.kind", kind
+        yield f"{name}.{index}.code", code
 
 
 def _cards(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each card that can be agreed."""
-    yield from ((f"{name}.{n}.unit", unit) for n, unit in enumerate(choices.reviewed))
+    yield from ((f"{name}.{index}.unit", unit) for index, unit in enumerate(choices.reviewed))
 
 
 def _scores(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each criterion of a unit that waits for the role, with the unit's points."""
-    for n, line in enumerate(one for one in choices.unscored if not one.computed):
-        row = f"{name}.{n}"
+    for index, line in enumerate(score for score in choices.unscored if not score.computed):
+        row = f"{name}.{index}"
         yield f"{row}.{GIVEN}", "unit criterion"
         yield f"{row}.unit", line.unit
         yield f"{row}.criterion", line.criterion
         if line.own is not None:
-            yield f"{row}.points", _written(line.own)
+            yield f"{row}.points", _with_decimal_comma(line.own)
 
 
 def _file_items(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each document of a file, as the present guidance has them."""
-    for n, paper in enumerate(choices.guidance.items):
-        yield f"{name}.{n}.code", paper.code
-        yield f"{name}.{n}.name", paper.name
+    for index, paper in enumerate(choices.guidance.items):
+        yield f"{name}.{index}.code", paper.code
+        yield f"{name}.{index}.name", paper.name
 
 
 def _quotas(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each cluster and award, with the number of the present guidance."""
-    for n, (cluster, level, number) in enumerate(choices.quotas):
-        row = f"{name}.{n}"
+    for index, (cluster, level, number) in enumerate(choices.quotas):
+        row = f"{name}.{index}"
         yield f"{row}.{GIVEN}", "cluster level"
         yield f"{row}.cluster", cluster
         yield f"{row}.level", level
@@ -288,8 +302,8 @@ def _quotas(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, s
 
 def _ratings(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each party organisation that has no official rating, with its level."""
-    for n, (organisation, level) in enumerate(choices.unrated.items()):
-        row = f"{name}.{n}"
+    for index, (organisation, level) in enumerate(choices.unrated.items()):
+        row = f"{name}.{index}"
         yield f"{row}.{GIVEN}", "organisation"
         yield f"{row}.organisation", organisation
         if level:
@@ -298,13 +312,13 @@ def _ratings(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, 
 
 def _ratings_of_units(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each unit without an official party rating, with its present level."""
-    for n, unit in enumerate(choices.names("unit")):
+    for index, unit in enumerate(choices.names("unit")):
         rating = choices.ratings.get(choices.organisation_of.get(unit, ""))
         if rating is None or rating.status != "OFFICIAL":
-            yield f"{name}.{n}.{GIVEN}", "unit"
-            yield f"{name}.{n}.unit", unit
+            yield f"{name}.{index}.{GIVEN}", "unit"
+            yield f"{name}.{index}.unit", unit
             if rating:
-                yield f"{name}.{n}.level", rating.level
+                yield f"{name}.{index}.level", rating.level
 
 
 _LISTS: Mapping[type[BaseModel], Callable[[str, Choices, Asked], Iterator[tuple[str, str]]]] = {
@@ -321,5 +335,5 @@ _LISTS: Mapping[type[BaseModel], Callable[[str, Choices, Asked], Iterator[tuple[
 """Lists of which the ledger knows what they will be about, by the kind of their rows."""
 
 
-def _written(figure: Decimal) -> str:
+def _with_decimal_comma(figure: Decimal) -> str:
     return str(figure).replace(".", ",")
