@@ -34,8 +34,10 @@ def represented(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]
         return {}
     today = ledger.today()
     scope = replace(resolve(ledger, place, today, strict=False), act=act)
-    may, on = entered_rights(TABLE[act], rights_in(scope, act)), scope.day(today)
-    names, found = names_now(ledger) if may else {}, {}
+    may = entered_rights(TABLE[act], rights_in(scope, act))
+    on = scope.day(today)
+    names = names_now(ledger) if may else {}
+    found = {}
     for body in dict.fromkeys(body for right in may for body in _bodies(ledger, right, scope)):
         roles = rights_of(ledger, may, actor.person, body, on, scope)
         for role in roles:

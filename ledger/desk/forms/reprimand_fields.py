@@ -74,10 +74,8 @@ def whose_points(
     The decision sets `criterion`; else `lines` asks for it. The `likely` papers are ticked.
     """
     for n, paper in enumerate(_movable(papers)):
-        row, held = (
-            f"{begins}reprimands.{n}.",
-            [line.criterion for line in paper.lines if line.most],
-        )
+        row = f"{begins}reprimands.{n}."
+        held = [line.criterion for line in paper.lines if line.most]
         if criterion and held and criterion not in held:
             continue
         known = {
@@ -158,10 +156,12 @@ def with_whole_cuts(body: BaseModel, choices: Choices) -> BaseModel:
         unit = getattr(cited, "unit", unit_of(lines[0]))
         place = cited.batch_season or choices.season, cited.batch, cited.document
         papers = [p for p in choices.reprimands_of(unit) if (p.season, p.batch, p.code) == place]
+        changed_lines = (
+            line for line in lines if unit_of(line) == unit and line.seen not in {None, line.points}
+        )
         moved = [
             line
-            for line in lines
-            if unit_of(line) == unit and line.seen not in {None, line.points}
+            for line in changed_lines
             if cited.criterion in {None, line.criterion}
             if any(_holds(paper, line.criterion) for paper in papers)
         ]

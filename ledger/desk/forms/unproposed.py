@@ -13,7 +13,8 @@ from ledger.questions.organising.directory import names_now
 
 def with_reasons_moved(ledger: Ledger, season: str, typed: Typed) -> Typed:
     """Move each reason without an award to a proposal; change nothing if there is none."""
-    filled, moved = Filled(typed), dict[str, str]()
+    filled = Filled(typed)
+    moved: dict[str, str] = {}
     units = {f"lines.{n}.": filled.value(f"lines.{n}.unit") for n in filled.rows("lines")}
     proposed = [row for row in units if filled.value(f"{row}level")]
     for row, unit in units.items():

@@ -52,7 +52,9 @@ def clause_id(citation: str) -> str:
     >>> clause_id("điểm 1.2 khoản 1 mục III phần B"), clause_id("mục B.III.1.2")
     ('B.III.1.2', 'B.III.1.2')
     """
-    left, parts, paragraph = unicodedata.normalize("NFC", citation), list[str](), ""
+    left = unicodedata.normalize("NFC", citation)
+    parts: list[str] = []
+    paragraph = ""
     for top in (_OF_ARTICLE, _OF_SECTION):
         if not parts and any(re.search(pattern, left, re.IGNORECASE) for pattern in top):
             for pattern in (*top, *_BELOW):
@@ -105,13 +107,15 @@ def split_letter(text: str) -> PastedLetter:
     lines = [line for line in map(_cleaned, text.splitlines()) if line]
     articles = _articles(lines)
     splitter = _Splitter(_levels(lines, has_articles=bool(articles)), PastedLetter([], [], []))
-    annex, firsts = _annex(lines, articles), list[int]()
+    annex = _annex(lines, articles)
+    firsts: list[int] = []
     for n, line in enumerate(lines):
         if n == annex:
             firsts.append(len(splitter.letter.clauses))
             splitter = _Splitter(_levels(lines[n:], has_articles=False), splitter.letter)
         splitter.take(line, articles.get(n), before_article=n + 1 in articles)
-    clauses, seen = splitter.letter.clauses, Counter[str]()
+    clauses = splitter.letter.clauses
+    seen = Counter[str]()
     firsts += [n for n, one in enumerate(clauses) if one.cited == "Điều 1" and n]
     for n, one in enumerate(clauses):
         cited = f"{one.cited} của Quyết định" if firsts and n < firsts[0] else one.cited

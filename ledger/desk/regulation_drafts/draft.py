@@ -204,9 +204,11 @@ class Draft:
 
     def filled_rows(self, topic: FormTopic) -> list[str]:
         """Return the rows that count: of a topic that applies, and not left empty."""
+        if not self.is_on(topic):
+            return []
         return [
             row
-            for row in (self.rows(topic) if self.is_on(topic) else ())
+            for row in self.rows(topic)
             if not topic.row or any(self.value(f"{row}.{entry.name}") for entry in topic.entries)
         ]
 
@@ -348,7 +350,8 @@ def _tables_of(text: str, known: Mapping[str, str], *, borrowed: bool) -> Table:
 
 def _take_clauses(tables: Table) -> dict[str, str]:
     """Move topics and rules by hand from the clauses into tables; return citations by id."""
-    clauses, cited = tables.get("clauses", []), dict[str, str]()
+    clauses = tables.get("clauses", [])
+    cited: dict[str, str] = {}
     tables[ABOUT], tables[BY_HAND.table] = {}, []
     taken = set[str]()
     for clause in clauses:
