@@ -92,7 +92,8 @@ def read_acts(file: Path) -> list[ActEntry]:
         raise Invalid(f"{file}{line}: không phải TOML hợp lệ") from None
     if [*given] != ["acts"] or not isinstance(given["acts"], list):
         raise Invalid(f"{file}: mỗi việc phải bắt đầu bằng một dòng [[acts]]")
-    entries, faults = list[ActEntry](), list[str]()
+    entries: list[ActEntry] = []
+    faults: list[str] = []
     for number, written in enumerate(given["acts"], start=1):
         try:
             entries.append(_entry(written, file.parent, {entry.key for entry in entries}))

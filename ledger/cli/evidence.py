@@ -113,7 +113,8 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
         try:
             _cut(ledger, made, file, wait, again, replace=replace)
         except (CannotRun, OSError) as error:
-            cause, retry = message_of(error), phrase("cắt lại bằng: {again}", again=again)
+            cause = message_of(error)
+            retry = phrase("cắt lại bằng: {again}", again=again)
             if isinstance(error, OSError):
                 cause = both(f"hệ điều hành không cho: {in_words(error)}", str(error))
                 retry = phrase("hãy xem quyền và chỗ trống của đĩa, rồi {retry}", retry=retry)

@@ -50,7 +50,8 @@ def outcomes_command(
     whole: All = False,
 ) -> None:
     """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
-    at, on = moment(as_of), day(valid_on)
+    at = moment(as_of)
+    on = day(valid_on)
     with opened() as ledger:
         if json:
             say_json(outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster))

@@ -157,7 +157,8 @@ def verdict_line(
     words: AnswerWords, verdict: VerdictTold, lowered: Lowered | None = None, *, settled: bool
 ) -> str:
     """Return the verdict on one award; `settled`: the points count as final."""
-    headline, unmet = headline_named(words, verdict.headline), named("NOT_ELIGIBLE", HEADLINES)
+    headline = headline_named(words, verdict.headline)
+    unmet = named("NOT_ELIGIBLE", HEADLINES)
     if fits_lowered(verdict, lowered):
         headline = tr("được xét mức này, không hạ thêm")
     elif not verdict.requested_met and verdict.headline == "ELIGIBLE":

@@ -27,7 +27,8 @@ def signals_command(
     whole: All = False,
 ) -> None:
     """Những dấu hiệu nên kiểm tra trong năm, quan trọng nhất xếp trước."""
-    at, on = moment(as_of), day(valid_on)
+    at = moment(as_of)
+    on = day(valid_on)
     with opened() as ledger:
         answer = signals(ledger, season, as_of=at, valid_on=on, cluster=cluster)
         end_with_json(answer, wanted=json)

@@ -152,7 +152,8 @@ class AnswerWords:
         self.ledger, self._answer, self.whole = ledger, answer, whole
         self.cut = Cut(answer.as_of.position, answer.valid_on)
         if season is None:
-            self.rules, self.names = rules_at_hand(ledger), names_over_time(ledger, None, None)
+            self.rules = rules_at_hand(ledger)
+            self.names = names_over_time(ledger, None, None)
             return
         self._season = ledger.state(Season, season, until=Cut(self.cut.position))
         self._day = self._season.within(answer.valid_on or date.max)
@@ -359,7 +360,8 @@ class AnswerWords:
 
         `awards` are the names that the event gives to awards and their grantors, for its parts.
         """
-        model, values = type(facts), dict(facts)
+        model = type(facts)
+        values = dict(facts)
         if wording := values.get("wording"):
             awards = {own.code: own.name for own in (*wording.awards, *wording.bodies)}
         assumed = values.get("assumed") or ()

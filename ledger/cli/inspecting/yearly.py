@@ -124,7 +124,8 @@ def findings_command(
     whole: All = False,
 ) -> None:
     """Những việc chưa đúng quy định trong năm, của một cụm, khối, hoặc của một đơn vị."""
-    at, on = moment(as_of), day(valid_on)
+    at = moment(as_of)
+    on = day(valid_on)
     with opened() as ledger:
         if cluster is not None:
             answer = calendars.findings_of_cluster(ledger, season, cluster, as_of=at, valid_on=on)

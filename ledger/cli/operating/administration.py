@@ -246,10 +246,8 @@ def serve_command() -> None:
         forget_used(ledger, settings.data)
         if settings.database_url is not None and not settings.demo:
             return
-        ready, origins = (
-            demo.seed_state(ledger),
-            {origin_of(app) for app in keyring(settings).known_apps()},
-        )
+        ready = demo.seed_state(ledger)
+        origins = {origin_of(app) for app in keyring(settings).known_apps()}
         if ready not in {"EMPTY", "BEGUN"} or (ready == "EMPTY" and is_office(settings, origins)):
             return
         if ready == "EMPTY" and has_brought_keys(settings):

@@ -169,7 +169,9 @@ def _feeds_of(kind: str) -> list[str]:
 
 
 def _write(cursor: Cursor[DictRow], log: str, table: ReportTable, rows: Iterable[FeedRow]) -> None:
-    feed, values, unread = FEEDS[table.name], itemgetter(*table.names[1:]), iter(rows)
+    feed = FEEDS[table.name]
+    values = itemgetter(*table.names[1:])
+    unread = iter(rows)
     while some := [*islice(unread, _ROWS_AT_ONCE)]:
         present = [values(row) for row in some if not feed.is_deleted(row)]
         gone = [values(row)[: feed.key] for row in some if feed.is_deleted(row)]

@@ -23,21 +23,25 @@ def rounded(figure: Decimal) -> Decimal:
 
 def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) -> list[UnitYears]:
     """Return the units that have a rank, by cluster and rank, without a season before."""
-    return [
-        UnitYears(
-            cluster=of.cluster,
-            cluster_name=names.get(of.cluster, of.cluster),
-            unit=row.unit,
-            unit_name=names.get(row.unit, row.unit),
-            points=rounded(row.figure),
-            out_of=rounded(row.out_of or SCALE),
-            percent=per_cent(row.figure, row.out_of or SCALE),
-            provisional=not is_past(row, "COUNCIL"),
-        )
-        for of in clusters
-        for row in of.rows
-        if row.rank and row.figure is not None
-    ]
+    units = []
+    for overview in clusters:
+        for row in overview.rows:
+            if not row.rank or row.figure is None:
+                continue
+            scale = row.out_of or SCALE
+            units.append(
+                UnitYears(
+                    cluster=overview.cluster,
+                    cluster_name=names.get(overview.cluster, overview.cluster),
+                    unit=row.unit,
+                    unit_name=names.get(row.unit, row.unit),
+                    points=rounded(row.figure),
+                    out_of=rounded(scale),
+                    percent=per_cent(row.figure, scale),
+                    provisional=not is_past(row, "COUNCIL"),
+                )
+            )
+    return units
 
 
 def compared(units: Iterable[UnitYears], earlier: Iterable[UnitYears]) -> list[UnitYears]:

@@ -118,7 +118,8 @@ def _all_lines(cards: Sequence[Sequence[LineTold]]) -> dict[str, LineTold]:
     for lines in fullest:
         if all(line.criterion in found for line in lines):
             continue
-        merged, rest = dict[str, LineTold](), dict(found)
+        merged: dict[str, LineTold] = {}
+        rest = dict(found)
         for line in lines:
             if line.criterion in rest:
                 for code in list(rest):

@@ -22,7 +22,7 @@ from ledger.projections.card_score import LAYER_FIELDS
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import CutTold, Moment, ObjectionView
-from ledger.questions.awarding.award_register import AwardRegister, award_register
+from ledger.questions.awarding.award_register import AwardRegister, AwardTold, award_register
 from ledger.questions.awarding.eligibility import eligibilities, verdict_words
 from ledger.questions.inspecting.attribution import attribution, objections_at
 from ledger.questions.inspecting.corrected import corrected_figures
@@ -196,7 +196,8 @@ class _Found(NamedTuple):
     def _places(
         self, verdicts: Mapping[tuple[str, str], str], rules: Regulation
     ) -> Iterator[tuple[Cell, ...]]:
-        layers, stages = layer_names(rules.scoring), stages_under(rules)
+        layers = layer_names(rules.scoring)
+        stages = stages_under(rules)
         figures = [LAYER_FIELDS[layer] for layer in self._layers()]
         for of in self.ranked:
             for row in of.rows:
@@ -230,13 +231,12 @@ class _Found(NamedTuple):
 
     def changes(self, ledger: Ledger, objections: Sequence[ObjectionView]) -> Tab:
         """Return every change of points after the self-scores, in the order of the days."""
-        found = [
-            (change, of.name, unit)
-            for of in self.ranked
-            for unit in (row.unit for row in of.rows)
-            if unit in self.cards
-            for change in self.cards[unit].changes
-        ]
+        found: list[tuple[PointsChange, str, str]] = []
+        for cluster in self.ranked:
+            for row in cluster.rows:
+                if row.unit in self.cards:
+                    changes = self.cards[row.unit].changes
+                    found += ((change, cluster.name, row.unit) for change in changes)
         found.sort(key=lambda one: (one[0].event.on, one[0].event.order))
         clauses = event_clauses(ledger, [change.event for change, _, _ in found])
         rows = (self._change(*one, clauses, objections) for one in found)
@@ -271,22 +271,26 @@ class _Found(NamedTuple):
         names = {of.cluster: of.name for of in self.ranked}
         found = [one for one in register.awards if self.whole or one.cluster in names]
         found.sort(key=lambda one: (one.cluster or "", self.names.get(one.unit, one.unit)))
-        rows = (
-            (
-                names.get(one.cluster or ""), self.names.get(one.unit, one.unit),
-                one.level_name, _capital(one.status_says),
-                one.decision.printed if one.decision else None,
-                (one.decision and one.decision.date) or one.decided_on, one.points_then,
-                one.points, one.points_on, "Có" if one.review_flagged else None,
-                "; ".join([
-                    *([f"Khi xét, {one.corrected.says}"] if one.corrected else []),
-                    *(self.names.within(c.says, one.decided_on) for c in one.faults),
-                    *self.corrected.get((one.unit, True), ()),
-                ]),
-            )
-            for one in found
-        )  # fmt: skip
+        rows = (self._award_row(award, names.get(award.cluster or "")) for award in found)
         return self._sheet("Khen thưởng", "KHEN THƯỞNG", REGISTER, rows)
+
+    def _award_row(self, award: AwardTold, cluster_name: str | None) -> tuple[Cell, ...]:
+        remarks = [f"Khi xét, {award.corrected.says}"] if award.corrected else []
+        remarks += (self.names.within(fault.says, award.decided_on) for fault in award.faults)
+        remarks += self.corrected.get((award.unit, True), ())
+        return (
+            cluster_name,
+            self.names.get(award.unit, award.unit),
+            award.level_name,
+            _capital(award.status_says),
+            award.decision.printed if award.decision else None,
+            (award.decision and award.decision.date) or award.decided_on,
+            award.points_then,
+            award.points,
+            award.points_on,
+            "Có" if award.review_flagged else None,
+            "; ".join(remarks),
+        )
 
 
 def _by_criteria(cards: Sequence[tuple[str, CardResult]]) -> list[list[tuple[str, CardResult]]]:

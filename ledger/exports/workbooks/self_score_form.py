@@ -177,12 +177,10 @@ class _Drawing:
             for code, leaf in self.leaves.items()
             if leaf.rule or leaf.type not in {"bonus", "penalty"}
         }
-        cells = [
-            area
-            for column in (_POINTS, _RESULT)
-            if (rows := [self.rows[code] for code, at in must.items() if at == column])
-            for area in cells_in(column, rows).split(",")
-        ]
+        cells: list[str] = []
+        for column in (_POINTS, _RESULT):
+            if rows := [self.rows[code] for code, at in must.items() if at == column]:
+                cells += cells_in(column, rows).split(",")
         blank = "+".join(f"COUNTBLANK({area})" for area in cells)
         whole = "Đã chấm đủ mọi tiêu chí"
         formula = f'=IF({blank}=0,"{whole}","Còn "&({blank})&" tiêu chí chưa chấm")'
@@ -298,7 +296,8 @@ class _Drawing:
 
     def _result(self, row: int, code: str, leaf: Leaf, rule: Rule) -> None:
         """Write the cell for a result, and the formula that gives its points."""
-        cell, typed = xl_rowcol_to_cell(row, _RESULT), self._typed(code)
+        cell = xl_rowcol_to_cell(row, _RESULT)
+        typed = self._typed(code)
         if isinstance(rule, Lookup | PassFail):
             first = self.marked + 1
             words = self._levels(code, leaf, rule)
