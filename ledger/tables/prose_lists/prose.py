@@ -88,8 +88,8 @@ _CLUSTERS = _Subject(
     ("Tên đơn vị", "Cụm, khối", "Trưởng, phó"),
 )
 _RATINGS = _Subject("ratings", clauses.rating_in, clauses.LEVEL, ("Tổ chức đảng", "Xếp loại"))
-_OF_AWARDS = "Tên tập thể, cá nhân", "Hình thức khen thưởng", "Đối tượng", SOURCE
-_AWARDS = _Subject("awards", clauses.award_in, clauses.GRANTS, _OF_AWARDS)
+_AWARD_HEADER = "Tên tập thể, cá nhân", "Hình thức khen thưởng", "Đối tượng", SOURCE
+_AWARDS = _Subject("awards", clauses.award_in, clauses.GRANTS, _AWARD_HEADER)
 _PROPOSALS = _AWARDS._replace(listed="proposals")
 _CONCLUSIONS = _PROPOSALS._replace(topic=clauses.conclusion_in)
 _REPRIMANDS = _Subject(
@@ -114,40 +114,47 @@ _BY_TITLE = (
 def prose_table(paragraphs: Mapping[int, str], head: TableHead) -> ProseTable | None:
     """Return the table of a paper's lists; None if it has none."""
     paragraphs = {
-        at: "\n".join(" ".join(line.split()) for line in text.split("\n"))
-        for at, text in paragraphs.items()
+        number: "\n".join(" ".join(line.split()) for line in text.split("\n"))
+        for number, text in paragraphs.items()
     }
     for subject in _subjects(head):
         reading = _Reading(subject)
-        for at, text in paragraphs.items():
+        for number, text in paragraphs.items():
             for line in text.split("\n"):
-                reading.paragraph(at, line)
+                reading.paragraph(number, line)
         # A paper that surely has a list gets its table even without rows, for a person to fill.
-        is_reprimand = subject is _REPRIMANDS and re.match(BLAME, _about(head))
+        is_reprimand = subject is _REPRIMANDS and re.match(BLAME, _subject_line(head))
         if is_reprimand or reading.may_have_list(paragraphs.values()):
             break
     else:
         return None
-    rows = {(spelling(row.name), row.value): (row, more) for row, more in reading.rows(head)}
-    numbered = [
-        (row.paragraph, (str(n), row.name, row.value, *more))
-        for n, (row, more) in enumerate(rows.values(), 1)
+    rows = {
+        (spelling(row.name), row.value): (row, extra_cells)
+        for row, extra_cells in reading.rows(head)
+    }
+    numbered_rows = [
+        (row.paragraph, (str(ordinal), row.name, row.value, *extra_cells))
+        for ordinal, (row, extra_cells) in enumerate(rows.values(), 1)
     ]
     remarks = ["các dòng của bảng được đọc từ lời văn"]
-    persons = [name for one in reading.lists for name in one.persons]
-    if persons and subject.header != _OF_AWARDS:
+    persons = [name for name_list in reading.lists for name in name_list.persons]
+    if persons and subject.header != _AWARD_HEADER:
         remarks.append(f"cá nhân không ghi vào sổ này: {', '.join(persons)}")
     prose = Prose(paragraphs, [row for row, _ in rows.values()], _other_cells(subject, head))
     header = "STT", *subject.header
-    return ProseTable(subject.listed, header, numbered, frozenset(reading.items), remarks, prose)
+    return ProseTable(
+        subject.listed, header, numbered_rows, frozenset(reading.items), remarks, prose
+    )
 
 
 def _subjects(head: TableHead) -> list[_Subject]:
     """Return what a paper may list, by its title; reports and minutes only speak of such lists."""
     lines = [plain(line) for line in head.lines]
-    at = next((n for n, line in enumerate(lines[:10]) if _TITLE.match(line)), None)
+    title_index = next((n for n, line in enumerate(lines[:10]) if _TITLE.match(line)), None)
     letter = next((line[line.index("v v") :] for line in lines[:8] if "v v " in line), "")
-    title = letter or ("" if at is None else " ".join(lines[at : at + 2]))
+    title = letter or (
+        "" if title_index is None else " ".join(lines[title_index : title_index + 2])
+    )
     if _NO_LIST.search(title):
         return []
     if "hoi dong" in f"{plain(head.issuer)} {title}" and re.match("bien ban|.* ket luan", title):
@@ -155,22 +162,22 @@ def _subjects(head: TableHead) -> list[_Subject]:
         return [] if is_ballot else [_CONCLUSIONS]
     if title.startswith(("bien ban", "bao cao")):
         return []
-    told = (subject for subject, words in _BY_TITLE if re.search(words, title))
-    return [subject for subject in told if head.paper or subject is not _REPRIMANDS]
+    matches = (subject for subject, words in _BY_TITLE if re.search(words, title))
+    return [subject for subject in matches if head.paper or subject is not _REPRIMANDS]
 
 
-def _about(head: TableHead) -> str:
+def _subject_line(head: TableHead) -> str:
     """Return a paper's subject (trích yếu)."""
-    said = (re.search(r"(?:V/v|Về việc):? (.+)", line) for line in head.lines)
-    return next((one[1][0].upper() + one[1][1:] for one in said if one), "")
+    matches = (re.search(r"(?:V/v|Về việc):? (.+)", line) for line in head.lines)
+    return next((match[1][0].upper() + match[1][1:] for match in matches if match), "")
 
 
 def _other_cells(subject: _Subject, head: TableHead) -> Sequence[str]:
     """Return the cells after name and value that all rows of a paper share."""
     if subject is not _REPRIMANDS:
-        return ("Tập thể",) if subject.header == _OF_AWARDS else ()
+        return ("Tập thể",) if subject.header == _AWARD_HEADER else ()
     day = viet_day(head.day) if head.day else ""
-    return head.paper.partition(" ngày ")[0], day, _about(head), head.issuer
+    return head.paper.partition(" ngày ")[0], day, _subject_line(head), head.issuer
 
 
 @dataclass
@@ -215,103 +222,126 @@ class _Reading:
     """Whether the last clause had names, so that the next may have more."""
 
     def may_have_list(self, paragraphs: Iterable[str]) -> bool:
-        """Tell whether a body was read, or a paragraph has a name and what the title announces."""
-        if any(one.bodies or any(map(is_collective, one.persons)) for one in self.lists):
+        """Return whether a body was read, or a paragraph has a name and the title's topic."""
+        if any(
+            name_list.bodies or any(map(is_collective, name_list.persons))
+            for name_list in self.lists
+        ):
             return True
         if self.subject in (_CONCLUSIONS, _REPRIMANDS):
             return False  # their titles announce no list
         words = VALUE_WORDS[self.subject.listed]
         return any(PROPER_NAME.search(words.sub("", p)) for p in paragraphs if words.search(p))
 
-    def paragraph(self, at: int, text: str) -> None:
+    def paragraph(self, number: int, text: str) -> None:
         """Read a paragraph as clauses that open a list, add to the open one, or end it."""
-        marked = _MARKER.match(text)
-        text = text[marked.end() if marked else 0 :].translate(_QUOTES)
-        marker = re.sub(r"\d+", "1", marked[0].strip()) if marked else ""
+        marker_match = _MARKER.match(text)
+        text = text[marker_match.end() if marker_match else 0 :].translate(_QUOTES)
+        marker = re.sub(r"\d+", "1", marker_match[0].strip()) if marker_match else ""
         marker = re.sub(r"\b[a-zđ]\b", "a", marker)
         if _CITES.match(text) and not re.search(f", [^,]*{BLAME}", text):
             return
         if not marker and _ANNEX.match(text) and not self.subject.topic(text):
-            self.open = next((one for one in self.lists[-1:] if not one.bodies), self.open)
+            self.open = next(
+                (name_list for name_list in self.lists[-1:] if not name_list.bodies), self.open
+            )
             return
         parts = (_MARKER.sub("", c, 1) if _MARKER.match(c) else c for c in _CLAUSE_ENDS.split(text))
         self.is_in_row = is_whole = False
-        for n, clause in enumerate(filter(None, (part.strip(" .;/") for part in parts))):
+        for index, clause in enumerate(filter(None, (part.strip(" .;/") for part in parts))):
             self.clauses.append(clause)
             if topic := self.subject.topic(clause):
                 opening = clause.removesuffix(topic.whom)
                 is_of_persons = bool(re.search(r"^(?!.*tập thể).*\bcá nhân", opening))
                 self.open = _List(topic.value, abridged(clause), marker, is_of_persons)
                 self.lists.append(self.open)
-                self._add(self.open, at, topic.whom, clause)
-                is_whole = bool(topic.whom) or (self.subject is _REPRIMANDS and bool(n))
+                self._add(self.open, number, topic.whom, clause)
+                is_whole = bool(topic.whom) or (self.subject is _REPRIMANDS and bool(index))
             else:
-                self._other(at, clause, None if n else marker)
+                self._other(number, clause, None if index else marker)
         if is_whole and self.subject is not _CLUSTERS and not text.endswith(":"):
             self.open = None
 
-    def _other(self, at: int, clause: str, marker: str | None) -> None:
+    def _other(self, paragraph: int, clause: str, marker: str | None) -> None:
         """Read a clause that opens no list; `marker` is None unless it begins its paragraph."""
-        own, label = self.open, _LABEL.fullmatch(clause)
+        open_list, label = self.open, _LABEL.fullmatch(clause)
         speaks = self.subject.speaks.search(clause)
-        if own and label and not (marker or "").startswith("Đ"):
-            own.item_marker, own.is_of_persons = None, label[1].lower() == "cá nhân"
-            self._add(own, at, label[2].strip(), clause)
+        if open_list and label and not (marker or "").startswith("Đ"):
+            open_list.item_marker, open_list.is_of_persons = None, label[1].lower() == "cá nhân"
+            self._add(open_list, paragraph, label[2].strip(), clause)
         elif speaks:
-            self.open = own if own and marker is not None and own.takes(marker, clause) else None
-        elif own and marker is not None and own.takes(marker, clause):
-            self.items.add(at)
-            self._add(own, at, clause, own.clause)
+            self.open = (
+                open_list
+                if open_list and marker is not None and open_list.takes(marker, clause)
+                else None
+            )
+        elif open_list and marker is not None and open_list.takes(marker, clause):
+            self.items.add(paragraph)
+            self._add(open_list, paragraph, clause, open_list.clause)
         elif marker is not None:
             self.open = None
         elif (
-            own and self.is_in_row and is_name(clause) and _NO_VERB.match(names_in_row(clause).tail)
+            open_list
+            and self.is_in_row
+            and is_name(clause)
+            and _NO_VERB.match(names_in_row(clause).tail)
         ):
-            self._add(own, at, clause, own.clause)
+            self._add(open_list, paragraph, clause, open_list.clause)
         else:
             self.is_in_row = False
 
-    def _add(self, own: _List, at: int, text: str, clause: str) -> None:
+    def _add(self, name_list: _List, paragraph: int, text: str, clause: str) -> None:
         """Add the names in a text to a list, unless the words after them say otherwise."""
         self.is_in_row = True
         if not text or _NOBODY.match(text):
             return
         names = names_in_row(text, shared_kind(clause.removesuffix(text)))
         is_denied = self.subject.denies.search(names.tail)
-        if persons := names.persons or (names.bodies[:1] if own.is_of_persons else []):
-            own.persons |= dict.fromkeys(persons, at)
+        if persons := names.persons or (names.bodies[:1] if name_list.is_of_persons else []):
+            name_list.persons |= dict.fromkeys(persons, paragraph)
         elif not is_denied:
-            own.bodies |= dict.fromkeys(names.bodies, at)
+            name_list.bodies |= dict.fromkeys(names.bodies, paragraph)
 
     def rows(self, head: TableHead) -> Iterator[tuple[ProseRow, Sequence[str]]]:
         """Yield each row with the cells that follow its name and value."""
         leads = self._leads() if self.subject is _CLUSTERS else {}
         cells = _other_cells(self.subject, head)
-        for one in self.lists:
-            for name, at in one.bodies.items():
-                more = {
+        for name_list in self.lists:
+            for name, paragraph in name_list.bodies.items():
+                cells_by_header = {
                     _CLUSTERS.header: (leads.get(name, ""),),
-                    _OF_AWARDS: ("Tập thể", one.clause),
+                    _AWARD_HEADER: ("Tập thể", name_list.clause),
                 }
-                yield ProseRow(at, name, one.value), more.get(self.subject.header, cells)
-            for name, at in one.persons.items() if self.subject.header == _OF_AWARDS else ():
-                yield ProseRow(at, name, one.value, is_person=True), ("Cá nhân", one.clause)
+                yield (
+                    ProseRow(paragraph, name, name_list.value),
+                    cells_by_header.get(self.subject.header, cells),
+                )
+            for name, paragraph in (
+                name_list.persons.items() if self.subject.header == _AWARD_HEADER else ()
+            ):
+                yield (
+                    ProseRow(paragraph, name, name_list.value, is_person=True),
+                    ("Cá nhân", name_list.clause),
+                )
 
     def _leads(self) -> dict[str, str]:
         """Return the titles of members. A leader who is also listed in short is one unit."""
-        finder = UnitFinder({name: name for one in self.lists for name in one.bodies})
+        finder = UnitFinder({name: name for name_list in self.lists for name in name_list.bodies})
 
         def members_in(text: str) -> set[str]:
             return {name for mention in finder.mentions(tokens_of(text)) for name in mention.codes}
 
         leads: dict[str, str] = {}
         for clause in self.clauses:
-            for named, lead in clauses.leaders_in(clause, members_in):
-                leads |= dict.fromkeys(named, lead)
-        for one in self.lists:
-            for name in sorted(filter(leads.__contains__, one.bodies), key=len):
-                if unit_named(name, {n: n for n in one.bodies if n != name}, whole=True) in leads:
-                    del one.bodies[name]
+            for members, lead in clauses.leaders_in(clause, members_in):
+                leads |= dict.fromkeys(members, lead)
+        for name_list in self.lists:
+            for name in sorted(filter(leads.__contains__, name_list.bodies), key=len):
+                if (
+                    unit_named(name, {n: n for n in name_list.bodies if n != name}, whole=True)
+                    in leads
+                ):
+                    del name_list.bodies[name]
         return leads
 
 

@@ -56,7 +56,7 @@ _GOES_ON = re.compile(
 )
 _OF_ALL = re.compile(r"$| ?[^\w ]| (?:do|vì|về|đã có|có thành|đạt|được|bị|năm|xếp loại)\b")
 _BEFORE_NAME = frozenset({",", ";", ":", ".", ")", "-", "và", "là", "gồm", "có"})
-_TRIED = 50
+_MOST_TRIES = 50
 """How many later occurrences of a name's last word are tried, which keeps the search linear."""
 
 
@@ -74,7 +74,7 @@ class OfferedName(NamedTuple):
     values: Sequence[str]
 
 
-class _Placed(NamedTuple):
+class _PlacedRow(NamedTuple):
     """A row, where its paragraph has it, and its unit if the ledger knows it."""
 
     start: int
@@ -91,7 +91,7 @@ class _Sentence:
     start: int
     text: str
     values: list[Token]
-    rows: list[_Placed] = field(default_factory=list)
+    rows: list[_PlacedRow] = field(default_factory=list)
     mentions: list[UnitMention] = field(default_factory=list)
     is_operative: bool = True
 
@@ -100,82 +100,86 @@ class _Sentence:
 
 
 def check_prose(
-    prose: Prose, listed: Listed, units: Mapping[str, str]
+    prose: Prose, subject: Listed, units: Mapping[str, str]
 ) -> tuple[list[str], list[OfferedName]]:
     """Return the doubts about a document's rows, and its names; `units` has names by code."""
     finder = UnitFinder(units)
     rows = [row for row in prose.rows if not (row.is_person and finder.unit_of(row.name))]
     prose = prose._replace(rows=rows)
-    sentences, unplaced = _sentences(prose, listed, finder)
-    _mark_operative(sentences, prose, listed)
+    sentences, unplaced_rows = _sentences(prose, subject, finder)
+    _mark_operative(sentences, prose, subject)
     doubts = [*_wrong_counts(sentences, prose)]
-    for sentence in (one for one in sentences if one.rows):
+    for sentence in (sentence for sentence in sentences if sentence.rows):
         if _has_second_name(sentence) or not _is_plain(sentence) or not _gives_one_thing(sentence):
             doubts.append(f"không rõ câu «{shown(sentence.text)}» kể những đơn vị nào")
-        elif not _has_whole_names(sentence, listed):
+        elif not _has_whole_names(sentence, subject):
             doubts.append(f"không rõ từng tên trong câu «{shown(sentence.text)}»")
-    doubts += (f"không thấy «{shown(row.name)}» trong câu" for row in rows if row in unplaced)
+    doubts += (f"không thấy «{shown(row.name)}» trong câu" for row in rows if row in unplaced_rows)
 
     # A value without rows may refer to names anywhere, as «phê bình các đơn vị nêu trên» does.
     loose = [*_without_rows(sentences)]
     # An unread sentence may take a row back, or have a misspelt unit's name.
-    missed = [one for one in loose if (DENIED if one.mentions else PROPER_NAME).search(one.text)]
-    missed += filter(_may_change_list, sentences)
-    doubts += (f"có thể chưa đọc hết câu «{shown(one.text)}»" for one in missed)
-    unread = _unread_units(sentences, prose, listed, finder)
-    if names := [units[code] for code, where in unread if where.is_operative or loose]:
+    suspects = [
+        sentence
+        for sentence in loose
+        if (DENIED if sentence.mentions else PROPER_NAME).search(sentence.text)
+    ]
+    suspects += filter(_may_change_list, sentences)
+    doubts += (f"có thể chưa đọc hết câu «{shown(sentence.text)}»" for sentence in suspects)
+    unread = _unread_units(sentences, prose, subject, finder)
+    if names := [units[code] for code, source in unread if source.is_operative or loose]:
         doubts.append(f"văn bản còn nêu {', '.join(dict.fromkeys(names))}")
-    return [*dict.fromkeys(doubts)], _offered_names(sentences, listed, finder)
+    return [*dict.fromkeys(doubts)], _offered_names(sentences, subject, finder)
 
 
 def _sentences(
-    prose: Prose, listed: Listed, finder: UnitFinder
+    prose: Prose, subject: Listed, finder: UnitFinder
 ) -> tuple[list[_Sentence], set[ProseRow]]:
     """Return the sentences, and the rows that their paragraphs do not have."""
     rows = defaultdict[int, list[ProseRow]](list)
     for row in prose.rows:
         rows[row.paragraph].append(row)
     sentences: list[_Sentence] = []
-    unplaced: set[ProseRow] = set()
-    for at, text in prose.paragraphs.items():
-        marker, first = _MARKER.match(text), rows[at][:1]
-        is_of_person = first and all(row.is_person for row in rows[at])
+    unplaced_rows: set[ProseRow] = set()
+    for number, text in prose.paragraphs.items():
+        marker, first = _MARKER.match(text), rows[number][:1]
+        is_of_person = first and all(row.is_person for row in rows[number])
         if marker and is_of_person and text.startswith(first[0].name, marker.end()):
             continue  # the unit in a person's item is their workplace
         tokens, starts = tokens_of(text), [0, *(end.end() for end in _SENTENCE_END.finditer(text))]
-        own = []
+        new_sentences = []
         for start, end in pairwise([*starts, len(text)]):
-            values = VALUE_WORDS[listed].finditer(text, start, end)
-            own.append(
-                _Sentence(at, start, text[start:end], [Token(v[0], *v.span()) for v in values])
+            values = VALUE_WORDS[subject].finditer(text, start, end)
+            new_sentences.append(
+                _Sentence(number, start, text[start:end], [Token(v[0], *v.span()) for v in values])
             )
         for mention in finder.mentions(tokens):
-            own[bisect_right(starts, mention.start) - 1].mentions.append(mention)
-        for row, span in _located([row for row in rows[at] if not row.is_person], tokens):
+            new_sentences[bisect_right(starts, mention.start) - 1].mentions.append(mention)
+        for row, span in _locate_rows([row for row in rows[number] if not row.is_person], tokens):
             if span:
-                placed = _Placed(*span, row, finder.unit_of(row.name))
-                own[bisect_right(starts, span[0]) - 1].rows.append(placed)
+                placed_row = _PlacedRow(*span, row, finder.unit_of(row.name))
+                new_sentences[bisect_right(starts, span[0]) - 1].rows.append(placed_row)
             else:
-                unplaced.add(row)
-        sentences += own
+                unplaced_rows.add(row)
+        sentences += new_sentences
     for sentence in sentences:
-        sentence.rows.sort(key=lambda one: one.start)
-    return sentences, unplaced
+        sentence.rows.sort(key=lambda entry: entry.start)
+    return sentences, unplaced_rows
 
 
-def _located(
+def _locate_rows(
     rows: Sequence[ProseRow], tokens: Sequence[Token]
 ) -> Iterator[tuple[ProseRow, tuple[int, int] | None]]:
     """Yield each row with its place: its whole name, or the end of it as an item of a list."""
     words, places = [token.text.lower() for token in tokens], defaultdict[str, list[int]](list)
-    for at, word in enumerate(words):
-        places[word] += [at] if at or not word.isdigit() else []  # not the number of an item
+    for index, word in enumerate(words):
+        places[word] += [index] if index or not word.isdigit() else []  # not the number of an item
     cursor = 0
     for row in rows:
         name, span = [token.text.lower() for token in tokens_of(row.name)], None
         ends = places[name[-1]] if name else []
         later = bisect_left(ends, cursor)
-        for last in (*ends[later : later + _TRIED], *ends[: min(later, _TRIED)]):
+        for last in (*ends[later : later + _MOST_TRIES], *ends[: min(later, _MOST_TRIES)]):
             size = 1
             while size < len(name) and size <= last and words[last - size] == name[-size - 1]:
                 size += 1
@@ -187,9 +191,9 @@ def _located(
         yield row, span
 
 
-def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, listed: Listed) -> None:
+def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, subject: Listed) -> None:
     """Mark the preamble, the recipients and sentences on other business as not operative."""
-    articles = (at for at, text in prose.paragraphs.items() if _ARTICLE.match(text))
+    articles = (number for number, text in prose.paragraphs.items() if _ARTICLE.match(text))
     first_article, has_begun, is_recipient = next(articles, 0), False, False
     for sentence in sentences:
         text = prose.paragraphs[sentence.paragraph]
@@ -201,8 +205,8 @@ def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, listed: Listed
         speaks = bool(sentence.rows or sentence.values)
         has_begun |= speaks
         # Reprimands begin with an account of the facts, and conclusions with disputed points.
-        is_account = listed == "reprimands" and not _MARKER.match(text[:20])
-        is_account |= listed == "proposals" and bool(_ON_POINTS.search(sentence.text))
+        is_account = subject == "reprimands" and not _MARKER.match(text[:20])
+        is_account |= subject == "proposals" and bool(_ON_POINTS.search(sentence.text))
         is_preamble = not has_begun and (is_cited or is_title or is_account)
         is_other = is_preamble or is_recipient or _OTHER_BUSINESS.search(sentence.text)
         sentence.is_operative = speaks or not is_other
@@ -218,14 +222,14 @@ def _without_rows(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
     """Yield the sentences with a value that neither their rows have, nor the next row below."""
     below = list[ProseRow]()
     for sentence in reversed(sentences):
-        own = {one.row.value for one in sentence.rows} or {row.value for row in below}
-        spelt = {spelling(value) for value in own}
-        stated = (v.text for v in sentence.values if spelling(v.text) not in spelt)
-        if not all(any(_is_same(text, value) for value in own) for text in stated):
+        row_values = {entry.row.value for entry in sentence.rows} or {row.value for row in below}
+        spelt = {spelling(value) for value in row_values}
+        stated_values = (v.text for v in sentence.values if spelling(v.text) not in spelt)
+        if not all(any(_is_same(text, value) for value in row_values) for text in stated_values):
             yield sentence
         elif sentence.values and not sentence.rows and sentence.text.rstrip().endswith("."):
             yield from () if COUNT.search(sentence.text) else [sentence]
-        below = [one.row for one in sentence.rows[:1]] or below
+        below = [entry.row for entry in sentence.rows[:1]] or below
 
 
 def _may_change_list(sentence: _Sentence) -> bool:
@@ -238,57 +242,69 @@ def _may_change_list(sentence: _Sentence) -> bool:
 
 
 def _unread_units(
-    sentences: Sequence[_Sentence], prose: Prose, listed: Listed, finder: UnitFinder
+    sentences: Sequence[_Sentence], prose: Prose, subject: Listed, finder: UnitFinder
 ) -> Iterator[tuple[str, _Sentence]]:
     """Yield the code of each unit that a sentence names without giving it a row."""
-    taken = defaultdict[str | None, list[str]](list)
+    values_by_unit = defaultdict[str | None, list[str]](list)
     for row in prose.rows:
-        taken[None if row.is_person else finder.unit_of(row.name)].append(row.value)
+        values_by_unit[None if row.is_person else finder.unit_of(row.name)].append(row.value)
     for sentence in sentences:
-        read = {(one.end, one.unit) for one in sentence.rows}
+        row_ends = {(entry.end, entry.unit) for entry in sentence.rows}
         # Members are named again as heads, and reprimanded units in the account of the facts.
-        may_repeat = listed in {"units", "reprimands"} or not sentence.is_operative
+        may_repeat = subject in {"units", "reprimands"} or not sentence.is_operative
         for start, end, codes in sentence.mentions:
-            had = [value for code in codes for value in taken[code]]
+            unit_values = [value for code in codes for value in values_by_unit[code]]
             is_item = len(sentence.text) - (end - start) <= len("100. UBND ;")
-            is_same = all(any(_is_same(v.text, value) for value in had) for v in sentence.values)
-            is_repeated = may_repeat and had and is_same and not is_item
-            if not (is_repeated or any((end, code) in read for code in codes)):
+            is_same = all(
+                any(_is_same(token.text, value) for value in unit_values)
+                for token in sentence.values
+            )
+            is_repeated = may_repeat and unit_values and is_same and not is_item
+            if not (is_repeated or any((end, code) in row_ends for code in codes)):
                 yield from ((code, sentence) for code in codes)
 
 
 def _offered_names(
-    sentences: Sequence[_Sentence], listed: Listed, finder: UnitFinder
+    sentences: Sequence[_Sentence], subject: Listed, finder: UnitFinder
 ) -> list[OfferedName]:
     """Return the rows' names and the known units, and a blank name for each value of the text."""
-    offered: list[OfferedName] = []
-    seen = {one.unit for s in sentences for one in s.rows}
+    offers: list[OfferedName] = []
+    seen_keys = {entry.unit for s in sentences for entry in s.rows}
     clause = ""
     values: list[str] = []
     all_values: dict[str, str] = {}
-    for at, group in groupby(sentences, lambda sentence: sentence.paragraph):
-        own = [*group]
-        rows = [one for sentence in own for one in sentence.rows]
-        clause = " ".join(sentence.text for sentence in own if sentence.values) or clause
-        read = [*dict.fromkeys(one.row.value for one in rows)]
-        stated = (v.text[0].upper() + v.text[1:] for sentence in own for v in sentence.values)
-        values = [*read, *(v for v in stated if not any(_is_same(v, r) for r in read))] or values
+    for paragraph, group in groupby(sentences, lambda sentence: sentence.paragraph):
+        paragraph_sentences = [*group]
+        rows = [entry for sentence in paragraph_sentences for entry in sentence.rows]
+        clause = (
+            " ".join(sentence.text for sentence in paragraph_sentences if sentence.values) or clause
+        )
+        row_values = [*dict.fromkeys(entry.row.value for entry in rows)]
+        stated_values = (
+            token.text[0].upper() + token.text[1:]
+            for sentence in paragraph_sentences
+            for token in sentence.values
+        )
+        values = [
+            *row_values,
+            *(text for text in stated_values if not any(_is_same(text, r) for r in row_values)),
+        ] or values
         all_values |= dict.fromkeys(values, clause)
         names: dict[str, tuple[int, str, ProseRow | None]] = {}
-        for sentence in own:
+        for sentence in paragraph_sentences:
             for mention in sentence.mentions:
                 for code in mention.codes:
-                    if sentence.values or rows or code not in seen:
+                    if sentence.values or rows or code not in seen_keys:
                         names[code] = mention.start, finder.units[code], None
         for start, _, row, unit in rows:
             # An unknown name around a unit's was cut wrongly, unless the list makes new units.
-            if unit or listed == "units" or not any(finder.mentions(tokens_of(row.name))):
+            if unit or subject == "units" or not any(finder.mentions(tokens_of(row.name))):
                 names[unit or row.name] = start, row.name, row
-        seen.update(names)
+        seen_keys.update(names)
         for key, (_, name, source) in sorted(names.items(), key=lambda item: item[1][0]):
-            offered.append(OfferedName(name, key in finder.units, source, at, clause, values))
+            offers.append(OfferedName(name, key in finder.units, source, paragraph, clause, values))
     blank = OfferedName("", is_known=False, row=None, paragraph=None, clause="", values=())
-    return offered + [blank._replace(clause=c, values=[v]) for v, c in all_values.items()]
+    return offers + [blank._replace(clause=c, values=[value]) for value, c in all_values.items()]
 
 
 def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]:
@@ -297,23 +313,23 @@ def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]
     by_value = Counter(row.value for row in prose.rows if not row.is_person)
     below, value_below, doubts = 0, "", list[str]()
     for sentence in reversed(sentences):
-        own = len(sentence.rows)
+        row_count = len(sentence.rows)
         is_list = sentence.rows or sentence.values or sentence.text.endswith(":")
         matches = [*COUNT.finditer(sentence.text)] if is_list and sentence.is_operative else []
         matches = [match for match in matches if not _ATTENDANCE.search(match[0])]
         first, *rest = counts = [int(match[1]) for match in matches] or [0]
-        if own:
-            is_whole = len(rest) > 1 and sum(rest) == own and first in {own, total}
-            fits = sum(counts) in {own, own + below} or is_whole
+        if row_count:
+            is_whole = len(rest) > 1 and sum(rest) == row_count and first in {row_count, total}
+            fits = sum(counts) in {row_count, row_count + below} or is_whole
         else:
             fits = first in {0, below} or sum(counts) == below
             fits |= not below and first in {total, by_value[value_below]}
             fits |= not sentence.values and first == total
         if matches and not fits:
-            stated = ", ".join(f"«{match[0]}»" for match in matches)
-            doubts.append(f"văn bản ghi {stated}, đọc được {own or below}")
-        below = 0 if sentence.values else below + own
-        value_below = sentence.rows[0].row.value if own else value_below
+            stated_counts = ", ".join(f"«{match[0]}»" for match in matches)
+            doubts.append(f"văn bản ghi {stated_counts}, đọc được {row_count or below}")
+        below = 0 if sentence.values else below + row_count
+        value_below = sentence.rows[0].row.value if row_count else value_below
     yield from reversed(doubts)
 
 
@@ -328,37 +344,37 @@ def _has_second_name(sentence: _Sentence) -> bool:
 def _gives_one_thing(sentence: _Sentence) -> bool:
     """Return whether the rows between two semicolons have the only value that is stated there."""
     ends = [sentence.start + mark.start() for mark in re.finditer(";", sentence.text)]
-    stated = defaultdict[int, set[str]](set)
+    values_by_part = defaultdict[int, set[str]](set)
     for value in sentence.values:
-        stated[bisect_left(ends, value.start)].add(value.text)
+        values_by_part[bisect_left(ends, value.start)].add(value.text)
     before = sentence.part(sentence.start, sentence.rows[0].start)
-    is_afterthought = sentence.start and not (stated or _MARKER.match(before) or ":" in before)
+    is_afterthought = sentence.start and not (
+        values_by_part or _MARKER.match(before) or ":" in before
+    )
     if _EXCEPTION.search(sentence.text) or is_afterthought:
         return False
     return all(
-        _is_same(value, one.row.value)
-        for one in sentence.rows
-        for value in stated[bisect_left(ends, one.start)]
+        _is_same(value, entry.row.value)
+        for entry in sentence.rows
+        for value in values_by_part[bisect_left(ends, entry.start)]
     )
 
 
-def _has_whole_names(sentence: _Sentence, listed: Listed) -> bool:
+def _has_whole_names(sentence: _Sentence, subject: Listed) -> bool:
     """Return whether each name that the ledger lacks is one name, written out in full."""
     previous_kind = ""
     for start, end, row, unit in sentence.rows:
-        written = sentence.part(start, end)
+        text = sentence.part(start, end)
         kind = row.name.split()[0].lower()
-        if not unit and spelling(written) != spelling(row.name):
+        if not unit and spelling(text) != spelling(row.name):
             return False
-        if not unit and listed == "units":  # other lists ask about each unknown name anyway
+        if not unit and subject == "units":  # other lists ask about each unknown name anyway
             is_alone = len(sentence.rows) == 1 and not sentence.values
-            may_be_several = re.search(r",|\bcác\b", written) or (
-                " và " in written and not is_alone
-            )
+            may_be_several = re.search(r",|\bcác\b", text) or (" và " in text and not is_alone)
             # In «UBND xã Một, xã Hai» the second name may be a unit, a part of one, or an address.
-            may_go_on = written[0].islower() and previous_kind not in {"", kind}
+            may_go_on = text[0].islower() and previous_kind not in {"", kind}
             is_cut = not _AFTER_NEW_NAME.match(sentence.text, end - sentence.start)
-            if may_be_several or may_go_on or is_cut or not is_name(written):
+            if may_be_several or may_go_on or is_cut or not is_name(text):
                 return False
         previous_kind = kind
     return True
@@ -371,13 +387,13 @@ def _is_plain(sentence: _Sentence) -> bool:
     if before.count("(") > before.count(")"):
         return False
     marks, joint = set[str](), ""
-    for n, one in enumerate(rows, 1):
-        following = rows[n] if n < len(rows) else None
-        gap = _ASIDE.sub("", sentence.part(one.end, following.start if following else end))
+    for next_index, entry in enumerate(rows, 1):
+        following = rows[next_index] if next_index < len(rows) else None
+        gap = _ASIDE.sub("", sentence.part(entry.end, following.start if following else end))
         gap = " ".join(f"|{gap}|".split())[1:-1]
-        if following and following.row.value == one.row.value:
+        if following and following.row.value == entry.row.value:
             marks.add(joint := gap.strip())
-            may_own_it = joint == "," and following.unit and not one.unit
+            may_own_it = joint == "," and following.unit and not entry.unit
             if may_own_it or {",", ";"} <= marks or not _BETWEEN.fullmatch(gap):
                 return False
             continue

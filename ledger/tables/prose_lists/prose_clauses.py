@@ -28,14 +28,14 @@ def _object(text: str) -> str:
     text = text.strip()
     is_many = re.match(r"(?i)(?:\d+|các|những) ", text)
     is_direct = is_name(text) or (is_many and shared_kind(text) and ":" not in text)
-    return text if is_direct and "gồm" not in text else _introduced(text)
+    return text if is_direct and "gồm" not in text else _after_introduction(text)
 
 
-def _introduced(text: str) -> str:
+def _after_introduction(text: str) -> str:
     """Return what follows the colon or the «gồm» of a clause, if that is not only a count."""
     rest = [*_FOLLOW.split(text, maxsplit=1), ""][1].strip()
     if re.match(r"\d+(?:/\d+)?(?:,? (?:chiếm|đạt|tỷ lệ)|$)", rest) or COUNT.match(rest):
-        return _introduced(rest)
+        return _after_introduction(rest)
     return rest
 
 
@@ -59,11 +59,13 @@ _LEADERS_NAMES = 400
 
 def cluster_in(clause: str) -> Given | None:
     """Return the cluster that a clause forms, or is the heading of."""
-    named = _CLUSTER.fullmatch(clause)
-    if not named or re.search(r" (?:có|chịu|được|do|là|phải|tổ chức|hoạt động) ", f"{named[1]} "):
+    match = _CLUSTER.fullmatch(clause)
+    if not match or re.search(r" (?:có|chịu|được|do|là|phải|tổ chức|hoạt động) ", f"{match[1]} "):
         return None
-    is_described = re.fullmatch(r"(?i): ?(?:các|khối|cụm) [^:,]*", named[2])
-    return Given(named[1][0].upper() + named[1][1:], "" if is_described else _introduced(named[2]))
+    is_described = re.fullmatch(r"(?i): ?(?:các|khối|cụm) [^:,]*", match[2])
+    return Given(
+        match[1][0].upper() + match[1][1:], "" if is_described else _after_introduction(match[2])
+    )
 
 
 def leaders_in(
@@ -76,21 +78,21 @@ def leaders_in(
     [({'B'}, 'Trưởng'), ({'A'}, 'Phó')]
     """
     titles = [*_LEAD.finditer(clause)]
-    for n, title in enumerate(titles):
+    for index, title in enumerate(titles):
         lead = "Phó" if "phó" in title["title"].lower() else "Trưởng"
         if title["before"]:
-            after = clause[title.end() : titles[n + 1].start() if titles[n + 1 :] else None]
+            after = clause[title.end() : titles[index + 1].start() if titles[index + 1 :] else None]
             yield members_in(re.split(r"(?i)thành viên|gồm", after)[0]), lead
         elif title["after"]:
-            before = clause[titles[n - 1].end() if n else 0 : title.start()]
+            before = clause[titles[index - 1].end() if index else 0 : title.start()]
             before = re.split(r":(?=.)|\bdo ", before)[-1]
             # Of names in a row only the last has the title, but «A và B làm khối phó» are two.
             cuts = (
                 () if lead == "Phó" and title["after"][0] == "l" else re.finditer(", | và ", before)
             )
             starts = [0, *(cut.end() for cut in cuts)][::-1]
-            named = (members_in(before[start : start + _LEADERS_NAMES]) for start in starts)
-            yield next(filter(None, named), set()), lead
+            member_sets = (members_in(before[start : start + _LEADERS_NAMES]) for start in starts)
+            yield next(filter(None, member_sets), set()), lead
 
 
 LEVEL = re.compile(
@@ -111,8 +113,8 @@ def rating_in(clause: str) -> Given | None:
         return None
     whom = [*re.split(r" (?:đối với|cho|là) ", after, maxsplit=1), ""][1]
     is_rater = re.match(r"(?i)đảng (?:ủy|uỷ)|ban thường vụ|(?:chi|đảng) bộ ?$", before)
-    named = _object(whom) or _introduced(after) or ("" if is_rater else _subject(before))
-    return Given(levels[0][0].capitalize(), named)
+    names = _object(whom) or _after_introduction(after) or ("" if is_rater else _subject(before))
+    return Given(levels[0][0].capitalize(), names)
 
 
 _AWARD = (
@@ -154,10 +156,13 @@ def award_in(clause: str) -> Given | None:
     if not (gives := _GIVES.fullmatch(grant["before"])):
         return None
     is_title = award != grant["award"] or "lao động" in award.lower()
-    whose = (
+    giver_suffix = (
         f" của {gives['giver']}" if gives["giver"] and not (is_title or " của " in award) else ""
     )
-    return Given(award + whose, _object(grant["whom"] or "") or _introduced(grant["rest"] or ""))
+    return Given(
+        award + giver_suffix,
+        _object(grant["whom"] or "") or _after_introduction(grant["rest"] or ""),
+    )
 
 
 def conclusion_in(clause: str) -> Given | None:
@@ -181,11 +186,11 @@ _IS_BLAMED = re.compile(rf"(.+?)(?<! không) bị (?:nghiêm khắc )?({BLAME}).
 
 def reprimand_in(clause: str) -> Given | None:
     """Return the reprimand that a clause gives; not one that it recalls, or threatens."""
-    blamed = _IS_BLAMED.fullmatch(clause)
-    blames = _BLAMING.fullmatch(clause)
-    if blamed and BLAMES.match(clause[: blamed.end(2)]) and (is_name(clause) or ":" in clause):
-        return Given(blamed[2].capitalize(), _subject(blamed[1]) or _introduced(clause))
-    if not blames or not BLAMES.match(clause[: blames.end("kind")]):
+    passive = _IS_BLAMED.fullmatch(clause)
+    active = _BLAMING.fullmatch(clause)
+    if passive and BLAMES.match(clause[: passive.end(2)]) and (is_name(clause) or ":" in clause):
+        return Given(passive[2].capitalize(), _subject(passive[1]) or _after_introduction(clause))
+    if not active or not BLAMES.match(clause[: active.end("kind")]):
         return None
-    item = blames["before"] if ":" in clause and is_name(blames["before"] or "") else ""
-    return Given(blames["kind"].capitalize(), blames["about"] or _object(blames["whom"]) or item)
+    item = active["before"] if ":" in clause and is_name(active["before"] or "") else ""
+    return Given(active["kind"].capitalize(), active["about"] or _object(active["whom"]) or item)

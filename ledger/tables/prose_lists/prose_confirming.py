@@ -25,10 +25,10 @@ _ASKS = "Văn bản ghi gì cho từng đơn vị?"
 
 
 def is_of_one_unit(sheet: Sheet, units: Mapping[str, str]) -> bool:
-    """Tell whether a letter's one row is beyond doubt, or it has no row and names no two units."""
+    """Return whether a letter's one row is beyond doubt, or it has no row and no two units."""
     prose = sheet.marks.prose or Prose({}, ())
     doubts, names = check_prose(prose, "reprimands", units)
-    return not doubts if prose.rows else len({one.name for one in names if one.name}) <= 1
+    return not doubts if prose.rows else len({offer.name for offer in names if offer.name}) <= 1
 
 
 def confirmed(
@@ -36,62 +36,74 @@ def confirmed(
 ) -> tuple[Sheets, list[FileFault]]:
     """Return the sheets with the chosen rows, and the question if it is still open."""
     sheet = sheets.sheets[0] if sheets.sheets else None
-    chosen = dict(answers.chosen)
-    if not (sheet and (prose := sheet.marks.prose) and (listed := sheet.marks.listed)):
+    answers_by_key = dict(answers.chosen)
+    if not (sheet and (prose := sheet.marks.prose) and (subject := sheet.marks.listed)):
         return sheets, []
-    doubts, names = check_prose(prose, listed, units)
-    if not (doubts or (listed == "units" and any(one.row and not one.is_known for one in names))):
+    doubts, names = check_prose(prose, subject, units)
+    if not (
+        doubts or (subject == "units" and any(offer.row and not offer.is_known for offer in names))
+    ):
         return sheets, []
     digest = sha256(repr((names, [*awards.values()])).encode()).hexdigest()[:6]
     lines = dict(zip(prose.rows[::-1], sheet.rows[::-1], strict=False))
     choices: list[NameChoice] = []
     preset: list[str] = []
     below = defaultdict[int | None, list[NameChoice]](list)
-    for n, one in enumerate(names, 1):
-        as_read = (lines[one.row].cells or ())[2:] if one.row else ()
-        options = enumerate(_options(one, listed, prose, awards))
-        ticks = [RowTick(f"{n}{letters(at).lower()}", *option) for at, option in options]
+    for ordinal, offer in enumerate(names, 1):
+        as_read = (lines[offer.row].cells or ())[2:] if offer.row else ()
+        options = enumerate(_options(offer, subject, prose, awards))
+        ticks = [
+            RowTick(f"{ordinal}{letters(index).lower()}", *option) for index, option in options
+        ]
         preset += [tick.code for tick in ticks if not doubts and tick.cells == tuple(as_read)]
-        edit = "" if one.is_known else f"{NAMES}{digest}-{n}"
-        choices.append(NameChoice(n, chosen.get(edit, one.name), one.name, edit, ticks))
-        below[one.paragraph].append(choices[-1])
+        edit = "" if offer.is_known else f"{NAMES}{digest}-{ordinal}"
+        choices.append(
+            NameChoice(ordinal, answers_by_key.get(edit, offer.name), offer.name, edit, ticks)
+        )
+        below[offer.paragraph].append(choices[-1])
 
-    answer = chosen.get(key := TICKS + digest, YES)
-    given = {code.strip().lower() for code in answer.split(",")}
-    is_answer = given <= {"0", *(tick.code for choice in choices for tick in choice.ticks)}
-    ticked = given if is_answer else {*preset}
+    answer = answers_by_key.get(key := TICKS + digest, YES)
+    answer_codes = {code.strip().lower() for code in answer.split(",")}
+    is_answer = answer_codes <= {"0", *(tick.code for choice in choices for tick in choice.ticks)}
+    ticked_codes = answer_codes if is_answer else {*preset}
     doubts = doubts or ["có đơn vị mới; hãy xem đã đủ và đúng tên chưa"]
-    paragraphs = ((text, below[at]) for at, text in prose.paragraphs.items())
-    shown = dropwhile(lambda p: not (p[1] or VALUE_WORDS[listed].search(p[0])), paragraphs)
-    asked = RowConfirmation(key, _ASKS, doubts, preset, ticked, [*shown, ("", below[None])])
+    paragraphs = ((text, below[paragraph]) for paragraph, text in prose.paragraphs.items())
+    shown_paragraphs = dropwhile(
+        lambda p: not (p[1] or VALUE_WORDS[subject].search(p[0])), paragraphs
+    )
+    confirmation = RowConfirmation(
+        key, _ASKS, doubts, preset, ticked_codes, [*shown_paragraphs, ("", below[None])]
+    )
     if answers.preview:
-        answers.preview.confirmations[key] = asked
+        answers.preview.confirmations[key] = confirmation
 
     # Corrections refer to a row's number, so that does not depend on the other ticks.
     rows: list[SheetRow] = []
-    spare = count(sheet.rows[-1].number + 1)
-    for one, choice in zip(names, choices, strict=True):
-        own = [lines[one.row].number] if one.row else []
-        for tick, number in zip(choice.ticks, spare, strict=False):
-            if tick.code in ticked:
+    spare_numbers = count(sheet.rows[-1].number + 1)
+    for offer, choice in zip(names, choices, strict=True):
+        row_numbers = [lines[offer.row].number] if offer.row else []
+        for tick, number in zip(choice.ticks, spare_numbers, strict=False):
+            if tick.code in ticked_codes:
                 cells = str(choice.number), choice.name, *tick.cells
-                rows.append(SheetRow(own.pop() if own else number, cells))
+                rows.append(SheetRow(row_numbers.pop() if row_numbers else number, cells))
     text = sheet.rows[: len(sheet.rows) - len(prose.rows)]
     sheet = replace(sheet, rows=(*text, *sorted(rows, key=lambda row: row.number)))
-    faults = [] if is_answer or (answer == YES and preset) else [_question(sheets.file, asked)]
+    faults = (
+        [] if is_answer or (answer == YES and preset) else [_question(sheets.file, confirmation)]
+    )
     return replace(sheets, sheets=(sheet, *sheets.sheets[1:])), faults
 
 
 def _options(
-    one: OfferedName, listed: Listed, prose: Prose, awards: Mapping[str, str]
+    offer: OfferedName, subject: Listed, prose: Prose, awards: Mapping[str, str]
 ) -> list[tuple[str, tuple[str, ...]]]:
     """Return what a name may get: the words for a person, and the cells after the name."""
-    if listed == "units":
-        roles = product(one.values, ("", "Trưởng", "Phó"))
+    if subject == "units":
+        roles = product(offer.values, ("", "Trưởng", "Phó"))
         return [(f"{c}: {lead.lower() or 'thành viên'}", (c, lead)) for c, lead in roles]
-    if listed in {"awards", "proposals"}:
-        return [(a, (a, *prose.other_cells, abridged(one.clause))) for a in awards.values()]
-    values = PARTY_LEVELS.values() if listed == "ratings" else ("Phê bình", "Nhắc nhở")
+    if subject in {"awards", "proposals"}:
+        return [(a, (a, *prose.other_cells, abridged(offer.clause))) for a in awards.values()]
+    values = PARTY_LEVELS.values() if subject == "ratings" else ("Phê bình", "Nhắc nhở")
     return [(value, (value, *prose.other_cells)) for value in values]
 
 
@@ -107,5 +119,5 @@ def _question(file: str, confirmation: RowConfirmation) -> FileFault:
     key = confirmation.key
     choices = ("1a,2b", "ví dụ: mã của từng điều cần ghi"), ("0", "không ghi gì")
     option = " hoặc ".join(f"--choose {key}={value} ({says})" for value, says in choices)
-    asked = FileQuestion(key, _ASKS, choices, option)
-    return FileFault(file, 0, "", "\n".join(lines), accepts=option, question=key, asked=asked)
+    question = FileQuestion(key, _ASKS, choices, option)
+    return FileFault(file, 0, "", "\n".join(lines), accepts=option, question=key, asked=question)

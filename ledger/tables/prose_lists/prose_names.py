@@ -89,38 +89,40 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
     if _PERSON.match(text):
         person = re.split(r",| [-–] |:| và ", text)[0]
         return NamesInRow([], [person], text[len(person) :])
-    if shared := _SHARED.match(text):
-        kind, text = shared[1].strip(), text[shared.end() :]
+    if kind_match := _SHARED.match(text):
+        kind, text = kind_match[1].strip(), text[kind_match.end() :]
     names: list[str] = []
     parts = _BETWEEN.split(text)
-    for n in range(0, len(parts), 2):
-        written = _IDLE.sub("", parts[n])
-        piece, last = written[: _end_of_name(written)], names[-1] if names else ""
+    for index in range(0, len(parts), 2):
+        part = _IDLE.sub("", parts[index])
+        piece, last = part[: _end_of_name(part)], names[-1] if names else ""
         if _BEGINS.match(piece) or _OF_UNIT.match(piece):
             names.append(piece)
         elif last and piece and not kind and _belongs_to(piece, last):
-            names[-1] += parts[n - 1] + piece
+            names[-1] += parts[index - 1] + piece
         elif piece[:1] != piece[:1].lower() or (piece[:1].isdigit() and (kind or last)):
-            own = kinds[0] if (kinds := _KINDS.match(last)) and not kind else f"{kind} "
-            names.append(f"{own}{piece}".strip())
+            prefix = kinds[0] if (kinds := _KINDS.match(last)) and not kind else f"{kind} "
+            names.append(f"{prefix}{piece}".strip())
         else:
-            return _listed(names, "".join(parts[n:]))
-        if piece != written:
-            return _listed(names, written[len(piece) :] + "".join(parts[n + 1 :]))
-    return _listed(names, "")
+            return _bodies_in_row(names, "".join(parts[index:]))
+        if piece != part:
+            return _bodies_in_row(names, part[len(piece) :] + "".join(parts[index + 1 :]))
+    return _bodies_in_row(names, "")
 
 
 def _belongs_to(piece: str, name: str) -> bool:
-    """Tell whether words without a kind go on with the name before them, and are no proper name."""
+    """Return whether words without a kind continue the name before them, not begin a new one."""
     is_proper = all(word[0].isupper() or word[0].isdigit() for word in piece.split())
     is_part = bool(_OFFICE.match(name)) or (piece[0].isupper() and not is_proper)
     return is_part and not _PERSON.match(piece)
 
 
-def _listed(names: list[str], tail: str) -> NamesInRow:
+def _bodies_in_row(names: list[str], tail: str) -> NamesInRow:
     """Return names that each have more than a kind, with a capital first."""
-    whole = (name for name in names if not _KINDS.fullmatch(f"{name} ") or name != name.lower())
-    return NamesInRow([name[0].upper() + name[1:] for name in whole], [], tail.strip())
+    full_names = (
+        name for name in names if not _KINDS.fullmatch(f"{name} ") or name != name.lower()
+    )
+    return NamesInRow([name[0].upper() + name[1:] for name in full_names], [], tail.strip())
 
 
 def _end_of_name(text: str) -> int:
@@ -129,11 +131,11 @@ def _end_of_name(text: str) -> int:
     text = text[: max(end - 1, 0)]
     kinds = _KINDS.match(text)
     words = [*re.finditer(r"\S+", text[kinds.end() if kinds else 0 :])]
-    for n, word in enumerate(words[1:-1], 1):
-        is_proper = words[n - 1][0][0].isdigit() or (
-            n > 1 and words[n - 1][0].istitle() and words[n - 2][0].istitle()
+    for index, word in enumerate(words[1:-1], 1):
+        is_proper = words[index - 1][0][0].isdigit() or (
+            index > 1 and words[index - 1][0].istitle() and words[index - 2][0].istitle()
         )
-        at = word.start() + (kinds.end() if kinds else 0)
-        if is_proper and word[0].islower() and not _GOES_ON.match(text, at):
-            return at - 1
+        offset = word.start() + (kinds.end() if kinds else 0)
+        if is_proper and word[0].islower() and not _GOES_ON.match(text, offset):
+            return offset - 1
     return len(text)

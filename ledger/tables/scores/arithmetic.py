@@ -1,7 +1,7 @@
 """Ask about sums that fail (cộng không khớp), at the cell that most likely caused it.
 
-That is the cell whose correction mends most sums and spoils fewest; then one whose figure is out of
-range; then one that differs from its correction by a slip of the hand; then the printed sum.
+That is the cell whose correction fixes most sums and breaks fewest; then one whose figure is out of
+range; then one that differs from its correction by a typo; then the printed sum.
 """
 
 from collections import Counter, defaultdict
@@ -47,56 +47,66 @@ class Equation(NamedTuple):
 
 def ask_about_sums(reading: FileReading, equations: Sequence[Equation]) -> None:
     """Add a question for each wrong cell. Only a page asks: the command has its remarks."""
-    failing = [one for one in equations if one.excess and (one.terms or one.printed)]
+    failing = [
+        equation
+        for equation in equations
+        if equation.excess and (equation.terms or equation.printed)
+    ]
     if not failing or reading.answers.preview is None:
         return
-    vouched = Counter(term for one in equations if not one.excess for term, _ in one.mends())
-    mended: dict[tuple[Summand, Decimal], list[Equation]] = defaultdict(list)
+    sound_sums = Counter(
+        term for equation in equations if not equation.excess for term, _ in equation.mends()
+    )
+    sums_by_fix: dict[tuple[Summand, Decimal], list[Equation]] = defaultdict(list)
 
-    def likelihood(mend: tuple[Summand, Decimal]) -> tuple[bool, int, bool, bool]:
-        term, right = mend
+    def likelihood(fix: tuple[Summand, Decimal]) -> tuple[bool, int, bool, bool]:
+        term, right = fix
         return (
             term.least <= right <= term.most,
-            len(mended[mend]) - vouched[term],
+            len(sums_by_fix[fix]) - sound_sums[term],
             not term.least <= term.value <= term.most,
-            _is_slip(term.value, right),
+            _is_typo(term.value, right),
         )
 
     for _ in range(_MOST_QUESTIONS):
-        mended.clear()
-        for one in failing:
-            for mend in one.mends():
-                mended[mend].append(one)
-        if not mended:
+        sums_by_fix.clear()
+        for equation in failing:
+            for fix in equation.mends():
+                sums_by_fix[fix].append(equation)
+        if not sums_by_fix:
             return
-        best, *others = sorted(mended, key=likelihood, reverse=True)
-        (term, right), explained = best, mended[best]
-        rivals = [m for m in others if mended[m] == explained and likelihood(m) == likelihood(best)]
+        best, *others = sorted(sums_by_fix, key=likelihood, reverse=True)
+        (term, right), explained_sums = best, sums_by_fix[best]
+        rivals = [
+            other
+            for other in others
+            if sums_by_fix[other] == explained_sums and likelihood(other) == likelihood(best)
+        ]
         fits, mends, *signs = likelihood(best)
         is_clear = (
             fits
             and not rivals
-            and (mends > 1 or (mends == 1 and (any(signs) or explained[0].printed)))
+            and (mends > 1 or (mends == 1 and (any(signs) or explained_sums[0].printed)))
         )
-        _ask(reading, term, right if is_clear else None, explained[0].says)
-        failing = [one for one in failing if one not in explained]
+        _ask(reading, term, right if is_clear else None, explained_sums[0].says)
+        failing = [equation for equation in failing if equation not in explained_sums]
 
 
 def likelier(ways: Sequence[Equation], others: Sequence[Equation]) -> Equation:
     """Return the way to add up a sum that holds, or that a single wrong cell explains best."""
-    mends = {mend for one in others if one.excess for mend in one.mends()}
+    mends = {mend for equation in others if equation.excess for mend in equation.mends()}
     return max(
         ways,
         key=lambda way: (
             not way.excess,
             not mends.isdisjoint(way.mends()),
-            any(right > 0 and _is_slip(term.value, right) for term, right in way.mends()),
+            any(right > 0 and _is_typo(term.value, right) for term, right in way.mends()),
         ),
     )
 
 
 def _ask(reading: FileReading, term: Summand, right: Decimal | None, says: str) -> None:
-    cell, written = f"{letters(term.column)}{term.row}", plain_figure(term.value)
+    cell, figure = f"{letters(term.column)}{term.row}", plain_figure(term.value)
     candidates = {AS_WRITTEN: "Giữ nguyên; sổ tính theo từng dòng"}
     asks = f"{says[0].upper()}{says[1:]}. "
     if right is None:
@@ -106,7 +116,7 @@ def _ask(reading: FileReading, term: Summand, right: Decimal | None, says: str) 
         candidates = {
             f"{key}{cell}={plain_figure(right)}": f"Sửa thành {plain_figure(right)}"
         } | candidates
-        asks += f"Ô {cell} ghi {written} có đúng không?"
+        asks += f"Ô {cell} ghi {figure} có đúng không?"
     choose(
         reading,
         FileFault(reading.file, term.row, "", "", sheet=term.sheet, cell=cell),
@@ -115,9 +125,11 @@ def _ask(reading: FileReading, term: Summand, right: Decimal | None, says: str) 
     )
 
 
-def _is_slip(written: Decimal, right: Decimal) -> bool:
+def _is_typo(figure: Decimal, right: Decimal) -> bool:
     """Return whether a digit was added or dropped, digits were swapped, or the comma moved."""
-    short, long = sorted((plain_figure(abs(n)).replace(",", "") for n in (written, right)), key=len)
+    short, long = sorted(
+        (plain_figure(abs(number)).replace(",", "") for number in (figure, right)), key=len
+    )
     return sorted(short) == sorted(long) or any(
-        long[:n] + long[n + 1 :] == short for n in range(len(long))
+        long[:index] + long[index + 1 :] == short for index in range(len(long))
     )

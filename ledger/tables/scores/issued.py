@@ -41,11 +41,13 @@ def dropped_zero(code: str) -> str:
     )
 
 
-def code_meant(written: str, codes: Collection[str]) -> str:
+def code_meant(typed_code: str, codes: Collection[str]) -> str:
     """Return the only issued code that differs just in case, or else the code as written.
 
     >>> code_meant("ii", ["I", "II"]), code_meant("ii", ["II", "ii"]), code_meant("iv", ["II"])
     ('II', 'ii', 'iv')
     """
-    alike = [] if written in codes else [c for c in codes if c.casefold() == written.casefold()]
-    return alike[0] if len(alike) == 1 else written
+    matches = (
+        [] if typed_code in codes else [c for c in codes if c.casefold() == typed_code.casefold()]
+    )
+    return matches[0] if len(matches) == 1 else typed_code

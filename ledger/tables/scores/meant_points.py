@@ -29,18 +29,18 @@ class Meant(NamedTuple):
     fault: str = ""
 
 
-def meant(written: Decimal | PointsOutOf | None, leaf: Leaf) -> Meant:
+def meant(entry: Decimal | PointsOutOf | None, leaf: Leaf) -> Meant:
     """Return what the points of a line mean; None stands for a blank cell."""
-    if isinstance(written, PointsOutOf):
-        if written.most != leaf.max:
+    if isinstance(entry, PointsOutOf):
+        if entry.most != leaf.max:
             most = both(
-                f"điểm tối đa của tiêu chí là {viet(leaf.max)}, không phải {viet(written.most)}",
-                f"The criterion's maximum is {leaf.max}, not {written.most}.",
+                f"điểm tối đa của tiêu chí là {viet(leaf.max)}, không phải {viet(entry.most)}",
+                f"The criterion's maximum is {leaf.max}, not {entry.most}.",
             )
             return Meant(None, fault=most)
-        return meant(written.points, leaf)
-    if leaf.rule is None and written is None and leaf.type in {"bonus", "penalty"}:
+        return meant(entry.points, leaf)
+    if leaf.rule is None and entry is None and leaf.type in {"bonus", "penalty"}:
         return Meant(Decimal("0.00"), BLANK)
-    if leaf.rule is None and written is not None and written > 0 and leaf.type == "penalty":
-        return Meant(-written, POSITIVE)
-    return Meant(written)
+    if leaf.rule is None and entry is not None and entry > 0 and leaf.type == "penalty":
+        return Meant(-entry, POSITIVE)
+    return Meant(entry)
