@@ -77,12 +77,8 @@ _NO_MARKS = FormMarks({}, {})
 
 def form_marks(sheets: Sheets) -> FormMarks:
     """Return what the hidden sheet says; nothing if the file is not our own form."""
-    rows = [
-        [words(cell) for cell in row.cells or ()]
-        for sheet in sheets.sheets
-        if sheet.name == MARKS
-        for row in sheet.rows
-    ]
+    mark_rows = (row for sheet in sheets.sheets if sheet.name == MARKS for row in sheet.rows)
+    rows = [[words(cell) for cell in row.cells or ()] for row in mark_rows]
     return FormMarks(
         {row[0]: row[1] for row in rows if len(row) == 2},  # noqa: PLR2004 — a name and its value
         {(row[1], plain(row[2])): row[3] for row in rows if row[0] == "level" and len(row) > 3},  # noqa: PLR2004
@@ -125,7 +121,8 @@ class PrintedForm:
                 fault_at(file, part, line, "", says, self.unit, f"mã một đơn vị, như {known}")
             )
             return
-        made, now = self.marks.values.get("version"), self.issued.version(self.unit)
+        made = self.marks.values.get("version")
+        now = self.issued.version(self.unit)
         if made and now and made != str(now):
             reading.remark(
                 f"phiếu lập theo bộ tiêu chí ban hành lần {made}, nay dùng lần {now}; "
@@ -397,7 +394,8 @@ class PrintedForm:
 
     def _check_beside(self, row: SheetRow, other: str, column: str, own: str) -> None:
         """Add an error if a line has points in another column than the one that is read."""
-        text, beside = words(self._cell(row, other)), self._figure(row, other)
+        text = words(self._cell(row, other))
+        beside = self._figure(row, other)
         if wrong := no_value(text):
             self._fault(row, "points", wrong[0], text, other, wrong[1])
         elif other == "points":

@@ -38,7 +38,9 @@ def reasons_by_unit(cell: str, units: Mapping[str, str]) -> dict[str, str]:
     >>> reasons_by_unit("Thôn Đông: nộp muộn; thiếu ảnh. Thôn Đoài bị phê bình", units)
     {'A': 'nộp muộn; thiếu ảnh', 'B': 'Thôn Đoài bị phê bình'}
     """
-    said, owners, is_labelled = defaultdict[str, list[str]](list), {_NOBODY}, False
+    said = defaultdict[str, list[str]](list)
+    owners = {_NOBODY}
+    is_labelled = False
     parts = (one for part in _PART.split(cell) for one in _cut_at_labels(part, units))
     for part in filter(None, (part.strip("-+•–, ") for part in parts)):
         label, says = match.groups() if (match := _LABELLED.fullmatch(part)) else ("", part)
@@ -64,7 +66,7 @@ def _cut_at_labels(text: str, units: Mapping[str, str]) -> Iterator[str]:
         marks = [*_BEFORE_LABEL.finditer(text, before.start(), end)]
         for mark in reversed(marks):
             if _is_label(text[mark.end() : end].strip(), units):
-                end, cut = mark.start(), mark.end()
+                end, cut = mark.span()
             elif before.end() - mark.end() > _LONGEST_LABEL:
                 break
         front = text[:end].strip("-+•– ") if not before.start() else ""

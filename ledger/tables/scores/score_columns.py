@@ -102,14 +102,13 @@ def with_layer(
     """Return a header whose points are in the column of a layer; None if there is none."""
     scores = {"points", *(OUTSIDE if layer == REVIEWED else ())}
     places = {name: at for name, at in header.places.items() if name not in scores}
-    columns = {
-        at: header.heading(at)
-        if layers_in(header.heading(at))
-        else f"{header.blocks.get(at, '')} {header.heading(at)}"
-        for at in range(width_of(sheet.rows))
-        if at not in places.values() and header.heading(at) != IGNORED
-        if any(map(is_figure, column_of(sheet, header, at)))
-    }
+    columns: dict[int, str] = {}
+    for at in range(width_of(sheet.rows)):
+        heading = header.heading(at)
+        is_free = at not in places.values() and heading != IGNORED
+        if is_free and any(map(is_figure, column_of(sheet, header, at))):
+            block = header.blocks.get(at, "")
+            columns[at] = heading if layers_in(heading) else f"{block} {heading}"
     sheet.grid.offered[called := REVIEWED.capitalize()] = None
     at = layer_column(reading, sheet, header, columns, layer, whose, is_form=True)
     if at is None:
@@ -196,7 +195,8 @@ class ScoreSheet:
 
     def _column(self) -> int | None:
         header, taken = self.header, self.header.places["points"]
-        at_most, adds_up = self._is_maximum(taken), self._adds_up(taken, taken)
+        at_most = self._is_maximum(taken)
+        adds_up = self._adds_up(taken, taken)
         doubt = self._doubt(taken, at_most=at_most, adds_up=adds_up)
         others = [*self._others(taken, at_most=at_most, adds_up=adds_up)]
         if others:
@@ -254,12 +254,12 @@ class ScoreSheet:
             and not any(self._differences(one._replace(scopes=one.scopes[:1]), at, at))
             for line in one.scopes[0]
         }
-        differing = (
-            says
+        unconfirmed_sums = (
+            one
             for one in sure
             if not (one.group and agreed.issuperset(line.row.number for line in one.scopes[0]))
-            for says in self._differences(one, at, at)
         )
+        differing = (says for one in unconfirmed_sums for says in self._differences(one, at, at))
         first = next(differing, "")
         return first and both(f"không khớp các dòng tổng của bảng ({first})", english_of(first))
 

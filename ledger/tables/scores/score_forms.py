@@ -9,7 +9,7 @@
 """
 
 from collections import Counter
-from collections.abc import Container, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import pairwise
@@ -84,15 +84,15 @@ def find_self_scores(
             for s, h in forms
             if "name" in h.places and read_summary(Sheets("", (s,))) is None
         ]
-    forms = [
-        (sheet, named)
-        for sheet, header in forms
-        if "points" in header.places
-        or not has_forms
-        or (answers.preview and "name" in header.places)
-        for needed in [_naming(sheet, header, issued) | ({"points"} if is_own else set())]
-        if needed <= (named := with_named_columns(reading, sheet, header, needed)).places.keys()
-    ]
+    complete_forms = []
+    for sheet, header in forms:
+        may_have_points = "points" in header.places or not has_forms
+        if may_have_points or (answers.preview and "name" in header.places):
+            needed = _naming(sheet, header, issued) | ({"points"} if is_own else set())
+            named = with_named_columns(reading, sheet, header, needed)
+            if needed <= named.places.keys():
+                complete_forms.append((sheet, named))
+    forms = complete_forms
     if not forms:
         reading.whole = False
         return reading.table() if reading.faults else _no_scores(sheets, issued.lines, answers)
@@ -110,19 +110,22 @@ def find_self_scores(
 
 def _layout(sheets: Sheets, issued: Issued) -> Layout:
     """Return the table of lines; a column «Tiêu chí» whose cells begin with codes has its codes."""
-    below = {
-        words(cell).partition(" ")[0].rstrip(".")
-        for sheet in sheets.visible
-        for upper, lower in pairwise(sheet.rows[:LOOKED_AT])
-        for heading, cell in zip(upper.cells or (), lower.cells or (), strict=False)
-        if plain(heading) == "tieu chi" and not is_figure(cell)
-        if {"don vi", "ten don vi"} & {*map(plain, upper.cells or ())}
-    }
+    below = {word for sheet in sheets.visible for word in _first_words_under_criterion(sheet)}
     if not (below and any(c.code in below for unit in issued.units for c in issued.criteria(unit))):
         return issued.lines
     unit, code, *others = issued.lines.columns
     code = code._replace(headings=(*code.headings, "Tiêu chí"))
     return replace(issued.lines, columns=(unit, code, *others))
+
+
+def _first_words_under_criterion(sheet: Sheet) -> Iterator[str]:
+    """Yield the first word below each heading «Tiêu chí» that shares its row with that of units."""
+    for upper, lower in pairwise(sheet.rows[:LOOKED_AT]):
+        headings = upper.cells or ()
+        for heading, cell in zip(headings, lower.cells or (), strict=False):
+            may_have_code = plain(heading) == "tieu chi" and not is_figure(cell)
+            if may_have_code and {"don vi", "ten don vi"} & {*map(plain, headings)}:
+                yield words(cell).partition(" ")[0].rstrip(".")
 
 
 def _lines(sheets: Sheets, issued: Issued, answers: Answers) -> FileTable:

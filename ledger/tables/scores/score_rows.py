@@ -88,7 +88,8 @@ def unit_rows(sheet: Sheet, issued: Issued) -> UnitRows | None:
     unit = next(filter(None, (unit_named(cell, issued.units) for cell in cells)), None)
     if unit is None:
         return None
-    criteria, first = {c.code: c for c in issued.criteria(unit)}, header.places.get("unit", 1)
+    criteria = {c.code: c for c in issued.criteria(unit)}
+    first = header.places.get("unit", 1)
     rows = [upper, *takewhile(lambda r: not any((r.cells or ())[: first + 1]), lower[:2])]
     columns, headings, texts, group = {}, [], [""] * len(rows), ""
     for at in range(width_of((upper, *lower))):
@@ -116,7 +117,8 @@ def unit_rows(sheet: Sheet, issued: Issued) -> UnitRows | None:
 
 def _is_a_total(heading: str, *, is_alone: bool) -> bool:
     """Return whether a heading names a total; beside criteria, a bare «Tự chấm» does."""
-    said, layers = plain(heading), layers_in(heading)
+    said = plain(heading)
+    layers = layers_in(heading)
     is_bare = is_alone and layers == {OWN} and said in _OF_POINTS
     return is_total(heading) or is_bare or bool(layers and said.startswith("tong "))
 
@@ -218,11 +220,8 @@ def _places(reading: TableReading, sheet: Sheet, found: UnitRows, layer: str) ->
                 f"Which criterion is {prefer_english(header.label(at))}?",
             )
             answers = leaves | {NO: both("không đọc cột này", "leave it out")}
-            if (
-                chosen := choose(
-                    reading, fault, asks, answers, question_key(header.heading(at) or asks, {})
-                )
-            ) in leaves:
+            key = question_key(header.heading(at) or asks, {})
+            if (chosen := choose(reading, fault, asks, answers, key)) in leaves:
                 by_code.setdefault(chosen, {})[at] = " ".join(sorted(layers_in(says)))
     return {
         code: place
