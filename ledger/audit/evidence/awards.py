@@ -73,18 +73,18 @@ def rules_in_force(
 
     Every included regulation must have the hash that the season recorded when it adopted it.
     """
-    adopted = sorted(
-        (e.facts["from_day"], e.facts["regulation"], e.facts["digest"])
-        for e in counting(season)
-        if e.topic == ADOPTED
+    adoptions = sorted(
+        (event.facts["from_day"], event.facts["regulation"], event.facts["digest"])
+        for event in counting(season)
+        if event.topic == ADOPTED
     )
-    pinned = {(rules_name(regulation), digest) for _, regulation, digest in adopted}
+    pinned_texts = {(rules_name(regulation), digest) for _, regulation, digest in adoptions}
     for name in sorted(name for name in parts if name.startswith("rules/")):
-        if (name, sha256(parts[name]).hexdigest()) not in pinned:
+        if (name, sha256(parts[name]).hexdigest()) not in pinned_texts:
             findings.add(TAMPERED, name, "không phải văn bản mà năm thi đua đã ghim")
-    if not adopted:
+    if not adoptions:
         return None
-    regulation = str(adopted[-1][1])
+    regulation = str(adoptions[-1][1])
     text = parts.get(rules_name(regulation))
     if text is None:
         return None
@@ -120,11 +120,13 @@ class ReplayedCase:
         facts = event.facts
         code = facts.get("ground") if topic.startswith("deferral-") else facts.get("code")
         if topic == "conditions-confirmed.v1":
-            self.confirmed |= {one["condition"]: one["applies"] for one in facts["answers"]}
+            self.confirmed |= {
+                answer["condition"]: answer["applies"] for answer in facts["answers"]
+            }
         if topic in _BEGIN:
             getattr(self, _BEGIN[topic])[code] = {"counts": True, **facts}
-        moved, change = _CHANGES.get(topic, ((), None))
-        for grounds in (getattr(self, name) for name in moved):
+        attributes, change = _CHANGES.get(topic, ((), None))
+        for grounds in (getattr(self, name) for name in attributes):
             if code in grounds and change is not None:
                 grounds[code].update(change(facts, unit))
                 if grounds[code].get("annulled"):  # whichever unit it is attributed to later
@@ -160,9 +162,9 @@ _CHANGES: dict[str, tuple[tuple[str, ...], Callable[[dict[str, Any], str], Groun
 """Which grounds an event changes, and how it changes the one that it refers to."""
 
 
-def case_of(events: Sequence[Shown], about: dict[str, str], card: ReplayedCard) -> ReplayedCase:
+def case_of(events: Sequence[Shown], subject: dict[str, str], card: ReplayedCard) -> ReplayedCase:
     """Return a unit's case from the bundle's events."""
-    season, unit = about["season"], about["unit"]
+    season, unit = subject["season"], subject["unit"]
     current = card.layers[-1] if card.reached else "COUNCIL"
     case = ReplayedCase(points=card.total(current) if card.reached else None)
     if card.lines:
@@ -175,9 +177,9 @@ def case_of(events: Sequence[Shown], about: dict[str, str], card: ReplayedCard) 
         stream = f"{kind}/{season}/{unit}"
         for event in counting([e for e in events if e.stream == stream]):
             case.take(event, unit)
-    replaced = [ground for ground in case.replacements.values() if ground["counts"]]
-    if replaced:
-        case.rating = replaced[-1]["level"]
+    replacements = [ground for ground in case.replacements.values() if ground["counts"]]
+    if replacements:
+        case.rating = replacements[-1]["level"]
     ratings = sorted(_ratings(events, season, unit))
     if ratings:
         _, _, case.rating, rated_by = ratings[-1]
@@ -204,8 +206,8 @@ def _ratings(
             elif topic == "cancelled.v1":
                 rating = None
         if rating is not None and unit in rating["covers"]:
-            official, by = rating["status"] == "OFFICIAL", rating.get("evaluator", "")
-            yield official, valid[-1].order, rating["level"], by
+            official, evaluator = rating["status"] == "OFFICIAL", rating.get("evaluator", "")
+            yield official, valid[-1].order, rating["level"], evaluator
 
 
 def verdicts(
@@ -216,10 +218,10 @@ def verdicts(
     `merit` is the award earned before anything lowers it. `issued`: the regulation is an office's
     own, and not one that comes with the ledger.
     """
-    judge = _Judge(case, rules, issued=issued)
+    judge = _Judge(case, rules, is_local=issued)
     return {
-        award["code"]: judge.verdict(n)
-        for n, award in enumerate(judge.awards)
+        award["code"]: judge.verdict(rung)
+        for rung, award in enumerate(judge.awards)
         if not judge.lowered_only(award)
     }
 
@@ -246,8 +248,8 @@ def _all_of(*bars: _Bar) -> _Bar:
 class _Judge:
     """A case under a regulation: `known` is what its facts do, `missing` what others could do."""
 
-    def __init__(self, case: ReplayedCase, rules: dict[str, Any], *, issued: bool) -> None:
-        self.case, self.rules, self.issued = case, rules, issued
+    def __init__(self, case: ReplayedCase, rules: dict[str, Any], *, is_local: bool) -> None:
+        self.case, self.rules, self.issued = case, rules, is_local
         self.awards: list[Ground] = rules.get("awards", [])
         self.grades: list[Ground] = rules.get("grades", [])
         self.rung = {award["code"]: n for n, award in enumerate(self.awards)}
@@ -261,58 +263,60 @@ class _Judge:
         """Return whether only lowering reaches an award; shipped files give it no threshold."""
         return bool(award.get("lowered_only")) if self.issued else "threshold" not in award
 
-    def verdict(self, requested: int) -> dict[str, str]:
+    def verdict(self, requested_rung: int) -> dict[str, str]:
         """Return the verdict on the award of a rung."""
         if self.known.excluded:
             return {"headline": "EXCLUDED"}
-        merit, award = self._outcome(requested, self.known)
+        merit, award = self._outcome(requested_rung, self.known)
         if merit is None:
             return {"headline": "NOT_ELIGIBLE"}
-        awaited = self._awaited(requested, merit)
-        said = {} if any(bar.no_points for bar in awaited) else {"merit": merit}
+        pending_facts = self._deciding_missing_facts(requested_rung, merit)
+        verdict = {} if any(bar.no_points for bar in pending_facts) else {"merit": merit}
         if self._deferred():
-            return said | {"headline": "DEFERRED"}
-        if awaited:
-            return said | {"headline": "PENDING"}
-        said["headline"] = "ELIGIBLE" if award == merit else "DOWNGRADED"
-        return said if award is None else said | {"award": award}
+            return verdict | {"headline": "DEFERRED"}
+        if pending_facts:
+            return verdict | {"headline": "PENDING"}
+        verdict["headline"] = "ELIGIBLE" if award == merit else "DOWNGRADED"
+        return verdict if award is None else verdict | {"award": award}
 
-    def _awaited(self, requested: int, merit: str) -> list[_Bar]:
+    def _deciding_missing_facts(self, requested_rung: int, merit: str) -> list[_Bar]:
         """Return the missing facts that could change the outcome; shipped rules wait for all."""
         if not self.issued:
             return self.missing
-        best = self._outcome(requested, self.known)
+        best = self._outcome(requested_rung, self.known)
 
         def decide(*bars: _Bar) -> bool:
-            return self._outcome(requested, _all_of(self.known, *bars)) != best
+            return self._outcome(requested_rung, _all_of(self.known, *bars)) != best
 
         alone = [bar for bar in self.missing if decide(bar)]
-        awaited = alone or (self.missing if decide(*self.missing) else [])
+        pending_facts = alone or (self.missing if decide(*self.missing) else [])
         if self.awards[self.rung[merit]].get("by_place"):  # no place without points
-            return [*awaited, *(bar for bar in self.missing if bar.no_points)]
-        return awaited
+            return [*pending_facts, *(bar for bar in self.missing if bar.no_points)]
+        return pending_facts
 
     # What is left of a request
 
-    def _outcome(self, requested: int, bar: _Bar) -> tuple[str | None, str | None]:
+    def _outcome(self, requested_rung: int, bar: _Bar) -> tuple[str | None, str | None]:
         """Return the award before and after lowering."""
-        wanted = self.awards[requested]
+        request = self.awards[requested_rung]
         if bar.excluded:
             return None, None
-        if wanted.get("beside"):
-            held = requested >= bar.award and self._meets(wanted, bar)
-            return (wanted["code"], wanted["code"]) if held else (None, None)
-        ladder = [award for award in self.awards[requested:] if not award.get("beside")]
-        earned = False
-        for n, award in enumerate(ladder):
+        if request.get("beside"):
+            qualifies = requested_rung >= bar.award and self._meets(request, bar)
+            return (request["code"], request["code"]) if qualifies else (None, None)
+        ladder = [award for award in self.awards[requested_rung:] if not award.get("beside")]
+        has_earned = False
+        for index, award in enumerate(ladder):
             rung = self.rung[award["code"]]
-            named = earned and rung == bar.award
-            if (self.lowered_only(award) and not named) or not self._meets(award, bar):
+            is_ceiling = has_earned and rung == bar.award
+            if (self.lowered_only(award) and not is_ceiling) or not self._meets(award, bar):
                 continue
-            earned = True
+            has_earned = True
             if rung >= bar.award:
                 left = (
-                    lower["code"] for lower in ladder[n + bar.steps :] if self._meets(lower, bar)
+                    lower["code"]
+                    for lower in ladder[index + bar.steps :]
+                    if self._meets(lower, bar)
                 )
                 return award["code"], next(left, None)
         return None, None
@@ -348,9 +352,9 @@ class _Judge:
             return not (bar.no_points and (percent > 0 or least > 0))
         total = self.rules["scale"]["total"]
         scale = self.case.scale or Decimal(str(total))
-        whole = scale if total == "CRITERIA" else Decimal(str(total))
+        rule_scale = scale if total == "CRITERIA" else Decimal(str(total))
         got = self.case.points
-        return got * 100 >= percent * scale and got * whole >= least * scale
+        return got * 100 >= percent * scale and got * rule_scale >= least * scale
 
     # What each fact does
 
@@ -386,23 +390,31 @@ class _Judge:
         for discipline in _counting(case.disciplines):
             yield from self._discipline(discipline)
         rule = rules.get("prosecution", {})
-        for accused in _counting(case.prosecutions) if rule else ():
-            named = accused["stage"] in rule["stages"] or "INVESTIGATION" in rule["stages"]
-            ended = accused.get("ended")
-            if ended not in rule.get("lifted_by", ()) and (named or ended == "CONVICTED"):
+        for prosecution in _counting(case.prosecutions) if rule else ():
+            is_stage_covered = (
+                prosecution["stage"] in rule["stages"] or "INVESTIGATION" in rule["stages"]
+            )
+            outcome = prosecution.get("ended")
+            if outcome not in rule.get("lifted_by", ()) and (
+                is_stage_covered or outcome == "CONVICTED"
+            ):
                 yield self._bar(rule, excludes="ceiling" not in rule)
 
-    def _discipline(self, of: Ground) -> Iterator[_Bar]:
+    def _discipline(self, discipline: Ground) -> Iterator[_Bar]:
         """Yield, for each kind of person, the row of this form or of the next lighter one."""
-        chief = of["post"] == "CHIEF" if "post" in of else None
-        is_one = {"ANYONE": True, "LEADERS": of["leader"], "CHIEFS": of["leader"] and chief}
-        for who, applies in is_one.items():
+        chief = discipline["post"] == "CHIEF" if "post" in discipline else None
+        belongs_to = {
+            "ANYONE": True,
+            "LEADERS": discipline["leader"],
+            "CHIEFS": discipline["leader"] and chief,
+        }
+        for group, applies in belongs_to.items():
             rows = {
                 _FORMS.index(row["code"]): row
                 for row in self.rules.get("discipline_forms", ())
-                if row.get("who", "LEADERS") == who
+                if row.get("who", "LEADERS") == group
             }
-            lighter = [n for n in rows if n <= _FORMS.index(of["form"])]
+            lighter = [n for n in rows if n <= _FORMS.index(discipline["form"])]
             if lighter and applies is None:
                 self.missing.append(self._bar(rows[max(lighter)]))
             elif lighter and applies:
@@ -410,24 +422,27 @@ class _Judge:
 
     def _conditions(self) -> Iterator[_Bar]:
         for rule in self.rules.get("conditions", ()):
-            known = rule.get("fact") == "NO_SELF_SCORE"
-            applies = self.case.no_self_score if known else self.case.confirmed.get(rule["code"])
+            is_derived = rule.get("fact") == "NO_SELF_SCORE"
+            applies = (
+                self.case.no_self_score if is_derived else self.case.confirmed.get(rule["code"])
+            )
             if applies is None:
                 self.missing.append(self._bar(rule))
             elif applies:
                 yield self._bar(rule)
 
     def _deferred(self) -> bool:
-        deferrals = {one["status"]: one for one in self.rules.get("deferrals", ())}
+        deferrals = {rule["status"]: rule for rule in self.rules.get("deferrals", ())}
         for inspection in _counting(self.case.inspections):
             deferral = deferrals.get(inspection.get("status", "OPEN"))
             if deferral is None or inspection.get("excepted"):
                 continue
             if inspection["signs_of_violation"] or not deferral.get("with_signs_only"):
                 return True
-        named = {one["code"] for one in self.rules.get("matters", ())}
+        deferring_kinds = {rule["code"] for rule in self.rules.get("matters", ())}
         return any(
-            "violation" not in m and m["kind"] in named for m in _counting(self.case.matters)
+            "violation" not in matter and matter["kind"] in deferring_kinds
+            for matter in _counting(self.case.matters)
         )
 
 

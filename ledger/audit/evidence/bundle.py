@@ -48,20 +48,20 @@ def ends(ledger: Ledger, streams: Sequence[str]) -> list[StreamHead]:
     Refused: the events have no entries yet, so nothing could be proven. Damaged: one of the streams
     is damaged, or any event was deleted, which may have been the only one of such a stream.
     """
-    checked = ledger.checked
+    checks = ledger.checked
     with ledger.reading() as connection:
-        found = heads(connection, streams)
+        last_events = heads(connection, streams)
         keys = stream_keys(connection, streams)
     histories = ledger.journal.histories(streams, whole=True)
     with ledger.glancing() as connection:
-        checked.expect_no_gaps(connection, on_damage=checked.raise_unless_lost)
-        for stream, last in found.items():
+        checks.expect_no_gaps(connection, on_damage=checks.raise_unless_lost)
+        for stream, last in last_events.items():
             if last.entry is not None or last.leaf is not None:
                 event = histories[stream][: last.version][-1]
-                checked.expect_link(connection, event, last.entry, last.leaf, keys.get(stream))
+                checks.expect_link(connection, event, last.entry, last.leaf, keys.get(stream))
     stream_ends = []
-    for stream in sorted(found):
-        last = found[stream]
+    for stream in sorted(last_events):
+        last = last_events[stream]
         if last.leaf is None:
             raise Refused(
                 phrase(
@@ -77,12 +77,12 @@ def ends(ledger: Ledger, streams: Sequence[str]) -> list[StreamHead]:
 
 def made_at(ledger: Ledger, position: int) -> AnyRecorded:
     """Return the event that recorded a bundle. Unknown: the event there is another one."""
-    made = ledger.journal.at(position)
-    if not isinstance(made.facts, EvidenceBundleMade):
+    event = ledger.journal.at(position)
+    if not isinstance(event.facts, EvidenceBundleMade):
         raise Unknown(
             phrase("sự kiện số {position} không phải là việc lập gói chứng cứ", position=position)
         )
-    return made
+    return event
 
 
 def council_of(ledger: Ledger, position: int) -> str | None:
@@ -95,23 +95,23 @@ def bundle(ledger: Ledger, position: int) -> bytes:
 
     Unknown: there is none, or no published checkpoint covers it yet.
     """
-    made = made_at(ledger, position)
-    facts: EvidenceBundleMade = made.facts
+    making = made_at(ledger, position)
+    facts: EvidenceBundleMade = making.facts
     log = published_log(ledger)
-    whole = [head.stream for head in facts.streams]
+    full_streams = [head.stream for head in facts.streams]
     single = [position, *(facts.story.events if facts.story else ())]
     single += _later_doubts(ledger, position)
     with ledger.reading() as connection:
-        rows = sealed(connection, whole, position, [position])
-        rows = sealed(connection, whole, position, [*single, *positions_referred_to(rows)])
-        orders = erasures(connection, _gone(rows))
+        rows = sealed(connection, full_streams, position, [position])
+        rows = sealed(connection, full_streams, position, [*single, *positions_referred_to(rows)])
+        orders = erasures(connection, _missing_erasable_parts(rows))
         rows = [*{row.position: row for row in (*rows, *orders.values())}.values()]
         keys = stream_keys(connection, {row.stream for row in rows})
     rows.sort(key=lambda row: row.position)
     # These reads refuse a forged or missing event, which the outsider would only find later.
-    ledger.journal.histories(whole, Cut(position))
+    ledger.journal.histories(full_streams, Cut(position))
     ledger.journal.chosen([*single, *(row.position for row in rows)])
-    erased = {position: orders[position].position for position in sorted(orders)}
+    erasure_orders = {position: orders[position].position for position in sorted(orders)}
     if facts.without_reasons:
         rows = [row._replace(erasable=None, erasable_salt=None) for row in rows]
     size = _covering(log, rows[-1].position)
@@ -121,48 +121,58 @@ def bundle(ledger: Ledger, position: int) -> bytes:
             made=position,
             rows=[_row(row) for row in rows],
             keys=keys,
-            whole=frozenset(whole),
+            whole=frozenset(full_streams),
             size=size,
             sizes=log.sizes(),
-            note_at=lambda at: _note(log, at),
+            note_at=lambda tree_size: _note(log, tree_size),
             read=log.tile,
             entry_at=lambda position: _entry(log, position),
             policy=log.policy_text() or b"",
             result=result_of(ledger, _about(facts), position),
-            withheld=tuple(p for p in _gone(rows) if p not in erased and facts.without_reasons),
-            erased=erased,
+            withheld=tuple(
+                event_at
+                for event_at in _missing_erasable_parts(rows)
+                if event_at not in erasure_orders and facts.without_reasons
+            ),
+            erased=erasure_orders,
             extra=_rules(rows) | _stamp(log, size),
         )
     )
 
 
-def _later_doubts(ledger: Ledger, made: int) -> list[int]:
+def _later_doubts(ledger: Ledger, made_position: int) -> list[int]:
     """Return the log's events after a bundle's making, as far as they doubt an earlier time."""
-    later = [r for r in ledger.journal.histories([STREAM])[STREAM] if r.position > made]
+    later = [r for r in ledger.journal.histories([STREAM])[STREAM] if r.position > made_position]
     steps = (r for r in later if isinstance(r.facts, ClockConfirmed))
-    last = max((r.position for r in steps if 0 < (r.facts.first or 0) <= made), default=0)
+    last = max((r.position for r in steps if 0 < (r.facts.first or 0) <= made_position), default=0)
     return [r.position for r in later if r.position <= last]
 
 
 def _about(facts: EvidenceBundleMade) -> dict[str, str]:
-    about = {"season": facts.season, "unit": facts.unit}
-    return about | {"dispute": facts.dispute} if facts.dispute else about
+    subject = {"season": facts.season, "unit": facts.unit}
+    return subject | {"dispute": facts.dispute} if facts.dispute else subject
 
 
-def _row(of: SealedEvent) -> StoredRow:
-    if of.entry is None:
+def _row(event: SealedEvent) -> StoredRow:
+    if event.entry is None:
         raise Refused(
             phrase(
                 "sự kiện số {position} chưa có mục nhật ký nên chưa chứng minh được",
-                position=of.position,
+                position=event.position,
             )
         )
     return StoredRow(
-        of.position, of.stream, of.entry, of.state, of.salt, of.erasable, of.erasable_salt
+        event.position,
+        event.stream,
+        event.entry,
+        event.state,
+        event.salt,
+        event.erasable,
+        event.erasable_salt,
     )
 
 
-def _gone(rows: Sequence[SealedEvent]) -> tuple[int, ...]:
+def _missing_erasable_parts(rows: Sequence[SealedEvent]) -> tuple[int, ...]:
     """Return the positions whose erasable part is missing."""
     return tuple(
         row.position
@@ -187,53 +197,59 @@ def _covering(log: LogView, position: int) -> int:
 
 def _note(log: LogView, size: int) -> Note | None:
     """Return the checkpoint of a size; None if the current policy does not accept it."""
-    found: TrustedCheckpoint | None = None
+    checkpoint: TrustedCheckpoint | None = None
     with suppress(NoteError):
-        found = log.checkpoint(size)
-    return None if found is None else found.note
+        checkpoint = log.checkpoint(size)
+    return None if checkpoint is None else checkpoint.note
 
 
 def _entry(log: LogView, position: int) -> bytes | None:
     """Return the published entry at a position; None if its bundle of entries is missing."""
-    n, within = divmod(position - 1, WIDTH)
-    entries = log.bundle(n, within + 1)
-    return None if entries is None else unpack_entries(entries)[within]
+    tile, offset = divmod(position - 1, WIDTH)
+    entries = log.bundle(tile, offset + 1)
+    return None if entries is None else unpack_entries(entries)[offset]
 
 
-def result_of(ledger: Ledger, about: dict[str, str], position: int) -> dict[str, Any]:
+def result_of(ledger: Ledger, subject: dict[str, str], position: int) -> dict[str, Any]:
     """Return score and verdicts as the ledger had them at a position. Unknown: no scorecard."""
-    card = scorecard(ledger, about["season"], about["unit"], as_of=position)
-    result = {"about": about, "score": score_result(card)}
-    result |= _eligibility(ledger, about["season"], about["unit"], Cut(position))
-    if "dispute" in about:
-        result |= _decision(ledger, Dispute.stream_id(about["season"], about["dispute"]), position)
+    card = scorecard(ledger, subject["season"], subject["unit"], as_of=position)
+    result = {"about": subject, "score": score_result(card)}
+    result |= _eligibility(ledger, subject["season"], subject["unit"], Cut(position))
+    if "dispute" in subject:
+        result |= _decision(
+            ledger, Dispute.stream_id(subject["season"], subject["dispute"]), position
+        )
     return result
 
 
 def _eligibility(ledger: Ledger, season: str, unit: str, cut: Cut) -> dict[str, Any]:
     """Return the verdicts that a unit's own facts give; empty before a regulation is adopted."""
     histories = ledger.journal.histories(streams_about(ledger.journal, season, unit, cut), cut)
-    known = known_in_memory(histories, season, unit)
-    if known and known.lacking and known.layer:  # The bundle's format has no provisional totals.
+    unit_facts = known_in_memory(histories, season, unit)
+    if (
+        unit_facts and unit_facts.lacking and unit_facts.layer
+    ):  # The bundle's format has no provisional totals.
         stream = Scorecard.stream_id(season, unit)
         card = Scorecard.folded(stream, histories[stream])
-        known = known._replace(points=None, zero=has_zero(card, card.figures(Layer(known.layer))))
-    if known is None or (of := case(known)).since is None:
+        unit_facts = unit_facts._replace(
+            points=None, zero=has_zero(card, card.figures(Layer(unit_facts.layer)))
+        )
+    if unit_facts is None or (unit_case := case(unit_facts)).since is None:
         return {}
-    found = verdicts(of, ledger.regulations.by_id(of.regulation))
-    said = {requested: _verdict(verdict) for requested, verdict in found}
-    return {"eligibility": {"regulation": of.regulation, "verdicts": said}}
+    case_verdicts = verdicts(unit_case, ledger.regulations.by_id(unit_case.regulation))
+    by_award = {award: _verdict(verdict) for award, verdict in case_verdicts}
+    return {"eligibility": {"regulation": unit_case.regulation, "verdicts": by_award}}
 
 
 def _decision(ledger: Ledger, stream: str, position: int) -> dict[str, Any]:
     """Return the council's last decision on a disagreement; empty if there is none."""
     history = standing(ledger.journal.histories([stream], Cut(position))[stream])
-    decided = [r for r in history if isinstance(r.facts, CouncilDecisionIssued)]
-    if not decided:
+    decisions = [r for r in history if isinstance(r.facts, CouncilDecisionIssued)]
+    if not decisions:
         return {}
-    facts: CouncilDecisionIssued = decided[-1].facts
+    facts: CouncilDecisionIssued = decisions[-1].facts
     effects = [e.model_dump(mode="json", exclude_none=True) for e in facts.effects]
-    decision = {"effects": effects, "outcome": facts.outcome, "position": decided[-1].position}
+    decision = {"effects": effects, "outcome": facts.outcome, "position": decisions[-1].position}
     return {"decision": decision}
 
 
@@ -255,8 +271,8 @@ def score_result(card: ScorecardTold) -> dict[str, Any]:
         if lines or total is not None:
             layers[layer] = {"lines": lines} | ({} if total is None else {"total": str(total)})
     # In this format VERIFIED means that the council's layer is reached.
-    determined = card.stage == "AGREED" and "COUNCIL" in layers
-    return {"layers": layers, "stage": "VERIFIED" if determined else card.stage}
+    is_determined = card.stage == "AGREED" and "COUNCIL" in layers
+    return {"layers": layers, "stage": "VERIFIED" if is_determined else card.stage}
 
 
 def _stamp(log: LogView, size: int) -> dict[str, bytes]:
@@ -268,13 +284,14 @@ def _stamp(log: LogView, size: int) -> dict[str, bytes]:
 def _rules(rows: Sequence[SealedEvent]) -> dict[str, bytes]:
     """Return the regulations that the season adopted: as they were issued, or as shipped."""
     facts = [(row.stream, json.loads(row.state)["facts"]) for row in rows]
-    named = {of.get("regulation") for _, of in facts}
-    shipped = files("ledger.rulebook")
+    regulation_ids = {fields.get("regulation") for _, fields in facts}
+    package = files("ledger.rulebook")
     texts = {
-        name: (shipped / f"{SHIPPED[name]}.toml").read_bytes() for name in SHIPPED.keys() & named
+        name: (package / f"{SHIPPED[name]}.toml").read_bytes()
+        for name in SHIPPED.keys() & regulation_ids
     }
-    for name in filter(None, named):
-        for stream, of in facts:
-            if stream == IssuedRegulation.stream_id(name) and "text" in of:
-                texts[name] = of["text"].encode()
+    for name in filter(None, regulation_ids):
+        for stream, fields in facts:
+            if stream == IssuedRegulation.stream_id(name) and "text" in fields:
+                texts[name] = fields["text"].encode()
     return {rules_name(name): texts[name] for name in sorted(texts)}

@@ -52,23 +52,23 @@ class VerifierTrust:
     apps: tuple[VerifierKey, ...]
     verify: Verify
 
-    def app(self, k: str, origin: str) -> VerifierKey | None:
+    def app(self, key_id: str, origin: str) -> VerifierKey | None:
         """Return the application key with an id, for the log with that origin."""
-        named = (key for key in self.apps if key.name.startswith(f"{origin}/"))
-        return next((key for key in named if key.key_id.hex() == k), None)
+        log_keys = (key for key in self.apps if key.name.startswith(f"{origin}/"))
+        return next((key for key in log_keys if key.key_id.hex() == key_id), None)
 
 
 def trust_of(policy: bytes, verify: Verify) -> VerifierTrust:
     """Return the trust from a policy's text. MalformedText: it or an application key is invalid."""
-    read = Policy.parse(policy)
+    parsed_policy = Policy.parse(policy)
     apps = []
-    for number, line in read.comments:
+    for number, line in parsed_policy.comments:
         if line.startswith(APP_LINE):
             key = VerifierKey.parse(line.removeprefix(APP_LINE).strip(), at_line(number))
             if key.algorithm != ED25519:
                 raise MalformedText(at_line(number), "không phải khóa Ed25519 của ứng dụng")
             apps.append(key)
-    return VerifierTrust(read, tuple(apps), verify)
+    return VerifierTrust(parsed_policy, tuple(apps), verify)
 
 
 @dataclass(frozen=True)
@@ -128,25 +128,27 @@ def bounds(
 
     Each one must be trusted, and the next one must extend it.
     """
-    kept = [tree]
+    trees = [tree]
     for name in sorted(parts):
-        found = _HISTORY.fullmatch(name)
-        if found is None:
+        match = _HISTORY.fullmatch(name)
+        if match is None:
             continue
         earlier = tree_of(parts[name], name, trust, findings)
         if earlier is None:
             continue
-        known = earlier.checkpoint
-        if (known.size, known.origin) != (int(found[1]), tree.checkpoint.origin):
+        checkpoint = earlier.checkpoint
+        if (checkpoint.size, checkpoint.origin) != (int(match[1]), tree.checkpoint.origin):
             findings.add(TAMPERED, name, "kích thước hoặc nhật ký khác với tên tệp")
-        elif known.size > tree.checkpoint.size:
+        elif checkpoint.size > tree.checkpoint.size:
             findings.add(TAMPERED, name, "mới hơn điểm kiểm của gói")
         else:
-            kept.append(earlier)
-    kept.sort(key=lambda one: one.checkpoint.size)
-    for older, newer in pairwise(kept):
+            trees.append(earlier)
+    trees.sort(key=lambda member: member.checkpoint.size)
+    for older, newer in pairwise(trees):
         _check_growth(parts, older, newer, findings)
-    return tuple(Bound(one.checkpoint.size, one.at) for one in kept if one.at is not None)
+    return tuple(
+        Bound(member.checkpoint.size, member.at) for member in trees if member.at is not None
+    )
 
 
 def _check_growth(
@@ -175,20 +177,20 @@ def _check_consistency(
         findings.add(TAMPERED, name, wrong)
 
 
-def _fork(one: Tree, other: Tree, findings: BundleFindings) -> None:
-    size = one.checkpoint.size
+def _fork(tree: Tree, other: Tree, findings: BundleFindings) -> None:
+    size = tree.checkpoint.size
     says = "là bằng chứng nhật ký đã rẽ nhánh; giữ nguyên cả hai"
     findings.add(
         FORKED,
         CHECKPOINT,
         f"hai điểm kiểm cùng {size} sự kiện mà khác gốc, {says}",
-        one.note.written(),
+        tree.note.written(),
         other.note.written(),
     )
 
 
 def check_pin(
-    pinned: bytes,
+    pin_file: bytes,
     proof: bytes | None,
     parts: dict[str, bytes],
     tree: Tree,
@@ -200,10 +202,10 @@ def check_pin(
     `proof` is a consistency proof between the two that the reader got elsewhere. Without it, the
     bundle's own proof is used; if it has none, the comparison is undecided.
     """
-    found = BundleFindings()
-    pin = tree_of(pinned, _PINNED, trust, found)
+    pin_findings = BundleFindings()
+    pin = tree_of(pin_file, _PINNED, trust, pin_findings)
     if pin is None or pin.opened is None:
-        findings.add(UNDECIDED, _PINNED, found.found[0].says)
+        findings.add(UNDECIDED, _PINNED, pin_findings.found[0].says)
     elif pin.checkpoint.origin != tree.checkpoint.origin:
         says = f"là của nhật ký khác: {printable(pin.checkpoint.origin)}"
         findings.add(UNDECIDED, _PINNED, says)
@@ -215,16 +217,16 @@ def _contradict(
     pin: Tree, tree: Tree, parts: dict[str, bytes], trust: VerifierTrust, findings: BundleFindings
 ) -> bool:
     """Report two checkpoints that cannot belong to one growing log; return whether that is so."""
-    kept, now = pin.checkpoint, tree.checkpoint
-    same = tree if kept.size == now.size else _of_size(parts, kept.size, trust)
-    if same is not None and same.checkpoint.root != kept.root:
-        _fork(pin, same, findings)
+    pinned_head, now = pin.checkpoint, tree.checkpoint
+    counterpart = tree if pinned_head.size == now.size else _of_size(parts, pinned_head.size, trust)
+    if counterpart is not None and counterpart.checkpoint.root != pinned_head.root:
+        _fork(pin, counterpart, findings)
         return True
-    if kept.size > now.size and pin.at and tree.at and tree.at > pin.at:
+    if pinned_head.size > now.size and pin.at and tree.at and tree.at > pin.at:
         findings.add(
             FORKED,
             _PINNED,
-            f"nhật ký đã lùi lại: có {kept.size} sự kiện trước, sau đó chỉ còn {now.size}",
+            f"nhật ký đã lùi lại: có {pinned_head.size} sự kiện trước, sau đó chỉ còn {now.size}",
             pin.note.written(),
             tree.note.written(),
         )
@@ -236,14 +238,14 @@ def _check_pin_grown(
     pin: Tree, tree: Tree, proof: bytes | None, parts: dict[str, bytes], findings: BundleFindings
 ) -> None:
     """Report that the log did not grow from one checkpoint to the other, or lacks a proof."""
-    older, newer = sorted((pin.checkpoint, tree.checkpoint), key=lambda one: one.size)
+    older, newer = sorted((pin.checkpoint, tree.checkpoint), key=lambda checkpoint: checkpoint.size)
     if older.size == newer.size:
         return
-    given = parts.get(growth_name(older.size, newer.size)) if proof is None else proof
+    growth_proof = parts.get(growth_name(older.size, newer.size)) if proof is None else proof
     if proof is not None and not _is_proof(proof):
         findings.add(UNDECIDED, _PINNED, "tệp đưa vào bằng --consistency không phải là bằng chứng")
-    elif given is not None:
-        _check_consistency(older, newer, given, _PINNED, findings)
+    elif growth_proof is not None:
+        _check_consistency(older, newer, growth_proof, _PINNED, findings)
     elif history_name(pin.checkpoint.size) not in parts:
         # else it is part of the bundle's own chain, which is checked with the others
         findings.add(

@@ -13,10 +13,10 @@ DETERMINED = "scorecard.council-score-determined.v1"
 def decision(events: Sequence[Shown], stream: str) -> dict[str, Any] | None:
     """Return the last valid decision on a disagreement; None if there is none."""
     history = counting([event for event in events if event.stream == stream])
-    decided = [event for event in history if event.topic == DECIDED]
-    if not decided:
+    decisions = [event for event in history if event.topic == DECIDED]
+    if not decisions:
         return None
-    last = decided[-1]
+    last = decisions[-1]
     effects = last.facts.get("effects", [])
     return {"effects": effects, "outcome": last.facts["outcome"], "position": last.position}
 
@@ -27,17 +27,17 @@ def undecided(events: Sequence[Shown], card: Sequence[Shown], unit: str) -> Iter
         stream = event.facts.get("dispute")
         if event.topic != DETERMINED or stream is None:
             continue
-        before = [
-            one
-            for one in events
-            if (one.stream, one.topic) == (stream, DECIDED) and one.position < event.position
+        decisions = [
+            other
+            for other in events
+            if (other.stream, other.topic) == (stream, DECIDED) and other.position < event.position
         ]
-        said = {
+        decided_points = {
             effect["criterion"]: effect["after"]
-            for effect in (before[-1].facts.get("effects", []) if before else [])
+            for effect in (decisions[-1].facts.get("effects", []) if decisions else [])
             if effect["unit"] == unit
         }
         # A restatement only keeps a group's figure, so the decision does not list it.
         lines = (line for line in event.facts["lines"] if not line.get("restates"))
-        if said != {line["criterion"]: line["after"] for line in lines}:
+        if decided_points != {line["criterion"]: line["after"] for line in lines}:
             yield event.position

@@ -33,9 +33,9 @@ def check_ends(
     times: dict[int, datetime] = {}
     checkpoint, ledger = tree.checkpoint, ledger_of(tree.checkpoint.origin)
     for name in sorted(parts):
-        if (found := _END.fullmatch(name)) is None:
+        if (match := _END.fullmatch(name)) is None:
             continue
-        size = int(found[1])
+        size = int(match[1])
         _, proof = end_names(size)
         try:
             entry = Entry.parse(parts[name], name)

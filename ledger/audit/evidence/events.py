@@ -80,7 +80,7 @@ class EventChecks:
 
     def shown(self) -> list[Shown]:
         """Check every event by itself; return the readable ones in order."""
-        found = []
+        events = []
         for name in sorted(self.parts):
             match = _ENTRY.fullmatch(name)
             if match is None:
@@ -89,33 +89,33 @@ class EventChecks:
             if not 1 <= position <= LARGEST or f"{stem(position)}.entry" != name:
                 self.findings.add(TAMPERED, name, "tên tệp không chuẩn")
             elif (event := self._event(position)) is not None:
-                found.append(event)
-        return sorted(found)
+                events.append(event)
+        return sorted(events)
 
     def _event(self, position: int) -> Shown | None:
-        where = f"sự kiện {position}"
+        location = f"sự kiện {position}"
         try:
             entry = Entry.parse(self.parts[f"{stem(position)}.entry"], f"{stem(position)}.entry")
         except MalformedText as malformed:
-            self.findings.add(TAMPERED, where, malformed)
+            self.findings.add(TAMPERED, location, malformed)
             return None
-        self._signature(entry, where)
-        self._place(entry, position, where)
+        self._check_signature(entry, location)
+        self._place(entry, position, location)
         try:
-            envelope = self._envelope(entry, position, where)
-            private = self._erasable(envelope, position, where)
+            envelope = self._envelope(entry, position, location)
+            private = self._erasable(envelope, position, location)
         except MalformedText as malformed:
-            self.findings.add(TAMPERED, where, malformed)
+            self.findings.add(TAMPERED, location, malformed)
             return None
         return Shown(position, entry, envelope, private)
 
-    def _signature(self, entry: Entry, where: str) -> None:
+    def _check_signature(self, entry: Entry, location: str) -> None:
         ledger = ledger_of(self.manifest.origin)
         key = self.trust.app(entry.k, ledger)
         if key is None:
-            self.findings.add(UNTRUSTED, where, f"chính sách không có khóa ứng dụng {entry.k}")
+            self.findings.add(UNTRUSTED, location, f"chính sách không có khóa ứng dụng {entry.k}")
         elif not self.trust.verify(key.public, entry.message(ledger), entry.sig):
-            self.findings.add(TAMPERED, where, "chữ ký của ứng dụng sai")
+            self.findings.add(TAMPERED, location, "chữ ký của ứng dụng sai")
 
     def _part(self, position: int, kind: str) -> bytes:
         name = f"{stem(position)}.{kind}"
@@ -123,7 +123,7 @@ class EventChecks:
             raise MalformedText(name, "không có trong gói")
         return self.parts[name]
 
-    def _envelope(self, entry: Entry, position: int, where: str) -> dict[str, Any]:
+    def _envelope(self, entry: Entry, position: int, location: str) -> dict[str, Any]:
         """Return envelope and facts. MalformedText: the entry does not commit to them."""
         state = self._part(position, "state")
         salt = hex_line(self._part(position, "salt"), f"{stem(position)}.salt")
@@ -137,25 +137,25 @@ class EventChecks:
         for name, value in copies.items():
             if envelope.get(name) != value or isinstance(envelope[name], bool):
                 says = f"{name} trong nội dung khác với mục đã ký ({value})"
-                self.findings.add(TAMPERED, where, says)
-        self._stream(entry, envelope["stream"], where)
+                self.findings.add(TAMPERED, location, says)
+        self._check_stream_key(entry, envelope["stream"], location)
         return envelope
 
-    def _stream(self, entry: Entry, stream: str, where: str) -> None:
+    def _check_stream_key(self, entry: Entry, stream: str, location: str) -> None:
         name = f"streams/{entry.oid.hex()}.key"
         if name not in self.parts:
-            self.findings.add(TAMPERED, where, f"thiếu khóa của chuỗi: {name}")
+            self.findings.add(TAMPERED, location, f"thiếu khóa của chuỗi: {name}")
             return
         try:
             key = hex_line(self.parts[name], name)
         except MalformedText as malformed:
-            self.findings.add(TAMPERED, where, malformed)
+            self.findings.add(TAMPERED, location, malformed)
             return
         if oid_of(key, stream) != entry.oid:
-            self.findings.add(TAMPERED, where, "mục đã ký là của một chuỗi khác")
+            self.findings.add(TAMPERED, location, "mục đã ký là của một chuỗi khác")
 
     def _erasable(
-        self, envelope: dict[str, Any], position: int, where: str
+        self, envelope: dict[str, Any], position: int, location: str
     ) -> dict[str, Any] | None:
         """Return the erasable part; None if the event has none or it is missing."""
         bound, name = envelope.get("commitment"), f"{stem(position)}.erasable"
@@ -171,10 +171,10 @@ class EventChecks:
             return json_object(body, name)
         if position not in self.manifest.withheld and position not in (self.manifest.erased or {}):
             says = "thiếu phần ghi lý do mà không có quyết định xóa"
-            self.findings.add(TAMPERED, where, says)
+            self.findings.add(TAMPERED, location, says)
         return None
 
-    def _place(self, entry: Entry, position: int, where: str) -> None:
+    def _place(self, entry: Entry, position: int, location: str) -> None:
         """Report an entry that is not at its position in the checkpoint's tree."""
         if self.tree is None:
             return
@@ -190,7 +190,7 @@ class EventChecks:
                 entry.leaf, position - 1, checkpoint.size, proof.hashes, checkpoint.root
             )
         except MerkleError as wrong:
-            self.findings.add(TAMPERED, where, wrong)
+            self.findings.add(TAMPERED, location, wrong)
 
     def _other_checkpoint(self, proof: TlogProof, name: str) -> None:
         """Refuse a proof under a checkpoint other than the bundle's; report a fork in it."""
@@ -200,10 +200,10 @@ class EventChecks:
         if (other.origin, other.size) == (tree.checkpoint.origin, tree.checkpoint.size):
             try:
                 self.trust.policy.open(proof.note, self.trust.verify)
-                forked = other.root != tree.checkpoint.root and tree.opened is not None
+                is_fork = other.root != tree.checkpoint.root and tree.opened is not None
             except MerkleError:
-                forked = False
-            if forked:
+                is_fork = False
+            if is_fork:
                 both = proof.note.written(), tree.note.written()
                 self.findings.add(FORKED, name, "dẫn tới một nhánh khác của nhật ký", *both)
         raise MalformedText(name, "dẫn tới điểm kiểm khác với điểm kiểm của gói")
@@ -220,13 +220,13 @@ def check_streams(events: list[Shown], manifest: Manifest, findings: BundleFindi
             findings.add(TAMPERED, f"chuỗi {stream}", "không có trong danh mục của gói")
         elif not history:
             findings.add(TAMPERED, f"chuỗi {stream}", "danh mục nêu mà gói không có sự kiện nào")
-        whole = manifest.streams.get(stream) == WHOLE
-        for says in _chain(history, whole=whole):
+        is_complete = manifest.streams.get(stream) == WHOLE
+        for says in _chain_faults(history, is_complete=is_complete):
             findings.add(TAMPERED, f"chuỗi {stream}", says)
 
 
-def _chain(history: list[Shown], *, whole: bool) -> Iterator[str]:
-    if whole and history and history[0].entry.ov != 1:
+def _chain_faults(history: list[Shown], *, is_complete: bool) -> Iterator[str]:
+    if is_complete and history and history[0].entry.ov != 1:
         yield f"bắt đầu từ phiên bản {history[0].entry.ov}, thiếu các phiên bản trước"
     for before, event in pairwise(history):
         if event.entry.oid != before.entry.oid:
@@ -236,5 +236,5 @@ def _chain(history: list[Shown], *, whole: bool) -> Iterator[str]:
                 yield f"sự kiện {event.position} không nối vào sự kiện {before.position}"
         elif event.entry.ov <= before.entry.ov:
             yield f"phiên bản {event.entry.ov} đứng sau phiên bản {before.entry.ov}"
-        elif whole:
+        elif is_complete:
             yield f"thiếu phiên bản {before.entry.ov + 1} tới {event.entry.ov - 1}"

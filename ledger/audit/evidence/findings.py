@@ -41,8 +41,8 @@ class BundleFinding:
     def line(self) -> str:
         """Return it for people: one line, with its notes indented below."""
         mark = "·" if self.code == SOUND else str(self.code)
-        shown = [f"    {line}".rstrip() for note in self.notes for line in note.split("\n")]
-        return "\n".join([f"{mark} {self.where}: {self.says}", *shown])
+        note_lines = [f"    {line}".rstrip() for note in self.notes for line in note.split("\n")]
+        return "\n".join([f"{mark} {self.where}: {self.says}", *note_lines])
 
 
 def _plain(text: str) -> str:
@@ -78,7 +78,7 @@ class BundleFindings:
         return "\n".join([*lines, f"KẾT LUẬN {self.code}: {VERDICTS[self.code]}", ""])
 
     def as_json(self, **more: object) -> str:
-        """Return the same as one JSON object, with any further members."""
+        """Return the findings and the verdict as one JSON object, with any further members."""
         report = {
             "code": self.code,
             "verdict": VERDICTS[self.code],

@@ -56,7 +56,7 @@ def glossary() -> Glossary:
     """Return the names of topics, streams and codes, and each field's label, form and codes."""
     records: dict[str, Any] = {}
 
-    def described(model: type[Value]) -> str:
+    def describe_model(model: type[Value]) -> str:
         key = getattr(model, "topic", f"{model.__module__}.{model.__name__}")
         if key not in records:
             fields = records[key] = {}
@@ -69,17 +69,20 @@ def glossary() -> Glossary:
         marks = [*marks_of(field, object), *_types(field.annotation)]
         code = names_something(field)
         forms = (form for mark, form in _FORMS if mark in marks)
-        inner = (described(m) for m in marks if isinstance(m, type) and issubclass(m, Value))
+        inner = (describe_model(m) for m in marks if isinstance(m, type) and issubclass(m, Value))
         hint = plain(field.annotation)
         if get_origin(hint) is tuple and [*map(plain, get_args(hint))] == [int, int]:
             return "fraction"
         return next(forms, "") or next(inner, code.kinds[0] if code else "")
 
     return {
-        "topics": {described(kind): kind.viet_name for _, kind in sorted(TOPICS.items())},
+        "topics": {describe_model(kind): kind.viet_name for _, kind in sorted(TOPICS.items())},
         "natures": {t: kind.nature for t, kind in sorted(TOPICS.items()) if kind.nature != "FACT"},
         "records": records,
-        "streams": {k: (one.stream_name, one.stream_key) for k, one in sorted(STREAMS.items())},
+        "streams": {
+            prefix: (state.stream_name, state.stream_key)
+            for prefix, state in sorted(STREAMS.items())
+        },
         "codes": {str(code): name for code, name in OPEN_NAMES.items()}
         | {code: regulation(code).known_as for code in SHIPPED},
         "roles": {**names_of(Role)},

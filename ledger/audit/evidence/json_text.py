@@ -33,12 +33,12 @@ def json_object(data: bytes, place: str) -> dict[str, Any]:
     try:
         value = json.loads(
             data.decode("utf-8"),
-            parse_int=_whole,
-            parse_float=_refused,
-            parse_constant=_refused,
-            object_pairs_hook=_once_each,
+            parse_int=_parse_integer,
+            parse_float=_refuse_number,
+            parse_constant=_refuse_number,
+            object_pairs_hook=_unique_members,
         )
-        again = canonical_json(value)
+        canonical = canonical_json(value)
     except UnicodeDecodeError as error:
         raise MalformedText(f"{place}, byte {error.start}", "không phải UTF-8") from None
     except json.JSONDecodeError as error:
@@ -47,27 +47,27 @@ def json_object(data: bytes, place: str) -> dict[str, Any]:
         raise MalformedText(place, "JSON lồng nhau quá sâu") from None
     except ValueError as error:
         raise MalformedText(place, f"JSON không dùng được: {error}") from None
-    if again != data:
+    if canonical != data:
         raise MalformedText(place, "JSON không ở dạng chuẩn")
     if not isinstance(value, dict):
         raise MalformedText(place, "không phải một đối tượng JSON")
     return value
 
 
-def _whole(digits: str) -> int:
+def _parse_integer(digits: str) -> int:
     if len(digits) > _DIGITS:
         raise ValueError("số quá lớn")
     return int(digits)
 
 
-def _refused(written: str) -> NoReturn:
-    raise ValueError(f"số {written[:20]} không được dùng")
+def _refuse_number(literal: str) -> NoReturn:
+    raise ValueError(f"số {literal[:20]} không được dùng")
 
 
-def _once_each(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    found: dict[str, Any] = {}
+def _unique_members(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    members: dict[str, Any] = {}
     for key, value in pairs:
-        if key in found:
+        if key in members:
             raise ValueError(f"khóa {key[:40]!r} có hai lần")
-        found[key] = value
-    return found
+        members[key] = value
+    return members

@@ -1,4 +1,7 @@
-"""Say the fields of checked events in Vietnamese, with the names that checked events give."""
+"""Put the fields of verified events into Vietnamese words, for a bundle's account.
+
+Codes are replaced by names only where a verified event gives the name.
+"""
 
 import re
 from collections.abc import Iterator, Sequence
@@ -28,17 +31,17 @@ class Phrases:
     def __init__(self, event: Shown, streams: dict[str, list[Shown]], words: Glossary) -> None:
         """Take the names of awards from the event, if it carries them."""
         self.event, self.streams, self.words = event, streams, words
-        own = (one for some in event.facts.get("wording", {}).values() for one in some)
-        self.codes = words["codes"] | {one["code"]: one["name"] for one in own}
+        entries = (entry for group in event.facts.get("wording", {}).values() for entry in group)
+        self.codes = words["codes"] | {entry["code"]: entry["name"] for entry in entries}
 
     def name(self, code: str, kind: str = "unit") -> str:
         """Return what a body was called when the event was recorded, and now; empty if unknown."""
-        known = (self.streams.get(f"{one}/{code}") for one in (kind, *REGISTERS))
-        history = next(filter(None, known), [])
+        histories = (self.streams.get(f"{register}/{code}") for register in (kind, *REGISTERS))
+        history = next(filter(None, histories), [])
         before = [e for e in history if e.position < self.event.position]
         now = _name_on(counting(history), "9999") or _name_on(history, "9999")
-        then = _name_on(counting(before), self.event.envelope["on"]) or now
-        return then if then == now else f"{then} (nay sổ ghi là {now})"
+        old_name = _name_on(counting(before), self.event.envelope["on"]) or now
+        return old_name if old_name == now else f"{old_name} (nay sổ ghi là {now})"
 
     def actor(self, body: str, role: str | None) -> str:
         """Return a body with its role."""
@@ -51,41 +54,42 @@ class Phrases:
         if kind not in self.words["streams"]:
             return stream
         year = counting(self.streams.get(stream, [])) if kind == "season" else ()
-        if named := [e.facts["name"] for e in year if "name" in e.facts]:
-            return str(named[-1])
-        called, keys = self.words["streams"][kind]
+        if season_names := [e.facts["name"] for e in year if "name" in e.facts]:
+            return str(season_names[-1])
+        template, keys = self.words["streams"][kind]
         names = [
-            self.value(c, k) if k in REGISTERS else c for c, k in zip(codes, keys, strict=True)
+            self.value(code, key) if key in REGISTERS else code
+            for code, key in zip(codes, keys, strict=True)
         ]
         return (
             names[0]
             if kind in REGISTERS
-            else str(re.sub(r",? năm \{0\}|Hội đồng (?=\{0\})", "", called).format(*names))
+            else str(re.sub(r",? năm \{0\}|Hội đồng (?=\{0\})", "", template).format(*names))
         )
 
     def fields(self, record: dict[str, Any], kind: str) -> Iterator[str]:
         """Yield each field that says something; one of a later release goes by its stored name."""
-        known = self.words["records"].get(kind, {})
-        said = {}
-        for name in {**known, **record}:
-            label, form, codes = known.get(name, (name, "", {}))
+        known_fields = self.words["records"].get(kind, {})
+        texts = {}
+        for name in {**known_fields, **record}:
+            label, form, codes = known_fields.get(name, (name, "", {}))
             if form != "hidden" and (text := self.value(record.get(name), form, codes)):
-                said[name] = label, text
-        if "before" in said and (after := said.pop("after", None) or said.pop("name", None)):
-            said["before"] = "Đổi", f"từ {said['before'][1]} thành {after[1]}"
-        yield from (f"{label}: {text}" for label, text in said.values())
+                texts[name] = label, text
+        if "before" in texts and (after := texts.pop("after", None) or texts.pop("name", None)):
+            texts["before"] = "Đổi", f"từ {texts['before'][1]} thành {after[1]}"
+        yield from (f"{label}: {text}" for label, text in texts.values())
 
     def value(self, value: object, form: str, codes: dict[str, str] | None = None) -> str:
         """Return a value in its field's form: a kind of record, of code or of plain value."""
         if isinstance(value, dict):
-            said = "; ".join(self.fields(value, form))
-            return f"«{value['printed']}»" if "printed" in value else f"[{said}]"
+            inner = "; ".join(self.fields(value, form))
+            return f"«{value['printed']}»" if "printed" in value else f"[{inner}]"
         if isinstance(value, list):
             rows = [row for row in value if self._is_near(row, form)]
             rows = rows if len(rows) <= _ROWS else []
-            more = [f"{len(value) - len(rows)} mục không kể ở đây"] if rows != value else []
+            omission = [f"{len(value) - len(rows)} mục không kể ở đây"] if rows != value else []
             return ("/" if form == "fraction" else ", ").join(
-                [*(self.value(row, form, codes) for row in rows), *more]
+                [*(self.value(row, form, codes) for row in rows), *omission]
             )
         if isinstance(value, bool):
             return "có" if value else "không"
@@ -105,24 +109,24 @@ class Phrases:
         return form not in REGISTERS or any(self.name(str(code), form) for code in codes)
 
     def _text(self, text: str, form: str) -> str:
-        said = f"«{text[:_CHARACTERS]}{'…' * (len(text) > _CHARACTERS)}»"
+        wording = f"«{text[:_CHARACTERS]}{'…' * (len(text) > _CHARACTERS)}»"
         if form in {*REGISTERS, "scorer", "person", "member"}:
-            said = self.name(text, form) or self.codes.get(text) or f"mã {text}"
+            wording = self.name(text, form) or self.codes.get(text) or f"mã {text}"
         elif table := {"criterion": "criteria", "dossier-item": "dossier_items"}.get(form):
             sets = (h for s, h in self.streams.items() if s.startswith(("criteria/", "guidance/")))
-            issued = (e for h in sets for e in h if e.position < self.event.position)
-            names = {row["code"]: row["name"] for e in issued for row in e.facts.get(table, ())}
-            said = f"{text} «{names[text]}»" if text in names else text
+            editions = (e for h in sets for e in h if e.position < self.event.position)
+            names = {row["code"]: row["name"] for e in editions for row in e.facts.get(table, ())}
+            wording = f"{text} «{names[text]}»" if text in names else text
         elif form == "stream":
-            said = self.stream(text)
+            wording = self.stream(text)
         elif form != "verbatim":
-            said = self.codes.get(text) or self.name(text) or said
-        return {"day": day_said(text), "number": text.replace(".", ",")}.get(form, said)
+            wording = self.codes.get(text) or self.name(text) or wording
+        return {"day": day_said(text), "number": text.replace(".", ",")}.get(form, wording)
 
 
 def _name_on(history: Sequence[Shown], day: str) -> str:
     """Return the last name that some events of a register give up to a day."""
     naming = (".registered.v1", ".established.v1", ".renamed.v1", ".name-corrected.v1")
-    given = (e for e in history if e.topic.endswith(naming) and e.facts["from_day"] <= day)
-    last = max(given, key=lambda e: (e.facts["from_day"], e.position), default=None)
+    namings = (e for e in history if e.topic.endswith(naming) and e.facts["from_day"] <= day)
+    last = max(namings, key=lambda e: (e.facts["from_day"], e.position), default=None)
     return last.facts["name"] if last else ""

@@ -8,30 +8,31 @@ from ledger.proofs.merkle.checkpoint import Checkpoint
 
 
 def readme(
-    about: Mapping[str, str],
-    made: int,
+    scope: Mapping[str, str],
+    made_position: int,
     checkpoint: Checkpoint,
     events: int,
     withheld: Collection[int],
-    erased: Mapping[int, int],
+    erasures: Mapping[int, int],
 ) -> bytes:
     """Return README.vi.md."""
-    subject = f"điểm của đơn vị {about['unit']}, năm thi đua {about['season']}"
-    if "dispute" in about:
-        subject = f"ý kiến khác nhau {about['dispute']} ({subject})"
+    subject = f"điểm của đơn vị {scope['unit']}, năm thi đua {scope['season']}"
+    if "dispute" in scope:
+        subject = f"ý kiến khác nhau {scope['dispute']} ({subject})"
     codes = "\n".join(f"- {code}: {says}" for code, says in sorted(VERDICTS.items()))
     left = ""
     if withheld:
         positions = ", ".join(map(str, sorted(withheld)))
         left += f"\nKhông kèm phần ghi lý do của sự kiện {positions}.\n"
-    for position, order in sorted(erased.items()):
+    for position, order in sorted(erasures.items()):
         left += (
             f"\nPhần ghi lý do của sự kiện {position} đã xóa theo quyết định, sự kiện {order}.\n"
         )
     return f"""\
 # Gói chứng cứ: {subject}
 
-Gói có {events} sự kiện của Sổ cái thi đua `{checkpoint.origin}`, lập theo sự kiện số {made}, dưới
+Gói có {events} sự kiện của Sổ cái thi đua `{checkpoint.origin}`, \
+lập theo sự kiện số {made_position}, dưới
 điểm kiểm {checkpoint.size} sự kiện. Ai cũng kiểm chứng được trên máy của mình, không cần mạng,
 không cần tin người đưa gói:
 

@@ -28,20 +28,20 @@ def check_result(
     try:
         if RESULT not in parts:
             raise MalformedText(RESULT, "không có trong gói")
-        written = json_object(parts[RESULT], RESULT)
-        again = recomputed(parts, events, manifest.about, findings)
+        claimed_result = json_object(parts[RESULT], RESULT)
+        own_result = recompute_result(parts, events, manifest.about, findings)
     except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError) as wrong:
         findings.add(TAMPERED, RESULT, f"không tính lại được từ các sự kiện: {wrong}")
         return
-    for place, one, other in _differences(written, again, ""):
-        findings.add(TAMPERED, RESULT, f"{place} ghi là {one}, tính lại là {other}")
+    for place, claim, other in _differences(claimed_result, own_result, ""):
+        findings.add(TAMPERED, RESULT, f"{place} ghi là {claim}, tính lại là {other}")
 
 
-def recomputed(
-    parts: dict[str, bytes], events: list[Shown], about: dict[str, str], findings: BundleFindings
+def recompute_result(
+    parts: dict[str, bytes], events: list[Shown], subject: dict[str, str], findings: BundleFindings
 ) -> dict[str, Any]:
     """Return the result that follows from the events."""
-    season, unit = about.get("season", ""), about.get("unit", "")
+    season, unit = subject.get("season", ""), subject.get("unit", "")
     history = [event for event in events if event.stream == f"scorecard/{season}/{unit}"]
     for position, says in figures_recorded(history):
         findings.add(TAMPERED, f"sự kiện {position}", says)
@@ -49,36 +49,36 @@ def recomputed(
         says = "điểm Hội đồng quyết định khác với quyết định về ý kiến khác nhau"
         findings.add(TAMPERED, f"sự kiện {position}", says)
     card = card_of(history)
-    result: dict[str, Any] = {"about": about, "score": card.as_result()}
-    adopted = [event for event in events if event.stream == f"season/{season}"]
-    rules = rules_in_force(parts, adopted, findings)
+    result: dict[str, Any] = {"about": subject, "score": card.as_result()}
+    season_events = [event for event in events if event.stream == f"season/{season}"]
+    rules = rules_in_force(parts, season_events, findings)
     if rules is None and any(event.topic == ISSUED for event in events):
         findings.add(TAMPERED, "rules/", "thiếu văn bản của quy định mà năm thi đua áp dụng")
     if rules is not None:
         regulation, text = rules
-        issued = is_issued(regulation, parts, events, findings)
-        awards = verdicts(case_of(events, about, card), text, issued=issued)
+        is_local = is_issued(regulation, parts, events, findings)
+        awards = verdicts(case_of(events, subject, card), text, issued=is_local)
         for says in not_proven(text):
             findings.remark("giới hạn", says)
         result["eligibility"] = {"regulation": regulation, "verdicts": awards}
-    if (dispute := about.get("dispute")) is not None:
-        said = decision(events, f"dispute/{season}/{dispute}")
-        result |= {} if said is None else {"decision": said}
+    if (dispute := subject.get("dispute")) is not None:
+        ruling = decision(events, f"dispute/{season}/{dispute}")
+        result |= {} if ruling is None else {"decision": ruling}
     return result
 
 
-def _differences(one: object, other: object, place: str) -> list[tuple[str, str, str]]:
+def _differences(first: object, second: object, place: str) -> list[tuple[str, str, str]]:
     """Return the places where two JSON values differ, with both values."""
-    if isinstance(one, dict) and isinstance(other, dict):
+    if isinstance(first, dict) and isinstance(second, dict):
         return [
             difference
-            for key in sorted(one.keys() | other.keys())
+            for key in sorted(first.keys() | second.keys())
             for difference in _differences(
-                one.get(key), other.get(key), f"{place}.{key}" if place else str(key)
+                first.get(key), second.get(key), f"{place}.{key}" if place else str(key)
             )
         ]
-    return [] if one == other else [(place, _said(one), _said(other))]
+    return [] if first == second else [(place, _short_text(first), _short_text(second))]
 
 
-def _said(value: object) -> str:
+def _short_text(value: object) -> str:
     return "không có" if value is None else str(value)[:80]

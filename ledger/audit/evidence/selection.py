@@ -56,7 +56,7 @@ def streams_shown(
     card = Scorecard.stream_id(season, unit)
     history = ledger.journal.histories([card], cut)[card]
     papers = reprimands_in(ledger.reckoning(cut), season, {unit}) if history else ()
-    wanted = [
+    streams = [
         *_about(ledger, season, unit, cut),
         *_named_by(history),
         *(ReprimandBatch.stream_id(p.season, p.batch) for p in papers if p.lines),
@@ -67,14 +67,14 @@ def streams_shown(
         *([Dispute.stream_id(season, dispute)] if dispute else []),
         *ledger.journal.streams(Log.stream_prefix(), cut),
     ]
-    return sorted(set(wanted))
+    return sorted(set(streams))
 
 
 def story_of(
     reckoning: Reckoning,
     season: str,
     unit: str,
-    whole: Sequence[str],
+    full_streams: Sequence[str],
     *,
     maker: str,
     moves: Callable[[Override], bool],
@@ -90,61 +90,67 @@ def story_of(
         return [r for history in reckoning.histories(sorted({*streams})).values() for r in history]
 
     def show(events: Sequence[AnyRecorded]) -> None:
-        shown.update((r.position, r) for r in events)
+        selection.update((r.position, r) for r in events)
         for r in events_of(r.stream for r in events):
             is_about = type(r.facts) in {EnteredInError, NameCorrected}
             earlier = (r.facts.position,) if is_about else r.corrects.replaced if r.corrects else ()
-            if not shown.keys().isdisjoint(earlier):
-                shown[r.position] = r
+            if not selection.keys().isdisjoint(earlier):
+                selection[r.position] = r
 
     def concerns_bundle(link: OverrideLink, override: Override) -> bool:
         target = link.earlier or link.event
         return bool(
             unit in units_of(target)
-            or target.position in shown
-            or link.event.stream in whole
-            or (not override.units and link.rested and link.rested.position in shown)
+            or target.position in selection
+            or link.event.stream in full_streams
+            or (not override.units and link.rested and link.rested.position in selection)
         )
 
-    own = events_of(whole)
-    shown = {r.position: r for r in own}
+    own_events = events_of(full_streams)
+    selection = {r.position: r for r in own_events}
     common = Guidance.stream_id(season), Council.stream_id(reckoning.state(Season, season).council)
     show([r for r in events_of(common) if unit in (units_of(r) or [unit])])
-    meetings = events_of(filter(None, (vars(r.facts).get("meeting") for r in own)))
+    meetings = events_of(filter(None, (vars(r.facts).get("meeting") for r in own_events)))
     show([r for r in meetings if type(r.facts) is MeetingHeld])
 
     links: list[OverrideLink] = []
     for override in overrides_in(reckoning, season, [Scorecard.stream_id(season, unit)]):
-        near = [link for link in override.links if concerns_bundle(link, override)]
-        links += near or (override.links if moves(override) else ())
-    show([r for n in links for r in (n.event, n.earlier) if r])
-    stored = [r.model_dump(mode="json", exclude_none=True) for r in shown.values()]
-    show(reckoning.chosen({at for event in stored for at in _references(event)}))
+        near_links = [link for link in override.links if concerns_bundle(link, override)]
+        links += near_links or (override.links if moves(override) else ())
+    show([r for link in links for r in (link.event, link.earlier) if r])
+    envelopes = [r.model_dump(mode="json", exclude_none=True) for r in selection.values()]
+    show(reckoning.chosen({position for event in envelopes for position in _references(event)}))
 
     objections = events_of(reckoning.streams(Objections.stream_prefix()))
-    raised = [r for r in objections if type(r.facts) is EntryObjected]
-    entries = {r.position: r for r in reckoning.chosen({r.facts.entry for r in raised})}
+    raised_objections = [r for r in objections if type(r.facts) is EntryObjected]
+    entries = {r.position: r for r in reckoning.chosen({r.facts.entry for r in raised_objections})}
     count = 0
-    while count < (count := len(shown)):  # an objector needs a name, and a name can be contested
-        objected = [
+    while count < (
+        count := len(selection)
+    ):  # an objector needs a name, and a name can be contested
+        matching = [
             r
-            for r in raised
-            if any(is_objected_with(e, entries[r.facts.entry], r.by.body) for e in shown.values())
+            for r in raised_objections
+            if any(
+                is_objected_with(e, entries[r.facts.entry], r.by.body) for e in selection.values()
+            )
         ]
-        codes = {maker, *(code for r in shown.values() for code in _bodies(r) if code)}
+        codes = {maker, *(code for r in selection.values() for code in _bodies(r) if code)}
         registers = events_of(STREAMS[kind].stream_id(code) for kind in REGISTERS for code in codes)
         names = (r for r in registers if r.facts.named_from)
-        show([*objected, *(entries[r.facts.entry] for r in objected), *names])
+        show([*matching, *(entries[r.facts.entry] for r in matching), *names])
     return BundleStory(
-        events=tuple(sorted(at for at, r in shown.items() if r.stream not in whole)),
+        events=tuple(
+            sorted(position for position, r in selection.items() if r.stream not in full_streams)
+        ),
         overrides=tuple(
             ShownOverride(
-                kind=n.kind,
-                event=n.event.position,
-                earlier=n.earlier.position if n.earlier else None,
-                rested=n.rested.position if n.rested else None,
+                kind=link.kind,
+                event=link.event.position,
+                earlier=link.earlier.position if link.earlier else None,
+                rested=link.rested.position if link.rested else None,
             )
-            for n in links
+            for link in links
         ),
     )
 
@@ -185,9 +191,9 @@ def _about(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[str]:
 
 def _regulations(ledger: Ledger, season: str, cut: Cut) -> Iterator[str]:
     """Yield the streams of the issued regulations that a season adopted."""
-    for adopted in ledger.state(Season, season, until=cut).regulations:
-        if adopted.regulation not in SHIPPED:
-            yield IssuedRegulation.stream_id(adopted.regulation)
+    for adoption in ledger.state(Season, season, until=cut).regulations:
+        if adoption.regulation not in SHIPPED:
+            yield IssuedRegulation.stream_id(adoption.regulation)
 
 
 def _named_by(history: Iterable[AnyRecorded]) -> Iterator[str]:
@@ -200,15 +206,15 @@ def _named_by(history: Iterable[AnyRecorded]) -> Iterator[str]:
                 yield batch
             case CouncilScoreDetermined(dispute=dispute, reprimands=cited):
                 yield from (dispute,) if dispute else ()
-                yield from (one.batch for one in cited)
+                yield from (reprimand.batch for reprimand in cited)
 
 
-def positions_referred_to(shown: Iterable[SealedEvent]) -> list[int]:
+def positions_referred_to(events: Iterable[SealedEvent]) -> list[int]:
     """Return in order the positions that events refer to and that are not among them."""
-    rows = list(shown)
-    known = {row.position for row in rows}
-    found = {position for row in rows for position in _references(json.loads(row.state))}
-    return sorted(found - known)
+    rows = list(events)
+    present = {row.position for row in rows}
+    references = {position for row in rows for position in _references(json.loads(row.state))}
+    return sorted(references - present)
 
 
 def _references(envelope: dict[str, Any]) -> Iterator[int]:

@@ -62,21 +62,21 @@ class Module(NamedTuple):
 @cache
 def single_file() -> str:
     """Return the source code of the verifier."""
-    wanted = _reached("ledger.audit.evidence.verifier", "main")
-    modules = list(dict.fromkeys(found.module for found in wanted.values()))
-    renamed = _distinct_names(wanted)
+    definitions = _needed_definitions("ledger.audit.evidence.verifier", "main")
+    modules = list(dict.fromkeys(definition.module for definition in definitions.values()))
+    new_names = _distinct_names(definitions)
     outside: dict[str, set[str]] = {}
-    for found in wanted.values():
-        for name in found.uses & _module(found.module).imports.keys():
-            source = _module(found.module).imports[name]
+    for definition in definitions.values():
+        for name in definition.uses & _module(definition.module).imports.keys():
+            source = _module(definition.module).imports[name]
             if not source.startswith(_PACKAGES):
                 outside.setdefault(source, set()).add(name)
     parts = [HEADING, *_imports(outside)]
     for module in modules:
         parts.append(f"\n# ---- {module}\n")
-        found_here = {(d.line, d.source) for d in wanted.values() if d.module == module}
+        found_here = {(d.line, d.source) for d in definitions.values() if d.module == module}
         parts += [
-            f"\n{_with_names(source, renamed.get(module, {}))}\n"
+            f"\n{_with_names(source, new_names.get(module, {}))}\n"
             for _, source in sorted(found_here)
         ]
     parts.append("\nGLOSSARY = {")
@@ -87,36 +87,36 @@ def single_file() -> str:
     )
 
 
-def _reached(module: str, name: str) -> dict[tuple[str, str], Definition]:
+def _needed_definitions(module: str, name: str) -> dict[tuple[str, str], Definition]:
     """Return all definitions that one needs, those of imported modules first."""
-    found: dict[tuple[str, str], Definition] = {}
+    definitions: dict[tuple[str, str], Definition] = {}
 
     def visit(module: str, name: str) -> None:
-        known = _module(module)
-        if name in known.imports:
-            source = known.imports[name]
+        contents = _module(module)
+        if name in contents.imports:
+            source = contents.imports[name]
             if source.startswith(_PACKAGES):
                 visit(source, name)
             return
-        if name not in known.definitions or (module, name) in seen:
+        if name not in contents.definitions or (module, name) in visited_names:
             return
-        seen.add((module, name))
-        for used in sorted(known.definitions[name].uses):
-            visit(module, used)
-        found[module, name] = known.definitions[name]
+        visited_names.add((module, name))
+        for dependency in sorted(contents.definitions[name].uses):
+            visit(module, dependency)
+        definitions[module, name] = contents.definitions[name]
 
-    seen: set[tuple[str, str]] = set()
+    visited_names: set[tuple[str, str]] = set()
     visit(module, name)
-    order = list(_order(module, []))
-    return dict(sorted(found.items(), key=lambda item: order.index(item[0][0])))
+    order = list(_import_order(module, []))
+    return dict(sorted(definitions.items(), key=lambda item: order.index(item[0][0])))
 
 
-def _order(module: str, seen: list[str]) -> Iterator[str]:
+def _import_order(module: str, visited_modules: list[str]) -> Iterator[str]:
     """Yield a module and all that it imports, each once, imported ones first."""
-    seen.append(module)
+    visited_modules.append(module)
     for source in _module(module).imports.values():
-        if source.startswith(_PACKAGES) and source not in seen:
-            yield from _order(source, seen)
+        if source.startswith(_PACKAGES) and source not in visited_modules:
+            yield from _import_order(source, visited_modules)
     yield module
 
 
@@ -160,31 +160,31 @@ def _define(module: Module, name: str, text: str, body: list[ast.stmt], number: 
     if isinstance(after, ast.Expr) and isinstance(after.value, ast.Constant):
         last = after.end_lineno
     source = "\n".join(text.splitlines()[first - 1 : last])
-    uses = frozenset(found.id for found in ast.walk(node) if isinstance(found, ast.Name))
-    for one in names:
-        module.definitions[one] = Definition(name, first, source, uses)
+    uses = frozenset(part.id for part in ast.walk(node) if isinstance(part, ast.Name))
+    for defined_name in names:
+        module.definitions[defined_name] = Definition(name, first, source, uses)
 
 
-def _distinct_names(wanted: dict[tuple[str, str], Definition]) -> dict[str, dict[str, str]]:
+def _distinct_names(definitions: dict[tuple[str, str], Definition]) -> dict[str, dict[str, str]]:
     """Return, by module, the private names that another module also has, each with its new name.
 
     In a single file the second definition would replace the first. TypeError: a public name occurs
     twice, which cannot be renamed because other modules may import it.
     """
-    where: dict[str, str] = {}
-    renamed: dict[str, dict[str, str]] = {}
-    for module, name in wanted:
-        if where.setdefault(name, module) == module:
+    first_module: dict[str, str] = {}
+    new_names: dict[str, dict[str, str]] = {}
+    for module, name in definitions:
+        if first_module.setdefault(name, module) == module:
             continue
         if not name.startswith("_"):
-            raise TypeError(f"{name} is defined in {where[name]} and in {module}")
-        renamed.setdefault(module, {})[name] = f"{name}_{module.rpartition('.')[2]}"
-    return renamed
+            raise TypeError(f"{name} is defined in {first_module[name]} and in {module}")
+        new_names.setdefault(module, {})[name] = f"{name}_{module.rpartition('.')[2]}"
+    return new_names
 
 
-def _with_names(source: str, renamed: dict[str, str]) -> str:
+def _with_names(source: str, new_names: dict[str, str]) -> str:
     """Return a definition with the module's private names renamed, but not attributes."""
-    for name, new in renamed.items():
+    for name, new in new_names.items():
         source = re.sub(rf"(?<![\w.]){name}\b", new, source)
     return source
 
@@ -196,8 +196,10 @@ def _imports(outside: dict[str, set[str]]) -> list[str]:
     lines = {
         source: f"from {source} import {', '.join(sorted(outside[source]))}" for source in outside
     }
-    own = [line for source, line in sorted(lines.items()) if not source.startswith("cryptography")]
+    standard = [
+        line for source, line in sorted(lines.items()) if not source.startswith("cryptography")
+    ]
     other = [
         f"    {line}" for source, line in sorted(lines.items()) if source.startswith("cryptography")
     ]
-    return ["\n".join([*plain, *own]), _MISSING.format(imports="\n".join(other))]
+    return ["\n".join([*plain, *standard]), _MISSING.format(imports="\n".join(other))]

@@ -70,47 +70,50 @@ def check_stamp(
         return
     if stamp.imprint != sha256(parts[CHECKPOINT]).digest():
         findings.add(TAMPERED, STAMP, "là dấu trên một điểm kiểm khác")
-    witnessed = tree.opened.witnessed if tree.opened is not None else {}
-    if any(at > stamp.at + WRONG for at in witnessed.values()):
+    witness_times = tree.opened.witnessed if tree.opened is not None else {}
+    if any(seconds > stamp.at + WRONG for seconds in witness_times.values()):
         findings.add(TAMPERED, STAMP, "mang giờ sớm hơn chữ ký nhân chứng mà nó đóng dấu")
     if roots is None:
         says = "chưa kiểm chữ ký của nơi cấp: đưa chứng thư gốc vào bằng --tsa"
     elif not hasattr(x509.Certificate, "not_valid_before_utc"):
         findings.add(UNDECIDED, STAMP, "kiểm nơi cấp giờ cần cryptography 42 trở lên")
         return
-    elif (by := _believed(stamp, roots)) is None:
+    elif (authority := _trusted_authority(stamp, roots)) is None:
         findings.add(UNTRUSTED, STAMP, "không có chữ ký của nơi cấp giờ được tin cậy")
         return
     else:
-        says = f"do {by} cấp"
+        says = f"do {authority} cấp"
     findings.remark(STAMP, f"dấu thời gian lúc {moment(stamp.at)}, {says}")
 
 
 def read_stamp(data: bytes) -> Stamp:
     """Return the timestamp in an authority's answer. MalformedText: there is none."""
-    (whole,) = _items(data)
-    status, token = _inside(whole, _SEQUENCE, 2)
+    (response,) = _items(data)
+    status, token = _inside(response, _SEQUENCE, 2)
     if _inside(status, _SEQUENCE)[0][2:] not in _GRANTED:
         raise MalformedText(STAMP, "nơi cấp giờ đã từ chối")
-    kind, signed = _inside(token, _SEQUENCE, 2)
+    kind, signed_data = _inside(token, _SEQUENCE, 2)
     if _content(kind, _OID) != _SIGNED_DATA:
         raise MalformedText(STAMP, "không phải dữ liệu có chữ ký (CMS)")
-    _, _, holder, *rest = _inside(_inside(signed, _PART_0, 1)[0], _SEQUENCE)
-    kind, wrapped = _inside(holder, _SEQUENCE, 2)
+    _, _, holder, *rest = _inside(_inside(signed_data, _PART_0, 1)[0], _SEQUENCE)
+    kind, content = _inside(holder, _SEQUENCE, 2)
     if _content(kind, _OID) != _STAMP_INFO or not rest:
         raise MalformedText(STAMP, "không phải dấu thời gian")
-    info = _content(_inside(wrapped, _PART_0, 1)[0], _OCTETS)
+    info = _content(_inside(content, _PART_0, 1)[0], _OCTETS)
     certificates = _inside(rest[0], _PART_0) if rest[0][0] == _PART_0 else []
     (signer,) = _inside(rest[-1], _SET, 1)
     _, _, digest, attributes, _, signature, *_ = _inside(signer, _SEQUENCE)
-    _, _, imprint, _, at, *_ = _inside(info, _SEQUENCE)
-    hashed, over = _inside(imprint, _SEQUENCE, 2)
+    _, _, imprint, _, time, *_ = _inside(info, _SEQUENCE)
+    imprint_algorithm, imprint_hash = _inside(imprint, _SEQUENCE, 2)
     algorithm = _content(_inside(digest, _SEQUENCE)[0], _OID)
-    if _content(_inside(hashed, _SEQUENCE)[0], _OID) != _SHA256 or algorithm not in _DIGESTS:
+    if (
+        _content(_inside(imprint_algorithm, _SEQUENCE)[0], _OID) != _SHA256
+        or algorithm not in _DIGESTS
+    ):
         raise MalformedText(STAMP, "thuật toán băm không được dùng")
     return Stamp(
-        _instant(_content(at, _TIME)),
-        _content(over, _OCTETS),
+        _instant(_content(time, _TIME)),
+        _content(imprint_hash, _OCTETS),
         info,
         tuple(certificates),
         _DIGESTS[algorithm],
@@ -121,18 +124,18 @@ def read_stamp(data: bytes) -> Stamp:
 
 def _items(data: bytes) -> Iterator[bytes]:
     """Yield consecutive DER values, each with its tag and length."""
-    at = 0
-    while at < len(data):
-        head, size = data[at : at + 2], 2
+    offset = 0
+    while offset < len(data):
+        head, size = data[offset : offset + 2], 2
         length = head[1] if len(head) == size else -1
         if length > 0x80:  # noqa: PLR2004 — the long form: so many bytes of length follow
-            more = data[at + 2 : at + 2 + length - 0x80]
-            size, length = size + len(more), int.from_bytes(more, "big")
-        end = at + size + length
-        if length < 0 or data[at + 1] == 0x80 or end > len(data):  # noqa: PLR2004 — as above
-            raise MalformedText(STAMP, f"không phải DER, từ byte {at}")
-        yield data[at:end]
-        at = end
+            length_bytes = data[offset + 2 : offset + 2 + length - 0x80]
+            size, length = size + len(length_bytes), int.from_bytes(length_bytes, "big")
+        end = offset + size + length
+        if length < 0 or data[offset + 1] == 0x80 or end > len(data):  # noqa: PLR2004 — as above
+            raise MalformedText(STAMP, f"không phải DER, từ byte {offset}")
+        yield data[offset:end]
+        offset = end
 
 
 def _content(value: bytes, tag: int) -> bytes:
@@ -145,49 +148,49 @@ def _content(value: bytes, tag: int) -> bytes:
 
 def _inside(value: bytes, tag: int, many: int | None = None) -> list[bytes]:
     """Return the DER values inside one: exactly `many` if that is given, else at least one."""
-    found = list(_items(_content(value, tag)))
-    if not found or many not in {None, len(found)}:
-        raise MalformedText(STAMP, f"giá trị DER có {len(found)} phần")
-    return found
+    values = list(_items(_content(value, tag)))
+    if not values or many not in {None, len(values)}:
+        raise MalformedText(STAMP, f"giá trị DER có {len(values)} phần")
+    return values
 
 
-def _instant(written: bytes) -> int:
-    if not _INSTANT.fullmatch(written):
+def _instant(text: bytes) -> int:
+    if not _INSTANT.fullmatch(text):
         raise MalformedText(STAMP, "giờ không ở dạng chuẩn")
     try:
-        at = datetime.strptime(written[:14].decode("ascii"), "%Y%m%d%H%M%S")  # noqa: DTZ007 — below
+        naive_time = datetime.strptime(text[:14].decode("ascii"), "%Y%m%d%H%M%S")  # noqa: DTZ007 — below
     except ValueError:
         raise MalformedText(STAMP, "không phải một thời điểm có thật") from None
-    return int(at.replace(tzinfo=UTC).timestamp())
+    return int(naive_time.replace(tzinfo=UTC).timestamp())
 
 
-def _believed(stamp: Stamp, roots: bytes) -> str | None:
+def _trusted_authority(stamp: Stamp, roots: bytes) -> str | None:
     """Return the authority that issued a timestamp; None if it is not trusted."""
     try:
-        trusted = x509.load_pem_x509_certificates(roots)
-        shown = [x509.load_der_x509_certificate(one) for one in stamp.certificates]
-        attributes = [_inside(one, _SEQUENCE, 2) for one in _inside(stamp.attributes, _PART_0)]
+        anchors = x509.load_pem_x509_certificates(roots)
+        certificates = [x509.load_der_x509_certificate(der) for der in stamp.certificates]
+        attributes = [_inside(der, _SEQUENCE, 2) for der in _inside(stamp.attributes, _PART_0)]
         attributes_by_kind = {_content(kind, _OID): value for kind, value in attributes}
     except (ValueError, x509.InvalidVersion, Warning):  # where warnings are errors: a bad serial
         return None
     digest = hashes.Hash(stamp.digest())
     digest.update(stamp.info)
-    if attributes_by_kind.get(_MESSAGE_DIGEST) != _one(
+    if attributes_by_kind.get(_MESSAGE_DIGEST) != _singleton_set(
         _OCTETS, digest.finalize()
-    ) or attributes_by_kind.get(_CONTENT_TYPE) != _one(_OID, _STAMP_INFO):
+    ) or attributes_by_kind.get(_CONTENT_TYPE) != _singleton_set(_OID, _STAMP_INFO):
         return None
     message = bytes([_SET]) + stamp.attributes[1:]
-    for signer in (*shown, *trusted):
+    for signer in (*certificates, *anchors):
         if (
             _may_stamp(signer)
-            and _signed(signer, stamp, message)
-            and _leads_to(signer, shown, trusted, stamp.at)
+            and _is_stamp_signer(signer, stamp, message)
+            and _leads_to(signer, certificates, anchors, stamp.at)
         ):
             return signer.subject.rfc4514_string()
     return None
 
 
-def _one(tag: int, content: bytes) -> bytes:
+def _singleton_set(tag: int, content: bytes) -> bytes:
     """Return a DER set of one short value."""
     return bytes([_SET, len(content) + 2, tag, len(content)]) + content
 
@@ -205,7 +208,7 @@ def _may_stamp(certificate: x509.Certificate) -> bool:
     return list(usage) == [x509.ObjectIdentifier("1.3.6.1.5.5.7.3.8")]
 
 
-def _signed(certificate: x509.Certificate, stamp: Stamp, message: bytes) -> bool:
+def _is_stamp_signer(certificate: x509.Certificate, stamp: Stamp, message: bytes) -> bool:
     try:
         key = certificate.public_key()
         if isinstance(key, rsa.RSAPublicKey):
@@ -221,25 +224,27 @@ def _signed(certificate: x509.Certificate, stamp: Stamp, message: bytes) -> bool
 
 def _leads_to(
     certificate: x509.Certificate,
-    shown: Sequence[x509.Certificate],
-    trusted: Sequence[x509.Certificate],
-    at: int,
+    intermediates: Sequence[x509.Certificate],
+    anchors: Sequence[x509.Certificate],
+    seconds: int,
 ) -> bool:
     """Return whether a chain valid at that time leads from a certificate to a trusted one."""
-    when = datetime.fromtimestamp(at, UTC)
+    when = datetime.fromtimestamp(seconds, UTC)
     for _ in range(_CHAIN):
         if not certificate.not_valid_before_utc <= when <= certificate.not_valid_after_utc:
             return False
-        if any(certificate == root or _issued(certificate, root) for root in trusted):
+        if any(certificate == root or _is_issued_by(certificate, root) for root in anchors):
             return True
-        above = next((one for one in shown if _issued(certificate, one)), None)
+        above = next(
+            (issuer for issuer in intermediates if _is_issued_by(certificate, issuer)), None
+        )
         if above is None or above == certificate:
             return False
         certificate = above
     return False
 
 
-def _issued(certificate: x509.Certificate, issuer: x509.Certificate) -> bool:
+def _is_issued_by(certificate: x509.Certificate, issuer: x509.Certificate) -> bool:
     try:
         certificate.verify_directly_issued_by(issuer)
     except (InvalidSignature, TypeError, UnsupportedAlgorithm, ValueError):

@@ -44,7 +44,7 @@ class ClockSteps(NamedTuple):
 
     def doubts(self, position: int) -> bool:
         """Return whether an event bears a doubtful time; no step can say so of a later one."""
-        return any(position < step and position in named for step, named in self.doubtful.items())
+        return any(position < step and position in span for step, span in self.doubtful.items())
 
     def standing(self, bounds: Sequence[Bound]) -> list[Bound]:
         """Return the bounds without those that the witnesses took back, by an earlier time later.
@@ -52,16 +52,19 @@ class ClockSteps(NamedTuple):
         The ledger's word alone voids none, so a witness with a true clock shows a false date.
         """
         for step in self.doubtful:
-            since = min((at for size, at in bounds if size >= step), default=None)
+            since = min((time for size, time in bounds if size >= step), default=None)
             bounds = [b for b in bounds if since is None or b.size >= step or b.at <= since + WRONG]
         return [*bounds]
 
     def windows(
         self, bounds: Sequence[Bound], recorded: Callable[[int], int | None], slow: int
     ) -> "Iterator[RecordingWindow]":
-        """Yield the same as `windows`. For a doubtful end of a tree, its cosignature stands in."""
+        """Yield the recording windows like the function `windows`, allowing for doubtful times.
+
+        If the last event of a tree has a doubtful time, the tree's cosignature stands in for it.
+        """
         standing = self.standing(bounds)
-        ends = {size: (at - WRONG) * _SECOND for size, at in sorted(standing, reverse=True)}
+        ends = {size: (time - WRONG) * _SECOND for size, time in sorted(standing, reverse=True)}
         return windows(standing, lambda n: ends[n] if self.doubts(n) else recorded(n), slow)
 
 
@@ -85,22 +88,22 @@ def windows(
     `recorded` returns when the event at a position was recorded, in microseconds; None: unknown.
     `slow` is how far the witnesses' clocks may be behind, in seconds.
     """
-    cosigned: dict[int, int] = {}
-    for size, at in bounds:
-        cosigned[size] = min(at, cosigned.get(size, at))
-    known = sorted(cosigned.items())
-    for n in range(len(known) + 1):
+    cosign_times: dict[int, int] = {}
+    for size, time in bounds:
+        cosign_times[size] = min(time, cosign_times.get(size, time))
+    checkpoints = sorted(cosign_times.items())
+    for index in range(len(checkpoints) + 1):
         after, earliest = 0, list[int]()
-        if n:
-            after, at = known[n - 1]
+        if index:
+            after, time = checkpoints[index - 1]
             if (last := recorded(after)) is not None:
-                earliest.append(min(last, at * _SECOND))
-        if n > 1:
-            earliest.append((known[n - 2][1] - WRONG) * _SECOND)
+                earliest.append(min(last, time * _SECOND))
+        if index > 1:
+            earliest.append((checkpoints[index - 2][1] - WRONG) * _SECOND)
         upto, latest = None, None
-        if n < len(known):
-            upto, at = known[n]
-            latest = (at + slow) * _SECOND
+        if index < len(checkpoints):
+            upto, time = checkpoints[index]
+            latest = (time + slow) * _SECOND
         yield RecordingWindow(after, upto, max(earliest, default=None), latest)
 
 
@@ -114,35 +117,37 @@ def check_times(
 
     `ends` are the times of the last entries of earlier trees, by position.
     """
-    begun = _begun(events, findings)
+    last_backfilled = _last_backfilled(events, findings)
     times = {event.position: microseconds(event.entry.at) for event in events}
-    times |= {position: microseconds(at) for position, at in ends.items()}
+    times |= {position: microseconds(time) for position, time in ends.items()}
     steps = _clock_steps(events, findings)
-    times = {position: at for position, at in times.items() if not steps.doubts(position)}
-    slow = _slow(bounds, times)
+    times = {position: time for position, time in times.items() if not steps.doubts(position)}
+    slow = _allowed_clock_lag(bounds, times)
     around = list(steps.windows(bounds, times.get, slow))
     sizes = [window.upto for window in around if window.upto is not None]
     latest = None
     widths: list[int] = []
     open_ended = 0
     for event in events:
-        where = f"sự kiện {event.position}"
-        if (at := times.get(event.position)) is None:
-            findings.remark(where, "mang giờ không chắc: được ghi trong lúc đồng hồ sai")
+        location = f"sự kiện {event.position}"
+        if (time := times.get(event.position)) is None:
+            findings.remark(location, "mang giờ không chắc: được ghi trong lúc đồng hồ sai")
             continue
-        if latest is not None and at < latest:
-            says = f"ghi sớm hơn {_seconds(latest - at)} giây so với một sự kiện đứng trước"
-            findings.add(TAMPERED, where, says)
-        latest = at if latest is None else max(at, latest)
-        if event.position <= begun:
+        if latest is not None and time < latest:
+            says = f"ghi sớm hơn {_seconds(latest - time)} giây so với một sự kiện đứng trước"
+            findings.add(TAMPERED, location, says)
+        latest = time if latest is None else max(time, latest)
+        if event.position <= last_backfilled:
             continue
         window = around[bisect_left(sizes, event.position)]
-        if window.latest is not None and at > window.latest:
-            cosigned = moment(window.latest // _SECOND - slow)
-            findings.add(TAMPERED, where, f"mang giờ muộn hơn lúc đã được đồng ký ({cosigned})")
-        if window.earliest is not None and at < window.earliest:
+        if window.latest is not None and time > window.latest:
+            cosign_time = moment(window.latest // _SECOND - slow)
+            findings.add(
+                TAMPERED, location, f"mang giờ muộn hơn lúc đã được đồng ký ({cosign_time})"
+            )
+        if window.earliest is not None and time < window.earliest:
             before = moment(window.earliest // _SECOND)
-            findings.add(TAMPERED, where, f"mang giờ sớm hơn lúc chưa có nó ({before})")
+            findings.add(TAMPERED, location, f"mang giờ sớm hơn lúc chưa có nó ({before})")
         if window.earliest is None or window.latest is None:
             open_ended += 1
         else:
@@ -160,30 +165,30 @@ def _clock_steps(events: list[Shown], findings: BundleFindings) -> ClockSteps:
     doubtful = {}
     for event in (event for event in events if event.topic == CLOCK_CONFIRMED):
         first, last, back = map(event.facts.get, ("first", "last", "set_back_from"))
-        named = range(first, last + 1) if isinstance(first, int) and isinstance(last, int) else None
-        doubtful[event.position] = named or range(0)
-        where = f"sự kiện {event.position}"
-        if named:
-            findings.remark(where, f"khai rằng sự kiện {first} tới {last} mang giờ không chắc")
+        span = range(first, last + 1) if isinstance(first, int) and isinstance(last, int) else None
+        doubtful[event.position] = span or range(0)
+        location = f"sự kiện {event.position}"
+        if span:
+            findings.remark(location, f"khai rằng sự kiện {first} tới {last} mang giờ không chắc")
         if back:
             says = f"giờ của sổ được lùi từ {back} về {moment(int(event.entry.at.timestamp()))}"
-            findings.remark(where, f"{says}; giờ của các sự kiện sau dựa vào lời khai này")
+            findings.remark(location, f"{says}; giờ của các sự kiện sau dựa vào lời khai này")
     return ClockSteps(doubtful)
 
 
-def _slow(bounds: Iterable[Bound], times: Mapping[int, int]) -> int:
+def _allowed_clock_lag(bounds: Iterable[Bound], times: Mapping[int, int]) -> int:
     """Return how far the witnesses' clocks may be behind, in seconds.
 
     If a clock is slow, every tree seems to be cosigned before its last entry was recorded. A single
     case may be a forgery; if it happens twice, the clock is slow.
     """
-    seen = sum(times.get(size, 0) > (at + 1) * _SECOND for size, at in set(bounds))
-    return WRONG if seen > 1 else SKEW
+    early_count = sum(times.get(size, 0) > (time + 1) * _SECOND for size, time in set(bounds))
+    return WRONG if early_count > 1 else SKEW
 
 
-def microseconds(at: datetime) -> int:
+def microseconds(time: datetime) -> int:
     """Return an instant in microseconds of POSIX time."""
-    return (at - _EPOCH) // _MICROSECOND
+    return (time - _EPOCH) // _MICROSECOND
 
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
@@ -195,7 +200,7 @@ def _seconds(microseconds_: int) -> int:
     return max(-(-microseconds_ // _SECOND), 0)
 
 
-def _begun(events: list[Shown], findings: BundleFindings) -> int:
+def _last_backfilled(events: list[Shown], findings: BundleFindings) -> int:
     """Return the last position whose entry was made later than its event; 0 if there is none."""
     last = 0
     for event in events:
@@ -211,9 +216,9 @@ def _begun(events: list[Shown], findings: BundleFindings) -> int:
     return last
 
 
-def moment(at: int) -> str:
+def moment(seconds: int) -> str:
     """Return a time in POSIX seconds as text for people, in UTC."""
     try:
-        return f"{datetime.fromtimestamp(at, UTC):%H:%M:%S %d/%m/%Y} UTC"
+        return f"{datetime.fromtimestamp(seconds, UTC):%H:%M:%S %d/%m/%Y} UTC"
     except (OverflowError, OSError, ValueError):
-        return f"giây thứ {at}"
+        return f"giây thứ {seconds}"

@@ -86,7 +86,9 @@ def check_bundle(data: bytes, asked: VerifierInput) -> BundleFindings:
         findings.add(UNDECIDED, "gói", malformed)
         return findings
     if INDEX in parts and MANIFEST not in parts:
-        check_archive(parts, lambda one, own: _check_one(one, asked, trust, own), findings)
+        check_archive(
+            parts, lambda content, report: _check_one(content, asked, trust, report), findings
+        )
     else:
         _check_one(parts, asked, trust, findings)
     return findings
@@ -94,7 +96,7 @@ def check_bundle(data: bytes, asked: VerifierInput) -> BundleFindings:
 
 def _check_one(
     bundle: bytes | dict[str, bytes],
-    asked: VerifierInput,
+    inputs: VerifierInput,
     trust: VerifierTrust,
     findings: BundleFindings,
 ) -> list[Shown]:
@@ -111,12 +113,12 @@ def _check_one(
         tree = tree_of(parts[CHECKPOINT], CHECKPOINT, trust, findings)
     if tree is not None:
         _check_named(tree, manifest, findings)
-        if asked.max_age is not None:
-            check_age(tree, asked.now, asked.max_age, findings)
-        if asked.pin is not None:
-            check_pin(asked.pin, asked.consistency, parts, tree, trust, findings)
-    known = with_announced(parts, ledger_of(manifest.origin), trust)
-    events = EventChecks(parts, manifest, known, tree, findings).shown()
+        if inputs.max_age is not None:
+            check_age(tree, inputs.now, inputs.max_age, findings)
+        if inputs.pin is not None:
+            check_pin(inputs.pin, inputs.consistency, parts, tree, trust, findings)
+    extended_trust = with_announced(parts, ledger_of(manifest.origin), trust)
+    events = EventChecks(parts, manifest, extended_trust, tree, findings).shown()
     check_keys(events, findings)
     check_streams(events, manifest, findings)
     check_made(events, manifest, findings)
@@ -124,9 +126,9 @@ def _check_one(
     if tree is None:
         check_times(events, (), {}, findings)
     else:
-        ends = check_ends(parts, tree, known, findings)
+        ends = check_ends(parts, tree, extended_trust, findings)
         check_times(events, bounds(parts, tree, trust, findings), ends, findings)
-        check_stamp(parts, tree, asked.tsa, findings)
+        check_stamp(parts, tree, inputs.tsa, findings)
     check_result(parts, events, manifest, findings)
     if tree is not None:
         _sum_up(tree, events, findings)
@@ -161,43 +163,43 @@ def _sum_up(tree: Tree, events: Sequence[Shown], findings: BundleFindings) -> No
         "gói",
         f"{len(events)} sự kiện, dưới điểm kiểm {checkpoint.size} sự kiện của {checkpoint.origin}",
     )
-    witnessed = tree.opened.witnessed if tree.opened is not None else {}
-    for name, at in witnessed.items():
-        findings.remark("nhân chứng", f"{printable(name)} đồng ký lúc {moment(at)}")
-    if tree.opened is not None and not witnessed:
+    witness_times = tree.opened.witnessed if tree.opened is not None else {}
+    for name, seconds in witness_times.items():
+        findings.remark("nhân chứng", f"{printable(name)} đồng ký lúc {moment(seconds)}")
+    if tree.opened is not None and not witness_times:
         findings.remark("nhân chứng", "chính sách không đòi hỏi nhân chứng nào: chỉ nhật ký tự ký")
     findings.remark("giới hạn", LIMITS)
 
 
-def main(given: Sequence[str] | None = None, words: Glossary | None = None) -> int:
+def main(argv: Sequence[str] | None = None, words: Glossary | None = None) -> int:
     """Verify the bundle named on the command line; return the exit status.
 
     An account is offered if there are `words` for it; the single file has them.
     """
     sys.stdout.reconfigure(encoding="utf-8", errors="replace")  # type: ignore[union-attr]
-    asking = argparse.ArgumentParser(
+    parser = argparse.ArgumentParser(
         prog="verify.py",
         description="Kiểm chứng một gói hoặc cả bộ chứng cứ của Sổ cái thi đua, không cần mạng.",
         epilog="Mã thoát: 0 đúng; 1 đã bị sửa; 2 không kết luận được; 3 không đáng tin; "
         "4 nhật ký rẽ nhánh hoặc lùi lại; 5 đúng, có phần đã xóa theo quyết định.",
     )
-    asking.register("action", None, _OneValue)
-    asking.add_argument("bundle", metavar="GÓI.zip")
-    asking.add_argument("--policy", required=True, help="tệp chính sách, lấy từ ngoài gói")
-    asking.add_argument("--pin", help="điểm kiểm người kiểm chứng đã giữ từ trước")
-    asking.add_argument("--consistency", help="bằng chứng nhất quán giữa điểm kiểm đó và gói")
-    asking.add_argument("--max-age", type=_days, help="điểm kiểm cũ nhất được nhận, tính bằng ngày")
-    asking.add_argument("--tsa", help="chứng thư gốc (PEM) của nơi cấp dấu thời gian được tin cậy")
-    asking.add_argument("--json", action="store_true", help="in kết quả dạng JSON")
+    parser.register("action", None, _OneValue)
+    parser.add_argument("bundle", metavar="GÓI.zip")
+    parser.add_argument("--policy", required=True, help="tệp chính sách, lấy từ ngoài gói")
+    parser.add_argument("--pin", help="điểm kiểm người kiểm chứng đã giữ từ trước")
+    parser.add_argument("--consistency", help="bằng chứng nhất quán giữa điểm kiểm đó và gói")
+    parser.add_argument("--max-age", type=_days, help="điểm kiểm cũ nhất được nhận, tính bằng ngày")
+    parser.add_argument("--tsa", help="chứng thư gốc (PEM) của nơi cấp dấu thời gian được tin cậy")
+    parser.add_argument("--json", action="store_true", help="in kết quả dạng JSON")
     if words:
-        asking.add_argument("--account", action="store_true", help="in cả bản tường thuật")
-    asked = asking.parse_args(given)
-    if asked.consistency is not None and asked.pin is None:
-        asking.error("--consistency chỉ dùng cùng --pin")
-    outside = Outside(asked.policy, asked.pin, asked.consistency, asked.tsa)
-    findings = verified(asked.bundle, outside, asked.max_age, int(time.time()))
+        parser.add_argument("--account", action="store_true", help="in cả bản tường thuật")
+    options = parser.parse_args(argv)
+    if options.consistency is not None and options.pin is None:
+        parser.error("--consistency chỉ dùng cùng --pin")
+    outside = Outside(options.policy, options.pin, options.consistency, options.tsa)
+    findings = verified(options.bundle, outside, options.max_age, int(time.time()))
     sys.stdout.write(
-        report_of(findings, words if words and asked.account else None, as_json=asked.json)
+        report_of(findings, words if words and options.account else None, as_json=options.json)
     )
     return findings.code
 
@@ -248,14 +250,14 @@ def verified(bundle: str, outside: Outside, max_age: int | None, now: int) -> Bu
         return data
 
     data = content(bundle, BUNDLE_BYTES)
-    trusted, kept, proof, roots = (content(path, TEXT_BYTES) for path in outside)
-    if unread.code != SOUND or data is None or trusted is None:
+    policy, pin, proof, roots = (content(path, TEXT_BYTES) for path in outside)
+    if unread.code != SOUND or data is None or policy is None:
         return unread
     seconds = None if max_age is None else max_age * 86_400
-    return check_bundle(data, VerifierInput(trusted, kept, proof, seconds, now, roots))
+    return check_bundle(data, VerifierInput(policy, pin, proof, seconds, now, roots))
 
 
-def _days(written: str) -> int:
-    if not written.isascii() or not written.isdigit() or len(written) > 6:  # noqa: PLR2004 - ages
-        raise argparse.ArgumentTypeError(f"không phải số ngày: {written!r}")
-    return int(written)
+def _days(text: str) -> int:
+    if not text.isascii() or not text.isdigit() or len(text) > 6:  # noqa: PLR2004 - ages
+        raise argparse.ArgumentTypeError(f"không phải số ngày: {text!r}")
+    return int(text)

@@ -31,16 +31,16 @@ def packed(parts: Mapping[str, bytes]) -> bytes:
     """Return the zip file of parts by name. The same parts give the same bytes."""
     if len(parts) > PARTS:
         raise MalformedText("gói", f"quá {PARTS} tệp")
-    written = BytesIO()
-    with ZipFile(written, "w") as archive:
+    buffer = BytesIO()
+    with ZipFile(buffer, "w") as archive:
         for name in sorted(parts):
             _check_name(name, "gói")
             part = ZipInfo(name, _FIRST_MOMENT)
             part.create_system, part.external_attr = _UNIX, _PLAIN_FILE
             archive.writestr(part, parts[name])
-            if written.tell() > BUNDLE_BYTES:
+            if buffer.tell() > BUNDLE_BYTES:
                 raise MalformedText("gói", f"lớn quá {BUNDLE_BYTES} byte")
-    return written.getvalue()
+    return buffer.getvalue()
 
 
 def unpacked(data: bytes) -> dict[str, bytes]:
@@ -48,37 +48,39 @@ def unpacked(data: bytes) -> dict[str, bytes]:
     if len(data) > BUNDLE_BYTES:
         raise MalformedText("gói", f"lớn quá {BUNDLE_BYTES} byte")
     parts: dict[str, bytes] = {}
-    at = 0
-    while data[at : at + 4] == b"PK\3\4":
-        name, body, after = _part(data, at)
+    offset = 0
+    while data[offset : offset + 4] == b"PK\3\4":
+        name, body, after = _part(data, offset)
         if parts and name <= next(reversed(parts)):
-            raise MalformedText(f"byte {at}", f"tệp {name} trùng tên hoặc sai thứ tự")
+            raise MalformedText(f"byte {offset}", f"tệp {name} trùng tên hoặc sai thứ tự")
         if len(parts) == PARTS:
-            raise MalformedText(f"byte {at}", f"quá {PARTS} tệp")
-        parts[name], at = body, after
+            raise MalformedText(f"byte {offset}", f"quá {PARTS} tệp")
+        parts[name], offset = body, after
     if not parts:
         raise MalformedText("byte 0", "không phải tệp zip của một gói chứng cứ")
-    again = packed(parts)
-    if again != data:
-        first = next((i for i, (a, b) in enumerate(zip(again, data, strict=False)) if a != b), None)
-        place = min(len(again), len(data)) if first is None else first
+    canonical = packed(parts)
+    if canonical != data:
+        first = next(
+            (i for i, (a, b) in enumerate(zip(canonical, data, strict=False)) if a != b), None
+        )
+        place = min(len(canonical), len(data)) if first is None else first
         raise MalformedText(
             f"byte {place}", "tệp zip bị cắt, bị sửa, hoặc đã được nén lại: không ở dạng chuẩn"
         )
     return parts
 
 
-def _part(data: bytes, at: int) -> tuple[str, bytes, int]:
+def _part(data: bytes, offset: int) -> tuple[str, bytes, int]:
     """Return name and content of the part that begins here, and where the next one begins."""
-    head = data[at : at + _LOCAL.size]
+    head = data[offset : offset + _LOCAL.size]
     if len(head) != _LOCAL.size:
-        raise MalformedText(f"byte {at}", "tệp zip bị cắt")
-    _, _, flags, method, _, _, _, stored, size, length, extra = _LOCAL.unpack(head)
-    if flags or method or extra or stored != size:
-        raise MalformedText(f"byte {at}", "tệp nén, mã hóa hoặc có trường phụ: không được dùng")
-    begin = at + _LOCAL.size
-    written = data[begin : begin + length]
-    name = written.decode("ascii", "backslashreplace")
+        raise MalformedText(f"byte {offset}", "tệp zip bị cắt")
+    _, _, flags, method, _, _, _, stored_size, size, length, extra = _LOCAL.unpack(head)
+    if flags or method or extra or stored_size != size:
+        raise MalformedText(f"byte {offset}", "tệp nén, mã hóa hoặc có trường phụ: không được dùng")
+    begin = offset + _LOCAL.size
+    raw_name = data[begin : begin + length]
+    name = raw_name.decode("ascii", "backslashreplace")
     _check_name(name, f"byte {begin}")
     body = data[begin + length : begin + length + size]
     if len(body) != size:

@@ -74,7 +74,9 @@ def _live_rows(connection: Connection[TupleRow], table: Table) -> Iterator[Buffe
         SQL("{}::text" if kind == "bool" else "{}").format(Identifier(name))
         for name, kind in table.columns
     )
-    quoted = [Identifier(n) for n, kind in table.columns if not kind.startswith(("int", "bool"))]
-    statement = _COPY.format(columns, LIVE.of(table), SQL(", ").join(quoted))
+    quoted_columns = [
+        Identifier(name) for name, kind in table.columns if not kind.startswith(("int", "bool"))
+    ]
+    statement = _COPY.format(columns, LIVE.of(table), SQL(", ").join(quoted_columns))
     with connection.cursor().copy(statement) as copy:
         yield from copy

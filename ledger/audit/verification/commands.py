@@ -48,8 +48,8 @@ def check_commands(connection: Connection[TupleRow], marks: Marks) -> Iterator[D
         begin = max(first, marks.after + 1)
         if begin > last or not marks.take_events(begin, last, mark):
             wrong.append((first, phrase("lệnh {name} của {person}", name=name, person=person)))
-    for _, where in sorted(wrong):
-        yield Discrepancy("commands", where, phrase("không khớp với các sự kiện đã ghi"))
+    for _, location in sorted(wrong):
+        yield Discrepancy("commands", location, phrase("không khớp với các sự kiện đã ghi"))
     for position in marks.unclaimed():
         says = phrase("lệnh của sự kiện không có trong sổ lệnh")
         yield Discrepancy("commands", at_event(position), says)

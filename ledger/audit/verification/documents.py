@@ -26,24 +26,24 @@ def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Ite
     ).fetchall():
         frozen = decode(HearingFileFrozen.topic, state)
         facts: HearingFileFrozen = frozen.facts
-        where = phrase(
+        location = phrase(
             "{stream}, vị trí {position}", stream=frozen.stream, position=frozen.position
         )
         if digest(facts.file) != facts.sha256:
             yield Discrepancy(
-                "hearing files", where, phrase("mã SHA-256 không phải là của hồ sơ đã chốt")
+                "hearing files", location, phrase("mã SHA-256 không phải là của hồ sơ đã chốt")
             )
         if not frozen.position - 1 == facts.escalated == frozen.causation:
             yield Discrepancy(
-                "hearing files", where, phrase("hồ sơ không gắn với lần báo cáo ngay trước đó")
+                "hearing files", location, phrase("hồ sơ không gắn với lần báo cáo ngay trước đó")
             )
-        again = reproduced(frozen.stream, as_frozen(frozen), partial(_JournalAt, connection))
-        if again is None or again.sha256 != facts.sha256:
+        rebuilt_file = reproduced(frozen.stream, as_frozen(frozen), partial(_JournalAt, connection))
+        if rebuilt_file is None or rebuilt_file.sha256 != facts.sha256:
             says = phrase(
                 "khác với hồ sơ dựng lại từ các sự kiện đến vị trí {position}",
                 position=facts.escalated - 1,
             )
-            yield Discrepancy("hearing files", where, says)
+            yield Discrepancy("hearing files", location, says)
 
 
 def check_bundles(connection: Connection[TupleRow], after: int = 0) -> Iterator[Discrepancy]:
@@ -76,13 +76,13 @@ class _JournalAt(NamedTuple):
 
     def histories(self, streams: Sequence[str]) -> dict[str, list[AnyRecorded]]:
         """Return the events of each stream, without their erasable parts."""
-        found: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
+        histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
         for stream, topic, state in self.connection.execute(
             "select originator_id, topic, state from ledger.events where originator_id = any(%s)"
             " and notification_id <= %s order by originator_id, originator_version",
-            (list(found), self.cut.position),
+            (list(histories), self.cut.position),
         ):
             recorded = decode(topic, bytes(state))
             if self.cut.valid_on is None or self.cut.keeps(recorded):
-                found[stream].append(recorded)
-        return found
+                histories[stream].append(recorded)
+        return histories

@@ -204,8 +204,10 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
         deputy=state.holder("DEPUTY", review_day, season), rules=rules, result=result,
         events=cluster_events(reckoning, season, cluster),
         dossier=dossier, members=members, units=units, tables=[*_tables(reckoning, units.values())],
-        outcomes=outcomes, names=names, histories=reckoning.histories([*{event.stream for event in acts}]),
-        reasoned=reasoned_commands, bodies={getattr(event.facts, "body", None) for event in council.past},
+        outcomes=outcomes, names=names,
+        histories=reckoning.histories([*{event.stream for event in acts}]),
+        reasoned=reasoned_commands,
+        bodies={getattr(event.facts, "body", None) for event in council.past},
         clerical=clerical_acts(reckoning, season, cluster) if is_mended else (),
     )  # fmt: skip
 
