@@ -72,7 +72,9 @@ def add_earlier_logs(
     """
     if not begun:
         return checkpoints
-    everything, findings, missing = [*checkpoints.kept], [*checkpoints.findings], list[KeptTree]()
+    everything = [*checkpoints.kept]
+    findings = [*checkpoints.findings]
+    missing: list[KeptTree] = []
     for directory in earlier(view.directory):
         old = LogView(directory, verify)
         found = read_earlier_log(old, policy, verify)

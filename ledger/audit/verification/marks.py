@@ -178,7 +178,8 @@ class Marks:
 
 def _differing(some: memoryview, others: memoryview, width: int) -> Iterator[int]:
     """Yield the index of each item, `width` bytes long, in which two views differ."""
-    some, others = some.cast("B"), others.cast("B")
+    some = some.cast("B")
+    others = others.cast("B")
     for begin in range(0, len(some), _AT_ONCE * width):
         end = begin + _AT_ONCE * width
         if bytes(some[begin:end]) != bytes(others[begin:end]):

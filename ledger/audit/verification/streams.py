@@ -399,7 +399,8 @@ class Pass:
             leaves = {stream: leaf_hash(entry) for stream, entry in last}
         earlier = connection.execute(_EARLIER_PART, (after,)).rowcount
         parts = f"x.position <= {after}" if earlier else "false"
-        entries, holds = _Entries(keys, leaves), self._signatures()
+        entries = _Entries(keys, leaves)
+        holds = self._signatures()
         with connection.cursor(name="rows", binary=True) as cursor:
             cursor.execute(_ROWS.format(parts=parts, some=some), (*span, self.marks.upto))
             while rows := cursor.fetchmany(FETCH):

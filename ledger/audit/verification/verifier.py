@@ -342,7 +342,8 @@ class _Snapshot:
                 findings += check_regulations(self.connection)
             return VerificationResult(self.head, findings)
         findings += self._check_log(others.published)
-        erased, remarks = what_is_erased(self.connection), self._remarks()
+        erased = what_is_erased(self.connection)
+        remarks = self._remarks()
         self.connection.execute("savepoint checked_events")
         try:
             findings += self._check_references(found, others)
