@@ -34,35 +34,35 @@ def represented(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]
         return {}
     today = ledger.today()
     scope = replace(resolve(ledger, place, today, strict=False), act=act)
-    may = entered_rights(TABLE[act], rights_in(scope, act))
-    on = scope.day(today)
-    names = names_now(ledger) if may else {}
-    found = {}
-    for body in dict.fromkeys(body for right in may for body in _bodies(ledger, right, scope)):
-        roles = rights_of(ledger, may, actor.person, body, on, scope)
+    rights = entered_rights(TABLE[act], rights_in(scope, act))
+    day = scope.day(today)
+    names = names_now(ledger) if rights else {}
+    labels = {}
+    for body in dict.fromkeys(body for right in rights for body in _bodies(ledger, right, scope)):
+        roles = rights_of(ledger, rights, actor.person, body, day, scope)
         for role in roles:
             title = role.called(scope.rules.names)
             if role in LEADS and scope.cluster_state:
                 title = leader_title(scope.cluster_state, LEADS[role])
             name = names.get(body, body)
-            said = role_at(title, name) if role in LEADS or len(roles) > 1 else name
-            found[f"{body}:{role.value}" if len(roles) > 1 else body] = said
-    return found
+            label = role_at(title, name) if role in LEADS or len(roles) > 1 else name
+            labels[f"{body}:{role.value}" if len(roles) > 1 else body] = label
+    return labels
 
 
 def _bodies(ledger: Ledger, right: Right, scope: Scope) -> Iterator[str]:
     """Yield the bodies that may hold a right at a place."""
-    cluster, on = scope.cluster_state, scope.day(ledger.today())
+    cluster, day = scope.cluster_state, scope.day(ledger.today())
     if right.role is Role.COUNCIL:
         yield from filter(None, [scope.council])
     elif right.role and right.role in LEADS:
-        yield from filter(None, [cluster and cluster.holder(LEADS[right.role], on, scope.season)])
+        yield from filter(None, [cluster and cluster.holder(LEADS[right.role], day, scope.season)])
     elif right.role is Role.MEMBER:
         yield from filter(None, [scope.unit])
-        yield from cluster.roster(on) if cluster and right.of == "cluster" else ()
+        yield from cluster.roster(day) if cluster and right.of == "cluster" else ()
     else:
-        named = [kind for kind in BodyKind if right.role and kind.value == right.role.value]
-        yield from bodies_of_kinds(ledger, named or [BodyKind.OTHER])
+        kinds = [kind for kind in BodyKind if right.role and kind.value == right.role.value]
+        yield from bodies_of_kinds(ledger, kinds or [BodyKind.OTHER])
 
 
 def last_source(ledger: Ledger, actor: Actor, body: str, act: Action) -> DocumentRef | None:

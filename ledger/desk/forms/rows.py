@@ -25,7 +25,7 @@ APART = 1024
 _ROOM = 2
 
 
-def with_rows(typed: Typed, do: str) -> Typed:
+def with_rows(fields: Typed, do: str) -> Typed:
     """Return what was typed, with the row more or less that a button asks for.
 
     >>> with_rows([("lines.0.a", "1"), ("lines.1.a", "2")], "drop:lines.0")
@@ -41,23 +41,23 @@ def with_rows(typed: Typed, do: str) -> Typed:
     """
     if do.startswith(DROP):
         row = do.removeprefix(DROP) + "."
-        return [(name, value) for name, value in typed if not name.startswith(row)]
+        return [(name, value) for name, value in fields if not name.startswith(row)]
     if after := re.fullmatch(rf"{AFTER}(.+)\.(\d+)", do):
         rows, number = after.groups()
-        return [*typed, (f"{rows}.{_below(Filled(typed).rows(rows), int(number))}.{GIVEN}", "")]
+        return [*fields, (f"{rows}.{_below(Filled(fields).rows(rows), int(number))}.{GIVEN}", "")]
     if fill := re.fullmatch(rf"{FILL}([^:@]+)(?:@([\d,]+))?:([^:]+):(.*)", do):
         rows, only, part, value = fill.groups()
-        filled = Filled(typed)
-        meant = [n for n in filled.rows(rows) if not only or str(n) in only.split(",")]
-        empty = [name for n in meant if not filled.value(name := f"{rows}.{n}.{part}")]
-        replaced = set(empty)
-        kept = [(name, there) for name, there in typed if name not in replaced]
-        return [*kept, *((name, value) for name in empty)]
+        form_input = Filled(fields)
+        numbers = [n for n in form_input.rows(rows) if not only or str(n) in only.split(",")]
+        empty = [name for n in numbers if not form_input.value(name := f"{rows}.{n}.{part}")]
+        empty_names = set(empty)
+        other_fields = [(name, text) for name, text in fields if name not in empty_names]
+        return [*other_fields, *((name, value) for name in empty)]
     if do.startswith(ADD):
         rows = do.removeprefix(ADD)
-        last = Filled(typed).rows(rows)[-1]
-        return [*typed, (f"{rows}.{last + 1}.{GIVEN}", "")]
-    return typed
+        last = Filled(fields).rows(rows)[-1]
+        return [*fields, (f"{rows}.{last + 1}.{GIVEN}", "")]
+    return fields
 
 
 def _below(rows: Sequence[int], number: int) -> int:

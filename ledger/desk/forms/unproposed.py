@@ -11,20 +11,20 @@ from ledger.questions.awarding.award_register import homes
 from ledger.questions.organising.directory import names_now
 
 
-def with_reasons_moved(ledger: Ledger, season: str, typed: Typed) -> Typed:
+def with_reasons_moved(ledger: Ledger, season: str, fields: Typed) -> Typed:
     """Move each reason without an award to a proposal; change nothing if there is none."""
-    filled = Filled(typed)
-    moved: dict[str, str] = {}
-    units = {f"lines.{n}.": filled.value(f"lines.{n}.unit") for n in filled.rows("lines")}
-    proposed = [row for row in units if filled.value(f"{row}level")]
+    form_input = Filled(fields)
+    new_values: dict[str, str] = {}
+    units = {f"lines.{n}.": form_input.value(f"lines.{n}.unit") for n in form_input.rows("lines")}
+    proposal_rows = [row for row in units if form_input.value(f"{row}level")]
     for row, unit in units.items():
-        reason = filled.value(f"{row}reason").strip()
-        if reason and proposed and row not in proposed:
+        reason = form_input.value(f"{row}reason").strip()
+        if reason and proposal_rows and row not in proposal_rows:
             home = homes(ledger.reckoning(), season)
-            rivals = [one for one in proposed if home.get(units[one]) == home.get(unit)]
-            field = f"{(rivals or proposed)[-1]}reason"
-            before = moved.get(field, filled.value(field)).strip(" .")
-            more = "thêm cho " if any(units[one] == unit for one in proposed) else ""
-            says = f"Không đề nghị {more}{names_now(ledger).get(unit, unit)}: {reason}"
-            moved |= {field: f"{before}. {says}" if before else says, f"{row}reason": ""}
-    return with_values(typed, moved)
+            rivals = [other for other in proposal_rows if home.get(units[other]) == home.get(unit)]
+            field = f"{(rivals or proposal_rows)[-1]}reason"
+            before = new_values.get(field, form_input.value(field)).strip(" .")
+            further = "thêm cho " if any(units[other] == unit for other in proposal_rows) else ""
+            says = f"Không đề nghị {further}{names_now(ledger).get(unit, unit)}: {reason}"
+            new_values |= {field: f"{before}. {says}" if before else says, f"{row}reason": ""}
+    return with_values(fields, new_values)

@@ -36,17 +36,21 @@ def cards_to_verify(ledger: Ledger, form: Form) -> list[ScorecardTold]:
 
 def without_tariff_line(ledger: Ledger, form: Form, choices: Choices) -> Iterator[tuple[str, int]]:
     """Yield the units whose deduction has no line to go on, with the position of their criteria."""
-    filled = Filled(form.typed)
-    for n in filled.rows("lines") if form.act == VERIFY and line_name(choices.rules) else ():
-        unit = filled.value(f"lines.{n}.unit")
-        if filled.value(f"lines.{n}.criterion") or unit not in choices.names("unit"):
+    form_input = Filled(form.typed)
+    for number in (
+        form_input.rows("lines") if form.act == VERIFY and line_name(choices.rules) else ()
+    ):
+        unit = form_input.value(f"lines.{number}.unit")
+        if form_input.value(f"lines.{number}.criterion") or unit not in choices.names("unit"):
             continue
         card = choices.card_of(unit)
-        sent = [r.facts for r in card.past if isinstance(r.facts, SelfScoreSubmitted)]
-        if sent and all(leaf.type != "penalty" for leaf in card.leaves.values()):
-            for r in standing(ledger.journal.history(sent[-1].criteria)):
+        submissions = [
+            event.facts for event in card.past if isinstance(event.facts, SelfScoreSubmitted)
+        ]
+        if submissions and all(leaf.type != "penalty" for leaf in card.leaves.values()):
+            for event in standing(ledger.journal.history(submissions[-1].criteria)):
                 if (
-                    isinstance(r.facts, CriteriaSetIssued)
-                    and r.facts.version == sent[-1].criteria_version
+                    isinstance(event.facts, CriteriaSetIssued)
+                    and event.facts.version == submissions[-1].criteria_version
                 ):
-                    yield unit, r.position
+                    yield unit, event.position

@@ -52,18 +52,18 @@ def clause_id(citation: str) -> str:
     >>> clause_id("điểm 1.2 khoản 1 mục III phần B"), clause_id("mục B.III.1.2")
     ('B.III.1.2', 'B.III.1.2')
     """
-    left = unicodedata.normalize("NFC", citation)
+    remainder = unicodedata.normalize("NFC", citation)
     parts: list[str] = []
     paragraph = ""
     for top in (_OF_ARTICLE, _OF_SECTION):
-        if not parts and any(re.search(pattern, left, re.IGNORECASE) for pattern in top):
+        if not parts and any(re.search(pattern, remainder, re.IGNORECASE) for pattern in top):
             for pattern in (*top, *_BELOW):
-                if found := re.search(pattern + r"(?![\w+-]|\.\w)", left, re.IGNORECASE):
-                    part = found[1] if pattern in _OF_SECTION else found[1].lower()
+                if match := re.search(pattern + r"(?![\w+-]|\.\w)", remainder, re.IGNORECASE):
+                    part = match[1] if pattern in _OF_SECTION else match[1].lower()
                     parts.append(part.replace("đ", "dd").removeprefix(paragraph))
                     paragraph = f"{part}." if pattern == _BELOW[0] else ""
-                    left = left.replace(found[0], " ", 1)
-    plain = ("dd" if word == "đ" else word for word in re.findall(r"\w[\w+-]*", left))
+                    remainder = remainder.replace(match[0], " ", 1)
+    plain = ("dd" if word == "đ" else word for word in re.findall(r"\w[\w+-]*", remainder))
     plain = (word if word.isascii() else fold_marks(word) for word in plain)
     parts += [word for word in plain if word.lower() not in _NO_PART_OF_ID]
     return ".".join(parts) or "0"
@@ -104,33 +104,35 @@ def split_letter(text: str) -> PastedLetter:
     >>> [c.cited for c in split_letter("Điều 2. Điểm\n1. Thang 100:\na) Thưởng").clauses]
     ['Điều 2', 'Điều 2 khoản 1', 'Điều 2 khoản 1 điểm a']
     """
-    lines = [line for line in map(_cleaned, text.splitlines()) if line]
+    lines = [line for line in map(_clean_line, text.splitlines()) if line]
     articles = _articles(lines)
     splitter = _Splitter(_levels(lines, has_articles=bool(articles)), PastedLetter([], [], []))
     annex = _annex(lines, articles)
     firsts: list[int] = []
-    for n, line in enumerate(lines):
-        if n == annex:
+    for index, line in enumerate(lines):
+        if index == annex:
             firsts.append(len(splitter.letter.clauses))
-            splitter = _Splitter(_levels(lines[n:], has_articles=False), splitter.letter)
-        splitter.take(line, articles.get(n), before_article=n + 1 in articles)
+            splitter = _Splitter(_levels(lines[index:], has_articles=False), splitter.letter)
+        splitter.take(line, articles.get(index), before_article=index + 1 in articles)
     clauses = splitter.letter.clauses
-    seen = Counter[str]()
-    firsts += [n for n, one in enumerate(clauses) if one.cited == "Điều 1" and n]
-    for n, one in enumerate(clauses):
-        cited = f"{one.cited} của Quyết định" if firsts and n < firsts[0] else one.cited
-        seen[cited] += 1
-        again = f" (lần thứ {seen[cited]})" if seen[cited] > 1 else ""
-        clauses[n] = one._replace(cited=cited + again)
+    counts = Counter[str]()
+    firsts += [index for index, clause in enumerate(clauses) if clause.cited == "Điều 1" and index]
+    for index, clause in enumerate(clauses):
+        citation = (
+            f"{clause.cited} của Quyết định" if firsts and index < firsts[0] else clause.cited
+        )
+        counts[citation] += 1
+        repeat_suffix = f" (lần thứ {counts[citation]})" if counts[citation] > 1 else ""
+        clauses[index] = clause._replace(cited=citation + repeat_suffix)
     return splitter.letter
 
 
-def _cleaned(line: str) -> str:
+def _clean_line(line: str) -> str:
     """Return a line without what Word and PDF add: unseen marks, bullets, an Eth for a Đ."""
     line = " ".join(line.replace("**", "").replace("\u00d0", "Đ").split())
     line = re.sub("^[\ue000-\uf8ff]", "-", line)
-    seen = "".join(c for c in line if unicodedata.category(c) not in {"Cc", "Cf"})
-    return unicodedata.normalize("NFC", seen).strip()
+    visible = "".join(c for c in line if unicodedata.category(c) not in {"Cc", "Cf"})
+    return unicodedata.normalize("NFC", visible).strip()
 
 
 def _is_open(line: str) -> bool:
@@ -141,21 +143,25 @@ def _is_open(line: str) -> bool:
 def _articles(lines: Sequence[str]) -> dict[int, re.Match[str]]:
     """Return the lines that begin an article, by index; a reference to one begins none."""
     marks, before = [], ""
-    for n, line in enumerate(lines):
+    for index, line in enumerate(lines):
         mark = _ARTICLE.match(line)
         if mark and not _LEADS_TO_ARTICLE.search(before):
             is_bare = mark["bare"] is not None
             if not is_bare or mark["text"][:1].isupper():
-                marks.append((n, mark, is_bare or _is_open(before)))
+                marks.append((index, mark, is_bare or _is_open(before)))
         before = before if line.isdecimal() else line  # the number of a page
     numbers = [int(re.sub(r"\D", "", mark["n"])) for _, mark, _ in marks]
-    found, last = {}, 0
-    for (n, mark, doubtful), number, then in zip(marks, numbers, [*numbers[1:], 0], strict=False):
-        in_order = last < number < then or (number == 1 != last and then == number + 1)
-        is_next = number != then and (number == last + 1 or not mark["n"].isdecimal())
+    articles, last = {}, 0
+    for (index, mark, doubtful), number, next_number in zip(
+        marks, numbers, [*numbers[1:], 0], strict=False
+    ):
+        in_order = last < number < next_number or (
+            number == 1 != last and next_number == number + 1
+        )
+        is_next = number != next_number and (number == last + 1 or not mark["n"].isdecimal())
         if not doubtful or in_order or is_next:
-            found[n], last = mark, number
-    return found
+            articles[index], last = mark, number
+    return articles
 
 
 def _annex(lines: Sequence[str], articles: dict[int, re.Match[str]]) -> int | None:
@@ -164,10 +170,12 @@ def _annex(lines: Sequence[str], articles: dict[int, re.Match[str]]) -> int | No
         return None
     issues = re.search(r"(?i)ban hành|phê duyệt|kèm", lines[min(articles)])
     title = None
-    for n in range(max(articles) + 1, len(lines)):
-        if title is None and (_RULES_TITLE.match(lines[n]) or (issues and _SIGNED.match(lines[n]))):
-            title = n
-        mark = _PART.match(lines[n]) or _SECTION.match(lines[n])
+    for index in range(max(articles) + 1, len(lines)):
+        if title is None and (
+            _RULES_TITLE.match(lines[index]) or (issues and _SIGNED.match(lines[index]))
+        ):
+            title = index
+        mark = _PART.match(lines[index]) or _SECTION.match(lines[index])
         if title and mark and mark["n"] in {"A", "I"}:
             return title
     return None
@@ -190,12 +198,14 @@ def _levels(lines: Sequence[str], *, has_articles: bool) -> _Levels:
 
 def _follows(number: str, last: str | None) -> bool:
     """Return whether a number or letter is the next after another, or the first after None."""
-    own = number.rpartition(".")[2]
+    last_part = number.rpartition(".")[2]
     if last is None:
-        return own in {"1", "a", "A", "I"}
-    if own.isdecimal():
-        return own == str(int(last.rpartition(".")[2]) + 1)
-    return any(last in order and own in order[order.index(last) + 1 :][:1] for order in _ORDERS)
+        return last_part in {"1", "a", "A", "I"}
+    if last_part.isdecimal():
+        return last_part == str(int(last.rpartition(".")[2]) + 1)
+    return any(
+        last in order and last_part in order[order.index(last) + 1 :][:1] for order in _ORDERS
+    )
 
 
 class _Splitter:
@@ -212,19 +222,21 @@ class _Splitter:
 
     def take(self, line: str, article: re.Match[str] | None, *, before_article: bool) -> None:
         """File a line; `article` is its mark if it begins one."""
-        begun = (0, article) if article else self._begun(line)
-        if begun:
-            self._begin(*begun)
+        new_clause = (0, article) if article else self._begun(line)
+        if new_clause:
+            self._begin(*new_clause)
         elif not self._open or self._is_between(line, before_article=before_article):
             self._open = {}
             self._outside(line)
         else:
-            own = self.letter.clauses[-1].lines
-            last = own[-1] if own and len(own[-1]) < _LONGEST_JOINED else ""
+            clause_lines = self.letter.clauses[-1].lines
+            last = (
+                clause_lines[-1] if clause_lines and len(clause_lines[-1]) < _LONGEST_JOINED else ""
+            )
             if line[0].islower() and _is_open(last) and not last.isdecimal():
-                own[-1] += f" {line}"
+                clause_lines[-1] += f" {line}"
             else:
-                own.append(line)
+                clause_lines.append(line)
         if line.endswith("./."):
             self._open = {}
         if not line.isdecimal():
@@ -249,17 +261,19 @@ class _Splitter:
 
     def _begin(self, depth: int, mark: re.Match[str]) -> None:
         (word, pattern), number = self._levels[depth], mark["n"]
-        above = {n: one for n, one in self._open.items() if n < depth}
+        above = {n: heading for n, heading in self._open.items() if n < depth}
         if pattern is _SUBPARAGRAPH and above.get(depth - 1) != ("khoản", number.split(".")[0]):
             word = "khoản"
             above.pop(depth - 1, None)
         elif pattern is _POINT and above.get(depth - 1, ("",))[0] == word:
             word = "tiết"
         self._open = above | {depth: (word, number)}
-        self._last = {n: one for n, one in self._last.items() if n < depth} | {depth: number}
-        cited = " ".join(" ".join(one) for one in self._open.values())
-        own = [mark["text"]] if mark["text"] else []
-        self.letter.clauses.append(PastedClause(cited, mark["label"].strip(), own))
+        self._last = {n: last_number for n, last_number in self._last.items() if n < depth} | {
+            depth: number
+        }
+        citation = " ".join(" ".join(heading) for heading in self._open.values())
+        lines = [mark["text"]] if mark["text"] else []
+        self.letter.clauses.append(PastedClause(citation, mark["label"].strip(), lines))
 
     def _is_between(self, line: str, *, before_article: bool) -> bool:
         """Return whether a line begins what belongs to no clause: a heading, or the signature."""

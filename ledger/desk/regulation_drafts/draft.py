@@ -65,43 +65,47 @@ _COMMENT = re.compile("|".join([*_STRINGS, r"#([^\n]*)"]), re.DOTALL)
 class Draft:
     """What was typed, by the names of fields. `known` has the ledger's regulations: title by id."""
 
-    def __init__(self, typed: Typed, known: Mapping[str, str]) -> None:
-        self.known = known
+    def __init__(self, fields: Typed, regulations: Mapping[str, str]) -> None:
+        self.known = regulations
         self.fields: dict[str, list[str]] = {}
-        for name, value in typed:
+        for name, value in fields:
             self.fields.setdefault(name, []).append(value)
 
     @classmethod
-    def of(cls, text: str, known: Mapping[str, str], *, borrowed: bool = False) -> Self:
+    def of(cls, text: str, regulations: Mapping[str, str], *, borrowed: bool = False) -> Self:
         """Return the draft of a file whose rules are sound.
 
         Of a `borrowed` one, an example or a shipped one, only the rules that the form shows are
         taken: no paper, names of bodies, citations, wording or codes. Its cases wait to be kept.
         """
-        return cls._of_tables(_tables_of(text, known, borrowed=borrowed), known, borrowed=borrowed)
+        return cls._of_tables(
+            _tables_of(text, regulations, is_borrowed=borrowed), regulations, is_borrowed=borrowed
+        )
 
     @classmethod
-    def blank(cls, known: Mapping[str, str]) -> Self:
+    def blank(cls, regulations: Mapping[str, str]) -> Self:
         """Return a draft without rules; each box is as a file that says nothing means it."""
-        return cls._of_tables({}, known, borrowed=True)
+        return cls._of_tables({}, regulations, is_borrowed=True)
 
     @classmethod
-    def _of_tables(cls, tables: Table, known: Mapping[str, str], *, borrowed: bool) -> Self:
-        draft = cls((), known)
+    def _of_tables(
+        cls, tables: Table, regulations: Mapping[str, str], *, is_borrowed: bool
+    ) -> Self:
+        draft = cls((), regulations)
         draft.set("id", tables.pop("id", ""))
-        cited = _take_clauses(tables)
+        citations = _take_clauses(tables)
         rows = {name: draft._take_rows(topic, tables) for name, topic in TOPICS.items()}
         for name, topic in TOPICS.items():
-            draft._fill(topic, rows[name], cited)
+            draft._fill(topic, rows[name], citations)
         for name, topic in TOPICS.items():
             for row, rest in rows[name].items():
-                if borrowed:
+                if is_borrowed:
                     draft._forget_origin(topic, row)
-                if rest is not tables and (topic.marked_by or not borrowed):
+                if rest is not tables and (topic.marked_by or not is_borrowed):
                     draft.keep_rest(row, rest)
             if topic.optional and topic.row and not rows[name]:
                 draft._begin_rows(topic)
-        if not borrowed:
+        if not is_borrowed:
             draft.keep_rest("", tables)
             draft._settle_topics()
         return draft
@@ -115,38 +119,40 @@ class Draft:
         """Remove a topic's tables from those of a file, and give each a row."""
         if not topic.table:
             return {f"{topic.name}.0": tables}
-        given = tables.pop(topic.table, None)
-        if topic.marked_by and given:
-            tables[topic.table] = [row for row in given if not topic.has(row)]
-            given = [row for row in given if topic.has(row)]
-        self.set(f"{topic.name}.on", "1" if given else "")
+        topic_tables = tables.pop(topic.table, None)
+        if topic.marked_by and topic_tables:
+            tables[topic.table] = [row for row in topic_tables if not topic.has(row)]
+            topic_tables = [row for row in topic_tables if topic.has(row)]
+        self.set(f"{topic.name}.on", "1" if topic_tables else "")
         if not topic.row:
-            return {f"{topic.name}.0": given or {}}
-        rows = {self.add_row(topic): row for row in given or ()}
+            return {f"{topic.name}.0": topic_tables or {}}
+        rows = {self.add_row(topic): row for row in topic_tables or ()}
         for name, row in rows.items() if topic.coded else ():
             self.set(f"{name}.code", row.pop("code"))
         return rows
 
-    def _fill(self, topic: FormTopic, rows: Mapping[str, Table], cited: Mapping[str, str]) -> None:
+    def _fill(
+        self, topic: FormTopic, rows: Mapping[str, Table], citations: Mapping[str, str]
+    ) -> None:
         """Move what the rows of a file say into their fields."""
         for row in rows.values():
             if "clause" in row and topic is not BY_HAND:
-                row["clause"] = cited.get(row["clause"], "")
+                row["clause"] = citations.get(row["clause"], "")
         commonest = Counter(row.get("clause", "") for row in rows.values()).most_common(1)
         if topic.cited and commonest:
-            self.set(f"{topic.name}.clause", shared := commonest[0][0])
+            self.set(f"{topic.name}.clause", common_clause := commonest[0][0])
             for row in rows.values():
-                if row.get("clause") == shared:
+                if row.get("clause") == common_clause:
                     del row["clause"]
         by_code = {self.value(f"{name}.code"): name for name in self.choices("outcomes")}
         conditions = {self.value(f"{name}.code"): name for name in self.choices("conditions")}
         for name, row in rows.items():
             for entry in self.entries(topic, name):
-                typed = entry.taken_from(row)
+                texts = entry.taken_from(row)
                 if entry.choices and isinstance(entry.choices, str):
                     rows_by_code = conditions if entry.choices == "conditions" else by_code
-                    typed = [rows_by_code.get(code, code) for code in typed]
-                self.set(f"{name}.{entry.name}", *typed)
+                    texts = [rows_by_code.get(code, code) for code in texts]
+                self.set(f"{name}.{entry.name}", *texts)
             if NAME in topic.entries and self.value(f"{name}.name") == self.usual_name(topic, name):
                 self.set(f"{name}.name")
 
@@ -160,11 +166,11 @@ class Draft:
 
     def _settle_topics(self) -> None:
         """Let citations by topic follow their rules, and add no topic that the file lacks."""
-        for about, citation in self.implied_topics().items():
-            fields = (f"{t}.0.{ABOUT}.{about.replace('.', ':')}" for t in TOPICS)
+        for subject, citation in self.implied_topics().items():
+            fields = (f"{t}.0.{ABOUT}.{subject.replace('.', ':')}" for t in TOPICS)
             field = next(filter(self.value, fields), None)
             if field is None:
-                self.set("unnamed", *self.values("unnamed"), about)
+                self.set("unnamed", *self.values("unnamed"), subject)
             elif self.value(field) == citation and not field.startswith("scoring."):
                 self.set(field)
 
@@ -222,19 +228,19 @@ class Draft:
             entries.append(OWN_CITATION)
         return [*entries, KEEP] if self.value(f"{row}.borrowed") else entries
 
-    def choices(self, of: Mapping[str, str] | str) -> Mapping[str, str]:
+    def choices(self, source: Mapping[str, str] | str) -> Mapping[str, str]:
         """Return what can be chosen in an entry."""
-        if not isinstance(of, str):
-            return of
-        if of == "regulations":
+        if not isinstance(source, str):
+            return source
+        if source == "regulations":
             return self.known
-        rows = (row for topic in _LISTS[of] if self.is_on(topic) for row in self.rows(topic))
+        rows = (row for topic in _LISTS[source] if self.is_on(topic) for row in self.rows(topic))
         names = {
             row: self.value(f"{row}.name") or "(chưa đặt tên)"
             for row in rows
             if self.value(f"{row}.name") or self.value(f"{row}.code")
         }
-        return {**names, "-": "Không được gì"} if of == "awards or nothing" else names
+        return {**names, "-": "Không được gì"} if source == "awards or nothing" else names
 
     def codes(self) -> dict[str, str]:
         """Return the code of each award, grade and condition; a new one is made from its name."""
@@ -256,13 +262,13 @@ class Draft:
 
     def implied_topics(self) -> dict[str, str]:
         """Return the citations that the rules give to topics of `ledger/kernel/topics.toml`."""
-        implied: dict[str, str] = {}
+        citations: dict[str, str] = {}
         for topic in TOPICS.values():
             for row in self.filled_rows(topic):
-                about = topic.about.get("") or topic.about.get(self.value(f"{row}.code"))
-                if about and (citation := self.citation(topic, row)):
-                    implied.setdefault(about, citation)
-        return implied
+                subject = topic.about.get("") or topic.about.get(self.value(f"{row}.code"))
+                if subject and (citation := self.citation(topic, row)):
+                    citations.setdefault(subject, citation)
+        return citations
 
     def add_row(self, topic: FormTopic) -> str:
         """Add an empty row below a topic's others, and return its name."""
@@ -271,19 +277,19 @@ class Draft:
         self.fields.setdefault(f"{topic.name}.order", []).append(number)
         return f"{topic.name}.{number}"
 
-    def take(self, step: Step, typed: Typed) -> None:
+    def take(self, step: Step, fields: Typed) -> None:
         """Take over what a page sent; rows that it did not show stay as they are."""
-        sent = Draft(typed, {})
-        for name in self._fields_on(step, sent):
-            self.set(name, *sent.values(name))
+        page = Draft(fields, {})
+        for name in self._fields_on(step, page):
+            self.set(name, *page.values(name))
 
-    def _fields_on(self, step: Step, sent: Draft) -> Iterator[str]:
+    def _fields_on(self, step: Step, page: Draft) -> Iterator[str]:
         if LETTER in step.topics:
             yield PASTED
         for topic in step.topics:
             yield from (f"{topic.name}.on", f"{topic.name}.clause")
             for row in self.rows(topic):
-                if sent.values(f"{row}._"):
+                if page.values(f"{row}._"):
                     yield from (f"{row}.{entry.name}" for entry in self.entries(topic, row))
 
     def press(self, button: str) -> str:
@@ -305,13 +311,13 @@ class Draft:
         return topic.name
 
     def _drop_rows(self, topic: FormTopic, rows: Sequence[str]) -> None:
-        gone = {*rows}
-        left = (row.partition(".")[2] for row in self.rows(topic) if row not in gone)
-        self.set(f"{topic.name}.order", *left)
+        dropped_rows = {*rows}
+        numbers = (row.partition(".")[2] for row in self.rows(topic) if row not in dropped_rows)
+        self.set(f"{topic.name}.order", *numbers)
         self.fields = {
             name: values
             for name, values in self.fields.items()
-            if ".".join(name.split(".", 2)[:2]) not in gone
+            if ".".join(name.split(".", 2)[:2]) not in dropped_rows
         }
 
     def split_pasted(self) -> None:
@@ -326,47 +332,51 @@ class Draft:
             self.set(f"{row}.cited", clause.cited)
             self.set(f"{row}.text", "\n".join(clause.lines))
             self.keep_rest(row, {"label": clause.label})
-        bases, taken = "paper.0.paper.legal_bases", "clauses.legal_bases"
-        if self.value(bases).splitlines() in ([], self.values(taken)):  # nobody typed them
+        bases, pasted_bases = "paper.0.paper.legal_bases", "clauses.legal_bases"
+        if self.value(bases).splitlines() in ([], self.values(pasted_bases)):  # nobody typed them
             self.set(bases, "\n".join(letter.legal_bases))
-            self.set(taken, *letter.legal_bases)
-        kept = {*self.value(bases).splitlines()}
-        self.set(LEFT_OUT, *(b for b in letter.legal_bases if b not in kept), *letter.left_out)
+            self.set(pasted_bases, *letter.legal_bases)
+        kept_bases = {*self.value(bases).splitlines()}
+        self.set(
+            LEFT_OUT, *(b for b in letter.legal_bases if b not in kept_bases), *letter.left_out
+        )
 
 
-def _tables_of(text: str, known: Mapping[str, str], *, borrowed: bool) -> Table:
+def _tables_of(text: str, regulations: Mapping[str, str], *, is_borrowed: bool) -> Table:
     """Return the tables of a file with its comments, as far as a draft takes them."""
     tables = tomllib.loads(text.removeprefix("\ufeff"))
-    comments = (found[1] for found in _COMMENT.finditer(text) if found[1])
+    comments = (match[1] for match in _COMMENT.finditer(text) if match[1])
     tables[COMMENT] = "\n".join(comment.strip() for comment in comments)
     if tables["paper"]["subject"] == tables["title"]:
         del tables["paper"]["subject"]  # so that it follows the title
     if tables["paper"]["year"] == tables["paper"].get("date", tables["valid_from"]).year:
         del tables["paper"]["year"]  # so that it follows the days
-    if tables.get("replaces") not in known:
+    if tables.get("replaces") not in regulations:
         tables.pop("replaces", None)
-    return {n: table for n, table in tables.items() if not (borrowed and n in _OF_ONE_OFFICE)}
+    return {n: table for n, table in tables.items() if not (is_borrowed and n in _OF_ONE_OFFICE)}
 
 
 def _take_clauses(tables: Table) -> dict[str, str]:
     """Move topics and rules by hand from the clauses into tables; return citations by id."""
     clauses = tables.get("clauses", [])
-    cited: dict[str, str] = {}
+    citations: dict[str, str] = {}
     tables[ABOUT], tables[BY_HAND.table] = {}, []
-    taken = set[str]()
+    used_ids = set[str]()
     for clause in clauses:
-        called = clause.get("cited") or f"mục {clause['id']}"
-        called += f" ({clause['id']})" if clause_id(called).lower() in taken else ""
-        taken.add(clause_id(called).lower())
-        clause["cited"] = cited[clause["id"]] = called
-        tables[ABOUT] |= {about.replace(".", ":"): called for about in clause.pop("about", ())}
+        citation = clause.get("cited") or f"mục {clause['id']}"
+        citation += f" ({clause['id']})" if clause_id(citation).lower() in used_ids else ""
+        used_ids.add(clause_id(citation).lower())
+        clause["cited"] = citations[clause["id"]] = citation
+        tables[ABOUT] |= {
+            subject.replace(".", ":"): citation for subject in clause.pop("about", ())
+        }
         if clause.pop("by_hand", False):
-            tables[BY_HAND.table].append({"clause": called})
+            tables[BY_HAND.table].append({"clause": citation})
     tables["clauses"] = [clause for clause in clauses if clause.get("text")]
-    return cited
+    return citations
 
 
-def free_code(name: str, taken: Sequence[str]) -> str:
+def free_code(name: str, used_codes: Sequence[str]) -> str:
     """Return a code for a name that is none of those taken, in whichever case.
 
     >>> free_code("Cờ thi đua", ["CO-THI-DUA"])
@@ -374,7 +384,9 @@ def free_code(name: str, taken: Sequence[str]) -> str:
     """
     words = "-".join(re.findall("[a-z0-9]+", fold_marks(name))) or "ma"
     stem = words if len(words) <= _CODE_LENGTH else words[:_CODE_LENGTH].rsplit("-", 1)[0]
-    used = {code.lower() for code in taken}
+    lower_codes = {code.lower() for code in used_codes}
     return next(
-        c for n in range(len(used) + 1) if (c := f"{stem}-{n + 1}" if n else stem) not in used
+        candidate
+        for index in range(len(lower_codes) + 1)
+        if (candidate := f"{stem}-{index + 1}" if index else stem) not in lower_codes
     )

@@ -57,16 +57,16 @@ class RuleEntry:
     @property
     def paths(self) -> list[Path]:
         """Return its places in a row of the file."""
-        return [(*path_of(at), *filter(None, [self.key])) for at in self.at.split()]
+        return [(*path_of(place), *filter(None, [self.key])) for place in self.at.split()]
 
     def taken_from(self, row: Table) -> list[str]:
         """Return what a row of the file has here as it is typed, and remove that from the row."""
         value, *others = (value_at(row, path) for path in self.paths)
         if self.kind == "check":
-            ticked = self.means.get("1", True)
-            if isinstance(value, bool) or value == ticked:
+            tick_value = self.means.get("1", True)
+            if isinstance(value, bool) or value == tick_value:
                 _remove(row, self.paths[0])
-            return ["1"] if value == ticked or (value is True and ticked is None) else []
+            return ["1"] if value == tick_value or (value is True and tick_value is None) else []
         if value is None:
             return []
         if self.kind == "units":  # what else the row says of each unit stays there
@@ -87,18 +87,18 @@ class RuleEntry:
                 return _comma(value).lstrip("-")
             case "day" if isinstance(value, date):
                 return viet_day(value)
-        codes = (code for code, meant in self.means.items() if meant == value)
+        codes = (code for code, meaning in self.means.items() if meaning == value)
         return next(codes, "/".join(map(str, [value, *others])))
 
-    def put_into(self, row: Table, typed: Sequence[str]) -> None:
+    def put_into(self, row: Table, texts: Sequence[str]) -> None:
         """Write what was typed into a row of the file. Invalid: it is missing or unreadable."""
-        typed = [one.strip() for one in typed if one.strip()]
+        texts = [line.strip() for line in texts if line.strip()]
         if self.beside and value_at(row, path_of(self.beside)) is None:
             return
         if self.kind == "check":
-            values = [self.means.get("1", True) if typed else self.means.get("")]
-        elif typed:
-            values = self._read(typed, row)
+            values = [self.means.get("1", True) if texts else self.means.get("")]
+        elif texts:
+            values = self._read(texts, row)
         elif self.required:
             raise Invalid("chưa chọn" if self.choices else "còn để trống")
         else:
@@ -107,89 +107,89 @@ class RuleEntry:
             if value is not None:
                 put_at(row, path, value)
 
-    def _read(self, typed: Sequence[str], row: Table) -> list[Any]:  # noqa: C901, PLR0911, PLR0912
-        given = typed[-1]
-        close = given.replace(" ", "")
-        if self.kind in {"points", "minus", "count", "share"} and close.endswith("%"):
+    def _read(self, texts: Sequence[str], row: Table) -> list[Any]:  # noqa: C901, PLR0911, PLR0912
+        answer = texts[-1]
+        compact = answer.replace(" ", "")
+        if self.kind in {"points", "minus", "count", "share"} and compact.endswith("%"):
             if not self.at.endswith("_percent"):
-                raise Invalid(f"ô này không ghi theo phần trăm, mà «{given[:40]}» có dấu %")
-            close = close.removesuffix("%")
+                raise Invalid(f"ô này không ghi theo phần trăm, mà «{answer[:40]}» có dấu %")
+            compact = compact.removesuffix("%")
         match self.kind:
             case "checks" | "ordered":
-                return [[*dict.fromkeys(typed)]]
+                return [[*dict.fromkeys(texts)]]
             case "select":
-                return [self.means.get(given, given)]
+                return [self.means.get(answer, answer)]
             case "area":
-                return ["\n".join(_lines(given))]
+                return ["\n".join(_lines(answer))]
             case "lines":
-                return [[*_lines(given)]]
+                return [[*_lines(answer)]]
             case "points":
-                return [_points(close)]
+                return [_points(compact)]
             case "minus":
-                return [-_points(close.lstrip("-−"), with_point)]
-            case "share" if "/" in close:
-                return [close]
+                return [-_points(compact.lstrip("-−"), with_point)]
+            case "share" if "/" in compact:
+                return [compact]
             case "count" | "share":
-                if not re.fullmatch(r"[0-9]{1,6}", close):
-                    raise Invalid(f"«{given[:40]}» không phải là số nguyên, như 3")
-                return [int(close)]
+                if not re.fullmatch(r"[0-9]{1,6}", compact):
+                    raise Invalid(f"«{answer[:40]}» không phải là số nguyên, như 3")
+                return [int(compact)]
             case "day":
-                return [_day(close)]
+                return [_day(compact)]
             case "day_of_year" | "fraction":
-                if not (pair := _PAIR.fullmatch(close)):
+                if not (pair := _PAIR.fullmatch(compact)):
                     like = (
                         "phân số, như 2/3" if self.kind == "fraction" else "ngày/tháng, như 20/12"
                     )
-                    raise Invalid(f"«{given[:40]}» không phải là {like}")
+                    raise Invalid(f"«{answer[:40]}» không phải là {like}")
                 return [int(number) for number in pair.groups()]
             case "units":
-                return [[*_units(given, value_at(row, self.paths[0]) or ())]]
+                return [[*_units(answer, value_at(row, self.paths[0]) or ())]]
             case "unit_list":
-                names = [] if given.lower() == NOBODY else re.split("[,;]", given)
+                names = [] if answer.lower() == NOBODY else re.split("[,;]", answer)
                 return [[text(name) for name in names if name.strip()]]
-        return [text(given)]
+        return [text(answer)]
 
 
-def _lines(typed: str) -> Iterator[str]:
-    return (text(line) for line in typed.splitlines() if line.strip())
+def _lines(answer: str) -> Iterator[str]:
+    return (text(line) for line in answer.splitlines() if line.strip())
 
 
 def _comma(number: object) -> str:
     return str(number).removesuffix(".00").replace(".", ",")
 
 
-def _points(typed: str, read: Callable[[str], str] = typed_points) -> Decimal:
-    plain = read(typed)
+def _points(answer: str, normalize: Callable[[str], str] = typed_points) -> Decimal:
+    plain = normalize(answer)
     if not re.fullmatch(r"[0-9]{1,6}(\.[0-9]{1,2})?", plain):
-        raise Invalid(f"«{typed[:40]}» không phải là số viết như 1000 hoặc 92,5 (đến hai số lẻ)")
+        raise Invalid(f"«{answer[:40]}» không phải là số viết như 1000 hoặc 92,5 (đến hai số lẻ)")
     return Decimal(plain).quantize(Decimal("0.01"))
 
 
-def _day(typed: str) -> date:
-    found = TYPED_DAY.fullmatch(typed)
-    if found is None:
-        raise Invalid(f"«{typed[:40]}» không phải là ngày/tháng/năm, như 05/01/2026")
+def _day(answer: str) -> date:
+    match = TYPED_DAY.fullmatch(answer)
+    if match is None:
+        raise Invalid(f"«{answer[:40]}» không phải là ngày/tháng/năm, như 05/01/2026")
     try:
-        return date(*map(int, reversed(found.groups())))
+        return date(*map(int, reversed(match.groups())))
     except ValueError:
-        raise Invalid(f"lịch không có ngày {typed}") from None
+        raise Invalid(f"lịch không có ngày {answer}") from None
 
 
-def _units(typed: str, before: Sequence[Table]) -> Iterator[Table]:
-    known = {unit.get("code"): unit for unit in before}
-    for line in _lines(typed):
+def _units(answer: str, before: Sequence[Table]) -> Iterator[Table]:
+    by_code = {unit.get("code"): unit for unit in before}
+    for line in _lines(answer):
         if not (unit := _UNIT.fullmatch(line)):
             raise Invalid(f"dòng «{line[:40]}» cần có tên đơn vị và điểm, như A: 96,5")
-        yield {**known.get(unit[1], {}), "code": unit[1], "points": _points(unit[2])}
+        yield {**by_code.get(unit[1], {}), "code": unit[1], "points": _points(unit[2])}
 
 
-def path_of(at: str) -> Path:
+def path_of(dotted_path: str) -> Path:
     """Return the steps of a place.
 
     >>> path_of("facts.disciplines.0.form")
     ('facts', 'disciplines', 0, 'form')
     """
-    return tuple(int(step) if step.isdecimal() else step for step in at.split("."))
+    return tuple(int(step) if step.isdecimal() else step for step in dotted_path.split("."))
 
 
 def value_at(row: Any, path: Path) -> Any:  # noqa: ANN401 — any value of a file
