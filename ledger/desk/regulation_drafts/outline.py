@@ -406,23 +406,29 @@ _GROUPS = {
     "evidence": "tài liệu", "reprimand": "phê bình, nhắc nhở",
 }  # fmt: skip
 _ASKED_ELSEWHERE = {entry.at for entry in _SCORING.entries}
-_OTHER_CLAUSES = tuple(
-    _plain(
-        f"about_{group}", f"Điều khoản khác về {called}",
-        _citing(group, f"Nói chung về {called}"),
-        *(
-            entry
-            for name, topic in topics().items()
-            if name.startswith(f"{group}.")
-            and (entry := _citing(name, topic.says[0].upper() + topic.says[1:])).at
-            not in _ASKED_ELSEWHERE
-        ),
+
+
+def _other_clauses(group: str) -> FormTopic:
+    """Return the form topic that asks for the clauses on one group of `topics.toml`."""
+    group_name = _GROUPS.get(group, group)
+    entries = (
+        _citing(name, topic.says[0].upper() + topic.says[1:])
+        for name, topic in topics().items()
+        if name.startswith(f"{group}.")
+    )
+    return _plain(
+        f"about_{group}",
+        f"Điều khoản khác về {group_name}",
+        _citing(group, f"Nói chung về {group_name}"),
+        *(entry for entry in entries if entry.at not in _ASKED_ELSEWHERE),
         folded=True,
         hint="Ghi điều khoản của việc nào thì sổ dẫn điều khoản đó và nhắc việc đó.",
     )
-    for group in dict.fromkeys(name.partition(".")[0] for name in topics())
-    for called in [_GROUPS.get(group, group)]
-)  # fmt: skip
+
+
+_OTHER_CLAUSES = tuple(
+    _other_clauses(group) for group in dict.fromkeys(name.partition(".")[0] for name in topics())
+)
 
 
 def _cases(marked_by: str, title: str, *entries: RuleEntry) -> FormTopic:

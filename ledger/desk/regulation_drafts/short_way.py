@@ -77,7 +77,8 @@ def unwritten_draft(ledger: Ledger, example: str, known: Mapping[str, str]) -> D
 
 def blank_draft(ledger: Ledger, known: Mapping[str, str]) -> Draft:
     """Return a draft without rules, with empty rows for awards and grades."""
-    draft, councils = Draft.blank(known), [*ledger.states(Council).values()]
+    draft = Draft.blank(known)
+    councils = [*ledger.states(Council).values()]
     _name_office(draft, ledger, councils[0] if len(councils) == 1 else None)
     for name, rows in _EMPTY_ROWS.items():
         draft.set(f"{name}.on", "1")

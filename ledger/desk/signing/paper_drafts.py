@@ -92,7 +92,8 @@ def drafted_as(
 ) -> Sequence[AnyRecorded]:
     """Return the events to draw a paper with. Refused: the act's body gives another paper."""
     trait = paper_request.kind.trait
-    action, known = ACTIONS[str(trait.act)], {"season": season, trait.about: paper_request.about}
+    action = ACTIONS[str(trait.act)]
+    known = {"season": season, trait.about: paper_request.about}
     draft = drafted(ledger, action.name, {n: known[n] for n in action.parameters}, body, actor)
     if draft.wanted != paper_request:
         other = f"{draft.wanted.kind.trait.viet} ({draft.wanted.about})"

@@ -162,7 +162,8 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
         coming=coming,
         seer=_ISSUER,
     )
-    paper, letter = drawn.paper(wanted, typed), drawn.letter(wanted, typed)
+    paper = drawn.paper(wanted, typed)
+    letter = drawn.letter(wanted, typed)
     document = _named(paper, letter)
     id_ = id or new_id()
     _check(document, letter)
@@ -258,7 +259,8 @@ def _read(ledger: Ledger, paper: IssuedPaper, file: str, added: Particulars) -> 
     """Return what was added, with the file's number and day where nobody has typed one."""
     reports = ledger.certificates.reports(filter(None, (paper.signed, file)))
     old, new = (reports[f].head if f in reports else PaperHead() for f in (paper.signed, file))
-    was, read = paper.document, dict[str, object]()
+    was = paper.document
+    read: dict[str, object] = {}
     if new.symbol != was.symbol:  # the file is another paper
         return added
     if not (added.number or paper.typed.number) and was.number in {None, old.number}:
@@ -333,11 +335,16 @@ def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
 def departures(ledger: Ledger, body: BaseModel, events: Sequence[AnyRecorded]) -> list[str]:
     """Return a notice for each signed paper that was drafted for an act and departs from it."""
     files = files_named(body) if events else []
+
+    def is_drafted_for_act(paper: IssuedPaper) -> bool:
+        return bool(paper.drafted) and any(
+            isinstance(body, ACTIONS[act].body) for act in paper.kind.trait.acts
+        )
+
     return [
         f"nội dung việc này hoặc số liệu trong sổ đã khác với «{paper.document.printed}» đã ký"
         for paper in (_signed_in(ledger, files) if files else ())
-        if paper.drafted
-        and any(isinstance(body, ACTIONS[act].body) for act in paper.kind.trait.acts)
+        if is_drafted_for_act(paper)
         and paper.drafted != digest_of(ledger, paper.season, paper.wanted, events)
     ]
 
