@@ -1,4 +1,4 @@
-"""Hats (tư cách): the role in which somebody works, as the address of a page has it."""
+"""Hats (tư cách): the role in which somebody works, read from a URL such as `/desk/PC:HEAD`."""
 
 from typing import Annotated
 
@@ -26,10 +26,10 @@ def _hat(
         role, body = worn.actor.role.viet, worn.actor.body
         raise NotAllowed(f"hôm nay anh/chị không giữ vai trò {role} của {body}")
     roles = at_work(ledger, caller.person, ledger.today()).roles
-    own = (r.title for r in roles if (r.body, r.role) == (worn.actor.body, worn.actor.role))
+    titles = (r.title for r in roles if (r.body, r.role) == (worn.actor.body, worn.actor.role))
     seasons = seasons_of(roles, worn.actor.body, worn.actor.role)
-    named = request.path_params.get("season") or request.query_params.get("season")
-    worn = Hat.at_work(ledger, worn.actor, next(own, worn.actor.role.viet), seasons, named)
+    season = request.path_params.get("season") or request.query_params.get("season")
+    worn = Hat.at_work(ledger, worn.actor, next(titles, worn.actor.role.viet), seasons, season)
     request.state.hat = worn
     return worn
 

@@ -74,64 +74,82 @@ def take(ledger: Asked, hat: Worn, sent: Received) -> Response:
 def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
     """Lead to a file's preview; ask what it is if that is unclear, or with `choose`."""
     waiting = waiting_files(ledger, hat.actor)
-    file, bundle = next(((f, of) for of in waiting for f in of if f.id == id), (None, []))
+    file, bundle = next(((f, files) for files in waiting for f in files if f.id == id), (None, []))
     if file is None or (file.glance.fault and not file.glance.digest):
         raise Unknown(_GONE)
-    if form := _form_asked(ledger, hat, file, request.query_params):
+    if form := _requested_form_url(ledger, hat, file, request.query_params):
         return RedirectResponse(form, 303)
     names = names_now(ledger)
     act = request.query_params.get("as") or file.glance.by_hand
     if act == reprimands.ACT and needs_confirming(ledger, hat.actor, file):
         file = file._replace(glance=file.glance._replace(kind=act))
     elif act in USUAL and "choose" not in request.query_params:
-        if file.glance.kind and (kept := office_file(ledger, id, hat.actor)):
+        if file.glance.kind and (stored_file := office_file(ledger, id, hat.actor)):
             glance = file.glance._replace(typed_as=act)  # so that it leaves the list with that act
-            explain(ledger, kept, {**kept.answers, GLANCE: glance.written}, kept.meanings)
-        return RedirectResponse(_by_hand(ledger, hat, file, act), 303)
+            explain(
+                ledger,
+                stored_file,
+                {**stored_file.answers, GLANCE: glance.written},
+                stored_file.meanings,
+            )
+        return RedirectResponse(_manual_form_url(ledger, hat, file, act), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)
     }
     act = file.glance.kind
-    again = "choose" in request.query_params or act not in kinds
+    ask_again = "choose" in request.query_params or act not in kinds
     action = ACTIONS.get(act) or ACTIONS[proposals.ACT]  # a list of units has only a season, too
-    given = {name: code for one in (*bundle, file) for name, code in one.place.items() if code}
+    known_codes = {
+        name: code for part in (*bundle, file) for name, code in part.place.items() if code
+    }
     place = chosen(
-        ledger, hat.actor, action, file.place if again else given, again=again, whole=True
+        ledger,
+        hat.actor,
+        action,
+        file.place if ask_again else known_codes,
+        again=ask_again,
+        whole=True,
     )
-    if not (again or place.asked or place.lacking):
+    if not (ask_again or place.asked or place.lacking):
         take_file_as(ledger, id, act, place.codes)
         return RedirectResponse(upload_address(hat, act, f"/{id}"), 303)
-    kept = office_file(ledger, id, hat.actor)
+    stored_file = office_file(ledger, id, hat.actor)
     return render(
         request, "desk/taken_for.html", Page(f"Tệp {file.name}"), hat=hat, names=names,
         file=file, place=place, kinds=kinds, usual=USUAL,
-        text=paragraphs(kept) if kept and not file.glance.kind else (),
+        text=paragraphs(stored_file) if stored_file and not file.glance.kind else (),
         others=_acts_with_paper(hat),
     )  # fmt: skip
 
 
-def _by_hand(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> str:
+def _manual_form_url(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> str:
     """Return the form of an act with a paper attached, and with what its words suggest."""
     if act == REGULATION:
         return hat.link("/regulations")
     head, names = file.glance.head, names_now(ledger)
     choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
     issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
-    filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
+    presets = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
     is_councils = act in {proposals.BALLOT, proposals.ACT} and is_minutes(head)
-    kept = office_file(ledger, file.id, hat.actor)
-    if kept and is_councils and as_letter(kept):  # an act in its name needs the paper's file
-        filled["on_behalf_of"] = council_of(ledger, choices.season)
-    lines = paragraphs(kept) if kept else head.lines
-    if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):
+    stored_file = office_file(ledger, file.id, hat.actor)
+    if (
+        stored_file and is_councils and as_letter(stored_file)
+    ):  # an act in its name needs the paper's file
+        presets["on_behalf_of"] = council_of(ledger, choices.season)
+    lines = paragraphs(stored_file) if stored_file else head.lines
+    if act == DISAGREEMENT and (dispute := disagreement_begun(ledger, file.place)):
         unit = file.place["unit"]
-        theirs = represented(ledger, hat.actor, POSITION, {**file.place, "dispute": begun})
-        author = unit if unit in theirs else f"{unit}:MEMBER"  # a head has two roles here
-        act, filled = POSITION, {**file.place, "dispute": begun, "on_behalf_of": author}
+        represented_bodies = represented(
+            ledger, hat.actor, POSITION, {**file.place, "dispute": dispute}
+        )
+        author = (
+            unit if unit in represented_bodies else f"{unit}:MEMBER"
+        )  # a head has two roles here
+        act, presets = POSITION, {**file.place, "dispute": dispute, "on_behalf_of": author}
     if act == ONE:
-        filled["unit"] = head.named(choices.names("unit")) or ""
-    filled |= suggested_fields(act, lines, choices)
-    return hand_form(hat, act, filled, head, names, file.id)
+        presets["unit"] = head.named(choices.names("unit")) or ""
+    presets |= suggested_fields(act, lines, choices)
+    return hand_form(hat, act, presets, head, names, file.id)
 
 
 def _acts_with_paper(hat: Hat) -> dict[str, str]:
@@ -144,25 +162,29 @@ def _acts_with_paper(hat: Hat) -> dict[str, str]:
     return labels
 
 
-def _form_asked(ledger: Ledger, hat: Hat, file: DroppedFile, asked: Mapping[str, str]) -> str:
+def _requested_form_url(
+    ledger: Ledger, hat: Hat, file: DroppedFile, query: Mapping[str, str]
+) -> str:
     """Return the form with a file that an address asks for: of a ruling, a ballot or any act."""
-    if dispute := asked.get("dispute"):
-        return _ruling(ledger, hat, file, dispute)
-    if level := asked.get("ballot"):
+    if dispute := query.get("dispute"):
+        return _ruling_form_url(ledger, hat, file, dispute)
+    if level := query.get("ballot"):
         return ballot_form(ledger, hat, file, level) if level in dict(file.ballots) else _LIST
-    if (act := asked.get("act")) and act in _acts_with_paper(hat):
+    if (act := query.get("act")) and act in _acts_with_paper(hat):
         return hand_form(hat, act, file.place, file.glance.head, names_now(ledger), file.id)
     return ""
 
 
-def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
+def _ruling_form_url(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
     """Return the form of the council's decision by its minutes, or of the report before it."""
-    if not (author := next((by for row, by in file.undecided if row.dispute == dispute), "")):
+    if not (
+        author := next((raiser for row, raiser in file.undecided if row.dispute == dispute), "")
+    ):
         return _LIST
     place = {"season": file.place["season"], "dispute": dispute}
     if is_open(ledger, "dispute.decide", place):
-        kept = office_file(ledger, file.id, hat.actor)
-        lines = paragraphs(kept) if kept else ()
+        stored_file = office_file(ledger, file.id, hat.actor)
+        lines = paragraphs(stored_file) if stored_file else ()
         ruling = ruling_on(lines, author)
         row = next(r for r, _ in file.undecided if r.dispute == dispute)
         if row.unit and row.criterion:

@@ -69,7 +69,7 @@ class SentTable(NamedTuple):
         return sheets if isinstance(sheets, str) else ""
 
 
-async def _sent(request: Request) -> SentTable:
+async def _read_upload(request: Request) -> SentTable:
     """Return the files; too large ones are refused before all of them have come."""
     place = dict(request.query_params)
     limit = MOST_BYTES + _AROUND
@@ -95,13 +95,13 @@ async def _sent(request: Request) -> SentTable:
     return SentTable(place, *files[0], "", files, texts.get("document", "").strip())
 
 
-Received = Annotated[SentTable, Depends(_sent)]
+Received = Annotated[SentTable, Depends(_read_upload)]
 
 
 @router.get("/loads/{act}")
 def ask(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     """Return the page that takes a file; or its `template`; or first ask what the act concerns."""
-    return _asking(request, ledger, hat, file_kind(act), dict(request.query_params))
+    return _upload_page(request, ledger, hat, file_kind(act), dict(request.query_params))
 
 
 @router.post("/loads/{act}")
@@ -110,22 +110,22 @@ def take(request: Request, ledger: Asked, hat: Worn, act: str, sent: Received) -
     kind = file_kind(act)
     place = {name: sent.place.get(name, "") for name in action_for(hat, act).parameters}
     if fault := sent.unreadable():
-        return _asking(request, ledger, hat, kind, sent.place, fault)
+        return _upload_page(request, ledger, hat, kind, sent.place, fault)
     return sent.kept(ledger, hat, act, place)
 
 
-def _asking(
+def _upload_page(
     request: Request,
     ledger: Ledger,
     hat: Hat,
     kind: FileKind,
-    asked: Mapping[str, str],
+    query: Mapping[str, str],
     fault: str = "",
 ) -> Response:
     action = action_for(hat, kind.act)
-    place = chosen(ledger, hat.actor, action, asked, again="choose" in asked, whole=True)
+    place = chosen(ledger, hat.actor, action, query, again="choose" in query, whole=True)
     waits = bool(place.asked or place.lacking)
-    if "template" in asked and not (waits or fault):
+    if "template" in query and not (waits or fault):
         table = kind.to_fill(Choices(ledger, hat.actor, action, place.codes))
         return attached(f"Mẫu {kind.holds}.xlsx", workbook([table]))
     title = f"Nạp {kind.holds} từ bảng tính"

@@ -28,30 +28,33 @@ _WAS = "_was."
 """Begins the name of the hidden field that has a cell's text in the file."""
 
 
-def said_about(before: Mapping[str, str], sent: Sent) -> dict[str, str]:
-    """Return what is said about a file after a preview was sent. A blank ruling is taken back."""
-    if sent.own.get("_do") == "reset":
+def said_about(before: Mapping[str, str], submission: Sent) -> dict[str, str]:
+    """Return a file's answers and corrections, updated from a submitted preview.
+
+    A correction that equals the file's own text is removed; a blank one empties the cell.
+    """
+    if submission.own.get("_do") == "reset":
         return {key: value for key, value in before.items() if not answers_in({key: value})}
-    typed = {key: value.replace("\r\n", "\n").replace("\0", "") for key, value in sent.typed}
-    for key in [key for key in typed if key.startswith(TICKS)]:
-        ticked = ",".join(value for name, value in sent.typed if name == key and value != "0")
-        typed[key] = YES if ticked == sent.own.get(f"_preset.{key}") else ticked or "0"
-    said = {k: v for k, v in before.items() if not (k in typed and k.startswith(DEFAULT))}
-    said |= answers_in(typed)
-    for key, value in typed.items():
-        if key.startswith(NAMES) and value.strip() in {"", sent.own.get(_WAS + key)}:
-            said.pop(key, None)
+    inputs = {key: value.replace("\r\n", "\n").replace("\0", "") for key, value in submission.typed}
+    for key in [key for key in inputs if key.startswith(TICKS)]:
+        ticks = ",".join(value for name, value in submission.typed if name == key and value != "0")
+        inputs[key] = YES if ticks == submission.own.get(f"_preset.{key}") else ticks or "0"
+    answers = {k: v for k, v in before.items() if not (k in inputs and k.startswith(DEFAULT))}
+    answers |= answers_in(inputs)
+    for key, value in inputs.items():
+        if key.startswith(NAMES) and value.strip() in {"", submission.own.get(_WAS + key)}:
+            answers.pop(key, None)
         elif key.startswith(RULING):
-            said[key] = value.strip() or EMPTIED
-            if _lines(value) == _lines(sent.own.get(_WAS + key, "")):
-                del said[key]
-    for key, answer in [*said.items()]:
+            answers[key] = value.strip() or EMPTIED
+            if _lines(value) == _lines(submission.own.get(_WAS + key, "")):
+                del answers[key]
+    for key, answer in [*answers.items()]:
         cell, corrects, value = answer.partition("=")
         if corrects and cell.startswith(RULING):  # a correction that a question proposed
-            del said[key]
-            if said.get(cell) == before.get(cell):
-                said[cell] = value
-    return said
+            del answers[key]
+            if answers.get(cell) == before.get(cell):
+                answers[cell] = value
+    return answers
 
 
 def _lines(text: str) -> list[list[str]]:
@@ -67,13 +70,13 @@ class ShownQuestion(NamedTuple):
 
     def respelt(self, name: str) -> str:
         """Return a unit's name as the file spells it, if they differ only in their marks."""
-        asked = re.fullmatch("«(.+)» là đơn vị nào.", self.question.asks)
-        theirs = asked[1].split()[-len(name.split()) :] if asked else []
-        if [*map(plain, theirs)] != [*map(plain, name.split())]:
+        match = re.fullmatch("«(.+)» là đơn vị nào.", self.question.asks)
+        file_words = match[1].split()[-len(name.split()) :] if match else []
+        if [*map(plain, file_words)] != [*map(plain, name.split())]:
             return ""
         return " ".join(
             new.upper() if old.isupper() else new.title() if old.istitle() else new.lower()
-            for old, new in zip(name.split(), theirs, strict=True)
+            for old, new in zip(name.split(), file_words, strict=True)
         )
 
 
@@ -127,26 +130,32 @@ class ShownPreview:
         self,
         preview: Preview,
         faults: Iterable[FileFault],
-        said: Mapping[str, str],
+        answers: Mapping[str, str],
         window: str,
         remarks: Iterable[FileFault] = (),
     ) -> None:
         faults = [*faults]
         first = {fault.question: fault for fault in reversed(faults)}
-        self.open = [ShownQuestion(one, first[one.key]) for one in questions_of(faults)]
+        self.open = [
+            ShownQuestion(question, first[question.key]) for question in questions_of(faults)
+        ]
         self.wrong = [fault for fault in faults if not fault.question]
         self.wrong += () if self.open else not_followed(preview)
         self.rulings = rulings_said(preview)
-        self.is_answered = bool(answers_in(said))
+        self.is_answered = bool(answers_in(answers))
         self.window, self._files = window, preview.sheets
         self.confirmations = [*preview.confirmations.values()]
-        answered = (
-            ShownQuestion(fault.asked, fault, said[key])
+        past_questions = (
+            ShownQuestion(fault.asked, fault, answers[key])
             for key, fault in preview.answered.items()
             if fault.asked
         )
-        asked = (q for q in (*self.open, *answered) if q.question.key not in preview.confirmations)
-        self._asked = _by_row((one.at, one) for one in asked)
+        questions = (
+            entry
+            for entry in (*self.open, *past_questions)
+            if entry.question.key not in preview.confirmations
+        )
+        self._asked = _by_row((question.at, question) for question in questions)
         self._faults = _by_row((fault, fault) for fault in self.wrong)
         self._remarks = _by_row((remark, remark) for remark in remarks)
         self._room = _CELLS
@@ -157,29 +166,31 @@ class ShownPreview:
             for (file, _), sheet in preview.sheets.items()
             if sheet.rows and not sheet.hidden
         ]
-        self.elsewhere = [one for asked in self._asked.values() for one in asked]
+        self.elsewhere = [question for questions in self._asked.values() for question in questions]
         """The questions that stand at no row of this page."""
 
-    def cell_named(self, at: FileFault) -> str:
+    def cell_named(self, fault: FileFault) -> str:
         """Return a question's cell by its row and column in the file's own words.
 
         A Word file shows no addresses of cells, so «ô D9» alone would tell its reader nothing.
         """
-        sheet = self._files.get((at.file, at.sheet))
-        rows = {row.number: row for row in sheet.rows} if sheet and at.line else {}
-        if sheet is None or at.line not in rows:
+        sheet = self._files.get((fault.file, fault.sheet))
+        rows = {row.number: row for row in sheet.rows} if sheet and fault.line else {}
+        if sheet is None or fault.line not in rows:
             return ""
-        texts = [words(cell) for cell in rows[at.line].cells or ()]
-        column = next((n for n in range(len(texts)) if at.cell == f"{letters(n)}{at.line}"), None)
+        texts = [words(cell) for cell in rows[fault.line].cells or ()]
+        column = next(
+            (n for n in range(len(texts)) if fault.cell == f"{letters(n)}{fault.line}"), None
+        )
         header = [rows[number] for number in sheet.grid.header_rows if number in rows]
-        if column is None or at.line <= max(sheet.grid.header_rows, default=at.line):
+        if column is None or fault.line <= max(sheet.grid.header_rows, default=fault.line):
             names = {"": " ".join(texts) if column is None else texts[column]}
         else:
-            worded = (text for text in texts if any(map(str.isalpha, text)) and text[4:])
+            row_labels = (text for text in texts if any(map(str.isalpha, text)) and text[4:])
             heading = " ".join(words(cell_at(row, column)) for row in header)
-            names = {"dòng ": next(worded, ""), "cột ": heading}
-        named = ((what, " ".join(text.split())) for what, text in names.items())
-        return ", ".join(f"{what}«{shown(text)}»" for what, text in named if text)
+            names = {"dòng ": next(row_labels, ""), "cột ": heading}
+        parts = ((prefix, " ".join(text.split())) for prefix, text in names.items())
+        return ", ".join(f"{prefix}«{shown(text)}»" for prefix, text in parts if text)
 
     def _sheet(self, file: str, sheet: Sheet) -> ShownSheet:
         rows, grid = sheet.rows, sheet.grid
@@ -187,12 +198,14 @@ class ShownPreview:
         is_wanted = self.window.startswith(grid.key)
         start = position_written(self.window.removeprefix(grid.key)) or 0
         numbers = {row.number for row in rows[start : start + _ROWS] if is_wanted or self._room > 0}
-        marked = [at[2] for at in (*self._asked, *self._faults) if at[:2] == (file, sheet.name)]
+        marked_rows = [
+            key[2] for key in (*self._asked, *self._faults) if key[:2] == (file, sheet.name)
+        ]
         pages = {
-            n: f"{rows[n].number}–{rows[n : n + _ROWS][-1].number}"
-            for n in range(0, len(rows) if len(numbers) < len(rows) else 0, _ROWS)
+            first: f"{rows[first].number}–{rows[first : first + _ROWS][-1].number}"
+            for first in range(0, len(rows) if len(numbers) < len(rows) else 0, _ROWS)
         }
-        numbers |= {*grid.header_rows, *marked[:_ROWS]}
+        numbers |= {*grid.header_rows, *marked_rows[:_ROWS]}
         self._room -= len(numbers) * width
         return ShownSheet(
             FileFault(file, 0, "", "", sheet=sheet.name).place,
@@ -204,10 +217,10 @@ class ShownPreview:
         )
 
     def _row(self, file: str, sheet: Sheet, row: SheetRow, width: int) -> GridRow:
-        at = file, sheet.name, row.number
-        faults = self._faults.get(at, [])
-        asked = self._asked.pop(at, [])
-        wrong = {one.cell for one in (*faults, *(q.at for q in asked if not q.answer))}
+        key = file, sheet.name, row.number
+        faults = self._faults.get(key, [])
+        questions = self._asked.pop(key, [])
+        wrong = {fault.cell for fault in (*faults, *(q.at for q in questions if not q.answer))}
         cells = [*_cells(sheet, row, width, wrong)]
         self.anchors |= {
             (file, sheet.name, cell.place): sheet.grid.key + cell.place
@@ -217,13 +230,16 @@ class ShownPreview:
         role, note = sheet.grid.role(row.number)
         if any(note in {f"tiêu chí {cell.text}", f"mục {cell.text}"} for cell in cells[:1]):
             note = ""  # the row begins with that number
-        return GridRow(row.number, role, note, cells, faults, asked, self._remarks.get(at, ()))
+        return GridRow(row.number, role, note, cells, faults, questions, self._remarks.get(key, ()))
 
 
 def _cells(sheet: Sheet, row: SheetRow, width: int, wrong: set[str]) -> Iterator[GridCell]:
     """Yield a row's cells. In titles and signatures a text runs on over blank cells."""
     grid, number = sheet.grid, row.number
-    texts = [sheet.marks.noted.get((number, at)) or words(cell_at(row, at)) for at in range(width)]
+    texts = [
+        sheet.marks.noted.get((number, column)) or words(cell_at(row, column))
+        for column in range(width)
+    ]
     role = grid.role(number)[0]
     is_read = bool(wrong) or role not in {"out", "heading"} or grid.ruled_rows.get(number) == "line"
     is_title = role == "out" and not is_read and not any(map(_FIGURE.fullmatch, texts))
@@ -232,26 +248,26 @@ def _cells(sheet: Sheet, row: SheetRow, width: int, wrong: set[str]) -> Iterator
     def starts_cell(column: int) -> bool:
         return bool(texts[column]) or column == 0 or (number, column) in grid.ruled_cells
 
-    starts = [at for at in range(width) if not runs_on or starts_cell(at)]
-    for at, end in zip(starts, [*starts[1:], width], strict=False):
-        place, text = f"{letters(at)}{number}", texts[at]
-        typed = grid.ruled_cells.get((number, at), text)
-        value = grid.values.get((number, at), typed)
+    starts = [column for column in range(width) if not runs_on or starts_cell(column)]
+    for column, end in zip(starts, [*starts[1:], width], strict=False):
+        place, text = f"{letters(column)}{number}", texts[column]
+        corrected_text = grid.ruled_cells.get((number, column), text)
+        value = grid.values.get((number, column), corrected_text)
         recorded = "" if value.split() == text.split() else value or EMPTIED
-        is_used = at in grid.meanings or (role == "group" and number in grid.ruled_rows)
-        is_open = typed != text or bool(wrong) or (is_read and is_used)
-        yield GridCell(place, text, typed, recorded, end - at, is_open, place in wrong)
+        is_used = column in grid.meanings or (role == "group" and number in grid.ruled_rows)
+        is_open = corrected_text != text or bool(wrong) or (is_read and is_used)
+        yield GridCell(place, text, corrected_text, recorded, end - column, is_open, place in wrong)
 
 
-def _by_row[T](placed: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int], list[T]]:
+def _by_row[T](pairs: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int], list[T]]:
     rows = defaultdict(list)
-    for fault, one in placed:
-        rows[fault.file, fault.sheet, fault.line].append(one)
+    for fault, note in pairs:
+        rows[fault.file, fault.sheet, fault.line].append(note)
     return rows
 
 
-def back_to(sent: Sent, *, edited: bool = False) -> str:
+def back_to(submission: Sent, *, edited: bool = False) -> str:
     """Return the query that shows the rows which a preview asked for, or else showed."""
-    window = sent.own.get("_rows") or sent.own.get("_window")
+    window = submission.own.get("_rows") or submission.own.get("_window")
     query = ({"rows": window} if window else {}) | ({"edited": "1"} if edited else {})
     return f"?{urlencode(query)}" if query else ""

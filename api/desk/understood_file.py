@@ -1,4 +1,4 @@
-"""An uploaded table as it is understood, and the form of an act that it fills."""
+"""The preview of an uploaded table as it was parsed, and filling a command's form from it."""
 
 import json
 from collections import Counter
@@ -64,11 +64,11 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         owner = shared.owner(ledger, file.by, file.act, file.place)
         waiting = shared.waiting(ledger, owner, file.act, file.place) if owner else None
         form = waiting._replace(by=file.by) if waiting else super().begun()._replace(owner=owner)
-        own = file.answers.get(_CHANGED) if form.id == file.answers.get(FORM) else None
+        own_changes = file.answers.get(_CHANGED) if form.id == file.answers.get(FORM) else None
         last = None if self.is_typed else dict(form.typed).get(_LAST)
-        self._taken_back = last or own or "{}"
-        typed = without_changes(form.typed, self._taken_back)
-        return form._replace(typed=[field for field in typed if field[0] != _LAST])
+        self._taken_back = last or own_changes or "{}"
+        inputs = without_changes(form.typed, self._taken_back)
+        return form._replace(typed=[field for field in inputs if field[0] != _LAST])
 
     @property
     def _draft_holds_one_file(self) -> bool:
@@ -88,23 +88,23 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
             form.doubts += self._left_in_draft(form)
         self.state = sorted((name, v) for name, v in form.typed if v and _IN_ROW.match(name))
         self.lines = [*form.read, *form.doubts, *self.plan.lines] + [
-            f"{one.what}: {where} nay có {one.before}; tệp ghi {one.after}"
-            for where, differences in (("sổ", form.sent), ("bản nháp", form.drafted))
-            for one in differences
+            f"{difference.what}: {source} nay có {difference.before}; tệp ghi {difference.after}"
+            for source, differences in (("sổ", form.sent), ("bản nháp", form.drafted))
+            for difference in differences
         ]
 
     @property
     def _typed_rows(self) -> list[str]:
         """Return the rows of the shared draft that no file has filled."""
-        changed = json.loads(rows_changed(super().begun().typed, self.before.typed))
-        return [*filter(_IN_ROW.match, changed)]
+        changes = json.loads(rows_changed(super().begun().typed, self.before.typed))
+        return [*filter(_IN_ROW.match, changes)]
 
     def _left_in_draft(self, form: FilledForm) -> list[str]:
         """Return a doubt that names the rows which somebody has typed into the shared draft."""
-        typed = dict(form.typed)
+        inputs = dict(form.typed)
         names = names_now(self.ledger)
         rows = self._typed_rows
-        codes = (typed.get(f"{row}unit") or typed.get(f"{row}organisation") for row in rows)
+        codes = (inputs.get(f"{row}unit") or inputs.get(f"{row}organisation") for row in rows)
         left = ", ".join(dict.fromkeys(names.get(code, code) for code in codes if code))
         return [f"bản nháp đã có phần của {left}, sẽ ghi cùng tệp này"] if left else []
 
@@ -158,92 +158,102 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
             "missing": self.lacking_columns,
         }
 
-    def follow(self, request: Request, sent: Sent) -> Response:
+    def follow(self, request: Request, submission: Sent) -> Response:
         """Lead to the check of what comes next: an act of the plan, or the file's own."""
-        plan, filled = self.plan, self.form
-        if filled is None or self.table.questions:
+        plan, filled_form = self.plan, self.form
+        if filled_form is None or self.table.questions:
             return RedirectResponse(self.address, 303)
-        if open_ := [*self.plan.unanswered, *(filled.unanswered if self.plan.acts else ())]:
-            return self.shown(request, {one.name: [f"Hãy trả lời «{one.label}»"] for one in open_})
+        if open_ := [*self.plan.unanswered, *(filled_form.unanswered if self.plan.acts else ())]:
+            return self.shown(
+                request, {field.name: [f"Hãy trả lời «{field.label}»"] for field in open_}
+            )
         if self.plan.acts:
-            return self._planned(is_last=filled.is_empty and not (plan.acts[1:] or plan.goes_on))
-        if filled.is_empty and self.plan.options:
+            return self._planned(
+                is_last=filled_form.is_empty and not (plan.acts[1:] or plan.goes_on)
+            )
+        if filled_form.is_empty and self.plan.options:
             return RedirectResponse(self.address, 303)
-        return self._own(request, sent, filled)
+        return self._own(request, submission, filled_form)
 
     def _own(self, request: Request, sent: Sent, filled: FilledForm) -> Response:
         """Fill the act's form, and lead to its check."""
-        ledger, file, asked = self.ledger, self.file, super().asked()
-        said = {one.name: one.value for one in asked if one.kind != "upload"}
-        reason = said.pop("reason", "")
-        keeps = bool(said.pop(KEEPS, ""))
-        refused = {}
+        ledger, file, side_fields = self.ledger, self.file, super().asked()
+        values = {field.name: field.value for field in side_fields if field.kind != "upload"}
+        reason = values.pop("reason", "")
+        keeps = bool(values.pop(KEEPS, ""))
+        refusals = {}
         if filled.reason_in and not reason:
-            refused["reason"] = ["Hãy ghi lý do thay các số đã gửi"]
-        if "_mark" in sent.own and any(f.name == DAY and f.required for f in asked):
-            refused[DAY] = [NO_DAY]
-        if refused:
-            return self.shown(request, refused)
-        said = {name: value for name, value in said.items() if value or name in file.answers}
+            refusals["reason"] = ["Hãy ghi lý do thay các số đã gửi"]
+        if "_mark" in sent.own and any(f.name == DAY and f.required for f in side_fields):
+            refusals[DAY] = [NO_DAY]
+        if refusals:
+            return self.shown(request, refusals)
+        values = {name: value for name, value in values.items() if value or name in file.answers}
         is_entered = file.act == reviews.ACT and self.choices.only_enters
-        said |= {} if file.act in SHEETS and not is_entered else {ON_PAGE: file.id}
-        filled.typed = with_values(filled.typed, said)
-        typed = with_reason(filled, reason)
+        values |= {} if file.act in SHEETS and not is_entered else {ON_PAGE: file.id}
+        filled.typed = with_values(filled.typed, values)
+        inputs = with_reason(filled, reason)
         if self._draft_holds_one_file and self.before.owner:
-            typed = [*typed, (_LAST, rows_changed(self.before.typed, typed))]
-        form = _filled(ledger, self, typed)
+            inputs = [*inputs, (_LAST, rows_changed(self.before.typed, inputs))]
+        form = _store_form(ledger, self, inputs)
         for name in json.loads(self._taken_back):  # another file's signed copy goes with its paper
             if name.endswith(".printed") and form.id != file.answers.get(FORM):
                 uploads.remove(ledger, form, name.replace(".printed", ".upload"))
-        self._attach(form, asked, keeps=keeps)
+        self._attach(form, side_fields, keeps=keeps)
         uploads.copy_all(ledger, self.holder, form)
-        changed = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
+        changes = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
         left = self.faulty() if self.faults or filled.links or filled.waits else ()  # these wait
         if self.kind.replaces_draft or self._draft_holds_one_file:
             release_files(ledger, form.id)
-        noted = {FORM: form.id, _CHANGED: changed, SUPPOSED: "".join(assumptions(self, asked))}
-        first = replace(file, answers={**file.answers, **noted})
-        for one in (first, *self.files[1:]):
-            taken = {**one.answers, TAKEN_BY: "" if one.name in left else form.id}
-            explain(ledger, one, taken, self.meanings() if one.id == file.id else {})
+        notes = {
+            FORM: form.id,
+            _CHANGED: changes,
+            SUPPOSED: "".join(assumptions(self, side_fields)),
+        }
+        first = replace(file, answers={**file.answers, **notes})
+        for upload in (first, *self.files[1:]):
+            answers = {**upload.answers, TAKEN_BY: "" if upload.name in left else form.id}
+            explain(ledger, upload, answers, self.meanings() if upload.id == file.id else {})
         return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
 
     def _planned(self, *, is_last: bool) -> Response:
         """Lead to the check of the plan's first act. The file waits until the last is recorded."""
         ledger, file = self.ledger, self.file
-        act, place, typed, papers, has_signed_copy = self.plan.acts[0]
-        sent = uploads.listed(ledger, self.holder)
+        act, place, inputs, papers, has_signed_copy = self.plan.acts[0]
+        signed_copies = uploads.listed(ledger, self.holder)
         copy = as_paper(file) if self.keeping.value and not has_signed_copy else None
-        replaced = [f"{paper}.file" for paper in papers if sent or copy]
-        stays = [field for field in typed if field[0] not in replaced]
+        replaced_fields = [f"{paper}.file" for paper in papers if signed_copies or copy]
+        stays = [field for field in inputs if field[0] not in replaced_fields]
         form = forms.keep(
             ledger, by=file.by, act=act, place=place, typed=[*stays, (ON_PAGE, file.id)],
             id=file.answers.get(PLANNED), opened=ledger.cut(None)[0].position,
         )  # fmt: skip
         for paper in papers:
-            if sent:
+            if signed_copies:
                 uploads.copy_all(ledger, self.holder, form, f"{paper}.upload")
             elif copy:
                 uploads.keep(ledger, form, f"{paper}.upload", copy.name, copy.kind, copy.body)
-        noted = {PLANNED: form.id, TAKEN_BY: form.id if is_last and not self.faults else ""}
-        explain(ledger, file, {**file.answers, **noted}, self.meanings())
+        notes = {PLANNED: form.id, TAKEN_BY: form.id if is_last and not self.faults else ""}
+        explain(ledger, file, {**file.answers, **notes}, self.meanings())
         return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
 
-    def _attach(self, form: Form, asked: Sequence[FormField], *, keeps: bool) -> None:
+    def _attach(self, form: Form, side_fields: Sequence[FormField], *, keeps: bool) -> None:
         """Give each paper of a form the file that it was read from, unless it has a signed copy.
 
         Where the act demands a signed copy, only its author can say that this file is one.
         """
-        ledger, typed = self.ledger, dict(form.typed)
-        papers = self.papers(typed, asked)
+        ledger, inputs = self.ledger, dict(form.typed)
+        papers = self.papers(inputs, side_fields)
         uploads.remove_tables(ledger, form)  # those of an earlier reading
         if not (keeps and papers):
             return
-        sent = uploads.listed(ledger, form)
-        faults = tried(ledger, form, sent).faults if typed.get("on_behalf_of") else {}
-        taken = {one.field for one in sent} | {n.replace(".file", ".upload") for n in faults}
+        files = uploads.listed(ledger, form)
+        faults = tried(ledger, form, files).faults if inputs.get("on_behalf_of") else {}
+        used_fields = {file.field for file in files} | {
+            name.replace(".file", ".upload") for name in faults
+        }
         for paper in papers:
-            if paper.field not in taken:
+            if paper.field not in used_fields:
                 uploads.keep(ledger, form, paper.field, paper.name, paper.kind, paper.body)
 
     def meanings(self) -> dict[str, str]:
@@ -253,46 +263,46 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         meanings = dict(self.file.meanings)
         for part in self.table.parts:
             grid = part.sheet.grid
-            written = Counter(plain(one.says) for one in part.headings)
-            for at, says, _ in part.headings:
-                means = names.get(grid.meanings.get(at, ""), IGNORED)
+            occurrences = Counter(plain(header.says) for header in part.headings)
+            for column, says, _ in part.headings:
+                means = names.get(grid.meanings.get(column, ""), IGNORED)
                 heading = plain(says)
                 before = meanings.get(heading) or usual.get(heading, IGNORED)
-                is_said = at in grid.ruled_columns or means in self._lacking
-                if is_said and heading and written[heading] == 1 and means != before:
+                is_said = column in grid.ruled_columns or means in self._lacking
+                if is_said and heading and occurrences[heading] == 1 and means != before:
                     meanings[heading] = means
         return meanings
 
 
-def _filled(ledger: Ledger, found: UnderstoodFile, filled: Typed) -> Form:
+def _store_form(ledger: Ledger, upload: UnderstoodFile, file_inputs: Typed) -> Form:
     """Store the form with the content of the file; a shared draft keeps its other fields."""
-    hat, before = found.hat, found.before
-    typed = [field for field in filled if field[0] != forms.OVERRULED]
+    hat, before = upload.hat, upload.before
+    inputs = [field for field in file_inputs if field[0] != forms.OVERRULED]
     # Figures of another file may stay in a shared draft, and so do its rulings.
-    others = [] if found.kind.replaces_draft else before.rulings
-    others = [says for says in others if not says.startswith(f"{found.sheets.file},")]
-    rulings = [*others, *rulings_said(found.preview)] or ([""] if before.rulings else [])
-    typed += [(forms.OVERRULED, says) for says in rulings]
-    file = found.file
+    others = [] if upload.kind.replaces_draft else before.rulings
+    others = [says for says in others if not says.startswith(f"{upload.sheets.file},")]
+    rulings = [*others, *rulings_said(upload.preview)] or ([""] if before.rulings else [])
+    inputs += [(forms.OVERRULED, says) for says in rulings]
+    file = upload.file
     if before.owner is None:
         return forms.keep(
             ledger,
             by=hat.actor,
             act=file.act,
             place=file.place,
-            typed=typed,
+            typed=inputs,
             id=file.answers.get(FORM),
             opened=before.opened,
         )
-    seen = shared.saves(ledger, before) if before.id else 0
+    last_save = shared.saves(ledger, before) if before.id else 0
     return shared.save(
         ledger,
         by=hat.actor,
         act=file.act,
         place=file.place,
         owner=before.owner,
-        typed=typed,
-        page=shared.OpenedPage(file.id, seen, (), before.id),
+        typed=inputs,
+        page=shared.OpenedPage(file.id, last_save, (), before.id),
         begun_with=lambda: before.typed,
         opened=before.opened,
     )

@@ -301,11 +301,17 @@ def _row_awards(
     """
     if step.chooses_level:
         awards_by_level = {award.level: award for award in candidate.awards}
-        titles = [a.level for a in candidate.awards if a.beside and a.status == "NOMINATED"]
+        titles = [
+            award.level
+            for award in candidate.awards
+            if award.beside and award.status == "NOMINATED"
+        ]
         titles += [code for code in candidate.by_place if code in rules.titles]
         passes_on = step.act == "award.propose-all" and hat.actor.role is not Role.COUNCIL
         upward_titles = {
-            a.level: a for a in candidate.awards if passes_on and a.beside and a.goes_upward
+            award.level: award
+            for award in candidate.awards
+            if passes_on and award.beside and award.goes_upward
         }
         awards: dict[str, AwardTold | None] = {"": None, **upward_titles}
         for code in titles:

@@ -1,6 +1,6 @@
-"""The way of a slip after it is filled in: sent → checked → recorded → receipt.
+"""What happens to a submitted form: it is stored, checked, recorded, and gets a receipt.
 
-Each step is an address, and what was typed is stored at each.
+Each step has its own URL, and the user's input is stored at each.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -114,125 +114,133 @@ _CHOICES = {"_keep_size": KEEP_SIZE, "_late": "late", "_keep_agreed": "keep_agre
 @router.post("/acts/{act}")
 def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -> Response:
     """Store what was typed and the files with it, and lead to its check."""
-    do = sent.own.get("_do", "check")
+    button = sent.own.get("_do", "check")
     if recorded := _recorded_already(ledger, hat, sent):
-        return _to(hat, recorded, "/receipt")
-    form = _kept_with_files(ledger, hat, act, sent)
-    if refused := {file.field: [file.fault] for file in sent.files if file.fault}:
-        filled = Filled(form.typed, refused, uploads.listed(ledger, form))
-        return slip(request, ledger, hat.about(form.place.get("season")), form, filled)
-    removed = ""
-    if unwanted := sent.own.get("_remove"):
-        uploads.remove(ledger, form, removed := _stored_name(ledger, form, sent, unwanted))
+        return _redirect(hat, recorded, "/receipt")
+    form = _store_with_files(ledger, hat, act, sent)
+    if file_faults := {file.field: [file.fault] for file in sent.files if file.fault}:
+        form_data = Filled(form.typed, file_faults, uploads.listed(ledger, form))
+        return slip(request, ledger, hat.about(form.place.get("season")), form, form_data)
+    removed_field = ""
+    if field_to_remove := sent.own.get("_remove"):
+        uploads.remove(
+            ledger, form, removed_field := _stored_name(ledger, form, sent, field_to_remove)
+        )
     if not is_correction(form.typed):
-        keep_letters(ledger, form, removed)
-    if do.startswith(DROP):
-        _remove_files_of_row(ledger, form, sent, do.removeprefix(DROP))
-    if do in {"check", "draft"} and not unwanted:
-        return _to(hat, form, "/draft" if do == "draft" else "")
-    if do == "present" and form.owner:
+        keep_letters(ledger, form, removed_field)
+    if button.startswith(DROP):
+        _remove_files_of_row(ledger, form, sent, button.removeprefix(DROP))
+    if button in {"check", "draft"} and not field_to_remove:
+        return _redirect(hat, form, "/draft" if button == "draft" else "")
+    if button == "present" and form.owner:
         shared.present(ledger, form, hat.actor)
         if tried(ledger, form, uploads.listed(ledger, form)).faults:
-            return _to(hat, form)  # it says what the leader would have to correct
+            return _redirect(hat, form)  # it says what the leader would have to correct
     if act in SHEETS and not is_correction(form.typed):  # it stays open where its author works
-        still = sent.own.get("_criterion", "")
-        criterion = do.removeprefix(OPEN) if do.startswith(OPEN) else still
+        open_criterion = sent.own.get("_criterion", "")
+        criterion = button.removeprefix(OPEN) if button.startswith(OPEN) else open_criterion
         query = f"?{urlencode({'criterion': criterion})}" if criterion else ""
         sheet = hat.link(SHEETS[act].path.format(**form.place))
-        return RedirectResponse(f"{sheet}{query}#{list_of(do)}", 303)
-    return _to(hat, form, f"?edit#{list_of(do)}")
+        return RedirectResponse(f"{sheet}{query}#{list_of(button)}", 303)
+    return _redirect(hat, form, f"?edit#{list_of(button)}")
 
 
-def _remove_files_of_row(ledger: Ledger, form: Form, sent: Sent, dropped: str) -> None:
-    for kept in uploads.listed(ledger, form):
-        row = _stored_name(ledger, form, sent, f"{dropped}.")
-        if row and kept.field.startswith(row):
-            uploads.remove(ledger, form, kept.field)
+def _remove_files_of_row(ledger: Ledger, form: Form, submission: Sent, dropped_row: str) -> None:
+    for upload in uploads.listed(ledger, form):
+        row = _stored_name(ledger, form, submission, f"{dropped_row}.")
+        if row and upload.field.startswith(row):
+            uploads.remove(ledger, form, upload.field)
 
 
-def _recorded_already(ledger: Ledger, hat: Hat, sent: Sent) -> Form | None:
+def _recorded_already(ledger: Ledger, hat: Hat, submission: Sent) -> Form | None:
     """Return the form of a save that arrives after the same content was recorded."""
-    id_ = sent.own.get("_form", "")
-    if sent.own.get("_do") != "save" or sent.files or not id_.isalnum():
+    id_ = submission.own.get("_form", "")
+    if submission.own.get("_do") != "save" or submission.files or not id_.isalnum():
         return None
     form = forms.form(ledger, id_, hat.actor.person, shared.owners(ledger, hat.actor))
     if form is None or form.recorded is None:
         return None
     sheet = SHEETS.get(form.act)
-    typed = sheet.cleaned(sent.typed) if sheet else sent.typed
-    return form if forms.was_recorded_with(ledger, form, typed) else None
+    inputs = sheet.cleaned(submission.typed) if sheet else submission.typed
+    return form if forms.was_recorded_with(ledger, form, inputs) else None
 
 
-def _kept_with_files(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
+def _store_with_files(ledger: Ledger, hat: Hat, act: str, submission: Sent) -> Form:
     """Store what was typed with the files that came with it.
 
     If a colleague records the form between the two, both go into a new one.
     """
-    letter = [] if sent.own.get("_form") else letter_in(ledger, hat, sent.own)
+    letter = [] if submission.own.get("_form") else letter_in(ledger, hat, submission.own)
     while True:
-        form = stored_form(ledger, hat, act, sent)
+        form = stored_form(ledger, hat, act, submission)
         if all(
             uploads.keep(ledger, form, field, file.name, file.kind, file.body)
-            for file in (*letter, *sent.files)
-            if file.fault is None and (field := _stored_name(ledger, form, sent, file.field))
+            for file in (*letter, *submission.files)
+            if file.fault is None and (field := _stored_name(ledger, form, submission, file.field))
         ):
             return form
 
 
-def _stored_name(ledger: Ledger, form: Form, sent: Sent, name: str) -> str:
-    opened = _number(sent.own.get("_opened", ""))
-    return shared.stored_name(ledger, form, sent.typed, opened, name)
+def _stored_name(ledger: Ledger, form: Form, submission: Sent, name: str) -> str:
+    """Return the name under which a field of the submitted page is stored in the draft."""
+    opened_at = _number(submission.own.get("_opened", ""))
+    return shared.stored_name(ledger, form, submission.typed, opened_at, name)
 
 
-def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
+def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Sent) -> Form:
     """Store what was typed: in the form that others share, or in the author's own."""
     action = action_of(act)
-    place = {name: sent.place.get(name, "") for name in action.parameters}
-    corrects = is_correction(sent.typed)
+    place = {name: submission.place.get(name, "") for name in action.parameters}
+    corrects = is_correction(submission.typed)
     sheet = None if corrects else SHEETS.get(act)
-    typed = with_rows(sent.typed, sent.own.get("_do", ""))
-    typed = sheet.cleaned(typed) if sheet else typed
+    inputs = with_rows(submission.typed, submission.own.get("_do", ""))
+    inputs = sheet.cleaned(inputs) if sheet else inputs
     if act == HOLD:
-        typed = with_attendance(typed)
+        inputs = with_attendance(inputs)
     elif act == BALLOT:
-        typed = with_motion(typed)
+        inputs = with_motion(inputs)
     if act == "dispute.raise":
-        typed = with_matter(ledger, typed, hat.actor.body)
-    if act == "award.propose-all" and sent.own.get("_do", "check") in {"check", "draft"}:
-        typed = with_reasons_moved(ledger, place["season"], typed)
-    opened = _number(sent.own.get("_opened", ""))
-    if any(name.endswith(".file") and value for name, value in typed):
-        begun = forms.form(
-            ledger, sent.own.get("_form", ""), hat.actor.person, shared.owners(ledger, hat.actor)
+        inputs = with_matter(ledger, inputs, hat.actor.body)
+    if act == "award.propose-all" and submission.own.get("_do", "check") in {"check", "draft"}:
+        inputs = with_reasons_moved(ledger, place["season"], inputs)
+    opened_at = _number(submission.own.get("_opened", ""))
+    if any(name.endswith(".file") and value for name, value in inputs):
+        existing_form = forms.form(
+            ledger,
+            submission.own.get("_form", ""),
+            hat.actor.person,
+            shared.owners(ledger, hat.actor),
         )
-        files = uploads.listed(ledger, begun) if begun else []
-        typed = with_details(ledger, hat.actor, typed, {file.field: file for file in files})
-    is_own = corrects or (not sheet and is_of_letter(ledger, hat, sent))
+        files = uploads.listed(ledger, existing_form) if existing_form else []
+        inputs = with_details(ledger, hat.actor, inputs, {file.field: file for file in files})
+    is_own = corrects or (not sheet and is_of_letter(ledger, hat, submission))
     if not is_own and (owner := shared.owner(ledger, hat.actor, act, place)):
-        seen_in, _, seen = sent.own.get("_seen", "").rpartition(":")
-        parts = sent.own.get("_parts", "").split()
-        do = sent.own.get("_do", "")
-        if parts and do.startswith(DROP):  # a row can be dropped without being open
-            parts.append(f"{do.removeprefix(DROP)}.")
-        page = shared.OpenedPage(sent.own.get("_page", ""), _number(seen), parts, seen_in)
+        seen_form, _, last_save = submission.own.get("_seen", "").rpartition(":")
+        parts = submission.own.get("_parts", "").split()
+        button = submission.own.get("_do", "")
+        if parts and button.startswith(DROP):  # a row can be dropped without being open
+            parts.append(f"{button.removeprefix(DROP)}.")
+        page = shared.OpenedPage(
+            submission.own.get("_page", ""), _number(last_save), parts, seen_form
+        )
         return shared.save(
             ledger,
             by=hat.actor,
             owner=owner,
             act=act,
             place=place,
-            typed=typed,
+            typed=inputs,
             page=page,
             begun_with=lambda: new_form(ledger, hat.actor, action, place),
-            opened=opened,
+            opened=opened_at,
         )
-    id_ = sent.own.get("_form") or None
+    id_ = submission.own.get("_form") or None
     return shared.keep_own(
-        ledger, by=hat.actor, act=act, place=place, typed=typed, id=id_, opened=opened
+        ledger, by=hat.actor, act=act, place=place, typed=inputs, id=id_, opened=opened_at
     )
 
 
-def _after_pause(ledger: Ledger) -> list[str]:
+def _clock_warnings(ledger: Ledger) -> list[str]:
     """Ask about the date before the first act in months: a wrong clock looks just the same."""
     clocks = ledger.clocks()
     if (days := (clocks.now - clocks.last).days) < _PAUSE_DAYS or not ledger.journal.head()[0]:
@@ -241,8 +249,8 @@ def _after_pause(ledger: Ledger) -> list[str]:
     return [f"{says} ngày. Nếu giờ này sai, đừng ghi: hãy chỉnh đồng hồ của máy giữ sổ"]
 
 
-def _number(written: str) -> int:
-    return position_written(written) or 0
+def _number(text: str) -> int:
+    return position_written(text) or 0
 
 
 @router.get("/forms/{id}")
@@ -250,28 +258,28 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     """Return what a form would record; or the form again, with everything that is wrong."""
     form = opened_form(ledger, hat, id)
     if form.recorded is not None:
-        return _to(hat, form, "/receipt")
+        return _redirect(hat, form, "/receipt")
     hat = hat.about(form.place.get("season"))
     files = uploads.listed(ledger, form)
     if "edit" in request.query_params:
         if "slip" not in request.query_params and (page := page_of(ledger, hat, form)):
             return RedirectResponse(page, 303)
         return slip(request, ledger, hat, form, Filled(form.typed, files=files))
-    form, found, overtaken = _try_or_renumber(ledger, form, files)
-    if found.faults:
+    form, trial, overtaken = _try_or_renumber(ledger, form, files)
+    if trial.faults:
         if page := page_of(ledger, hat, form, faults=True):
             return RedirectResponse(page, 303)
-        return slip(request, ledger, hat, form, Filled(form.typed, found.faults, files))
-    events, marks = (found.rehearsal.events, found.rehearsal.marks) if found.rehearsal else ((), ())
-    if not found.moved:
-        form = _as_shown(ledger, form, found.typed, marks)
+        return slip(request, ledger, hat, form, Filled(form.typed, trial.faults, files))
+    events, marks = (trial.rehearsal.events, trial.rehearsal.marks) if trial.rehearsal else ((), ())
+    if not trial.moved:
+        form = _remember_shown(ledger, form, trial.typed, marks)
     names = names_now(ledger)
-    why = dict(form.typed).get(WHY, "")
+    reason = dict(form.typed).get(WHY, "")
     corrects = is_correction(form.typed)
     rewrites = corrects or any(r.makes_room for r in events)
-    own = net_effect(ledger, events).changed if rewrites else events
-    departing = departures(ledger, found.body, own) if found.body else []
-    signed = files_checked(ledger, own)
+    main_events = net_effect(ledger, events).changed if rewrites else events
+    departing = departures(ledger, trial.body, main_events) if trial.body else []
+    signatures = files_checked(ledger, main_events)
     papers = reprimands_moved(ledger, () if rewrites else events)
     return render(
         request,
@@ -283,51 +291,52 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         in_session=form.act in IN_SESSION,
         action=action_of(form.act),
         place=_place_of(ledger, hat, form, names, events),
-        found=found,
+        found=trial,
         notices=[
-            *(found.rehearsal.notices if found.rehearsal else ()),
+            *(trial.rehearsal.notices if trial.rehearsal else ()),
             *overtaken,
             *(doubts_of_correction(ledger, events) if corrects else ()),
-            *_after_pause(ledger),
+            *_clock_warnings(ledger),
             *departing,
-            *signed.notices,
-            *other_units_named(ledger, form, files, own),
-            *days_before_season(ledger, form, own),
-            *_flaws(own),
+            *signatures.notices,
+            *other_units_named(ledger, form, files, main_events),
+            *days_before_season(ledger, form, main_events),
+            *_flaws(main_events),
             *(
-                f"Sau khi ghi, với {names.get(p.unit, p.unit)}, {p.document.printed}: {p.standing}"
-                for p in papers
+                f"Sau khi ghi, với {names.get(paper.unit, paper.unit)}, "
+                f"{paper.document.printed}: {paper.standing}"
+                for paper in papers
             ),
-            *absent_voters(ledger, own),
-            *interested_voters(ledger, own),
-            *off_the_session(ledger, own),
+            *absent_voters(ledger, main_events),
+            *interested_voters(ledger, main_events),
+            *off_the_session(ledger, main_events),
             *left_open(ledger, events, names),
             *places_left(ledger, () if rewrites else events, names, whole="unit" not in form.place),
         ],
         files=files,
         doubtful=doubtful_lines(papers),
-        verdicts=signed.verdicts,
-        lines_read=lines_read(found.typed, files).values(),
-        details_read={} if corrects else details_read(found.typed),
-        roll=roll_checked(found.typed, names),
-        events=described(ledger, own, names),
+        verdicts=signatures.verdicts,
+        lines_read=lines_read(trial.typed, files).values(),
+        details_read={} if corrects else details_read(trial.typed),
+        roll=roll_checked(trial.typed, names),
+        events=described(ledger, main_events, names),
         net=net_described(ledger, events, names) if corrects else None,
         adjusted=described(ledger, adjustments_moved(ledger, events), names),
-        left_as_typed=left_as_typed(ledger, form.typed, own),
+        left_as_typed=left_as_typed(ledger, form.typed, main_events),
         totals=totals_moved(ledger, events),
         units=units_concerned(events),
         awards=awards_moved(ledger, events),
-        caused=(caused := findings_caused(ledger, events)),
-        raised=(raised := signals_raised(ledger, events)),
+        caused=(findings := findings_caused(ledger, events)),
+        raised=(signals := signals_raised(ledger, events)),
         overriding=overrides_foreseen(ledger, events),
-        untold=not_among(raised, caused),
-        why=why,
-        why_fault=fault_of(why),
+        untold=not_among(signals, findings),
+        why=reason,
+        why_fault=fault_of(reason),
         change=regulation_change(ledger, events),
         in_sentences=names_over_time(ledger, None, None),
-        outdated=outdated_among(ledger, [v for n, v in found.typed if n.endswith(".file") and v]),
-        drafted_on=None if departing else changed_since(ledger, form, found.body, events),
-        questions=_questions(ledger, form, found.moved, names),
+        outdated=outdated_among(ledger, [v for n, v in trial.typed if n.endswith(".file") and v]),
+        drafted_on=None if departing else changed_since(ledger, form, trial.body, events),
+        questions=_questions(ledger, form, trial.moved, names),
         agreed=agreed_after(ledger, events),
         dated_later=described(ledger, out_of_order(ledger, events), names),
         to_confirm=_to_confirm(ledger, form, events),
@@ -362,7 +371,7 @@ def draft(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     """Lead to the paper that a form's act will cite; or return the form, with what is wrong."""
     form = opened_form(ledger, hat, id)
     if form.recorded is not None or paper_field(form.act) is None:
-        return _to(hat, form)
+        return _redirect(hat, form)
     return to_draft(request, ledger, hat, form)
 
 
@@ -374,24 +383,26 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     """
     form = opened_form(ledger, hat, id)
     if form.recorded is not None:
-        return _to(hat, form, "/receipt")
+        return _redirect(hat, form, "/receipt")
     if sent.own.get("_do") == "settle" or sent.own.keys() & _CHOICES:
-        return _settled(ledger, hat, form, dict(sent.own))
-    why = sent.own.get(WHY, "").replace("\r\n", "\n").strip()
+        return _apply_choices(ledger, hat, form, dict(sent.own))
+    reason = sent.own.get(WHY, "").replace("\r\n", "\n").strip()
     if form.marks is None or sent.own.get("_version") != str(form.version):
-        return _back(ledger, hat, form, why, "?changed")
+        return _back_to_check(ledger, hat, form, reason, "?changed")
     files = uploads.listed(ledger, form)
     since = ledger.journal.head()[0]
     tables = planned_files(ledger, form)
     if preview := outdated_preview(ledger, hat, tables, since):
         return RedirectResponse(preview, 303)
     is_needed = form.act in _FOUNDING or form.rulings or tables
-    seen = tried(ledger, form, files).rehearsal if is_needed else None
-    noted = noting_rulings(form.by, form.rulings) if seen and seen.events else []
-    unsure = not sent.own.get("_sure") and _to_confirm(ledger, form, seen.events if seen else ())
+    rehearsal = tried(ledger, form, files).rehearsal if is_needed else None
+    ruling_acts = noting_rulings(form.by, form.rulings) if rehearsal and rehearsal.events else []
+    unsure = not sent.own.get("_sure") and _to_confirm(
+        ledger, form, rehearsal.events if rehearsal else ()
+    )
     unsure = unsure or (not sent.own.get("_days") and sent.own.get("_days_asked"))
-    if unsure or fault_of(why):
-        return _back(ledger, hat, form, why, "?unsure" if unsure else "")
+    if unsure or fault_of(reason):
+        return _back_to_check(ledger, hat, form, reason, "?unsure" if unsure else "")
     try:
         body = whole_body(ledger, form, form.typed, files)
         receipt = record_as_seen(
@@ -403,15 +414,15 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
             command=form.command,
             marks=form.marks,
             beside=forms.recording(form),
-            along=[*(reasons_given(ledger, form, files, why) if why else ()), *noted],
-            planned=planned_at(since, seen.events) if tables and seen else None,
+            along=[*(reasons_given(ledger, form, files, reason) if reason else ()), *ruling_acts],
+            planned=planned_at(since, rehearsal.events) if tables and rehearsal else None,
         )
     except LedgerError:
-        return _back(ledger, hat, form, why, "?changed")
+        return _back_to_check(ledger, hat, form, reason, "?changed")
     if (notices := [*receipt.notices, *supposed_in(ledger, form.id)]) or not form.marks:
         forms.recorded(ledger, form, receipt.position, notices)
     forms.remember_content(ledger, form)
-    return _to(hat, form, "/receipt")
+    return _redirect(hat, form, "/receipt")
 
 
 @router.post("/forms/{id}/removal")
@@ -428,7 +439,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     """Return what a form recorded."""
     form = opened_form(ledger, hat, id)
     if form.recorded is None:
-        return _to(hat, form)
+        return _redirect(hat, form)
     hat = hat.about(form.place.get("season"))
     names = names_now(ledger)
     events = tuple(r for r in already_recorded(ledger, form.by, form.command) if not r.makes_room)
@@ -438,12 +449,12 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         and (events[0].corrects or isinstance(events[0].facts, EnteredInError))
     ):
         return RedirectResponse(hat.link(f"/corrections/{events[0].position}/receipt"), 303)
-    adopted = any(isinstance(event.facts, RegulationAdopted) for event in events)
+    is_adoption = any(isinstance(event.facts, RegulationAdopted) for event in events)
     offer = action_of(form.act).offer
-    made = named_by_stream(events[0].stream) if events and offer.numbered else {}
-    done = form._replace(place={**made, **form.place})
+    new_codes = named_by_stream(events[0].stream) if events and offer.numbered else {}
+    recorded_form = form._replace(place={**new_codes, **form.place})
     stages = offer.then_at
-    onward = after_act(ledger, hat, form.act, done.place, names)
+    onward = after_act(ledger, hat, form.act, recorded_form.place, names)
     if positions := still_to_erase(form.notices):
         order, council = action_of("erasure.order"), form.place["council"]
         onward = [(order.says, hat.form_of(order.name, council=council, positions=positions))]
@@ -453,12 +464,14 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         ]
     onward = onward or next_preparation(ledger, hat.actor.person)
     waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
-    work = (one for items in waiting.values() for one in items)
-    listed = [path for one in work for path in (one.path, *dict(one.ways).values())]
+    work = (task for items in waiting.values() for task in items)
+    task_paths = [path for task in work for path in (task.path, *dict(task.ways).values())]
     is_past = stages and stages_after(ledger, events).isdisjoint(stages)
-    is_last = adopted or is_past or form.act in IN_SESSION
-    following = [] if is_last else _next_steps(ledger, hat, done, listed)
-    if "dispute" in done.place:  # `onward` has its forms, each for the body whose act it is
+    is_last = is_adoption or is_past or form.act in IN_SESSION
+    following = [] if is_last else _next_steps(ledger, hat, recorded_form, task_paths)
+    if (
+        "dispute" in recorded_form.place
+    ):  # `onward` has its forms, each for the body whose act it is
         following = [step for step in following if not step.path]
     return render(
         request,
@@ -472,7 +485,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         place=_place_of(ledger, hat, form, names, events),
         events=described(ledger, events, names),
         onward=onward,
-        debts=owed_after(ledger, form.act, done.place),
+        debts=owed_after(ledger, form.act, recorded_form.place),
         following=[step for step in following if step.says not in dict(onward)],
         up_next=waiting,
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
@@ -480,7 +493,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
 
 
 def _to_confirm(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]) -> str | None:
-    """Return the words of the box that the author must tick before recording; None without one."""
+    """Return the label of the box that the author must tick before recording; None without one."""
     if is_correction(form.typed):
         return None
     if namesakes_made(ledger, events):
@@ -503,21 +516,21 @@ def _place_of(
     if "batch" in place and events:
         batches = dict.fromkeys(e.stream for e in events if e.stream.startswith(_BATCHES))
         place["batch"] = "; ".join(batch_named(stream.rpartition("/")[2]) for stream in batches)
-    said = dict(names)
+    labels = dict(names)
     sets = (e.facts.criteria for e in events if isinstance(e.facts, SelfScoreSubmitted))
     clusters = dict.fromkeys(CriteriaSet.part(s, "cluster") for s in sets)
     if form.act == VERIFY:
         cards = (e for e in events if Scorecard.owns(e.stream))
         clusters = dict.fromkeys(filter(None, (scope_of(ledger, e, e.on).cluster for e in cards)))
     if "cluster" in place and clusters:
-        said[place["cluster"]] = ", ".join(called(code, names) for code in clusters)
+        labels[place["cluster"]] = ", ".join(called(code, names) for code in clusters)
     if season := place.get("season"):
-        said[season] = season_in_words(ledger, season, "").strip().removeprefix("học ")
+        labels[season] = season_in_words(ledger, season, "").strip().removeprefix("học ")
     if (meeting := place.get("meeting")) and (
         meetings := names_over_time(ledger, None, None).meetings
     ):
-        said[meeting] = meetings.on(meeting, None) or meeting
-    return concerned(action, place, said, Choices(ledger, hat.actor, action, place))
+        labels[meeting] = meetings.on(meeting, None) or meeting
+    return concerned(action, place, labels, Choices(ledger, hat.actor, action, place))
 
 
 def described(
@@ -528,23 +541,26 @@ def described(
     A declaration of error also says what it is about. An event that is not recorded yet has no
     number that anybody could look up.
     """
-    meant = declared_errors(ledger, events)
+    targets = declared_errors(ledger, events)
     head = ledger.journal.head()[0]
-    coming = [f"sự kiện số {n}" for n in range(max([0, *(e.position for e in events)]), head, -1)]
-    found = []
+    future_numbers = [
+        f"sự kiện số {position}"
+        for position in range(max([0, *(e.position for e in events)]), head, -1)
+    ]
+    descriptions = []
     for event, view in zip(events, act_views(ledger, events), strict=True):
         unit = unit_of(event)
         says = sentence_about(view, names)
-        if about := meant.get(getattr(event.facts, "position", 0)):
-            says += f": «{sentence_about(event_view(about), names)}»"
-        for number in coming:
+        if target := targets.get(getattr(event.facts, "position", 0)):
+            says += f": «{sentence_about(event_view(target), names)}»"
+        for number in future_numbers:
             says = says.replace(number, "việc này")
         is_of_cluster = Cluster.owns(event.stream) or CriteriaSet.owns(event.stream)
         cluster = named_by_stream(event.stream)["cluster"] if is_of_cluster else None
         if cluster and cluster in names and names[cluster] not in says:
             unit = cluster
-        found.append((called(unit, names) if unit else "", says, view))
-    return found
+        descriptions.append((called(unit, names) if unit else "", says, view))
+    return descriptions
 
 
 def net_described(
@@ -552,7 +568,7 @@ def net_described(
 ) -> dict[str, list[tuple[str, str, EventTold]]]:
     """Return the parts of a correction's net effect by name, each as `described` gives it."""
     parts = net_effect(ledger, events)._asdict()
-    return {part: described(ledger, some, names) for part, some in parts.items()}
+    return {part: described(ledger, group, names) for part, group in parts.items()}
 
 
 class _Question(NamedTuple):
@@ -568,19 +584,19 @@ class _Question(NamedTuple):
 
 
 def _questions(
-    ledger: Ledger, form: Form, moved: Sequence[MovedFigure], names: Mapping[str, str]
+    ledger: Ledger, form: Form, moved_figures: Sequence[MovedFigure], names: Mapping[str, str]
 ) -> list[_Question]:
-    filled, found = Filled(form.typed), []
-    for one in moved:
-        unit = filled.value(f"{one.row}unit") or form.place.get("unit", "")
-        criterion = filled.value(f"{one.row}criterion")
+    form_data, questions = Filled(form.typed), []
+    for figure in moved_figures:
+        unit = form_data.value(f"{figure.row}unit") or form.place.get("unit", "")
+        criterion = form_data.value(f"{figure.row}criterion")
         last = set_last(ledger, form.place.get("season", ""), unit, criterion)
-        where = called(unit, names) if unit else ""
+        unit_name = called(unit, names) if unit else ""
         since = event_view(last) if last and last.position > form.opened else None
-        points = filled.value(f"{one.row}points")
-        now = viet(Decimal(one.standing)) if points and one.standing else ""
-        found.append(_Question(one, where, now, points, since))
-    return found
+        points = form_data.value(f"{figure.row}points")
+        now = viet(Decimal(figure.standing)) if points and figure.standing else ""
+        questions.append(_Question(figure, unit_name, now, points, since))
+    return questions
 
 
 class _Next(NamedTuple):
@@ -600,33 +616,41 @@ def acts_after(act: str, scopes: Sequence[Scope]) -> Iterator[str]:
             yield from acts_after(name, scopes)
 
 
-def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> list[_Next]:
-    """Return what follows an act; an address that is `listed` as work has more filled in."""
-    found = []
+def _next_steps(ledger: Ledger, hat: Hat, form: Form, task_paths: Sequence[str]) -> list[_Next]:
+    """Return the commands that usually follow a form's, with who may submit each.
+
+    If exactly one of `task_paths` leads to the same form with more filled in, that URL is used.
+    """
+    steps = []
     kind = Choices(ledger, hat.actor, action_of(form.act), form.place).cluster_kind
     for name in dict.fromkeys(acts_after(form.act, hat.scopes)):
         action = action_of(name)
-        mine = hat.offer(ledger, name, **form.place)
-        if not mine and not is_open(ledger, name, form.place):
+        own_form = hat.offer(ledger, name, **form.place)
+        if not own_form and not is_open(ledger, name, form.place):
             continue
-        if mine and name == _APPLY and not _can_be_applied(ledger, hat, form):
+        if own_form and name == _APPLY and not _can_be_applied(ledger, hat, form):
             continue
-        known = {n: form.place[n] for n in action.parameters if n in form.place}
-        query = f"?{urlencode(known)}" if known else ""
-        who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(name)))
-        who = leaders_called(who, kind)
-        says = action.says if hat.may(name) or not mine else f"Ghi thay: {action.says}"
+        parameters = {n: form.place[n] for n in action.parameters if n in form.place}
+        query = f"?{urlencode(parameters)}" if parameters else ""
+        roles = "; ".join(dict.fromkeys(right.viet for right in hat.rights(name)))
+        roles = leaders_called(roles, kind)
+        says = action.says if hat.may(name) or not own_form else f"Ghi thay: {action.says}"
         path = hat.link(f"/acts/{name}") + query
-        fuller = [one for one in listed if one.startswith(f"{path}&on_behalf_of=")]
-        found.append(_Next(says, who, (fuller[0] if len(fuller) == 1 else path) if mine else None))
-    return found
+        fuller = [url for url in task_paths if url.startswith(f"{path}&on_behalf_of=")]
+        steps.append(
+            _Next(says, roles, (fuller[0] if len(fuller) == 1 else path) if own_form else None)
+        )
+    return steps
 
 
 def _can_be_applied(ledger: Ledger, hat: Hat, form: Form) -> bool:
-    """Return whether a form has brought a reprimand that its unit's card can take as it stands."""
+    """Return whether a form has forwarded a reprimand that its unit's scorecard can accept now."""
     choices = Choices(ledger, hat.actor, action_of(_APPLY), {"season": form.place["season"]})
-    own = {event.position for event in already_recorded(ledger, form.by, form.command)}
-    return any(p.forwarded in own and choices.takes(p.unit) for p in choices.unapplied_reprimands())
+    positions = {event.position for event in already_recorded(ledger, form.by, form.command)}
+    return any(
+        paper.forwarded in positions and choices.takes(paper.unit)
+        for paper in choices.unapplied_reprimands()
+    )
 
 
 def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[str, str]]:
@@ -658,56 +682,63 @@ def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[st
         yield "Tài khoản đăng nhập: mời người chưa có mật khẩu", hat.link("/accounts")
 
 
-def _as_shown(ledger: Ledger, form: Form, typed: forms.Typed, marks: forms.Marks) -> Form:
+def _remember_shown(ledger: Ledger, form: Form, inputs: forms.Typed, marks: forms.Marks) -> Form:
     """Return the form with what its check page shows; its version goes up if that is new."""
-    if [*typed] != [*form.typed]:
-        form = forms.retyped(ledger, form, typed, form.opened)
+    if [*inputs] != [*form.typed]:
+        form = forms.retyped(ledger, form, inputs, form.opened)
     return forms.shown(ledger, form, marks) or form
 
 
-def _settled(ledger: Ledger, hat: Hat, form: Form, own: dict[str, str]) -> Response:
+def _apply_choices(ledger: Ledger, hat: Hat, form: Form, buttons: dict[str, str]) -> Response:
     """Store what the author decided about figures that changed meanwhile, or by a correction."""
-    for button in own.keys() & _CHOICES:
-        field, value = _CHOICES[button], "1" if own[button] == "1" else "0"
+    for button in buttons.keys() & _CHOICES:
+        field, value = _CHOICES[button], "1" if buttons[button] == "1" else "0"
         if field != KEEP_SIZE or is_correction(form.typed):
             forms.retyped(ledger, form, with_values(form.typed, {field: value}), form.opened)
-        return _to(hat, form)
-    moved = tried(ledger, form, uploads.listed(ledger, form)).moved
-    left = [one for one in moved if own.get(f"_moved.{one.name}") == "leave"]
-    if any(not one.row for one in left):  # the form was about this figure alone
+        return _redirect(hat, form)
+    moved_figures = tried(ledger, form, uploads.listed(ledger, form)).moved
+    abandoned_figures = [
+        figure for figure in moved_figures if buttons.get(f"_moved.{figure.name}") == "leave"
+    ]
+    if any(not figure.row for figure in abandoned_figures):  # the form was about this figure alone
         forms.remove(ledger, form)
         return RedirectResponse(hat.link(), 303)
-    on = [one for one in moved if own.get(f"_moved.{one.name}") == "go"]
-    if len(on) + len(left) == len(moved):
+    accepted_figures = [
+        figure for figure in moved_figures if buttons.get(f"_moved.{figure.name}") == "go"
+    ]
+    if len(accepted_figures) + len(abandoned_figures) == len(moved_figures):
         forms.retyped(
-            ledger, form, without(go_on(form.typed, on), left), ledger.cut(None)[0].position
+            ledger,
+            form,
+            without(go_on(form.typed, accepted_figures), abandoned_figures),
+            ledger.cut(None)[0].position,
         )
-    return _to(hat, form)
+    return _redirect(hat, form)
 
 
-def _back(ledger: Ledger, hat: Hat, form: Form, why: str, query: str) -> Response:
+def _back_to_check(ledger: Ledger, hat: Hat, form: Form, reason: str, query: str) -> Response:
     """Lead back to the check page, which still has the reason that was typed there."""
-    now = opened_form(ledger, hat, form.id) if why else form
-    if now.recorded is None and why != dict(now.typed).get(WHY, ""):
+    now = opened_form(ledger, hat, form.id) if reason else form
+    if now.recorded is None and reason != dict(now.typed).get(WHY, ""):
         forms.retyped(
-            ledger, now, with_values(now.typed, {WHY: why.replace("\0", " ")}), now.opened
+            ledger, now, with_values(now.typed, {WHY: reason.replace("\0", " ")}), now.opened
         )
-    return _to(hat, form, query)
+    return _redirect(hat, form, query)
 
 
 def opened_form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word that fits
     """Return a form that a role may go on with. Unknown: it has none of this id."""
-    found = shared.opened_by(ledger, hat.actor, id)
-    if found is None:
+    form = shared.opened_by(ledger, hat.actor, id)
+    if form is None:
         raise Unknown(
             "không có phiếu việc này: có thể là phiếu của người khác, hoặc đã quá "
             f"{forms.KEPT_DAYS} ngày"
         )
-    return found
+    return form
 
 
-def _to(hat: Hat, form: Form, then: str = "") -> Response:
-    path, _, query = then.partition("?")
+def _redirect(hat: Hat, form: Form, suffix: str = "") -> Response:
+    path, _, query = suffix.partition("?")
     return RedirectResponse(
         hat.link(f"/forms/{form.id}{path}") + (f"?{query}" if query else ""), 303
     )

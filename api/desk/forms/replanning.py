@@ -23,12 +23,12 @@ def outdated_preview(ledger: Ledger, hat: Hat, files: Iterable[OfficeFile], head
 
     Empty if there is none. Conflict: it is a colleague's file, which only its sender can open.
     """
-    for file in (one for one in files if one.answers[PLANNED_AT] != str(head)):
+    for file in (file for file in files if file.answers[PLANNED_AT] != str(head)):
         with READING_TURN.get()():
-            now = UnderstoodFile(ledger, Hat(file.by).about(file.place.get("season")), file)
-        if now.plan_noted.get(PLAN) == file.answers[PLAN]:
+            rereading = UnderstoodFile(ledger, Hat(file.by).about(file.place.get("season")), file)
+        if rereading.plan_noted.get(PLAN) == file.answers[PLAN]:
             continue
         if file.by != hat.actor:
             raise Conflict(f"sổ vừa ghi thêm về tệp «{file.name}»; người gửi tệp cần mở lại nó")
-        return f"{now.address}?outdated={file.answers[PLANNED_AT]}"
+        return f"{rereading.address}?outdated={file.answers[PLANNED_AT]}"
     return ""

@@ -43,12 +43,12 @@ class Sent(NamedTuple):
     files: tuple[SentFile, ...]
 
 
-async def _sent(request: Request) -> Sent:
+async def _read_form(request: Request) -> Sent:
     async with limited_form(
         request, SENT_BYTES, max_files=100, max_fields=FIELDS, max_part_size=FILE_BYTES
     ) as form:
         texts = [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
-        _within_limits(texts)
+        _check_limits(texts)
         files = [
             SentFile(name, PurePath(value.filename).name[-NAME_LENGTH:], await value.read())
             for name, value in form.multi_items()
@@ -62,7 +62,7 @@ async def _sent(request: Request) -> Sent:
     )
 
 
-def _within_limits(texts: Typed) -> None:
+def _check_limits(texts: Typed) -> None:
     """Refuse (413) a form with too many rows or entries; a line of a field may be an entry."""
     rows = {row[0] for name, _ in texts if (row := _ROW.match(name))}
     if len(rows) > ROWS or sum(value.count("\n") for _, value in texts) > FIELDS:
@@ -71,14 +71,16 @@ def _within_limits(texts: Typed) -> None:
         raise NotServed(422, "biểu mẫu không có nút này")  # its value may be copied into every row
 
 
-SentForm = Annotated[Sent, Depends(_sent)]
+SentForm = Annotated[Sent, Depends(_read_form)]
 
 
-def read_as[M: BaseModel](model: type[M], filled: Filled) -> tuple[M | None, dict[str, list[str]]]:
+def read_as[M: BaseModel](
+    model: type[M], form_data: Filled
+) -> tuple[M | None, dict[str, list[str]]]:
     """Return the record that a form makes, or else what is wrong, by the name of the field."""
     try:
         return model.model_validate(
-            strict_json(model, json.dumps(body_of(model, filled)).encode())
+            strict_json(model, json.dumps(body_of(model, form_data)).encode())
         ), {}
     except (RequestValidationError, ValidationError) as error:
         body = isinstance(error, RequestValidationError)
@@ -86,4 +88,4 @@ def read_as[M: BaseModel](model: type[M], filled: Filled) -> tuple[M | None, dic
             (tuple(detail["loc"][1 if body else 0 :]), in_vietnamese(detail))
             for detail in error.errors()
         ]
-        return None, names_of_faults(faults, filled)
+        return None, names_of_faults(faults, form_data)

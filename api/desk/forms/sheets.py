@@ -1,7 +1,7 @@
-"""Sheets (bảng): pages with many rows, made for the acts that fill most of a season.
+"""Sheets (bảng): hand-made pages with many rows, for the commands that fill most of a season.
 
-Any other act has a slip, drawn from its model alone. A sheet is sent, checked and recorded in the
-same way; it only shows its form beside what the ledger knows.
+Any other command has a slip, a form generated from its model. A sheet is submitted, checked and
+recorded in the same way; it only shows its form beside what the ledger knows.
 """
 
 from collections.abc import Callable, Mapping
@@ -48,8 +48,8 @@ def action_for(hat: Hat, act: str) -> Action:
     if not hat.rights(act):
         raise NotAllowed(f"quy định đang áp dụng không có việc «{action.says}»")
     if not (hat.may(act) or hat.enters(act)):
-        who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(act)))
-        raise NotAllowed(f"việc «{action.says}» là của: {who}")
+        roles = "; ".join(dict.fromkeys(right.viet for right in hat.rights(act)))
+        raise NotAllowed(f"việc «{action.says}» là của: {roles}")
     return action
 
 
@@ -78,8 +78,8 @@ def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
         raise NotAllowed(says + term_ahead(ledger, hat.actor, place))
     if waiting := shared.waiting(ledger, owner, act, place):
         return waiting._replace(by=hat.actor)
-    typed = new_form(ledger, hat.actor, action, place)
-    cut, at = ledger.cut(None)
+    inputs = new_form(ledger, hat.actor, action, place)
+    cut, head = ledger.cut(None)
     return Form(
-        "", hat.actor, act, place, typed, 0, at.recorded_at, None, cut.position, owner=owner
+        "", hat.actor, act, place, inputs, 0, head.recorded_at, None, cut.position, owner=owner
     )

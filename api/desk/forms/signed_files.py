@@ -1,4 +1,4 @@
-"""What the check page says of the PDFs that an act would cite."""
+"""Signature checks, shown on the check page, of the PDFs that a command would cite."""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -23,21 +23,21 @@ class FilesChecked(NamedTuple):
 
 
 def files_checked(ledger: Ledger, events: Sequence[AnyRecorded]) -> FilesChecked:
-    """Return what is to be said of the files of rehearsed events."""
+    """Return the signature verdicts and warnings for the files that rehearsed events cite."""
     papers = papers_with_files(events)
-    checked = FilesChecked([], [])
+    report = FilesChecked([], [])
     answers = signatures_of(ledger, (paper.file for paper in papers))
     for paper in papers:
         if (answer := answers.get(str(paper.file))) is None:
             continue
-        checked.verdicts.append((paper.printed, answer))
+        report.verdicts.append((paper.printed, answer))
         faults = (
             answer.says.lower() if answer.verdict in FAULTY else "",
             AS_ISSUED["DIFFERENT"].lower() if answer.as_issued == "DIFFERENT" else "",
             mistyped(paper, answer.number, answer.day),
         )
         if says := "; ".join(filter(None, faults)):
-            checked.notices.append(
+            report.notices.append(
                 f"«{paper.printed}»: {says}. Vẫn ghi được; người thanh tra sẽ thấy điều này"
             )
-    return checked
+    return report

@@ -1,6 +1,6 @@
-"""Slips (phiếu việc): a page for any act, drawn from the act's own model.
+"""Slips (phiếu việc): a web form for any command, generated from the command's model.
 
-What happens to a slip once it is sent is in `recording`.
+What happens to a slip once it is submitted is in `recording`.
 """
 
 from collections.abc import Mapping
@@ -50,15 +50,15 @@ router = page_router("/desk/{hat}")
 @router.get("")
 def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
     """Return the acts that a role can do now, or all that match a search, and waiting forms."""
-    found = subjects(hat.actor.role, q, hat.scopes, {*filter(hat.enters, ACTIONS)})
+    groups = subjects(hat.actor.role, q, hat.scopes, {*filter(hat.enters, ACTIONS)})
     return render(
         request,
         "desk/acts.html",
         Page("Việc khác"),
         hat=hat,
         names=names_now(ledger),
-        subjects=found if q else usual_first(found),
-        not_now=not_now(ledger, hat, [act for one in found for act in one.acts]),
+        subjects=groups if q else usual_first(groups),
+        not_now=not_now(ledger, hat, [act for group in groups for act in group.acts]),
         subject_of=subject_of,
         asked=q,
         waiting=shared.drafts(ledger, hat.actor),
@@ -70,12 +70,12 @@ def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
 def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     """Return the new form of an act; or first ask what it concerns, if the address does not say."""
     action = action_of(act)
-    asked = dict(request.query_params)
+    query = dict(request.query_params)
     if action.stream == PASSES:  # a slip is stored as it is typed, and a secret must not be
         return RedirectResponse(hat.link("/reading-passes"), 303)
     if "position" in action.parameters:
-        return _to_correction(hat, asked)
-    place = chosen(ledger, hat.actor, action, asked, again="choose" in asked, whole=act in SHEETS)
+        return _to_correction(hat, query)
+    place = chosen(ledger, hat.actor, action, query, again="choose" in query, whole=act in SHEETS)
     if place.asked or place.lacking:
         return render(
             request,
@@ -86,62 +86,68 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
             action=action,
             place=place,
             besides={
-                n: v
-                for n, v in asked.items()
-                if n.partition(".")[0] in {*action.body.model_fields, LETTER}
+                name: value
+                for name, value in query.items()
+                if name.partition(".")[0] in {*action.body.model_fields, LETTER}
             },
         )
-    where = {name: place.codes[name] for name in action.parameters}
-    if page := _other_page(ledger, hat, act, where, asked):
+    parameters = {name: place.codes[name] for name in action.parameters}
+    if page := _other_page(ledger, hat, act, parameters, query):
         return RedirectResponse(page, 303)
-    if begun := _begun(ledger, hat, act, where, asked):
-        form = begun._replace(by=hat.actor)
+    if draft := _shared_draft(ledger, hat, act, parameters, query):
+        form = draft._replace(by=hat.actor)
         return slip(request, ledger, hat, form, Filled(form.typed, files=listed(ledger, form)))
     choices = Choices(ledger, hat.actor, action, place.codes)
     # A batch that the address does not name is only today's: it says nothing about the month.
-    known = {n: code for n, code in place.codes.items() if n != "batch" or n not in where}
+    known_codes = {
+        name: code
+        for name, code in place.codes.items()
+        if name != "batch" or name not in parameters
+    }
     if (
         "season" in action.names
         and hat.actor.role in LEADS
         and opened_after(ledger, choices.season)
     ):
-        asked.setdefault("season", choices.season)  # without it, the act is the next head's
+        query.setdefault("season", choices.season)  # without it, the act is the next head's
     lists = (
-        one for one in request.query_params.multi_items() if one[0] in action.body.model_fields
+        pair for pair in request.query_params.multi_items() if pair[0] in action.body.model_fields
     )
-    typed = [(name, value) for name, value in lists if value != asked[name]]  # all but the last
-    typed += proposed(action, choices, {**asked, **known})
-    typed = with_tariff(typed, act, charged(ledger, act, where), choices)
-    typed = [*as_proposed(ledger, act, choices.season, typed, asked)]
-    cut, at = ledger.cut(None)
-    form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
-    return slip(request, ledger, hat, form, with_letter(ledger, hat, typed, asked))
+    inputs = [(name, value) for name, value in lists if value != query[name]]  # all but the last
+    inputs += proposed(action, choices, {**query, **known_codes})
+    inputs = with_tariff(inputs, act, charged(ledger, act, parameters), choices)
+    inputs = [*as_proposed(ledger, act, choices.season, inputs, query)]
+    cut, head = ledger.cut(None)
+    form = Form("", hat.actor, act, parameters, inputs, 0, head.recorded_at, None, cut.position)
+    return slip(request, ledger, hat, form, with_letter(ledger, hat, inputs, query))
 
 
-def _begun(
-    ledger: Ledger, hat: Hat, act: str, where: Mapping[str, str], asked: Mapping[str, str]
+def _shared_draft(
+    ledger: Ledger, hat: Hat, act: str, parameters: Mapping[str, str], query: Mapping[str, str]
 ) -> Form | None:
     """Return the draft that is shared at a place; for a waiting file, only one that holds it."""
-    if not (owner := shared.owner(ledger, hat.actor, act, where)):
+    if not (owner := shared.owner(ledger, hat.actor, act, parameters)):
         return None
-    if LETTER not in asked:
-        return shared.waiting(ledger, owner, act, where)
+    if LETTER not in query:
+        return shared.waiting(ledger, owner, act, parameters)
     drafts = [form for form in shared.begun(ledger, hat.actor) if form.act == act]
-    letters = letter_in(ledger, hat, asked)
-    return next((f for f in drafts for one in letters if has_letter(ledger, f, one)), None)
+    letters = letter_in(ledger, hat, query)
+    return next((f for f in drafts for letter in letters if has_letter(ledger, f, letter)), None)
 
 
 def _other_page(
-    ledger: Ledger, hat: Hat, act: str, where: Mapping[str, str], asked: Mapping[str, str]
+    ledger: Ledger, hat: Hat, act: str, parameters: Mapping[str, str], query: Mapping[str, str]
 ) -> str:
     """Return the address of an act's sheet, or of a ballot whose minutes wait; else nothing."""
-    besides = {n: v for n, v in asked.items() if n not in where}
+    besides = {n: v for n, v in query.items() if n not in parameters}
     if sheet := SHEETS.get(act):
-        return hat.link(sheet.path.format(**where)) + (f"?{urlencode(besides)}" if besides else "")
+        return hat.link(sheet.path.format(**parameters)) + (
+            f"?{urlencode(besides)}" if besides else ""
+        )
     if act != AWARD_BALLOT or besides.keys() != {"level"}:
         return ""
     files = (file for bundle in waiting_files(ledger, hat.actor) for file in bundle)
-    minutes = [f for f in files if f.place == where and besides["level"] in dict(f.ballots)]
+    minutes = [f for f in files if f.place == parameters and besides["level"] in dict(f.ballots)]
     return ballot_form(ledger, hat, minutes[0], besides["level"]) if len(minutes) == 1 else ""
 
 
@@ -151,20 +157,20 @@ def _to_correction(hat: Hat, place: Mapping[str, str]) -> Response:
     return RedirectResponse(hat.link(f"/corrections/{position or ''}".rstrip("/")), 303)
 
 
-def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
     """Return the page of a form as far as it is filled in, with what is wrong.
 
     A stored draft always opens: if its subject is gone, with the refusal and its bare fields.
     """
     try:
-        return _form_page(request, ledger, hat, form, filled)
+        return _form_page(request, ledger, hat, form, form_data)
     except (Refused, Unknown, NotAllowed) as refusal:
         if not form.id:
             raise
         action = action_of(form.act)
         names = names_over_time(ledger, None, None)
-        fields = drawn(action.body, Filled(form.typed, files=[*filled.files.values()]))
-        reason = FormField(REASON, "line", "Nhầm ở chỗ nào?", value=filled.value(REASON))
+        fields = drawn(action.body, Filled(form.typed, files=[*form_data.files.values()]))
+        reason = FormField(REASON, "line", "Nhầm ở chỗ nào?", value=form_data.value(REASON))
         return render(
             request, "desk/stranded.html", Page(action.says), hat=hat, names=names, form=form,
             action=action, refusal=for_officials(refusal.says, names),
@@ -172,33 +178,42 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         )  # fmt: skip
 
 
-def _form_page(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def _form_page(
+    request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled
+) -> Response:
     """Return the page that a form has: that of a correction, a sheet or a slip."""
     action = action_of(form.act)
     names = names_over_time(ledger, None, None)
     if "position" in action.parameters:
         return _to_correction(hat, form.place)
-    filled.faults = {
-        n: [for_officials(one, names) for one in says] for n, says in filled.faults.items()
+    form_data.faults = {
+        name: [for_officials(message, names) for message in says]
+        for name, says in form_data.faults.items()
     }
     if is_correction(form.typed):
-        return correcting_slip(request, ledger, hat, form, filled)
-    if "source" in filled.faults and not filled.is_filled("source."):
-        entered = {**entered_at(dict(form.typed)), **form.place}
-        if paper := Choices(ledger, hat.actor, action, entered).paper_needed:  # it may be its own
-            says = filled.faults.pop("source")
-            filled.faults.setdefault(paper, says)
+        return correcting_slip(request, ledger, hat, form, form_data)
+    if "source" in form_data.faults and not form_data.is_filled("source."):
+        entry_place = {**entered_at(dict(form.typed)), **form.place}
+        if paper := Choices(
+            ledger, hat.actor, action, entry_place
+        ).paper_needed:  # it may be its own
+            says = form_data.faults.pop("source")
+            form_data.faults.setdefault(paper, says)
     if sheet := SHEETS.get(form.act):
-        return sheet.draw(request, ledger, hat, form, filled)
-    besides = about_one(action, filled)
+        return sheet.draw(request, ledger, hat, form, form_data)
+    besides = about_one(action, form_data)
     at_place = {**entered_at(dict(form.typed)), **form.place, **besides}
     choices = Choices(ledger, hat.actor, action, at_place)
-    fields = without_what_stands(drawn(action.body, filled, choices=choices), besides, choices)
+    fields = without_what_stands(drawn(action.body, form_data, choices=choices), besides, choices)
     fields = with_code_folded(ledger, form.act, fields)
-    fields = with_row_codes_folded(ledger, form.act, fields, filled)
-    at = f"{request.base_url}calendars/{form.place.get('season')}/{form.place.get('cluster')}"
+    fields = with_row_codes_folded(ledger, form.act, fields, form_data)
+    calendar_url = (
+        f"{request.base_url}calendars/{form.place.get('season')}/{form.place.get('cluster')}"
+    )
     fields = tuple(
-        replace(field, hint=f"{at}/{field.values[0]}.ics") if field.kind == "address" else field
+        replace(field, hint=f"{calendar_url}/{field.values[0]}.ics")
+        if field.kind == "address"
+        else field
         for field in fields
     )
     place = chosen(ledger, hat.actor, action, {**form.place, **besides}).named
@@ -224,26 +239,32 @@ def _form_page(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: F
         besides=besides,
         hindrance=choices.hindrance,
         charged=charged(ledger, form.act, form.place),
-        ballot=ballot_ahead(ledger, form.place["season"], choices.rules, filled) if votes else None,
+        ballot=ballot_ahead(ledger, form.place["season"], choices.rules, form_data)
+        if votes
+        else None,
         verified=cards_to_verify(ledger, form),
         without_line=without_tariff_line(ledger, form, choices),
-        inquiries=_to_answer(ledger, form, filled),
-        general=elsewhere(fields, filled),
+        inquiries=_to_answer(ledger, form, form_data),
+        general=elsewhere(fields, form_data),
         wrong=list(wrong_fields(fields)),
     )
 
 
-def _to_answer(ledger: Ledger, form: Form, filled: Filled) -> list[InquiryView]:
+def _to_answer(ledger: Ledger, form: Form, form_data: Filled) -> list[InquiryView]:
     """Return for an answer's form the question that it names, or else those that are open."""
     if form.act != "inquiry.answer":
         return []
     try:
-        asked = inquiries(ledger, form.place["season"]).inquiries
+        all_inquiries = inquiries(ledger, form.place["season"]).inquiries
     except Unknown:  # the form says so itself
         return []
-    own = [one for one in asked if one.asked_of == form.place["unit"]]
-    named = [one for one in own if str(one.question.position) == filled.value("inquiry")]
-    return named or [one for one in own if one.is_waiting]
+    of_unit = [inquiry for inquiry in all_inquiries if inquiry.asked_of == form.place["unit"]]
+    matches = [
+        inquiry
+        for inquiry in of_unit
+        if str(inquiry.question.position) == form_data.value("inquiry")
+    ]
+    return matches or [inquiry for inquiry in of_unit if inquiry.is_waiting]
 
 
 def action_of(act: str) -> Action:

@@ -95,12 +95,15 @@ def subject_of(act: str) -> str:
 
 
 def subjects(
-    role: Role, sought: str = "", scopes: Sequence[Scope] = (Scope(),), entered: Container[str] = ()
+    role: Role,
+    sought: str = "",
+    scopes: Sequence[Scope] = (Scope(),),
+    on_behalf_acts: Container[str] = (),
 ) -> list[ActGroup]:
     """Return the acts that a role may submit, in groups; only those with all words sought.
 
-    Those with the words in their own name come first. `entered` are the acts that it can enter
-    for others besides.
+    Those with the words in their own name come first. `on_behalf_acts` are further acts that the
+    role can enter for others.
 
     >>> [act.says for one in subjects(Role.OFFICE, "phe binh") for act in one.acts][0]
     'Chuyển văn bản phê bình, nhắc nhở hằng tháng'
@@ -108,12 +111,14 @@ def subjects(
     words = fold_marks(sought).split()
 
     def is_offered(act: str) -> bool:
-        return act in entered or any(r.role in {role, None} for r in rights_among(scopes, act))
+        return act in on_behalf_acts or any(
+            right.role in {role, None} for right in rights_among(scopes, act)
+        )
 
     def has_words(text: str) -> bool:
         return all(word in fold_marks(text) for word in words)
 
-    found = []
+    groups = []
     for heading, _ in _SUBJECTS:
         acts = [
             action
@@ -122,10 +127,10 @@ def subjects(
             and is_offered(action.name)
             and has_words(f"{action.says} {heading}")
         ]
-        named = sorted(acts, key=lambda act: not has_words(act.says))
-        if named:
-            found.append(ActGroup(heading, tuple(named)))
-    return found
+        ranked_acts = sorted(acts, key=lambda act: not has_words(act.says))
+        if ranked_acts:
+            groups.append(ActGroup(heading, tuple(ranked_acts)))
+    return groups
 
 
 def usual_first(groups: Sequence[ActGroup]) -> list[ActGroup]:
@@ -137,16 +142,19 @@ def usual_first(groups: Sequence[ActGroup]) -> list[ActGroup]:
 
 
 def not_now(ledger: Ledger, hat: Hat, acts: Sequence[Action]) -> dict[str, str]:
-    """Return in Vietnamese why acts are left to the search in every season of a role, by name."""
+    """Return in Vietnamese, by command, why it is unavailable in every season of a role.
+
+    Such commands are not listed; only the search finds them.
+    """
     seasons = (hat.season,) if hat.season else hat.seasons or ("",)
     try:
-        first, *others = (dict(_hindered(ledger, hat, acts, season)) for season in seasons)
+        first, *others = (dict(_unavailable_acts(ledger, hat, acts, season)) for season in seasons)
     except Damaged:  # all acts are offered then; the one that needs that stream is refused
         return {}
     return {act: says for act, says in first.items() if all(act in other for other in others)}
 
 
-def _hindered(
+def _unavailable_acts(
     ledger: Ledger, hat: Hat, acts: Sequence[Action], season: str
 ) -> Iterator[tuple[str, str]]:
     """Yield the acts that a season does not allow now, and others' rare acts, with the reason."""
@@ -168,8 +176,8 @@ def _hindered(
             hat.actor.role is Role.DEPUTY
             and hat.may(act.name)
             and not any(
-                allows(ledger, hat.actor, act.name, {"season": season, "cluster": c})
-                for c in clusters
+                allows(ledger, hat.actor, act.name, {"season": season, "cluster": cluster})
+                for cluster in clusters
             )
         ):
             yield act.name, "Chưa được ủy quyền"

@@ -82,156 +82,180 @@ class _Attempt(NamedTuple):
 
 def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
     """Return what a form would record now, or everything that is wrong with it."""
-    typed = [*form.typed]
+    inputs = [*form.typed]
     if is_entry_replaced(ledger, form):
-        return Tried(typed, None, faults={"": ["việc này vừa được sửa hoặc đã bỏ"]})
-    found = _attempt(ledger, form, typed, uploads)
-    if unseen := _seen_in(found, typed, given=False):
-        then = {}
+        return Tried(inputs, None, faults={"": ["việc này vừa được sửa hoặc đã bỏ"]})
+    attempt = _attempt(ledger, form, inputs, uploads)
+    if unseen := _concurrency_faults(attempt, inputs, has_figure=False):
+        earlier_faults = {}
         if form.opened:  # what did the author see when the form was opened?
-            then = _seen_in(
-                _attempt(ledger, form, typed, uploads, until=form.opened), typed, given=False
+            earlier_faults = _concurrency_faults(
+                _attempt(ledger, form, inputs, uploads, until=form.opened), inputs, has_figure=False
             )
-        typed += [(name, then.get(name, fault).standing or "") for name, fault in unseen.items()]
-        found = _attempt(ledger, form, typed, uploads)
-    moved = [
+        inputs += [
+            (name, earlier_faults.get(name, fault).standing or "") for name, fault in unseen.items()
+        ]
+        attempt = _attempt(ledger, form, inputs, uploads)
+    moved_figures = [
         MovedFigure(name, fault.says, fault.standing or "")
-        for name, fault in _seen_in(found, typed, given=True).items()
+        for name, fault in _concurrency_faults(attempt, inputs, has_figure=True).items()
     ]
-    if moved:
-        found = _attempt(ledger, form, go_on(typed, moved), uploads)
-    is_late = found.rehearsal and any(r.inserted_at for r in found.rehearsal.events)
-    if is_correction(typed) or is_late:  # its author sees the figures where the entry stands
-        typed, moved = [*go_on(typed, moved)], []
-    filled = Filled(with_files(typed, uploads))  # a row may have a file and nothing else
-    wrong = _at_the_day(ledger, form, go_on(typed, moved), uploads, found)
-    faults = names_of_faults([(f.path, f.says) for f in wrong], filled) | _conflicts(form, filled)
-    if not is_correction(typed):
+    if moved_figures:
+        attempt = _attempt(ledger, form, go_on(inputs, moved_figures), uploads)
+    is_late = attempt.rehearsal and any(r.inserted_at for r in attempt.rehearsal.events)
+    if is_correction(inputs) or is_late:  # its author sees the figures where the entry stands
+        inputs, moved_figures = [*go_on(inputs, moved_figures)], []
+    form_data = Filled(with_files(inputs, uploads))  # a row may have a file and nothing else
+    wrong = _attribute_to_day(ledger, form, go_on(inputs, moved_figures), uploads, attempt)
+    faults = names_of_faults([(f.path, f.says) for f in wrong], form_data) | _conflicts(
+        form, form_data
+    )
+    if not is_correction(inputs):
         faults |= missing_order(ledger, form, for_draft=False)
-    facts = [r.facts for r in found.rehearsal.events] if found.rehearsal else []
-    decided = [line for e in facts if isinstance(e, CouncilScoreDetermined) for line in e.lines]
-    if decided and all(line.before == line.after for line in decided):
-        faults |= ticked_in_vain(filled)
-    is_new = not faults and not is_correction(typed)
-    day = day_said(ledger, form, found.body) if found.body and is_new else None
-    return Tried(typed, found.body, found.rehearsal, faults, moved, day)
+    facts = [r.facts for r in attempt.rehearsal.events] if attempt.rehearsal else []
+    decided_lines = [
+        line for fact in facts if isinstance(fact, CouncilScoreDetermined) for line in fact.lines
+    ]
+    if decided_lines and all(line.before == line.after for line in decided_lines):
+        faults |= ticked_in_vain(form_data)
+    is_new = not faults and not is_correction(inputs)
+    day = day_said(ledger, form, attempt.body) if attempt.body and is_new else None
+    return Tried(inputs, attempt.body, attempt.rehearsal, faults, moved_figures, day)
 
 
-def _conflicts(form: Form, filled: Filled) -> dict[str, list[str]]:
+def _conflicts(form: Form, form_data: Filled) -> dict[str, list[str]]:
     """Return a fault for each typed value that would be lost because another button is ticked."""
-    lost = of_other_kinds(ACTIONS[form.act].body, filled)
+    lost_fields = of_other_kinds(ACTIONS[form.act].body, form_data)
     says = "ô này không dùng cho cách đã chọn; hãy chọn lại, hoặc xóa điều đã ghi ở đây"
-    return {name: [says] for name in lost} | two_motions(form.typed)
+    return {name: [says] for name in lost_fields} | two_motions(form.typed)
 
 
-def _at_the_day(
-    ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Upload], found: _Attempt
+def _attribute_to_day(
+    ledger: Ledger, form: Form, inputs: Typed, uploads: Sequence[Upload], attempt: _Attempt
 ) -> Sequence[Fault]:
-    """Return the faults of an attempt; those that only a derived day causes are at the day."""
+    """Return an attempt's faults, moving to the day field those that only a derived day causes.
+
+    The day is derived from a session or document if none was typed. A fault counts as caused by it
+    if a second attempt with today's date has no fault at that path.
+    """
     if (
-        not (found.body and found.faults)
-        or is_correction(typed)
-        or Filled(typed).value(DAY).strip()
+        not (attempt.body and attempt.faults)
+        or is_correction(inputs)
+        or Filled(inputs).value(DAY).strip()
     ):
-        return found.faults
-    held = session_day(ledger, form.act, form.place, found.body)
-    paper = paper_day(form.act, found.body)
-    if (taken := held or (paper.day if paper else None)) is None:
-        return found.faults
-    today = _attempt(ledger, form, [*typed, (DAY, viet_day(ledger.today()))], uploads)
+        return attempt.faults
+    session_date = session_day(ledger, form.act, form.place, attempt.body)
+    paper = paper_day(form.act, attempt.body)
+    if (derived_day := session_date or (paper.day if paper else None)) is None:
+        return attempt.faults
+    today = _attempt(ledger, form, [*inputs, (DAY, viet_day(ledger.today()))], uploads)
     anyway = {fault.path for fault in today.faults}
     says = (
-        f"không ghi được theo ngày của {'phiên họp' if held else 'văn bản'} ({viet_day(taken)}): "
+        f"không ghi được theo ngày của {'phiên họp' if session_date else 'văn bản'} "
+        f"({viet_day(derived_day)}): "
     )
     return [
         fault if fault.path in anyway else Fault(says + fault.says, path=(DAY,))
-        for fault in found.faults
+        for fault in attempt.faults
     ]
 
 
 def body_from(
-    form: Form, typed: Typed, uploads: Sequence[Upload], wrong: WrongEntry | None = None
+    form: Form, inputs: Typed, uploads: Sequence[Upload], wrong: WrongEntry | None = None
 ) -> BaseModel:
     """Return the body that a form makes. RequestValidationError: some of it cannot be read."""
     model = ACTIONS[form.act].body
-    sent = with_files(typed, uploads)
-    filled = Filled(wrong.completed(sent, form.place) if wrong else with_details_read(sent))
-    given = body_of(model, filled)
-    given |= batches_of(form.act, given)
+    all_inputs = with_files(inputs, uploads)
+    form_data = Filled(
+        wrong.completed(all_inputs, form.place) if wrong else with_details_read(all_inputs)
+    )
+    values = body_of(model, form_data)
+    values |= batches_of(form.act, values)
     if sheet := SHEETS.get(form.act):
-        given |= {name: value for name, value in typed if name in sheet.verbatim}
-    body: BaseModel = model.model_validate(strict_json(model, json.dumps(given).encode()))
+        values |= {name: value for name, value in inputs if name in sheet.verbatim}
+    body: BaseModel = model.model_validate(strict_json(model, json.dumps(values).encode()))
     return wrong.dated(form.act, body) if wrong else with_paper_day(form.act, body)
 
 
-def whole_body(ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Upload]) -> BaseModel:
+def whole_body(ledger: Ledger, form: Form, inputs: Typed, uploads: Sequence[Upload]) -> BaseModel:
     """Return a form's body with what the ledger adds: a new code, and blank bonuses and penalties.
 
     A row without a figure is left out of a body, while a self-score names every criterion.
     """
-    wrong = wrong_entry(ledger, typed)
-    body = body_from(form, with_code(ledger, form.act, typed), uploads, wrong)
-    has_day = Filled(typed).value(DAY).strip()
-    held = None if has_day else session_day(ledger, form.act, form.place, body)
-    if held and held != (dict(body)[DAY] or ledger.today()) and not (wrong and wrong.has_own_day):
-        body = body.model_copy(update={DAY: held})
-    then = wrong.before if wrong else ledger
-    if has_ticks(Filled(typed)):
-        return with_whole_cuts(body, Choices(then, form.by, ACTIONS[form.act], form.place))
+    wrong = wrong_entry(ledger, inputs)
+    body = body_from(form, with_code(ledger, form.act, inputs), uploads, wrong)
+    has_day = Filled(inputs).value(DAY).strip()
+    session_date = None if has_day else session_day(ledger, form.act, form.place, body)
+    if (
+        session_date
+        and session_date != (dict(body)[DAY] or ledger.today())
+        and not (wrong and wrong.has_own_day)
+    ):
+        body = body.model_copy(update={DAY: session_date})
+    ledger_then = wrong.before if wrong else ledger
+    if has_ticks(Filled(inputs)):
+        return with_whole_cuts(body, Choices(ledger_then, form.by, ACTIONS[form.act], form.place))
     lines = getattr(body, "lines", ())
     if not lines or not isinstance(lines[0], SelfScored):
         return body
-    choices = Choices(then, form.by, ACTIONS[form.act], form.place)
+    choices = Choices(ledger_then, form.by, ACTIONS[form.act], form.place)
     blank = []
     for unit in dict.fromkeys(getattr(line, "unit", None) for line in lines):
-        given = {line.criterion for line in lines if getattr(line, "unit", None) == unit}
-        whose = {"unit": unit} if unit else {}  # on one unit's sheet, lines name no unit
+        scored_criteria = {line.criterion for line in lines if getattr(line, "unit", None) == unit}
+        unit_field = {"unit": unit} if unit else {}  # on one unit's sheet, lines name no unit
         blank += [
-            type(lines[0])(criterion=code, **whose)
+            type(lines[0])(criterion=code, **unit_field)
             for code, leaf in choices.leaves_of(unit or form.place["unit"]).items()
-            if leaf.may_be_blank and code not in given
+            if leaf.may_be_blank and code not in scored_criteria
         ]
     return body.model_copy(update={"lines": (*lines, *blank)})
 
 
-def with_files(typed: Typed, uploads: Sequence[Upload]) -> Typed:
+def with_files(inputs: Typed, uploads: Sequence[Upload]) -> Typed:
     """Return what was typed with the files of a form, as the fields that name them."""
-    named = ((f"{u.field.removesuffix('upload')}file", u.sha256) for u in uploads)
-    return [*typed, *named, *((name, u.line) for name, u in lines_read(typed, uploads).items())]
+    file_fields = ((f"{u.field.removesuffix('upload')}file", u.sha256) for u in uploads)
+    return [
+        *inputs,
+        *file_fields,
+        *((name, u.line) for name, u in lines_read(inputs, uploads).items()),
+    ]
 
 
-def go_on(typed: Typed, moved: Sequence[MovedFigure]) -> Typed:
-    """Return what was typed, from the figures as they are now."""
-    now = {one.name: one.standing for one in moved}
-    return [*((n, v) for n, v in typed if n not in now), *((n, v) for n, v in now.items() if v)]
+def go_on(inputs: Typed, moved_figures: Sequence[MovedFigure]) -> Typed:
+    """Return the inputs with their `seen` fields set to the figures that the ledger has now."""
+    current = {figure.name: figure.standing for figure in moved_figures}
+    return [
+        *((n, v) for n, v in inputs if n not in current),
+        *((n, v) for n, v in current.items() if v),
+    ]
 
 
-def without(typed: Typed, dropped: Sequence[MovedFigure]) -> Typed:
+def without(inputs: Typed, figures: Sequence[MovedFigure]) -> Typed:
     """Return what was typed without the rows of some figures."""
-    rows = tuple(one.row for one in dropped)
-    return [(n, v) for n, v in typed if not n.startswith(rows)]
+    rows = tuple(figure.row for figure in figures)
+    return [(n, v) for n, v in inputs if not n.startswith(rows)]
 
 
 def _attempt(
     ledger: Ledger,
     form: Form,
-    typed: Typed,
+    inputs: Typed,
     uploads: Sequence[Upload],
     until: int | None = None,
 ) -> _Attempt:
     """Return what some typed text would record, now or at an earlier position."""
-    ledger = ledger.expecting(one.sha256 for one in uploads)
+    ledger = ledger.expecting(upload.sha256 for upload in uploads)
     try:
-        body = whole_body(ledger, form, typed, uploads)
+        body = whole_body(ledger, form, inputs, uploads)
     except RequestValidationError as error:
         faults = [
             Fault(
-                left_empty(ACTIONS[form.act].body, d["loc"][1:])
-                if d["type"] == "missing"
-                else in_vietnamese(d),
-                path=tuple(d["loc"][1:]),
+                left_empty(ACTIONS[form.act].body, detail["loc"][1:])
+                if detail["type"] == "missing"
+                else in_vietnamese(detail),
+                path=tuple(detail["loc"][1:]),
             )
-            for d in error.errors()
+            for detail in error.errors()
         ]
         if isinstance(error, PartlyReadError):
             unread = [fault.path for fault in faults]
@@ -242,8 +266,8 @@ def _attempt(
         return _Attempt(None, faults=[Fault(refusal.says)])
     try:
         place = place_for(ledger, form, body)
-        seen = rehearse(ledger, form.act, place, body, by=form.by, until=until)
-        return _Attempt(body, seen)
+        rehearsal = rehearse(ledger, form.act, place, body, by=form.by, until=until)
+        return _Attempt(body, rehearsal)
     except NotRehearsed:
         return _Attempt(body)
     except LedgerError as answer:
@@ -258,15 +282,19 @@ def _is_for_nobody(ledger: Ledger, form: Form, body: BaseModel) -> bool:
     return not dict(body).get("on_behalf_of") and choices.only_enters
 
 
-def _seen_in(found: _Attempt, typed: Typed, *, given: bool) -> dict[str, Fault]:
+def _concurrency_faults(attempt: _Attempt, inputs: Typed, *, has_figure: bool) -> dict[str, Fault]:
     """Return the faults about figures that the author did not see, by the name of the field.
 
-    `given`: the form has a figure there, and it is not the one in the ledger any more.
+    `has_figure`: the form has a figure there, and it is not the one in the ledger any more.
     """
-    filled = Filled(typed)
-    about = {
-        name_of(fault.path, filled): fault
-        for fault in found.faults
+    form_data = Filled(inputs)
+    seen_faults = {
+        name_of(fault.path, form_data): fault
+        for fault in attempt.faults
         if fault.standing is not None and fault.path and fault.path[-1] == SEEN
     }
-    return {name: fault for name, fault in about.items() if bool(filled.value(name)) is given}
+    return {
+        name: fault
+        for name, fault in seen_faults.items()
+        if bool(form_data.value(name)) is has_figure
+    }

@@ -43,8 +43,8 @@ def report_page(request: Request, ledger: Asked, person: CaseReader, case: str) 
     file = case_file(ledger, case, person)
     sections = report_sections(ledger, file)
     plan = proof_plan(ledger, file.season, sections)
-    at = f"/cases/{file.id}"
-    trail = ((TITLE, "/cases"), (file.title, at), ("Báo cáo", f"{at}/report"))
+    case_url = f"/cases/{file.id}"
+    trail = ((TITLE, "/cases"), (file.title, case_url), ("Báo cáo", f"{case_url}/report"))
     return render(
         request,
         "case_report.html",
@@ -104,7 +104,9 @@ def _paper(ledger: Ledger, file: CaseFile, person: str, notes: tuple[str, ...]) 
 
 def _prover(ledger: Ledger, person: str) -> Actor | None:
     """Return the role in which somebody makes and fetches bundles; an inspectorate's does not."""
-    return next((by for by in inspecting_as(ledger, person) if by.role is Role.INSPECTOR), None)
+    return next(
+        (actor for actor in inspecting_as(ledger, person) if actor.role is Role.INSPECTOR), None
+    )
 
 
 def _expect_prover(ledger: Ledger, person: str) -> Actor:

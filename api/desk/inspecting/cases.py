@@ -76,7 +76,7 @@ SentCaseForm = Annotated[CaseForm, Depends(_form)]
 @router.get("")
 def cases_page(request: Request, ledger: Asked, person: CaseReader) -> Response:
     """Return the reader's cases, and the form that opens one."""
-    return _list(request, ledger, person, _UNSENT)
+    return _list_page(request, ledger, person, _UNSENT)
 
 
 @router.post("")
@@ -88,7 +88,7 @@ def open_case(request: Request, ledger: Asked, person: CaseReader, form: SentCas
             scope=form.text("scope"), once=form.code("_once"),
         )  # fmt: skip
     except Refused as error:
-        return _list(request, ledger, person, form.refused(error))
+        return _list_page(request, ledger, person, form.refused(error))
     return RedirectResponse(f"/cases/{case}", 303)
 
 
@@ -103,11 +103,11 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
     except ValueError:
         raise NotServed(422, _NOT_A_PIN) from None
     kind = cast("PinKind", form.text("kind"))
-    what = pinning.ToPin(kind, form.text("subject"), position, valid_on)
-    season = pinning.season_of_event(ledger, what) if kind == "EVENT" else form.code("season")
+    target = pinning.ToPin(kind, form.text("subject"), position, valid_on)
+    season = pinning.season_of_event(ledger, target) if kind == "EVENT" else form.code("season")
     fitting = [case for case in cases.cases_of(ledger, person) if season in {case.season, None}]
     if case := form.text("case"):
-        if case not in {one.id for one in fitting}:
+        if case not in {candidate.id for candidate in fitting}:
             raise Unknown(cases.NO_CASE)
     elif len(fitting) > 1:
         page = Page("Ghim vào hồ sơ nào?", trail=_TRAIL)
@@ -115,12 +115,12 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
     elif fitting:
         case = fitting[0].id
     else:
-        season = _running(ledger, person) if season is None else season
+        season = _running_season(ledger, person) if season is None else season
         season_listed(ledger, season)
-        pinning.snapshot_of(ledger, season, what)  # no case is opened for what does not exist
+        pinning.snapshot_of(ledger, season, target)  # no case is opened for what does not exist
         title = f"Kiểm tra {season_in_words(ledger, season, 'năm thi đua')}"
         case = cases.open_case(ledger, person, title=title, season=season, once=str(position))
-    matter = pinning.pin(ledger, case, person, what)
+    matter = pinning.pin(ledger, case, person, target)
     return RedirectResponse(f"/cases/{case}#m-{matter}", 303)
 
 
@@ -142,7 +142,7 @@ def write(
     case = cases.case_heading(ledger, id, person)
     try:
         if form.text("_do") == "ask":
-            return _question(request, ledger, person, id, form)
+            return _question_page(request, ledger, person, id, form)
         if form.text("_do") == "rewrite":
             return _case(request, ledger, person, id, CaseForm({**form.typed, "_do": "ask"}, {}))
         _do(ledger, person, case.id, form)
@@ -150,8 +150,8 @@ def write(
         if form.text("_do") == "put":
             form = CaseForm({**form.typed, "_do": "ask"}, {})
         return _case(request, ledger, person, id, form.refused(error))
-    at = f"#m-{form.code('matter')}" if form.code("matter") else ""
-    return RedirectResponse(f"/cases/{id}{at}", 303)
+    anchor = f"#m-{form.code('matter')}" if form.code("matter") else ""
+    return RedirectResponse(f"/cases/{id}{anchor}", 303)
 
 
 def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
@@ -169,7 +169,7 @@ def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
         case "put":
             # Every role reads the command's id, so it looks like that of any form of the desk.
             command, marks = f"desk-{once or cases.random_id()}-1", form.text("_marks").split()
-            questioning.put_question(*of, _asked(form), command=command, marks=marks)
+            questioning.put_question(*of, _question_from(form), command=command, marks=marks)
         case "unpin":
             pinning.unpin(*of, matter)
         case "describe":
@@ -184,16 +184,18 @@ def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
             raise NotServed(422, "biểu mẫu không có nút này")
 
 
-def _asked(form: CaseForm) -> questioning.MatterQuestion:
+def _question_from(form: CaseForm) -> questioning.MatterQuestion:
     unit, _, head = form.text("whom").partition(":")
     matter = form.code("matter")
     text = form.text("question")
     return questioning.MatterQuestion(matter, unit, text, bool(head), form.text("due"))
 
 
-def _question(request: Request, ledger: Ledger, person: str, case: str, form: CaseForm) -> Response:
+def _question_page(
+    request: Request, ledger: Ledger, person: str, case: str, form: CaseForm
+) -> Response:
     """Return the page that shows a question as everybody will read it."""
-    rehearsal = questioning.rehearse_question(ledger, case, person, _asked(form))
+    rehearsal = questioning.rehearse_question(ledger, case, person, _question_from(form))
     heading = cases.case_heading(ledger, case, person)
     return render(
         request,
@@ -213,38 +215,38 @@ def _question(request: Request, ledger: Ledger, person: str, case: str, form: Ca
     )
 
 
-def _running(ledger: Ledger, person: str) -> str:
+def _running_season(ledger: Ledger, person: str) -> str:
     return at_work(ledger, person, ledger.today()).season or ""
 
 
-def _list(request: Request, ledger: Ledger, person: str, form: CaseForm) -> Response:
+def _list_page(request: Request, ledger: Ledger, person: str, form: CaseForm) -> Response:
     return render(
         request,
         "cases.html",
         Page(TITLE),
         status=422 if form.faults else 200,
         cases=cases.cases_of(ledger, person),
-        seasons=[one.season for one in directory(ledger).seasons],
-        running=_running(ledger, person),
+        seasons=[row.season for row in directory(ledger).seasons],
+        running=_running_season(ledger, person),
         form=form,
         once=cases.random_id(),
     )
 
 
 def _case(request: Request, ledger: Ledger, person: str, case: str, form: CaseForm) -> Response:
-    whole = case_file(ledger, case, person)
+    file = case_file(ledger, case, person)
     return render(
         request,
         "case.html",
         # A browser's history keeps the title, so it is not the case's.
-        Page(TITLE, trail=_TRAIL, season=whole.season),
+        Page(TITLE, trail=_TRAIL, season=file.season),
         status=422 if form.faults else 200,
-        season=whole.season,
+        season=file.season,
         reader=person,
-        case=whole,
-        answer=whole,
-        names=names_in_season(ledger, whole.season, None, None),
-        others=[one for one in cases.all_inspectors(ledger) if one not in whole.inspectors],
+        case=file,
+        answer=file,
+        names=names_in_season(ledger, file.season, None, None),
+        others=[person for person in cases.all_inspectors(ledger) if person not in file.inspectors],
         closed_as=CLOSED_AS,
         form=form,
         once=cases.random_id(),

@@ -62,21 +62,25 @@ def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the page that takes a summary; with `template`, the sample."""
     if "template" in request.query_params:
         return attached(sample.NAME, sample.sample())
-    return _asking(request, ledger, hat)
+    return _upload_page(request, ledger, hat)
 
 
 @router.post(_PATH)
 def take(request: Request, ledger: Asked, hat: Worn, sent: Received) -> Response:
     """Keep a summary and its earlier version, or the `sample`, and lead to what is found."""
     files = [(sample.NAME, sample.sample())] if "sample" in sent.place else sent.files[:2]
-    opened = (sheets_or_fault(*file) for file in files)
-    if fault := " ".join(one for one in opened if isinstance(one, str)) if files else sent.fault:
-        return _asking(request, ledger, hat, fault)
+    readings = (sheets_or_fault(*file) for file in files)
+    if (
+        fault := " ".join(reading for reading in readings if isinstance(reading, str))
+        if files
+        else sent.fault
+    ):
+        return _upload_page(request, ledger, hat, fault)
     id_ = ""
-    for n, (name, content) in reversed([*enumerate(files)]):
+    for index, (name, content) in reversed([*enumerate(files)]):
         id_ = keep_file(
             ledger, by=hat.actor, act=CHECK, place={}, content=content, answers={_EARLIER: id_},
-            name=f"ban-truoc-{name}" if n and name == files[0][0] else name,
+            name=f"ban-truoc-{name}" if index and name == files[0][0] else name,
         )  # fmt: skip
     return RedirectResponse(upload_address(hat, CHECK, f"/{id_}"), 303)
 
@@ -99,7 +103,7 @@ def answer(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -
     return CheckedFile.of(ledger, hat, CHECK, id).answer(request, sent)
 
 
-def _asking(request: Request, ledger: Ledger, hat: Hat, fault: str = "") -> Response:
+def _upload_page(request: Request, ledger: Ledger, hat: Hat, fault: str = "") -> Response:
     return render(
         request, "desk/summary_asked.html", Page(SUMMARY_CHECK), status=422 if fault else 200,
         hat=hat, names=names_now(ledger), fault=fault, most=MOST_BYTES // MEGABYTE,
@@ -117,22 +121,30 @@ class CheckedFile(FileFlow):
         file, self.mistyped = self.file, dict[str, str]()
         earlier = office_file(self.ledger, file.answers.get(_EARLIER, ""), file.by)
         self.files = [file, *filter(None, [earlier])]
-        self.regulations = {one.id: one.title for one in self.ledger.regulations.offered()[::-1]}
+        self.regulations = {
+            rules.id: rules.title for rules in self.ledger.regulations.offered()[::-1]
+        }
         self.typed = [award for n in range(_MOST_AWARDS) if (award := self._typed(n))]
         self.rules: Regulation | None = typed_rules(self.typed) if self.typed else None
-        issued = (one.code(1) for one in self.ledger.regulations.issued()[::-1])
-        self.chosen = "" if self.typed else file.answers.get("regulation", next(issued, ""))
+        issued_ids = (rules.code(1) for rules in self.ledger.regulations.issued()[::-1])
+        self.chosen = "" if self.typed else file.answers.get("regulation", next(issued_ids, ""))
         if self.chosen in self.regulations:
             self.rules = self.ledger.regulations.by_id(self.chosen)
         self.results: Sequence[CheckedSummary] = ()
         try:
-            given = ((one.name, one.content) for one in self.files[::-1])
-            self.results = check_files(given, self.rules, answers)
-            self.faults = [f for one in self.results for f in (*one.summary.faults, *one.faults)]
-            self.faults += [f for one in self.results for f in one.doubts if f.asked]
+            versions = ((version.name, version.content) for version in self.files[::-1])
+            self.results = check_files(versions, self.rules, answers)
+            self.faults = [
+                fault
+                for summary in self.results
+                for fault in (*summary.summary.faults, *summary.faults)
+            ]
+            self.faults += [
+                fault for summary in self.results for fault in summary.doubts if fault.asked
+            ]
         except FaultyFiles as faulty:
             self.faults = faulty.faults
-        self.remarks = [remark for one in self.results for remark in one.remarks]
+        self.remarks = [remark for summary in self.results for remark in summary.remarks]
         self.state = self.faults
 
     def _typed(self, n: int) -> TypedAward | None:
@@ -145,17 +157,21 @@ class CheckedFile(FileFlow):
 
     def asked(self) -> Sequence[FormField]:
         """Return the choice of a regulation, then three fields for each award of the table."""
-        said = self.file.answers
-        rows = (row for one in self.results for row in one.summary.rows)
+        answers = self.file.answers
+        rows = (row for result in self.results for row in result.summary.rows)
         names = [
-            *dict.fromkeys(n for row in rows for n in several(row.said("award"), AWARD_BEGINS))
+            *dict.fromkeys(
+                name for row in rows for name in several(row.said("award"), AWARD_BEGINS)
+            )
         ]
         groups, label = (ChoiceGroup("", self.regulations),), "Hoặc theo một quy định"
         fields = [FormField("regulation", "select", label, value=self.chosen, groups=groups)]
-        for n, name in enumerate([*names, ""][:_MOST_AWARDS]):
+        for index, name in enumerate([*names, ""][:_MOST_AWARDS]):
             for part, label in _OF_AWARD.items():
-                value = said.get(f"{part}-{n}", name if part == "name" else "")
-                fields.append(FormField(f"{part}-{n}", "line", label, value=value, sometimes=True))
+                value = answers.get(f"{part}-{index}", name if part == "name" else "")
+                fields.append(
+                    FormField(f"{part}-{index}", "line", label, value=value, sometimes=True)
+                )
         return fields
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
@@ -163,19 +179,19 @@ class CheckedFile(FileFlow):
         notes = {
             file.name: (file.content, notes_on(file.name, self.results)) for file in self.files
         }
-        return {name: noted for name, noted in notes.items() if noted[1]}
+        return {name: entry for name, entry in notes.items() if entry[1]}
 
     def drawn(self, _request: Request) -> Mapping[str, object]:
         """Return the conclusion, and the chart with the names of its rows and dots."""
         if not self.results:
             return {"conclusion": "Chưa soát được bảng này", "chart": None}
-        chart, called = _chart(self.results[-1], self.rules or typed_rules(()))
+        chart, labels = _chart(self.results[-1], self.rules or typed_rules(()))
         close = chart is not None and len(chart.rows) > MANY
         return {
             "conclusion": conclusion(self.results),
             "extent": extent(self.results),
             "chart": chart,
-            "called": called,
+            "called": labels,
             "close": close,
         }
 
@@ -186,17 +202,17 @@ class CheckedFile(FileFlow):
 
 def _chart(summary: CheckedSummary, rules: Regulation) -> tuple[DotChart | None, dict[str, str]]:
     """Return the chart of the totals as they are printed, and the names for its codes."""
-    printed, names, clusters = summary.printed, {}, {}
+    totals, names, clusters = summary.printed, {}, {}
     scale = (
-        summary.scale or Decimal(10) ** (max(printed.values(), default=Decimal(0)) * 5).adjusted()
+        summary.scale or Decimal(10) ** (max(totals.values(), default=Decimal(0)) * 5).adjusted()
     )
-    for n, rows in enumerate(grouped(printed, by_cluster)):
-        ranks = ranked(rows, printed)
-        names[f"C{n}"] = rows[0].cluster or rows[0].table.sheet.name or "Cả bảng"
-        names |= {f"U{n}-{row.number}": row.unit for row in rows}
-        clusters[f"C{n}"] = [
+    for index, rows in enumerate(grouped(totals, by_cluster)):
+        ranks = ranked(rows, totals)
+        names[f"C{index}"] = rows[0].cluster or rows[0].table.sheet.name or "Cả bảng"
+        names |= {f"U{index}-{row.number}": row.unit for row in rows}
+        clusters[f"C{index}"] = [
             Standing(
-                unit=f"U{n}-{row.number}", rank=rank, stage="VERIFIED", figure=printed[row],
+                unit=f"U{index}-{row.number}", rank=rank, stage="VERIFIED", figure=totals[row],
                 own=own_total(row), out_of=scale,
             )
             for row, rank in ranks.items()

@@ -47,19 +47,22 @@ def answer(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -
     if "_mark" in sent.own:
         return _record_once(request, ledger, hat, id, sent.own["_mark"])
     flow = CheckedFile.of(ledger, hat, CHECK, id)
-    ours = ((name, value) for name, value in sent.typed if name.startswith(_ANSWERS))
-    said = {**flow.file.answers, **{name: value.replace("\0", "").strip() for name, value in ours}}
-    if said.get(KEEPS) and keeping_offer({}, flow.preview).value:
-        del said[KEEPS]  # a preset tick is no consent to columns that are left unread later
-    explain(ledger, flow.file, said, flow.file.meanings)
+    inputs = ((name, value) for name, value in sent.typed if name.startswith(_ANSWERS))
+    answers = {
+        **flow.file.answers,
+        **{name: value.replace("\0", "").strip() for name, value in inputs},
+    }
+    if answers.get(KEEPS) and keeping_offer({}, flow.preview).value:
+        del answers[KEEPS]  # a preset tick is no consent to columns that are left unread later
+    explain(ledger, flow.file, answers, flow.file.meanings)
     return RedirectResponse(f"{flow.address}/keep?preview", 303)
 
 
-def _record_once(request: Request, ledger: Ledger, hat: Hat, id_: str, seen: str) -> Response:
+def _record_once(request: Request, ledger: Ledger, hat: Hat, id_: str, seen_mark: str) -> Response:
     """Record a table and lead to its season; a second click leads there too, whenever it comes."""
     command = f"{TRIAL if _is_trial(request, ledger) else 'keep-'}{id_}"
     with suppress(Unknown, Conflict):  # perhaps the first click was faster
-        _Keeping(ledger, hat, id_).record(seen, command)
+        _Keeping(ledger, hat, id_).record(seen_mark, command)
     if not (events := already_recorded(ledger, hat.actor, command)):
         return _Keeping(ledger, hat, id_).shown(request, checks=True, moved=True)
     streams = (event.stream.split("/") for event in events)
@@ -82,10 +85,10 @@ class _Keeping:
         self.offer = keeping_offer(file.answers, flow.preview)
         self.paper = as_paper(file) if self.offer.value else None
         faults, self.plan = flow.faults, None
-        for checked in flow.results[-1:]:
-            wrong = (finding.at for finding in checked.findings if finding.kind in _TO_SETTLE)
-            faults = [*checked.summary.faults, *checked.summary.lost, *checked.unread, *wrong]
-            faults += unfit_for_cards(checked.summary.rows)
+        for result in flow.results[-1:]:
+            wrong = (finding.at for finding in result.findings if finding.kind in _TO_SETTLE)
+            faults = [*result.summary.faults, *result.summary.lost, *result.unread, *wrong]
+            faults += unfit_for_cards(result.summary.rows)
         self.unsettled = [*map(str, faults), *flow.mistyped.values()]
         if not self.unsettled:
             digest = sha256(file.content).hexdigest() if self.paper else None
@@ -104,7 +107,7 @@ class _Keeping:
         return render(
             request, "desk/summary_keeping.html", Page(KEEP), hat=flow.hat,
             names=names_now(flow.ledger), keeping=self, plan=plan, moved=moved,
-            fields=fields if checks else [replace(one, faults=()) for one in fields],
+            fields=fields if checks else [replace(field, faults=()) for field in fields],
             mark=plan and plan.is_ready and is_preview and plan.series.mark(self.rulings),
             sections=summary(rules) if rules else (), is_trial=_is_trial(request, flow.ledger),
         )  # fmt: skip
@@ -114,5 +117,5 @@ class _Keeping:
         if plan and plan.is_ready and plan.series.acts and seen == plan.series.mark(self.rulings):
             writes = [storing(paper.body, paper.kind)] if paper else []
             plan.series.record_all(self.rulings, writes, command)
-            for uploaded in self.flow.files:
-                remove_file(ledger, uploaded)
+            for file in self.flow.files:
+                remove_file(ledger, file)

@@ -73,7 +73,7 @@ def begin(ledger: Ledger, _by: Actor, place: Mapping[str, str]) -> Typed:
     coming = coming_season(ledger, place["season"])
     parts = {name: getattr(coming, name) for name in _OF_SEASON}
     parts |= {"clusters": _clusters(coming), "members": _members(coming)}
-    return [one for name, value in parts.items() for one in typed_from(value, name)]
+    return [pair for name, value in parts.items() for pair in typed_from(value, name)]
 
 
 def _clusters(coming: ComingSeason) -> tuple[NextCluster, ...]:
@@ -81,29 +81,29 @@ def _clusters(coming: ComingSeason) -> tuple[NextCluster, ...]:
 
 
 def _members(coming: ComingSeason) -> tuple[NextMember, ...]:
-    return tuple(NextMember(unit=unit, cluster=of) for unit, of in coming.members.items())
+    return tuple(NextMember(unit=unit, cluster=cluster) for unit, cluster in coming.members.items())
 
 
-def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, action, names = form.place["season"], ACTIONS[ACT], names_now(ledger)
     coming = coming_season(ledger, season)
     (scope,) = scopes_of(ledger, hat.actor, [season])
     regulation = coming.regulation
     with suppress(Unknown):  # the act says so
-        regulation = ledger.regulations.by_id(filled.value("regulation") or regulation).id
-    led = ledger.regulations.by_id(regulation).scoring.review
-    this = scope.season_state
+        regulation = ledger.regulations.by_id(form_data.value("regulation") or regulation).id
+    has_review = ledger.regulations.by_id(regulation).scoring.review
+    season_state = scope.season_state
     choices = Choices(ledger, hat.actor, action, form.place)
-    of_season = drawn(action.body, filled, choices=choices, only=_OF_SEASON)
-    besides = ("from_day", "document", "on") if led else ("document", "on")
-    fields = drawn(action.body, filled, choices=choices, only=besides)
-    clusters = list(_rows(filled, "clusters", "cluster", _clusters(coming)))
-    tables = list(_tables(ledger, hat.actor, season, coming, clusters, filled))
-    shown = (*of_season, *fields, *(field for table in tables for field in table.rows))
-    at_fields = [(f.name, says) for _, f in wrong_fields(shown) for says in f.faults]
-    others = elsewhere(shown, filled)
-    members = list(_rows(filled, "members", "unit", _members(coming)))
+    of_season = drawn(action.body, form_data, choices=choices, only=_OF_SEASON)
+    besides = ("from_day", "document", "on") if has_review else ("document", "on")
+    fields = drawn(action.body, form_data, choices=choices, only=besides)
+    clusters = list(_rows(form_data, "clusters", "cluster", _clusters(coming)))
+    tables = list(_tables(ledger, hat.actor, season, coming, clusters, form_data))
+    all_fields = (*of_season, *fields, *(field for table in tables for field in table.rows))
+    at_fields = [(f.name, says) for _, f in wrong_fields(all_fields) for says in f.faults]
+    others = elsewhere(all_fields, form_data)
+    members = list(_rows(form_data, "members", "unit", _members(coming)))
     return render(
         request,
         "desk/next_season.html",
@@ -112,15 +112,17 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         names=names,
         form=form,
         action=action,
-        this=this,
+        this=season_state,
         opened=opened_after(ledger, season),
         coming=coming,
-        remarks=list(regulation_remarks(ledger, this, regulation, coming.ends_on)) if this else [],
-        led=led,
+        remarks=list(regulation_remarks(ledger, season_state, regulation, coming.ends_on))
+        if season_state
+        else [],
+        led=has_review,
         of_season=[replace(field, required=True) for field in of_season],
         fields=fields,
         clusters=clusters,
-        with_criteria=[code for code, one in coming.clusters.items() if one.criteria],
+        with_criteria=[code for code, cluster in coming.clusters.items() if cluster.criteria],
         tables=tables,
         members=members,
         moved=any(row.held["cluster"] != (coming.members[row.code] or "") for row in members),
@@ -129,25 +131,26 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
             for office in (scope.council or "", *coming.clusters)
         },
         own_offices=letterheads.offices(ledger, hat.actor),
-        faults=filled.faults,
+        faults=form_data.faults,
         wrong=[*at_fields, *(("", says) for says in others)],
         **sharing_state(ledger, form),
     )
 
 
 def _rows(
-    filled: Filled, rows: str, key: str, proposed: Iterable[NextCluster | NextMember]
+    form_data: Filled, rows: str, key: str, proposed_rows: Iterable[NextCluster | NextMember]
 ) -> Iterator[CarriedRow]:
     """Yield the rows as they were typed; one that the draft lacks is as the ledger proposes it."""
-    typed = {filled.value(f"{rows}.{n}.{key}"): n for n in filled.rows(rows)}
-    free = count(max(typed.values()) + 1)
-    for row in proposed:
+    numbers = {form_data.value(f"{rows}.{n}.{key}"): n for n in form_data.rows(rows)}
+    free = count(max(numbers.values()) + 1)
+    for row in proposed_rows:
         code = getattr(row, key)
-        name = f"{rows}.{typed[code] if code in typed else next(free)}."
-        held = {
-            part: filled.value(name + part) if code in typed else one or "" for part, one in row
+        name = f"{rows}.{numbers[code] if code in numbers else next(free)}."
+        values = {
+            part: form_data.value(name + part) if code in numbers else default or ""
+            for part, default in row
         }
-        yield CarriedRow(code, name, held)
+        yield CarriedRow(code, name, values)
 
 
 def _tables(
@@ -156,36 +159,48 @@ def _tables(
     season: str,
     coming: ComingSeason,
     clusters: Iterable[CarriedRow],
-    filled: Filled,
+    form_data: Filled,
 ) -> Iterator[CarriedTable]:
     """Yield the tables that are copied; one that got its first row is filled with this year's."""
-    numbers = filled.rows("tables")
-    typed = {
-        (filled.value(f"tables.{n}.cluster"), filled.value(f"tables.{n}.group")): n for n in numbers
+    numbers = form_data.rows("tables")
+    number_of = {
+        (
+            form_data.value(f"tables.{number}.cluster"),
+            form_data.value(f"tables.{number}.group"),
+        ): number
+        for number in numbers
     }
     free = count(numbers[-1] + 1)
     for row in clusters:
         source = coming.clusters.get(row.held["criteria_of"])
-        for one in source.criteria if source else ():
-            key = row.code, one.code(3)
-            name = f"tables.{typed[key] if key in typed else next(free)}."
+        for criteria_set in source.criteria if source else ():
+            key = row.code, criteria_set.code(3)
+            name = f"tables.{number_of[key] if key in number_of else next(free)}."
             rows: tuple[FormField, ...] = ()
-            if begun := filled.below(f"{name}criteria."):
-                is_new = all(field.endswith(f".{GIVEN}") for field in begun)
-                held = _as_issued(name, one.sets[one.latest].criteria) if is_new else filled
-                place = {"season": season, "cluster": one.code(2), "group": one.code(3)}
+            if typed_fields := form_data.below(f"{name}criteria."):
+                is_new = all(field.endswith(f".{GIVEN}") for field in typed_fields)
+                table_data = (
+                    _as_issued(name, criteria_set.sets[criteria_set.latest].criteria)
+                    if is_new
+                    else form_data
+                )
+                place = {
+                    "season": season,
+                    "cluster": criteria_set.code(2),
+                    "group": criteria_set.code(3),
+                }
                 choices = Choices(ledger, actor, ACTIONS["criteria.issue"], place)
-                rows = drawn(NextTable, held, name, choices, only=("criteria",))
+                rows = drawn(NextTable, table_data, name, choices, only=("criteria",))
             yield CarriedTable(*key, name, rows)
 
 
 def _as_issued(name: str, criteria: Iterable[Criterion]) -> Filled:
     """Return a table's rows as they would be typed, with room for others between them."""
-    typed = []
-    for n, criterion in enumerate(criteria, start=1):
-        row = f"{name}criteria.{n * APART}"
-        typed += [(f"{row}.{GIVEN}", ""), *typed_from(criterion, row)]
-    return Filled(typed)
+    inputs = []
+    for number, criterion in enumerate(criteria, start=1):
+        row = f"{name}criteria.{number * APART}"
+        inputs += [(f"{row}.{GIVEN}", ""), *typed_from(criterion, row)]
+    return Filled(inputs)
 
 
 SHEETS[ACT] = ActSheet(NEXT_SEASON, draw, begin=begin)

@@ -79,11 +79,11 @@ class LoadPreview(NamedTuple):
         return questions_of(self.faults)
 
 
-async def _sent(sent: Received) -> SentFiles:
-    with zipfile.ZipFile(packed := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archive:
-        for name, content in sent.files:
+async def _zip_upload(upload: Received) -> SentFiles:
+    with zipfile.ZipFile(buffer := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in upload.files:
             await run_in_threadpool(archive.writestr, name, content)
-    return SentFiles(packed.getvalue(), ", ".join(name for name, _ in sent.files), sent.fault)
+    return SentFiles(buffer.getvalue(), ", ".join(name for name, _ in upload.files), upload.fault)
 
 
 @router.get(_PATH)
@@ -93,14 +93,14 @@ def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
     name = request.query_params.get("template")
     if name == SEASON:
         return attached(SEASON, SEASON_TO_FILL.encode(), "text/plain; charset=utf-8")
-    if layout := next((one for one in LAYOUTS if one.file == name), None):
+    if layout := next((candidate for candidate in LAYOUTS if candidate.file == name), None):
         return attached(f"{PurePath(layout.file).stem}.xlsx", to_fill(FileTable(layout)))
     return _page(request, ledger, hat)
 
 
 @router.post(_PATH)
 def take(
-    request: Request, ledger: Asked, hat: Worn, sent: Annotated[SentFiles, Depends(_sent)]
+    request: Request, ledger: Asked, hat: Worn, sent: Annotated[SentFiles, Depends(_zip_upload)]
 ) -> Response:
     """Keep the files, and lead to what they would record."""
     expect_clerk(hat, f"«{SEASON_LOAD.says}»")
@@ -133,19 +133,19 @@ class _SeasonFiles(FileFlow):
     template = "desk/season_files.html"
 
     def _load(self, ledger: Ledger, answers: Answers) -> Loaded:
-        by, why = self.file.by, self.file.answers.get("correcting") or None
-        with _unpacked(self.file.content) as directory:
-            return season_load(ledger, directory, by=by, answers=answers, correcting=why)
+        author, reason = self.file.by, self.file.answers.get("correcting") or None
+        with _unpack(self.file.content) as directory:
+            return season_load(ledger, directory, by=author, answers=answers, correcting=reason)
 
     def read(self, answers: Answers) -> None:
         twin = rehearsing(self.ledger)
         try:
-            loaded = self._load(twin, answers)
+            outcome = self._load(twin, answers)
         except FaultyFiles as faulty:
             self.seen = LoadPreview(faults=faulty.faults, unjudged=faulty.unjudged)
         else:
-            self.seen = LoadPreview(loaded, marks_rehearsed(twin))
-            self.lines = [f"{name}: {many}" for name, many in loaded.counts.items()]
+            self.seen = LoadPreview(outcome, marks_rehearsed(twin))
+            self.lines = [f"{name}: {many}" for name, many in outcome.counts.items()]
         self.faults, self.state = self.seen.faults, self.seen.mark
 
     def asked(self) -> Sequence[FormField]:
@@ -154,7 +154,7 @@ class _SeasonFiles(FileFlow):
         return [FormField("correcting", "area", label, hint, value=reason)]
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
-        with _unpacked(self.file.content) as directory:
+        with _unpack(self.file.content) as directory:
             return {
                 file.name: (file.read_bytes(), [f for f in self.faults if f.file == file.name])
                 for file in sorted(directory.iterdir())
@@ -162,8 +162,8 @@ class _SeasonFiles(FileFlow):
             }
 
     def drawn(self, _request: Request) -> Mapping[str, object]:
-        ledger, loaded = self.ledger, self.seen.loaded
-        coming = loaded.events if loaded and not loaded.again else ()
+        ledger, outcome = self.ledger, self.seen.loaded
+        coming = outcome.events if outcome and not outcome.again else ()
         return {
             "overriding": overrides_foreseen(ledger, coming),
             "caused": findings_caused(ledger, coming),
@@ -173,16 +173,16 @@ class _SeasonFiles(FileFlow):
         if self.faults:
             return self.shown(request)
         twin = recording_as_seen(self.ledger, self.seen.marks)
-        loaded = self._load(twin, answered(self.file.answers, Preview()))
+        outcome = self._load(twin, answered(self.file.answers, Preview()))
         page = Page("Đã ghi vào sổ")
         names = names_now(self.ledger)
         return render(
-            request, "desk/season_loaded.html", page, hat=self.hat, names=names, loaded=loaded
+            request, "desk/season_loaded.html", page, hat=self.hat, names=names, loaded=outcome
         )
 
 
 @contextmanager
-def _unpacked(content: bytes) -> Iterator[FilePath]:
+def _unpack(content: bytes) -> Iterator[FilePath]:
     """Lend a directory with the files; folders in an archive do not matter."""
     with TemporaryDirectory() as name, zipfile.ZipFile(io.BytesIO(content)) as archive:
         check_unpacked(sum(part.file_size for part in archive.infolist()))

@@ -89,58 +89,60 @@ class _UnitList(FileFlow):
     template, cited_by = "desk/unit_changes.html", "cluster.establish"
 
     def read(self, answers: Answers) -> None:
-        ledger, file, said = self.ledger, self.file, self.file.answers
+        ledger, file, settings = self.ledger, self.file, self.file.answers
         table = read_unit_list(file.name, file.content, answers, unit_names(ledger))
-        day = typed_day(said.get("from_day", ""))
-        if said.get("from_day") and day is None:
+        day = typed_day(settings.get("from_day", ""))
+        if settings.get("from_day") and day is None:
             fault = FileFault(
-                "Ô «Từ ngày»", 0, "", "không phải là ngày", said["from_day"], "31/12/2026"
+                "Ô «Từ ngày»", 0, "", "không phải là ngày", settings["from_day"], "31/12/2026"
             )
             table.faults.append(fault)
         papers = {}
         for name in ("document", "certificate"):
             try:
-                papers[name] = a_text(said[name]) if said.get(name) else ""
+                papers[name] = a_text(settings[name]) if settings.get(name) else ""
             except BadCell as bad:
                 table.faults.append(
-                    FileFault("Tên văn bản", 0, "", bad.says, said[name], bad.accepts)
+                    FileFault("Tên văn bản", 0, "", bad.says, settings[name], bad.accepts)
                 )
         document, certificate = (papers.get(name, "") for name in ("document", "certificate"))
-        self.signed = signed = next(iter(uploads.listed(ledger, self.holder)), None)
+        self.signed = signed_copy = next(iter(uploads.listed(ledger, self.holder)), None)
         heads = [paper_head(sheet) for sheet in self.preview.sheets.values() if not sheet.hidden]
         lines = (
-            h.document
-            or h.paper
-            or (f"{h.title or _TITLE} ngày {viet_day(h.day)}" if h.day else "")
-            for h in heads
+            head.document
+            or head.paper
+            or (f"{head.title or _TITLE} ngày {viet_day(head.day)}" if head.day else "")
+            for head in heads
         )
-        document = document or (signed.line if signed else "")
-        issuer = "" if document else max((h.issuer for h in heads), key=bool, default="")
+        document = document or (signed_copy.line if signed_copy else "")
+        issuer = "" if document else max((head.issuer for head in heads), key=bool, default="")
         document = document or max(lines, key=bool, default="")
         signed_on = typed_day(details_in(document).get("date", ""))
         # A kept file cannot be erased, so a list with persons is not kept (ADR 14).
         has_persons = any(row["person"] or row["email"] for row in table.rows)
-        self.own = None if signed or has_persons else as_paper(file, "document.upload")
-        self.kept = self.own if keeping_offer(said, self.preview).value else None
-        copy = signed.sha256 if signed else self.kept and sha256(self.kept.body).hexdigest()
-        appointer = said.get("appointer", "")
+        self.own = None if signed_copy or has_persons else as_paper(file, "document.upload")
+        self.kept = self.own if keeping_offer(settings, self.preview).value else None
+        copy = (
+            signed_copy.sha256 if signed_copy else self.kept and sha256(self.kept.body).hexdigest()
+        )
+        appointer = settings.get("appointer", "")
         terms = ListTerms(day, document, certificate, signed_on, copy, issuer, appointer)
         self.changes = changes = UnitChanges(
             ledger, table, file.place["season"], by=file.by, answers=answers, terms=terms
         )
-        self.faults, self.state = changes.faults, (changes.mark, signed and signed.sha256)
+        self.faults, self.state = changes.faults, (changes.mark, signed_copy and signed_copy.sha256)
         self.lines = [f"{u.name}: {says}" for u in changes.units.values() for says in u.changes]
 
     def asked(self) -> Sequence[FormField]:
         terms, line = self.changes.terms, self.file.answers.get("document", "")
-        name, read = (self.signed.name, self.signed.line) if self.signed else ("", "")
-        typed = self.file.answers.get("from_day", "")
-        since = "Ngày các đơn vị vào cụm, khối."
-        if terms.from_day and not typed:
-            since += f" Để trống thì sổ ghi: {viet_day(terms.from_day)}."
+        name, citation = (self.signed.name, self.signed.line) if self.signed else ("", "")
+        typed_date = self.file.answers.get("from_day", "")
+        day_hint = "Ngày các đơn vị vào cụm, khối."
+        if terms.from_day and not typed_date:
+            day_hint += f" Để trống thì sổ ghi: {viet_day(terms.from_day)}."
         hint = "Có quyết định thì ghi số và ngày của quyết định."
         hint += "" if line else f" Để trống thì sổ ghi: {terms.document}."
-        shared = "Văn bản xác nhận tổ chức đảng của nhiều đơn vị"
+        certificate_label = "Văn bản xác nhận tổ chức đảng của nhiều đơn vị"
         appointers = self.changes.appointers
         appointer = FormField(
             "appointer", "select", "Nơi phân công trưởng, phó",
@@ -149,12 +151,12 @@ class _UnitList(FileFlow):
             groups=(ChoiceGroup("", {"": "Theo văn bản", **appointers}),),
         )  # fmt: skip
         return [
-            FormField("from_day", "day", "Từ ngày", since, value=typed),
+            FormField("from_day", "day", "Từ ngày", day_hint, value=typed_date),
             FormField("document", "line", "Văn bản chia cụm, khối", hint, value=line),
-            FormField("document.upload", "upload", "Bản đã ký", value=name, values=("", read)),
+            FormField("document.upload", "upload", "Bản đã ký", value=name, values=("", citation)),
             *([keeping_offer(self.file.answers, self.preview)] if self.own else ()),
             *([appointer] if self.changes.appoints else ()),
-            FormField("certificate", "line", shared, value=terms.certificate),
+            FormField("certificate", "line", certificate_label, value=terms.certificate),
         ]
 
     def drawn(self, request: Request) -> Mapping[str, object]:
@@ -165,7 +167,7 @@ class _UnitList(FileFlow):
         ways = invitation_ways(request, self.ledger)
         return {"verdicts": verdicts, "ways": ways, "doubts": doubts}
 
-    def follow(self, request: Request, sent: Sent) -> Response:
+    def follow(self, request: Request, submission: Sent) -> Response:
         ledger, changes = self.ledger, self.changes
         holder = forms.stored(ledger, self.holder)  # if its paper changes now, nothing is recorded
         if (
@@ -174,16 +176,16 @@ class _UnitList(FileFlow):
             or self.signed != next(iter(uploads.listed(ledger, holder)), None)
         ):
             raise Conflict("danh sách đã khác lúc xem")
-        way = invitation_ways(request, ledger).chosen(dict(sent.typed).get("way", ""))
+        way = invitation_ways(request, ledger).chosen(dict(submission.typed).get("way", ""))
         writes = forms.recording(holder)
         if self.kept:
             writes.append(storing(self.kept.body, self.kept.kind))
-        enrolled = changes.record(way, writes)
+        invitees = changes.record(way, writes)
         remove_file(ledger, self.file)
         many = sum(bool(unit.changes) for unit in changes.units.values())
         says = [f"Đã ghi theo danh sách: {many} đơn vị."]
         return invited_page(
-            request, ledger, self.hat, "Đã ghi vào sổ", enrolled, says, changes.first
+            request, ledger, self.hat, "Đã ghi vào sổ", invitees, says, changes.first
         )
 
 

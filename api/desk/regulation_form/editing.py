@@ -122,52 +122,59 @@ def start(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Respons
     action_for(hat, ACT)
     if sent.own.keys() & {"_take", "_digest"}:
         return _take_over(request, ledger, hat, sent)
-    known, own = regulations_named(ledger), sent.own
+    known_titles, buttons = regulations_named(ledger), sent.own
     step = STEPS[0].name
-    if "_blank" in own:
-        draft = short_way.blank_draft(ledger, known)
-    elif own.get("_ready") in examples():
-        draft = short_way.ready_draft(ledger, own["_ready"], known)
-    elif own.get("_unwritten") in examples():
-        draft, step = short_way.unwritten_draft(ledger, own["_unwritten"], known), _REVIEW
-    elif source := own.get("_from") or own.get("_correct"):
-        draft = _copied(ledger, source, known, corrects="_correct" in own)
+    if "_blank" in buttons:
+        draft = short_way.blank_draft(ledger, known_titles)
+    elif buttons.get("_ready") in examples():
+        draft = short_way.ready_draft(ledger, buttons["_ready"], known_titles)
+    elif buttons.get("_unwritten") in examples():
+        draft, step = (
+            short_way.unwritten_draft(ledger, buttons["_unwritten"], known_titles),
+            _REVIEW,
+        )
+    elif source := buttons.get("_from") or buttons.get("_correct"):
+        draft = _draft_from(ledger, source, known_titles, corrects="_correct" in buttons)
     elif not sent.files:
         return _starts(request, ledger, hat, ["chưa chọn tệp"])
     else:
-        checked = check(sent.files[0].body)
-        faults = [fault for fault in checked.faults if fault.path[2:] != ("expect",)]
-        if checked.rules is None or faults:
-            return _starts(request, ledger, hat, [*map(str, checked.faults)])
-        is_example = bool(checked.rules.paper and checked.rules.paper.example)
-        draft = Draft.of(checked.text, known, borrowed=is_example)
+        report = check(sent.files[0].body)
+        faults = [fault for fault in report.faults if fault.path[2:] != ("expect",)]
+        if report.rules is None or faults:
+            return _starts(request, ledger, hat, [*map(str, report.faults)])
+        is_example = bool(report.rules.paper and report.rules.paper.example)
+        draft = Draft.of(report.text, known_titles, borrowed=is_example)
         if not is_example:
             step = _REVIEW
             tables = WrittenDraft(draft).tables
-            if (tables["id"], tables.get("replaces")) == (checked.rules.id, checked.rules.replaces):
-                draft.set(UPLOADED, WrittenDraft(draft).text, checked.text)
-    return _to(hat, _saved(ledger, hat, draft), step)
+            if (tables["id"], tables.get("replaces")) == (report.rules.id, report.rules.replaces):
+                draft.set(UPLOADED, WrittenDraft(draft).text, report.text)
+    return _redirect(hat, _store_draft(ledger, hat, draft), step)
 
 
-def _take_over(request: Request, ledger: Ledger, hat: Hat, sent: Sent) -> Response:
-    if "_take" in sent.own:
-        typed = from_publication(request, ledger, sent.own["_take"])
+def _take_over(request: Request, ledger: Ledger, hat: Hat, submission: Sent) -> Response:
+    if "_take" in submission.own:
+        inputs = from_publication(request, ledger, submission.own["_take"])
     else:
-        typed, faults = from_file(ledger, sent)
+        inputs, faults = from_file(ledger, submission)
         if faults:
             return _starts(request, ledger, hat, faults)
-    return _to(hat, forms.keep(ledger, by=hat.actor, act=ACT, place={}, typed=typed), _REVIEW)
+    return _redirect(
+        hat, forms.keep(ledger, by=hat.actor, act=ACT, place={}, typed=inputs), _REVIEW
+    )
 
 
-def _copied(ledger: Ledger, source: str, known: Mapping[str, str], *, corrects: bool) -> Draft:
+def _draft_from(
+    ledger: Ledger, source: str, known_titles: Mapping[str, str], *, corrects: bool
+) -> Draft:
     """Return the draft of a correction, or of a regulation with a paper and days of its own."""
     if source in examples():
-        return Draft.of(examples()[source], known, borrowed=True)
+        return Draft.of(examples()[source], known_titles, borrowed=True)
     rules = ledger.regulations.by_id(source)
     if rules.is_shipped:
-        return Draft.of(copy_of(rules, None, source), known, borrowed=True)
+        return Draft.of(copy_of(rules, None, source), known_titles, borrowed=True)
     is_example = bool(rules.paper and rules.paper.example)
-    draft = Draft.of(ledger.regulations.text(source), known, borrowed=is_example)
+    draft = Draft.of(ledger.regulations.text(source), known_titles, borrowed=is_example)
     if source in ledger.regulations.taken_over():
         for body in BODIES:
             draft.set(f"names.0.{body}", rules.names.get(body, ""))
@@ -182,10 +189,10 @@ def _copied(ledger: Ledger, source: str, known: Mapping[str, str], *, corrects: 
 @router.get("/{id}/file")
 def download(ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
     """Return the file that would be issued."""
-    written = WrittenDraft(Draft(_form(ledger, hat, id).typed, regulations_named(ledger)))
-    if written.faults:
+    output = WrittenDraft(Draft(_form(ledger, hat, id).typed, regulations_named(ledger)))
+    if output.faults:
         raise Refused("bản nháp còn chỗ phải sửa; sửa xong mới tải được tệp")
-    return file_of(written.tables["id"], written.text)
+    return file_of(output.tables["id"], output.text)
 
 
 @router.get(f"/{{id}}/{_REVIEW}")
@@ -204,52 +211,54 @@ def issue(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) ->
     if form.recorded is not None:
         return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
     takes = is_taken(form.typed)
-    asked = ASKED if takes else ACTIONS[ACT].body.model_fields.keys() - {_TEXT, *ONLY_TAKEN}
-    typed = [(name, value) for name, value in form.typed if name.partition(".")[0] not in asked]
-    typed += [(name, value) for name, value in sent.typed if name.partition(".")[0] in asked]
+    editable = ASKED if takes else ACTIONS[ACT].body.model_fields.keys() - {_TEXT, *ONLY_TAKEN}
+    inputs = [(name, value) for name, value in form.typed if name.partition(".")[0] not in editable]
+    inputs += [(name, value) for name, value in sent.typed if name.partition(".")[0] in editable]
     if not takes:
-        draft = Draft(typed, regulations_named(ledger))
+        draft = Draft(inputs, regulations_named(ledger))
         _write_text(ledger, draft)
-        typed = [*draft.typed]
-    own = {**sent.own, "_form": form.id, "_do": "check"}
-    answer = send(request, ledger, hat, ACT, sent._replace(typed=typed, own=own))
-    return _to(hat, form, _REVIEW, "#issue") if "_remove" in own else answer
+        inputs = [*draft.typed]
+    buttons = {**sent.own, "_form": form.id, "_do": "check"}
+    answer = send(request, ledger, hat, ACT, sent._replace(typed=inputs, own=buttons))
+    return _redirect(hat, form, _REVIEW, "#issue") if "_remove" in buttons else answer
 
 
-def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
-    """Return the review page; `filled` has what the act finds wrong."""
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
+    """Return the review page; `form_data` has what the act finds wrong."""
     if is_taken(form.typed):
-        return draw_taking(request, ledger, hat, form, filled)
+        return draw_taking(request, ledger, hat, form, form_data)
     draft, action = Draft(form.typed, regulations_named(ledger)), ACTIONS[ACT]
-    written = WrittenDraft(draft)
-    filled.typed = {n: [says] for n, says in _signed_paper(draft).items()} | filled.typed
+    output = WrittenDraft(draft)
+    form_data.typed = {n: [says] for n, says in _signed_paper(draft).items()} | form_data.typed
     choices = Choices(ledger, hat.actor, action, {})
-    unasked = {_TEXT} if len(choices.names("council")) > 1 else {_TEXT, "council"}
-    is_unwritten = bool(written.tables.get("paper", {}).get("unwritten"))
-    unasked |= {"document"} if is_unwritten else set()
-    asked = action.body.model_fields.keys() - unasked - ONLY_TAKEN
-    fields = drawn(action.body, filled, choices=choices, only=asked)
+    hidden_fields = {_TEXT} if len(choices.names("council")) > 1 else {_TEXT, "council"}
+    is_unwritten = bool(output.tables.get("paper", {}).get("unwritten"))
+    hidden_fields |= {"document"} if is_unwritten else set()
+    shown_fields = action.body.model_fields.keys() - hidden_fields - ONLY_TAKEN
+    fields = drawn(action.body, form_data, choices=choices, only=shown_fields)
     wrong = [
-        (f"#{f.name}", f"{f.label}: {says}") for _, f in wrong_fields(fields) for says in f.faults
+        (f"#{field.name}", f"{field.label}: {says}")
+        for _, field in wrong_fields(fields)
+        for says in field.faults
     ]
-    wrong += [("", says) for says in elsewhere(fields, filled) if not written.faults]
-    for name, says in _described(draft, written.faults):
+    wrong += [("", says) for says in elsewhere(fields, form_data) if not output.faults]
+    for name, says in _describe_faults(draft, output.faults):
         step = _step_with(name)
-        at = hat.link(f"{_PATH}/{form.id}/{step.name}") + f"?faults#{name}" if step else ""
-        wrong.append((at, says))
-    rules = written.checked.rules
+        url = hat.link(f"{_PATH}/{form.id}/{step.name}") + f"?faults#{name}" if step else ""
+        wrong.append((url, says))
+    rules = output.checked.rules
     cases = (row for topic in TOPICS.values() if topic.marked_by for row in draft.rows(topic))
     return _page(
         request, ledger, hat, form, "desk/regulation_review.html", "Xem lại và ban hành",
         at=_REVIEW,
-        to_mend=written.faults,
+        to_mend=output.faults,
         wrong=wrong,
-        written=written,
+        written=output,
         is_unwritten=is_unwritten,
         is_short=bool(draft.value(short_way.SHORT)),
         offered=short_way.offered(draft),
-        sections=summary(rules) if rules and written.is_read else (),
-        left_out=sum(bool(draft.value(f"{row}.borrowed")) for row in {*cases} - {*written.cases}),
+        sections=summary(rules) if rules and output.is_read else (),
+        left_out=sum(bool(draft.value(f"{row}.borrowed")) for row in {*cases} - {*output.cases}),
         fields=fields,
     )  # fmt: skip
 
@@ -259,9 +268,9 @@ def _signed_paper(draft: Draft) -> dict[str, str]:
     parts = ("issuer", "number", "symbol", "date")
     issuer, number, symbol, day = (draft.value(f"paper.0.paper.{part}") for part in parts)
     kind = paper_kind(symbol)
-    printed = f"{kind} số {with_symbol(number, symbol)}{f' ngày {day}' if day else ''}"
-    given = {"document.printed": printed, "document.issuer": issuer, "document.date": day}
-    return given if number else dict.fromkeys(given, "")
+    citation = f"{kind} số {with_symbol(number, symbol)}{f' ngày {day}' if day else ''}"
+    values = {"document.printed": citation, "document.issuer": issuer, "document.date": day}
+    return values if number else dict.fromkeys(values, "")
 
 
 @router.get("/{id}/{name}")
@@ -275,20 +284,20 @@ def step_page(request: Request, ledger: Asked, hat: Worn, id: Id, name: str) -> 
     if form.recorded is not None or is_taken(form.typed):
         return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
     draft = Draft(form.typed, regulations_named(ledger))
-    written = WrittenDraft(draft)
-    seen = STEPS if "faults" in request.query_params else map(_step, draft.values("left"))
-    topics = {topic.name for one in seen for topic in one.topics}
-    to_mend = {n: says for n, says in written.faults.items() if n.partition(".")[0] in topics}
+    output = WrittenDraft(draft)
+    visited_steps = STEPS if "faults" in request.query_params else map(_step, draft.values("left"))
+    topics = {topic.name for visited_step in visited_steps for topic in visited_step.topics}
+    to_mend = {n: says for n, says in output.faults.items() if n.partition(".")[0] in topics}
     faults = {n: says for n, says in to_mend.items() if _step_with(n) is step}
-    for wanted in TOPICS.keys() & request.query_params.getlist("with"):
-        draft.set(f"{wanted}.on", "1")
+    for topic_name in TOPICS.keys() & request.query_params.getlist("with"):
+        draft.set(f"{topic_name}.on", "1")
     outcomes = _outcomes(draft) if step.topics[0].marked_by else {}
     return _page(
         request, ledger, hat, form, "desk/regulation_step.html", step.title,
         at=step.name,
         to_mend=to_mend,
-        wrong=[*_described(draft, faults)],
-        topics=[_drawn(draft, written, topic, faults, outcomes) for topic in step.topics],
+        wrong=[*_describe_faults(draft, faults)],
+        topics=[_draw_topic(draft, output, topic, faults, outcomes) for topic in step.topics],
         left_out=draft.values(LEFT_OUT),
         pasted=FormField(
             PASTED, "area", "Dán toàn bộ văn bản vào đây", value=draft.value(PASTED),
@@ -316,36 +325,38 @@ def save(ledger: Asked, hat: Worn, id: Id, name: str, sent: SentForm) -> Respons
     place = draft.press(button)
     if splits or button == "next" or button.startswith(_GO):
         draft.set("left", *{*draft.values("left"), step.name})
-        skipped = [
-            s for s in STEPS if button == _GO + _REVIEW and s.name not in draft.values("left")
+        skipped_steps = [
+            other
+            for other in STEPS
+            if button == _GO + _REVIEW and other.name not in draft.values("left")
         ]
-        for one in (step, *skipped):
-            short_way.settle(draft, one)
-    form = _saved(ledger, hat, draft, form.id)
-    names = [*(one.name for one in STEPS), _REVIEW]
+        for other in (step, *skipped_steps):
+            short_way.settle(draft, other)
+    form = _store_draft(ledger, hat, draft, form.id)
+    names = [*(other.name for other in STEPS), _REVIEW]
     if button.startswith(_GO) and button.removeprefix(_GO) in names:
-        return _to(hat, form, button.removeprefix(_GO))
+        return _redirect(hat, form, button.removeprefix(_GO))
     if button == "next" and not splits and step not in map(_step_with, WrittenDraft(draft).faults):
-        then = short_way.following(draft, step)
-        return _to(hat, form, then.name if then else _REVIEW)
-    return _to(hat, form, step.name, f"#{place}" if place else "")
+        next_step = short_way.following(draft, step)
+        return _redirect(hat, form, next_step.name if next_step else _REVIEW)
+    return _redirect(hat, form, step.name, f"#{place}" if place else "")
 
 
-def _drawn(
+def _draw_topic(
     draft: Draft,
-    written: WrittenDraft,
+    output: WrittenDraft,
     topic: FormTopic,
     faults: Mapping[str, Sequence[str]],
     outcomes: Mapping[str, CaseOutcome],
 ) -> DrawnTopic:
     """Return a topic with its fields, their values and faults."""
 
-    def field(within: str, entry: RuleEntry) -> FormField:
-        name = f"{within}.{entry.name}"
-        groups, hint = _offered(draft, entry, draft.values(name)), entry.hint
-        if entry.at == CITATION.at and (wording := written.quoted(draft.value(name))):
+    def field(prefix: str, entry: RuleEntry) -> FormField:
+        name = f"{prefix}.{entry.name}"
+        groups, hint = _choice_groups(draft, entry, draft.values(name)), entry.hint
+        if entry.at == CITATION.at and (wording := output.quoted(draft.value(name))):
             hint = f"«{wording[:_QUOTED]}{'…' * (len(wording) > _QUOTED)}»"
-        elif draft.value(name) in written.unquoted:
+        elif draft.value(name) in output.unquoted:
             hint = "Nguyên văn đã dán không có điều khoản này."
         return FormField(
             name, _DRAWN_AS.get(entry.kind, entry.kind), entry.label, hint,
@@ -361,7 +372,7 @@ def _drawn(
             DrawnRow(
                 row,
                 _title(draft, topic, row),
-                [one for one in fields if not one.is_idle],
+                [cell for cell in fields if not cell.is_idle],
                 faults.get(row, ()),
                 field(row, KEEP) if KEEP in draft.entries(topic, row) else None,
                 outcomes.get(row),
@@ -371,10 +382,12 @@ def _drawn(
     return DrawnTopic(topic, draft.is_on(topic), citation, rows, faults.get(topic.name, ()))
 
 
-def _offered(draft: Draft, entry: RuleEntry, chosen: Sequence[str]) -> tuple[ChoiceGroup, ...]:
+def _choice_groups(
+    draft: Draft, entry: RuleEntry, selection: Sequence[str]
+) -> tuple[ChoiceGroup, ...]:
     """Return what can be chosen; what was chosen and is gone stays until somebody chooses again."""
     names = {**draft.choices(entry.choices or {})}
-    names |= {code: "(mục đã bỏ)" for code in chosen if entry.choices and code not in names}
+    names |= {code: "(mục đã bỏ)" for code in selection if entry.choices and code not in names}
     if names and entry.kind == "select" and not entry.required:
         names = {"": entry.blank, **names}
     return (ChoiceGroup("", names),) if names else ()
@@ -383,48 +396,50 @@ def _offered(draft: Draft, entry: RuleEntry, chosen: Sequence[str]) -> tuple[Cho
 def _title(draft: Draft, topic: FormTopic, row: str) -> str:
     """Return what a row is called: by its first entry, or else by its place."""
     first = topic.entries[0]
-    said = draft.usual_name(topic, row) if first.choices else draft.value(f"{row}.{first.name}")
-    n = draft.rows(topic).index(row) + 1
-    return said or f"{topic.row} thứ {'nhất' if n == 1 else n}"
+    title = draft.usual_name(topic, row) if first.choices else draft.value(f"{row}.{first.name}")
+    number = draft.rows(topic).index(row) + 1
+    return title or f"{topic.row} thứ {'nhất' if number == 1 else number}"
 
 
 def _outcomes(draft: Draft) -> dict[str, CaseOutcome]:
     """Return how each case comes out under the rules so far, also those that are not kept."""
-    written = WrittenDraft(draft, all_cases=True)
-    found: dict[str, CaseOutcome] = {}
-    for says in {*written.cases.values()}:
-        rows = [row for row, words in written.cases.items() if words == says]
-        outcomes = [outcome for outcome in written.checked.cases if outcome.says == says]
+    output = WrittenDraft(draft, all_cases=True)
+    by_row: dict[str, CaseOutcome] = {}
+    for says in {*output.cases.values()}:
+        rows = [row for row, words in output.cases.items() if words == says]
+        outcomes = [outcome for outcome in output.checked.cases if outcome.says == says]
         if len(rows) == len(outcomes):  # else it is not known which of them could not be run
-            found |= dict(zip(rows, outcomes, strict=True))
-    return found
+            by_row |= dict(zip(rows, outcomes, strict=True))
+    return by_row
 
 
-def _described(draft: Draft, faults: Mapping[str, Sequence[str]]) -> Iterator[tuple[str, str]]:
+def _describe_faults(
+    draft: Draft, faults: Mapping[str, Sequence[str]]
+) -> Iterator[tuple[str, str]]:
     """Yield each fault with the name of its field, after the words that lead there."""
     order = {name: n for n, name in enumerate(TOPICS)}
     for name in sorted(faults, key=lambda name: order.get(name.partition(".")[0], -1)):
-        where = []
+        trail = []
         if topic := TOPICS.get(name.partition(".")[0]):
             row = ".".join(name.split(".")[:2])
             labels = {f"{row}.{entry.name}": entry.label for entry in draft.entries(topic, row)}
             labels[f"{topic.name}.{CITATION.at}"] = CITATION.label
             is_listed = topic.row and row in draft.rows(topic)
-            where = [
+            trail = [
                 topic.title,
                 _title(draft, topic, row)[:60] if is_listed else "",
                 labels.get(name),
             ]
         for says in faults[name]:
-            yield name, ": ".join(filter(None, [" › ".join(filter(None, where)), says]))
+            yield name, ": ".join(filter(None, [" › ".join(filter(None, trail)), says]))
 
 
 def _page(
     request: Request, ledger: Ledger, hat: Hat, form: Form, template: str, title: str,
-    *, to_mend: Mapping[str, Sequence[str]], **given: object,
+    *, to_mend: Mapping[str, Sequence[str]], **context: object,
 ) -> Response:  # fmt: skip
     wrong_steps = [*map(_step_with, to_mend)]
-    asked = short_way.steps_asked(Draft(form.typed, {}))
+    asked_steps = short_way.steps_asked(Draft(form.typed, {}))
     steps = {step.name: (step.name, step.title, wrong_steps.count(step)) for step in STEPS}
     return render(
         request,
@@ -436,9 +451,9 @@ def _page(
         form=form,
         title=title,
         base=hat.link(f"{_PATH}/{form.id}"),
-        steps=[*(steps.pop(step.name) for step in asked), (_REVIEW, "Xem lại, ban hành", 0)],
+        steps=[*(steps.pop(step.name) for step in asked_steps), (_REVIEW, "Xem lại, ban hành", 0)],
         other_steps=[*steps.values()],
-        **given,
+        **context,
     )
 
 
@@ -464,17 +479,17 @@ def _form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word
 def _write_text(ledger: Ledger, draft: Draft) -> None:
     """Give the act its text; a draft with faults has none, so that it cannot be issued."""
     draft.set(TAKEN, *regulation_ids(ledger))
-    written = WrittenDraft(draft)
-    draft.set(_TEXT, "" if written.faults else written.text)
+    output = WrittenDraft(draft)
+    draft.set(_TEXT, "" if output.faults else output.text)
 
 
-def _saved(ledger: Ledger, hat: Hat, draft: Draft, id: str | None = None) -> Form:  # noqa: A002
+def _store_draft(ledger: Ledger, hat: Hat, draft: Draft, id: str | None = None) -> Form:  # noqa: A002
     _write_text(ledger, draft)
     return forms.keep(ledger, by=hat.actor, act=ACT, place={}, typed=draft.typed, id=id)
 
 
-def _to(hat: Hat, form: Form, step: str, then: str = "") -> Response:
-    return RedirectResponse(hat.link(f"{_PATH}/{form.id}/{step}") + then, 303)
+def _redirect(hat: Hat, form: Form, step: str, suffix: str = "") -> Response:
+    return RedirectResponse(hat.link(f"{_PATH}/{form.id}/{step}") + suffix, 303)
 
 
 SHEETS[ACT] = ActSheet(_PATH, draw, verbatim=(_TEXT,))

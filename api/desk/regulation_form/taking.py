@@ -28,57 +28,64 @@ ASKED = frozenset({"taken_from", "own_names", "council", "document", "on"})
 ONLY_TAKEN = frozenset({"taken_from", "own_names", "digest"})
 
 
-def is_taken(typed: Typed) -> bool:
+def is_taken(inputs: Typed) -> bool:
     """Return whether a form takes a regulation over, instead of drafting one."""
-    return any(name == "digest" for name, _ in typed)
+    return any(name == "digest" for name, _ in inputs)
 
 
 def from_publication(request: Request, ledger: Ledger, id: str) -> Typed:  # noqa: A002
     """Return the form that takes over a published regulation."""
-    published = publication_of(request.app.state.published, id)
-    paper: dict[str, Any] = published.document.model_dump(exclude_none=True)
+    publication = publication_of(request.app.state.published, id)
+    paper: dict[str, Any] = publication.document.model_dump(exclude_none=True)
     if "date" in paper:
         paper["date"] = viet_day(paper["date"])
     document = [(f"document.{part}", says) for part, says in paper.items()]
-    return [*_begun(ledger, published.text, published.source), *document]
+    return [*_initial_fields(ledger, publication.text, publication.source), *document]
 
 
-def from_file(ledger: Ledger, sent: Sent) -> tuple[Typed, list[str]]:
+def from_file(ledger: Ledger, submission: Sent) -> tuple[Typed, list[str]]:
     """Return the form that takes over a file which came with its digest, or else its faults."""
-    digest = "".join(sent.own["_digest"].split()).lower()
+    digest = "".join(submission.own["_digest"].split()).lower()
     faults = [] if digest else ["chưa ghi mã kiểm mà nơi ban hành đã báo"]
-    if not sent.files:
+    if not submission.files:
         return [], ["chưa chọn tệp", *faults]
-    if digest and (says := other_digest(sent.files[0].body, digest)):
+    if digest and (says := other_digest(submission.files[0].body, digest)):
         return [], [says]
-    checked = check(sent.files[0].body)
-    if faults or checked.faults or checked.rules is None or checked.rules.paper is None:
-        return [], [*faults, *map(str, checked.faults)] or ["tệp không nêu văn bản ban hành"]
-    paper = checked.rules.paper
-    return [*_begun(ledger, checked.text, paper.issuer), ("document.printed", paper.printed)], []
+    report = check(submission.files[0].body)
+    if faults or report.faults or report.rules is None or report.rules.paper is None:
+        return [], [*faults, *map(str, report.faults)] or ["tệp không nêu văn bản ban hành"]
+    paper = report.rules.paper
+    return [
+        *_initial_fields(ledger, report.text, paper.issuer),
+        ("document.printed", paper.printed),
+    ], []
 
 
-def _begun(ledger: Ledger, text: str, source: str) -> Typed:
+def _initial_fields(ledger: Ledger, text: str, source: str) -> Typed:
     rules = from_text(text)
     names = proposed_names(ledger, rules, None)
-    own = [(f"own_names.{body}", name) for body, name in names if name]
-    return [("text", text), ("digest", rules.digest), ("taken_from", source), *own]
+    name_fields = [(f"own_names.{body}", name) for body, name in names if name]
+    return [("text", text), ("digest", rules.digest), ("taken_from", source), *name_fields]
 
 
-def draw_taking(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def draw_taking(
+    request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled
+) -> Response:
     """Return whose the regulation is and what it says, with the fields for the office's names."""
-    action, checked = ACTIONS[form.act], check(filled.value("text"))
+    action, report = ACTIONS[form.act], check(form_data.value("text"))
     choices = Choices(ledger, hat.actor, action, {})
-    asked = ASKED if len(choices.names("council")) > 1 else ASKED - {"council"}
-    fields = drawn(action.body, filled, choices=choices, only=asked)
+    shown_fields = ASKED if len(choices.names("council")) > 1 else ASKED - {"council"}
+    fields = drawn(action.body, form_data, choices=choices, only=shown_fields)
     wrong = [(f"#{f.id}", f"{f.label}: {s}") for _, f in wrong_fields(fields) for s in f.faults]
-    own = {body: name for body in BODIES if (name := filled.value(f"own_names.{body.lower()}"))}
-    rules, old, changes = checked.rules, None, []
+    own_names = {
+        body: name for body in BODIES if (name := form_data.value(f"own_names.{body.lower()}"))
+    }
+    rules, old, changes = report.rules, None, []
     if rules:
-        alike, before = {"names": own, "replaces": None}, rules.replaces
-        rules = rules.model_copy(update=alike)
+        overrides, before = {"names": own_names, "replaces": None}, rules.replaces
+        rules = rules.model_copy(update=overrides)
         if before in ledger.regulations.taken_over():
-            old = ledger.regulations.by_id(before).model_copy(update=alike)
+            old = ledger.regulations.by_id(before).model_copy(update=overrides)
             changes = [*rules_compared(old, rules), *wording_compared(old, rules)]
     return render(
         request,
@@ -87,7 +94,7 @@ def draw_taking(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: 
         hat=hat,
         names=names_now(ledger),
         form=form,
-        wrong=[*wrong, *(("", says) for says in elsewhere(fields, filled))],
+        wrong=[*wrong, *(("", says) for says in elsewhere(fields, form_data))],
         rules=rules,
         sections=[part for part in summary(rules) if part.key != "names"] if rules else (),
         old=old,

@@ -65,21 +65,21 @@ def page(
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
-def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
     """Return the table as far as it is written, with what is wrong."""
     season, cluster, group = (form.place[name] for name in ("season", "cluster", "group"))
     body = ACTIONS[ACT].body
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
     rules = rules_at_hand(ledger, season, ledger.today())
-    rows = list(_rows(filled))
-    wrong = [*_wrong(rows, filled)]
-    opened = request.query_params.get("criterion") or next(
+    rows = list(_rows(form_data))
+    wrong = [*_faults(rows, form_data)]
+    open_name = request.query_params.get("criterion") or next(
         (name for name, _ in wrong if ".rule" in name or name.endswith(".rewards")), ""
     )
-    open_row = next((row for row in rows if f"{opened}.".startswith(f"{row.name}.")), None)
+    open_row = next((row for row in rows if f"{open_name}.".startswith(f"{row.name}.")), None)
     is_standing = hat.actor.role is Role.STANDING_BODY
-    unasked = {_TABLE} if is_standing else {_TABLE, "all_clusters"}
-    fields = drawn(body, filled, choices=choices, only=body.model_fields.keys() - unasked)
+    hidden_fields = {_TABLE} if is_standing else {_TABLE, "all_clusters"}
+    fields = drawn(body, form_data, choices=choices, only=body.model_fields.keys() - hidden_fields)
     return render(
         request,
         "desk/criteria.html",
@@ -90,9 +90,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         overdue=overdue(ledger, form),
         source=criteria_source(ledger, season, cluster, group),
         rows=rows,
-        filled=filled,
+        filled=form_data,
         lists={f.name: f.groups for f in drawn(Criterion, Filled(), choices=choices)},
-        folded=drawn(Criterion, filled, f"{open_row.name}.", choices, only=_FOLDED)
+        folded=drawn(Criterion, form_data, f"{open_row.name}.", choices, only=_FOLDED)
         if open_row
         else (),
         rewarded=VIET_REWARDED,
@@ -100,7 +100,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         opens=OPEN,
         fields=fields,
         wrong=[*wrong, *((f.name, f"{f.label}: {s}") for f in fields for s in f.faults)],
-        total=_sums(rows, filled).get("", Decimal(0)),
+        total=_sums(rows, form_data).get("", Decimal(0)),
         scale=None if rules.scale.total == "CRITERIA" else rules.scale.total,
         is_standing=is_standing,
         may_cap=not rules.is_shipped,
@@ -110,34 +110,34 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     )
 
 
-def _rows(filled: Filled) -> Iterator[TableRow]:
+def _rows(form_data: Filled) -> Iterator[TableRow]:
     """Yield the rows in order, each with what is typed about it."""
     rules: dict[str, list[tuple[str, str]]] = defaultdict(list)
-    for name, values in filled.typed.items():
-        begins, found, _ = name.partition(".rule.")
-        if found:
-            rules[begins].extend((name, value) for value in values)
+    for name, values in form_data.typed.items():
+        row_name, separator, _ = name.partition(".rule.")
+        if separator:
+            rules[row_name].extend((name, value) for value in values)
     depths: dict[str, int] = {}
-    for n in filled.rows(_TABLE):
-        name = f"{_TABLE}.{n}"
-        code, parent = (filled.value(f"{name}.{part}").strip() for part in ("code", "parent"))
+    for number in form_data.rows(_TABLE):
+        name = f"{_TABLE}.{number}"
+        code, parent = (form_data.value(f"{name}.{part}").strip() for part in ("code", "parent"))
         depths[code] = depths.get(parent, -1) + 1
         yield TableRow(
             name=name,
             code=code,
             parent=parent,
-            kind=filled.value(f"{name}.type"),
-            most=typed_number(filled.value(f"{name}.max")),
-            cap=typed_number(filled.value(f"{name}.cap")),
+            kind=form_data.value(f"{name}.type"),
+            most=typed_number(form_data.value(f"{name}.max")),
+            cap=typed_number(form_data.value(f"{name}.cap")),
             depth=depths[code],
             rule=tuple(rules[name]),
         )
 
 
-def _wrong(rows: Sequence[TableRow], filled: Filled) -> Iterator[tuple[str, str]]:
+def _faults(rows: Sequence[TableRow], form_data: Filled) -> Iterator[tuple[str, str]]:
     """Yield what is wrong with the table, with the field or the row that it is about."""
     codes = {row.name: row.code for row in rows}
-    for name, messages in filled.faults.items():
+    for name, messages in form_data.faults.items():
         row = ".".join(name.split(".")[:2])
         if row in codes:
             code = codes[row]
@@ -146,43 +146,46 @@ def _wrong(rows: Sequence[TableRow], filled: Filled) -> Iterator[tuple[str, str]
             yield from (("", says) for says in messages)
 
 
-def cleaned(typed: Typed) -> Typed:
+def with_group_sums(inputs: Typed) -> Typed:
     """Return the table with the sum of each group of criteria, whatever was typed there."""
-    filled = Filled(typed)
-    rows = list(_rows(filled))
-    sums = _sums(rows, filled)
+    form_data = Filled(inputs)
+    rows = list(_rows(form_data))
+    sums = _sums(rows, form_data)
     groups = {
         f"{row.name}.max": sums.get(row.code) if row.code else None for row in rows if not row.kind
     }
-    kept = [(name, value) for name, value in typed if name not in groups]
-    return [*kept, *((name, viet(most)) for name, most in groups.items() if most is not None)]
+    other_inputs = [(name, value) for name, value in inputs if name not in groups]
+    return [
+        *other_inputs,
+        *((name, viet(most)) for name, most in groups.items() if most is not None),
+    ]
 
 
-def _sums(rows: Sequence[TableRow], filled: Filled) -> Mapping[str, Decimal]:
+def _sums(rows: Sequence[TableRow], form_data: Filled) -> Mapping[str, Decimal]:
     """Return the points of each group: those of its criteria within the scale, if it has any.
 
     A capped group has no more than its cap. The whole table is the group without a code.
     """
-    apart = _apart(filled)
+    apart = _kinds_outside_scale(form_data)
     groups = {row.code: row for row in rows if row.code}
     sums: dict[str, Decimal] = {}
     for row in rows:
         if not row.kind or row.kind in apart or row.most is None:
             continue
-        added, group, seen = row.most, groups.get(row.parent), {row.code}
-        while group and group.code not in seen:
-            seen.add(group.code)
+        points, group, visited_codes = row.most, groups.get(row.parent), {row.code}
+        while group and group.code not in visited_codes:
+            visited_codes.add(group.code)
             so_far = sums.get(group.code, Decimal(0))
-            added = min(added, group.cap - so_far) if group.cap else added
-            sums[group.code] = so_far + added
+            points = min(points, group.cap - so_far) if group.cap else points
+            sums[group.code] = so_far + points
             group = groups.get(group.parent)
-        sums[""] = sums.get("", Decimal(0)) + added
+        sums[""] = sums.get("", Decimal(0)) + points
     return sums
 
 
-def _apart(filled: Filled) -> frozenset[str]:
+def _kinds_outside_scale(form_data: Filled) -> frozenset[str]:
     """Return the kinds of criteria that are outside the scale."""
-    return OUTSIDE_BASE - ({"bonus"} if filled.value("bonus_inside") == "1" else set())
+    return OUTSIDE_BASE - ({"bonus"} if form_data.value("bonus_inside") == "1" else set())
 
 
-SHEETS[ACT] = ActSheet(_PATH, draw, cleaned)
+SHEETS[ACT] = ActSheet(_PATH, draw, with_group_sums)

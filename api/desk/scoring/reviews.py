@@ -63,13 +63,13 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
-def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
     """Return the sheet as far as it is filled in, with one criterion open."""
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
     if choices.only_enters:
-        return typing_page(request, ledger, hat, form, filled)
+        return typing_page(request, ledger, hat, form, form_data)
     season, cluster = form.place["season"], form.place["cluster"]
-    changes = list(_changes(filled))
+    changes = list(_changes(form_data))
     wrong = [change for change in changes if change.faults]
     criterion = request.query_params.get("criterion") or (wrong[0].criterion if wrong else None)
     try:
@@ -80,8 +80,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         {(change.unit, change.criterion): change.name for change in changes},
         [row.criterion.code for row in answer.rows],
     )
-    rows = _rows_with_fields(answer, lines, filled)
-    fields = {f.name: f for f in drawn(ACTIONS[ACT].body, filled, choices=choices, only=_WHOLE)}
+    rows = _rows_with_fields(answer, lines, form_data)
+    fields = {f.name: f for f in drawn(ACTIONS[ACT].body, form_data, choices=choices, only=_WHOLE)}
     return render(
         request,
         "desk/review.html",
@@ -91,30 +91,30 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         form=form,
         answer=answer,
         scorers=choices.scorers,
-        filled=filled,
+        filled=form_data,
         line=lines,
         with_fields=rows,
         opens=OPEN,
         itemises=ITEMISES,
         changes=changes,
-        with_table=filled.is_filled("table."),
-        deductions=list(_deductions(filled, choices)),
+        with_table=form_data.is_filled("table."),
+        deductions=list(_deductions(form_data, choices)),
         wrong=wrong,
         ungrounded=any(
             name.startswith("lines.") and not name.endswith((".points", ".reason", ".itemises"))
-            for name in filled.faults
+            for name in form_data.faults
         ),
         general=[
             *dict.fromkeys(
                 says
-                for name, messages in filled.faults.items()
+                for name, messages in form_data.faults.items()
                 if not any(f"{name}.".startswith(change.name) for change in changes)
                 for says in messages
             )
         ],
         fields=list(fields.values()),
         parts=" ".join([*rows, *_WHOLE, reissues.REMARK]),
-        address_of=lambda awaited: _address(ledger, hat, form, awaited),
+        address_of=lambda task: _address(ledger, hat, form, task),
         offer=partial(hat.offer, ledger, season=form.place["season"]),
         at_once=_AT_ONCE.get(hat.actor.role, frozenset()) if hat.may(ACT) else (),
         kept_until=kept_until(ledger, form),
@@ -122,70 +122,81 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     )
 
 
-def cleaned(typed: Typed) -> Typed:
+def without_unchanged_lines(inputs: Typed) -> Typed:
     """Leave out the lines whose points are those that stood there, unless a reason was given."""
-    filled = Filled(typed)
-    kept = {name for name, _ in typed}
-    for n in filled.rows("lines"):
-        begins = f"lines.{n}."
-        given = {f"{begins}{name}" for name in ("unit", "criterion", "seen", GIVEN)}
-        same = _figure(filled.value(f"{begins}points")) == _figure(filled.value(f"{begins}seen"))
-        own = {name for name in kept if name.startswith(begins) and filled.value(name).strip()}
-        if same and own <= {*given, f"{begins}points", f"{begins}itemises"}:
-            kept -= {name for name in kept if name.startswith(begins)}
-    return [(name, value) for name, value in typed if name in kept]
+    form_data = Filled(inputs)
+    kept_names = {name for name, _ in inputs}
+    for number in form_data.rows("lines"):
+        prefix = f"lines.{number}."
+        preset_names = {f"{prefix}{name}" for name in ("unit", "criterion", "seen", GIVEN)}
+        is_unchanged = _figure(form_data.value(f"{prefix}points")) == _figure(
+            form_data.value(f"{prefix}seen")
+        )
+        filled_names = {
+            name for name in kept_names if name.startswith(prefix) and form_data.value(name).strip()
+        }
+        if is_unchanged and filled_names <= {*preset_names, f"{prefix}points", f"{prefix}itemises"}:
+            kept_names -= {name for name in kept_names if name.startswith(prefix)}
+    return [(name, value) for name, value in inputs if name in kept_names]
 
 
-def _figure(written: str) -> Decimal | str:
+def _figure(text: str) -> Decimal | str:
     try:
-        return Decimal(typed_points(written))
+        return Decimal(typed_points(text))
     except InvalidOperation:
-        return written.strip()
+        return text.strip()
 
 
-def _changes(filled: Filled) -> Iterator[Change]:
-    for n in filled.rows("lines"):
-        begins = f"lines.{n}."
-        if filled.is_filled(begins):
-            unit, criterion, seen, points, reason = (
-                filled.value(f"{begins}{name}")
+def _changes(form_data: Filled) -> Iterator[Change]:
+    for number in form_data.rows("lines"):
+        prefix = f"lines.{number}."
+        if form_data.is_filled(prefix):
+            unit, criterion, seen_points, points, reason = (
+                form_data.value(f"{prefix}{name}")
                 for name in ("unit", "criterion", "seen", "points", "reason")
             )
             faults = tuple(
-                one
-                for name, says in filled.faults.items()
-                if f"{name}.".startswith(begins)
-                for one in says
+                message
+                for name, says in form_data.faults.items()
+                if f"{name}.".startswith(prefix)
+                for message in says
             )
-            yield Change(begins, unit, criterion, seen, points, reason, faults)
+            yield Change(prefix, unit, criterion, seen_points, points, reason, faults)
 
 
-def _deductions(filled: Filled, choices: Choices) -> Iterator[dict[str, str]]:
+def _deductions(form_data: Filled, choices: Choices) -> Iterator[dict[str, str]]:
     """Yield the reprimands that the draft's table applies, each with its unit and its title."""
-    for row in (f"table.{n}." for n in filled.rows("table")):
-        for line in (f"{row}reprimands.{n}." for n in filled.rows(f"{row}reprimands")):
-            own = {p: filled.value(line + p) for p in ("criterion", "amount", "included", "points")}
-            place = filled.value(f"{line}batch"), filled.value(f"{line}document")
-            papers = (p for p in choices.reprimands_of() if (p.batch, p.code) == place)
-            if filled.is_filled(line):
-                printed = next((paper.document.printed for paper in papers), place[1])
-                yield own | {"unit": filled.value(f"{row}unit"), "printed": printed}
+    for row in (f"table.{n}." for n in form_data.rows("table")):
+        for line in (f"{row}reprimands.{n}." for n in form_data.rows(f"{row}reprimands")):
+            values = {
+                part: form_data.value(line + part)
+                for part in ("criterion", "amount", "included", "points")
+            }
+            place = form_data.value(f"{line}batch"), form_data.value(f"{line}document")
+            papers = (
+                paper for paper in choices.reprimands_of() if (paper.batch, paper.code) == place
+            )
+            if form_data.is_filled(line):
+                citation = next((paper.document.printed for paper in papers), place[1])
+                yield values | {"unit": form_data.value(f"{row}unit"), "printed": citation}
 
 
-def _rows_with_fields(answer: ClusterReview, lines: LineNames, filled: Filled) -> dict[str, Typed]:
-    """Return the open criterion's rows that can be typed in, each with its fields that are unseen.
+def _rows_with_fields(
+    answer: ClusterReview, lines: LineNames, form_data: Filled
+) -> dict[str, Typed]:
+    """Return the open criterion's editable rows, each with the fields that it does not display.
 
     The page sends these rows whole, and leaves all others as the draft has them.
     """
     rows: dict[str, Typed] = {}
-    for one in answer.open if answer.criterion else ():
-        row = lines(one.unit, answer.criterion.code if answer.criterion else "")
-        is_open = one.stage in {CardStage.REVIEW, CardStage.REVIEWED}
-        will_open = one.stage == CardStage.SUBMITTED and filled.is_filled(row)
-        if one.scored_by is not None and one.figure.now is not None and (is_open or will_open):
+    for card in answer.open if answer.criterion else ():
+        row = lines(card.unit, answer.criterion.code if answer.criterion else "")
+        is_open = card.stage in {CardStage.REVIEW, CardStage.REVIEWED}
+        will_open = card.stage == CardStage.SUBMITTED and form_data.is_filled(row)
+        if card.scored_by is not None and card.figure.now is not None and (is_open or will_open):
             rows[row] = [
                 (name, value)
-                for name, values in filled.typed.items()
+                for name, values in form_data.typed.items()
                 if name.startswith(row) and name.removeprefix(row) not in _IN_ROW
                 for value in values
             ]
@@ -203,10 +214,10 @@ _AT_ONCE = {
 PAGES.update(dict.fromkeys(_AT_ONCE[Role.DEPUTY], f"{PATH.removeprefix('/')}#todo"))
 
 
-def _address(ledger: Ledger, hat: Hat, form: Form, awaited: Awaited) -> str | None:
+def _address(ledger: Ledger, hat: Hat, form: Form, task: Awaited) -> str | None:
     """Return the form that settles what has to be looked at; None if this role has none."""
-    given = {**form.place, "unit": awaited.unit, "criterion": awaited.criterion, **awaited.asked}
-    return awaited.act and hat.offer(ledger, awaited.act, **given)
+    presets = {**form.place, "unit": task.unit, "criterion": task.criterion, **task.asked}
+    return task.act and hat.offer(ledger, task.act, **presets)
 
 
-SHEETS[ACT] = ActSheet(PATH, draw, cleaned)
+SHEETS[ACT] = ActSheet(PATH, draw, without_unchanged_lines)

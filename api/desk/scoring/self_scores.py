@@ -62,11 +62,15 @@ class ScoredRow:
 def page(request: Request, ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
     """Return the sheet with the draft that the people of the unit share."""
     form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
-    if LETTER in (asked := request.query_params):  # a waiting file is attached once it is cited
+    if LETTER in (query := request.query_params):  # a waiting file is attached once it is cited
         paper = paper_of(hat, ACT)
-        cited = {f"{paper}.{part}": asked.get(f"document.{part}") for part in ("printed", "issuer")}
-        given = {name: value for name, value in (cited | {DAY: asked.get(DAY)}).items() if value}
-        form = form._replace(typed=with_values(form.typed, given))
+        citation = {
+            f"{paper}.{part}": query.get(f"document.{part}") for part in ("printed", "issuer")
+        }
+        presets = {
+            name: value for name, value in (citation | {DAY: query.get(DAY)}).items() if value
+        }
+        form = form._replace(typed=with_values(form.typed, presets))
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
@@ -76,7 +80,7 @@ def as_workbook(ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
     form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
     drawn_now = drawn(
-        ACTIONS[ACT].body, _on_every_line(Filled(form.typed), choices), choices=choices
+        ACTIONS[ACT].body, _with_all_criteria(Filled(form.typed), choices), choices=choices
     )
     fields = {field.name: field for field in drawn_now}
     rows = _rows(choices, fields, unit)
@@ -95,19 +99,19 @@ def _entry(row: ScoredRow) -> TypedLine:
     )
 
 
-def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, unit = form.place["season"], form.place["unit"]
     action = ACTIONS[ACT]
     choices = Choices(ledger, hat.actor, action, form.place)
-    filled = _on_every_line(filled, choices)
-    fields = {field.name: field for field in drawn(action.body, filled, choices=choices)}
+    form_data = _with_all_criteria(form_data, choices)
+    fields = {field.name: field for field in drawn(action.body, form_data, choices=choices)}
     names = names_in_season(ledger, season, None, None)
     rows = list(_rows(choices, fields, unit))
     lacking = [row.criterion.code for row in rows if _lacks_evidence(row)]
-    scored = [row for row in rows if row.leaf]
+    leaf_rows = [row for row in rows if row.leaf]
     # A blank bonus or deduction is neither scored nor owed.
-    asked = [r for r in scored if not r.points or r.points.value.strip() or _is_owed(r)]
+    due_rows = [r for r in leaf_rows if not r.points or r.points.value.strip() or _is_owed(r)]
     summing = choices.summing_of(unit) or Summing()
     return render(
         request,
@@ -121,33 +125,38 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         rows=rows,
         scorers=choices.scorers,
         others=[field for name, field in fields.items() if name not in {"lines", "notes"}],
-        wrong=[*_wrong([*fields.values()], filled, rows)],
+        wrong=[*_faults([*fields.values()], form_data, rows)],
         lacking=lacking,
-        blank=[row.criterion.code for row in scored if _is_owed(row)],
+        blank=[row.criterion.code for row in leaf_rows if _is_owed(row)],
         most=_ADVICE,
-        tally=summing.tally({r.criterion.code: r.counted for r in scored if r.counted is not None}),
+        tally=summing.tally(
+            {r.criterion.code: r.counted for r in leaf_rows if r.counted is not None}
+        ),
         scale=summing.scale,
-        done=sum(row.counted is not None for row in asked),
-        of=len(asked),
+        done=sum(row.counted is not None for row in due_rows),
+        of=len(due_rows),
         presented=shared.presented(ledger, [form]).get(form.id),
         kept_until=kept_until(ledger, form),
         **sharing_state(ledger, form),
     )
 
 
-def correction_rows(ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> list[ScoredRow]:
+def correction_rows(ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> list[ScoredRow]:
     """Return the sheet's rows for the correction of one unit's self-score.
 
     `ledger` is as it was before that entry. There are none if the form has several units, or a
     line that the sheet would lose.
     """
-    action, lines = ACTIONS[form.act], [f"lines.{n}." for n in filled.rows("lines")]
-    unit, *others = {form.place.get("unit") or filled.value(f"{line}unit") for line in lines}
+    action, lines = ACTIONS[form.act], [f"lines.{n}." for n in form_data.rows("lines")]
+    unit, *others = {form.place.get("unit") or form_data.value(f"{line}unit") for line in lines}
     choices = Choices(ledger, hat.actor, action, {**form.place, "unit": unit})
-    if others or not {filled.value(f"{line}criterion") for line in lines} <= choices.leaves.keys():
+    if (
+        others
+        or not {form_data.value(f"{line}criterion") for line in lines} <= choices.leaves.keys()
+    ):
         return []
-    filled = _on_every_line(filled, choices, "" if "unit" in form.place else unit)
-    fields = {field.name: field for field in drawn(action.body, filled, choices=choices)}
+    form_data = _with_all_criteria(form_data, choices, "" if "unit" in form.place else unit)
+    fields = {field.name: field for field in drawn(action.body, form_data, choices=choices)}
     return [*_rows(choices, fields, unit)]
 
 
@@ -162,36 +171,36 @@ def _is_owed(row: ScoredRow) -> bool:
     return is_blank and not (row.leaf and row.leaf.may_be_blank)
 
 
-def _on_every_line(filled: Filled, choices: Choices, unit: str = "") -> Filled:
+def _with_all_criteria(form_data: Filled, choices: Choices, unit: str = "") -> Filled:
     """Return a draft with empty rows for the criteria that it lacks, naming `unit` if given."""
-    typed = [(name, value) for name, values in filled.typed.items() for value in values]
+    inputs = [(name, value) for name, values in form_data.typed.items() for value in values]
     for rows in ("lines", "notes"):
-        numbers = filled.rows(rows)
-        there = {filled.value(f"{rows}.{n}.criterion") for n in numbers}
-        new = (code for code in choices.leaves if code not in there)
-        for n, code in enumerate(new, start=numbers[-1] + 1):
-            about = {"unit": unit, "criterion": code} if unit else {"criterion": code}
-            typed.append((f"{rows}.{n}.{GIVEN}", " ".join(about)))
-            typed += [(f"{rows}.{n}.{name}", value) for name, value in about.items()]
-    return Filled(typed, filled.faults, [*filled.files.values()])
+        numbers = form_data.rows(rows)
+        present = {form_data.value(f"{rows}.{number}.criterion") for number in numbers}
+        new = (code for code in choices.leaves if code not in present)
+        for number, code in enumerate(new, start=numbers[-1] + 1):
+            key_fields = {"unit": unit, "criterion": code} if unit else {"criterion": code}
+            inputs.append((f"{rows}.{number}.{GIVEN}", " ".join(key_fields)))
+            inputs += [(f"{rows}.{number}.{name}", value) for name, value in key_fields.items()]
+    return Filled(inputs, form_data.faults, [*form_data.files.values()])
 
 
-def _wrong(
-    fields: Sequence[FormField], filled: Filled, rows: Sequence[ScoredRow]
+def _faults(
+    fields: Sequence[FormField], form_data: Filled, rows: Sequence[ScoredRow]
 ) -> Iterator[tuple[str, str]]:
     """Yield everything that is wrong, with where that can be put right on the page."""
-    scored = [row for row in rows if row.leaf]
-    criteria = {name: row.criterion.code for row in scored for name in _field_names(row)}
-    blank = next((r.points.name for r in scored if r.points and _is_owed(r)), "")
+    leaf_rows = [row for row in rows if row.leaf]
+    criteria = {name: row.criterion.code for row in leaf_rows for name in _field_names(row)}
+    blank = next((r.points.name for r in leaf_rows if r.points and _is_owed(r)), "")
     for field in every(fields):
         code = criteria.get(field.name, "")
         for says in field.faults:
-            at = field.name if code or field.kind != "rows" else blank
-            named = not code or code in re.findall(r"[\w.]*\w", says)
-            what = "" if field.name.count(".") == _OWN_FIELD else f", {field.label}"
-            yield at, says if named else f"{code}{what}: {says}"
-    for says, at in elsewhere(fields, filled).items():
-        yield f"c-{criteria[at]}" if at in criteria else "", says
+            anchor = field.name if code or field.kind != "rows" else blank
+            needs_no_prefix = not code or code in re.findall(r"[\w.]*\w", says)
+            label = "" if field.name.count(".") == _OWN_FIELD else f", {field.label}"
+            yield anchor, says if needs_no_prefix else f"{code}{label}: {says}"
+    for says, anchor in elsewhere(fields, form_data).items():
+        yield f"c-{criteria[anchor]}" if anchor in criteria else "", says
 
 
 def _field_names(row: ScoredRow) -> Iterator[str]:
@@ -207,7 +216,7 @@ def _rows(choices: Choices, fields: Mapping[str, FormField], unit: str) -> Itera
     lines = _by_criterion(fields["lines"])
     notes = _by_criterion(fields["notes"]) if "notes" in fields else {}
     leaves = choices.leaves
-    found: dict[str, ScoredRow] = {}
+    rows: dict[str, ScoredRow] = {}
     for criterion in choices.criteria:
         code = criterion.code
         leaf = leaves.get(code)
@@ -215,25 +224,25 @@ def _rows(choices: Choices, fields: Mapping[str, FormField], unit: str) -> Itera
             continue  # it does not apply to the unit
         row = lines.get(code)
         parts = {part.name.rpartition(".")[2]: part for part in row.fields} if row else {}
-        entered = parts.get("measured") or parts.get("key")
-        found[code] = ScoredRow(
+        result_field = parts.get("measured") or parts.get("key")
+        rows[code] = ScoredRow(
             criterion=criterion,
             leaf=leaf,
             row=row,
             points=parts.get("points"),
-            entered=None if entered is None or entered.kind == "hidden" else entered,
+            entered=None if result_field is None or result_field.kind == "hidden" else result_field,
             evidence=parts.get("evidence"),
             note=next((f for f in notes[code].fields if f.name.endswith(".note")), None)
             if code in notes
             else None,
-            counted=_counted(code, leaf, parts, unit) if leaf else None,
+            counted=_row_points(code, leaf, parts, unit) if leaf else None,
         )
-    sums = _sums(found)
-    for code, one in found.items():
-        if one.leaf is not None:
-            yield one
+    sums = _sums(rows)
+    for code, scored_row in rows.items():
+        if scored_row.leaf is not None:
+            yield scored_row
         elif code in sums:  # a heading of nothing is left out
-            yield ScoredRow(criterion=one.criterion, leaf=None, counted=sums[code])
+            yield ScoredRow(criterion=scored_row.criterion, leaf=None, counted=sums[code])
 
 
 def _by_criterion(field: FormField) -> dict[str, FormRow]:
@@ -246,17 +255,17 @@ def _by_criterion(field: FormField) -> dict[str, FormRow]:
     }
 
 
-def _counted(
+def _row_points(
     criterion: str, leaf: Leaf, parts: Mapping[str, FormField], unit: str
 ) -> Decimal | None:
     """Return the points that a row gives so far; None if it is empty, or cannot be right."""
-    typed = {name: part.value.strip() for name, part in parts.items()}
-    entered = typed.get("key") or with_point(typed.get("measured", "")) or None
+    values = {name: part.value.strip() for name, part in parts.items()}
+    measurement = values.get("key") or with_point(values.get("measured", "")) or None
     if leaf.compares:
         return None  # it depends on what the other units achieved
     try:
-        points = Decimal(typed_points(typed["points"])) if typed.get("points") else None
-        return leaf.settled(criterion, points, Measured(unit, entered, ()))[0]
+        points = Decimal(typed_points(values["points"])) if values.get("points") else None
+        return leaf.settled(criterion, points, Measured(unit, measurement, ()))[0]
     except InvalidOperation, Refused:
         return None
 

@@ -1,4 +1,4 @@
-"""The page on which the clerk types a cluster's table, which then goes the way of a file."""
+"""The page on which the clerk types a cluster's table, which is then treated like an upload."""
 
 import json
 from collections.abc import Iterator, Mapping
@@ -43,7 +43,7 @@ def typing_page(
     ledger: Ledger,
     hat: Hat,
     form: Form,
-    filled: Filled,
+    form_data: Filled,
     *,
     cells: Mapping[str, str] = {},
     faults: Mapping[str, str] = {},
@@ -54,19 +54,19 @@ def typing_page(
     if (table := _table(request, ledger, hat, form)) and not cells:
         cells = json.loads(table.answers[CELLS]) | {PAPER: table.answers[PAPER]}
         faults = typed_cards(choices, cells)[1]
-    refused = dict.fromkeys(says for messages in filled.faults.values() for says in messages)
-    likely = filled.value(PAPER) or choices.likely_entry.get(PAPER, "")
-    kept = {LETTER: request.query_params.get(LETTER), "table": table and table.id}
-    kept = {name: value for name, value in kept.items() if value}
+    refusals = dict.fromkeys(says for messages in form_data.faults.values() for says in messages)
+    likely = form_data.value(PAPER) or choices.likely_entry.get(PAPER, "")
+    query = {LETTER: request.query_params.get(LETTER), "table": table and table.id}
+    query = {name: value for name, value in query.items() if value}
     return render(
         request, "desk/typed_minutes.html", Page("Rà soát điểm"), status=status,
         hat=hat, names=names_now(ledger), form=form, choices=choices, cards=open_cards(choices),
         cells=cells, faults=faults,
-        wrong=[*_located(choices, faults), *(("", says) for says in refused)],
+        wrong=[*_locate_faults(choices, faults), *(("", says) for says in refusals)],
         paper=cells.get(PAPER, request.query_params.get("document.printed") or likely),
-        goes_to=hat.link(PATH.format(**form.place)) + (f"?{urlencode(kept)}" if kept else ""),
+        goes_to=hat.link(PATH.format(**form.place)) + (f"?{urlencode(query)}" if query else ""),
         preview=page_of(ledger, hat, form), shown=shown_now(choices),
-        left=None if cells else _left(ledger, hat, form),
+        left=None if cells else _unfinished_table(ledger, hat, form),
     )  # fmt: skip
 
 
@@ -85,21 +85,21 @@ def take(
         faults[PAPER] = "phải dẫn văn bản của cụm, khối"
     if faults:
         return typing_page(request, ledger, hat, form, Filled(), cells=cells, faults=faults)
-    said = {PAPER: cells.pop(PAPER), CELLS: json.dumps(cells)}
+    answers = {PAPER: cells.pop(PAPER), CELLS: json.dumps(cells)}
     if table := _table(request, ledger, hat, form):
-        explain(ledger, table, {**table.answers, **said}, {})
+        explain(ledger, table, {**table.answers, **answers}, {})
     id_ = table.id if table else keep_file(
         ledger, by=hat.actor, act=ACT, place=form.place, name="Bảng đã gõ", content=b"",
-        answers=said,
+        answers=answers,
     )  # fmt: skip
     for letter in letter_in(ledger, hat, request.query_params):
-        if typed := office_file(ledger, id_, hat.actor):  # it waits there as the signed copy
-            holder, field = forms.stored(ledger, typed.holder(ACT)), "source.upload"
+        if stored_table := office_file(ledger, id_, hat.actor):  # it waits there as the signed copy
+            holder, field = forms.stored(ledger, stored_table.holder(ACT)), "source.upload"
             uploads.keep(ledger, holder, field, letter.name, letter.kind, letter.body)
     return RedirectResponse(upload_address(hat, ACT, f"/{id_}"), 303)
 
 
-def _located(choices: Choices, faults: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def _locate_faults(choices: Choices, faults: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Yield each cell with its error, which names the cell's unit and criterion."""
     cards, names = open_cards(choices), choices.names_of_units
     for cell, says in faults.items():
@@ -107,7 +107,7 @@ def _located(choices: Choices, faults: Mapping[str, str]) -> Iterator[tuple[str,
         yield cell, f"{names[unit]}, {cards[unit][code].name}: {says}" if code else says
 
 
-def _left(ledger: Ledger, hat: Hat, form: Form) -> OfficeFile | None:
+def _unfinished_table(ledger: Ledger, hat: Hat, form: Form) -> OfficeFile | None:
     """Return the table that was last typed for the cluster, unless it is recorded."""
     for id_, *_, is_recorded in reversed(files_with(ledger, hat.actor, CELLS)):
         if (file := office_file(ledger, id_, hat.actor)) and file.place == form.place:

@@ -46,11 +46,17 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
     if cut.as_of is None and not council_of(ledger, season):
         raise unknown_season(ledger, season)
     answer = board(ledger, season, hat.actor, **cut._asdict())
-    reminded = days_of_reminders(ledger, (at for work in answer.others for at in work.reminded_by))
+    reminder_days = days_of_reminders(
+        ledger, (position for work in answer.others for position in work.reminded_by)
+    )
     names = names_in_season(ledger, season, **cut._asdict())
-    begun = shared.begun(ledger, hat.actor)
-    presented = shared.presented(ledger, begun)
-    ready = [f for f in begun if f.id in presented and presented[f.id].person != hat.actor.person]
+    drafts = shared.begun(ledger, hat.actor)
+    presentations = shared.presented(ledger, drafts)
+    ready = [
+        form
+        for form in drafts
+        if form.id in presentations and presentations[form.id].person != hat.actor.person
+    ]
     waiting = open_turns(ledger, season, hat.actor) if cut == (None, None) else ()
     tasks = of_turns(
         ((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting),
@@ -63,7 +69,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
     tasks += of_objections(ledger, hat.actor, season) if cut == (None, None) else ()
     others = awaited(ledger, hat, season) if cut == (None, None) else {}
     bygone = bygone_seasons(ledger, ledger.today()) - {season}
-    tasks += _left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
+    tasks += _tasks_left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
     return render(
         request,
         "desk/board.html",
@@ -79,10 +85,10 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
             list(rows)
             for _, rows in groupby(answer.others, key=attrgetter("due", "name", "before_ledger"))
         ],
-        led=_led(ledger, hat, season) if cut == (None, None) else None,
-        presented=presented,
+        led=_cluster_led(ledger, hat, season) if cut == (None, None) else None,
+        presented=presentations,
         ready=ready,
-        waiting=[form for form in begun if form not in ready],
+        waiting=[form for form in drafts if form not in ready],
         unsent=[
             (letter, at_work(ledger, letter.person, ledger.today()).roles)
             for letter in (
@@ -91,38 +97,48 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         ],
         table=ACTIONS,
         about_form=lambda form: about(ledger, hat.actor, form, names, season),
-        reminded_on=lambda work: min((reminded[at] for at in work.reminded_by), default=None),
+        reminded_on=lambda work: min(
+            (reminder_days[position] for position in work.reminded_by), default=None
+        ),
         letters=[
             (cluster, hat.link(f"/seasons/{season}/clusters/{cluster}/reminder"))
             for cluster in _with_late_units(answer)
             if hat.actor.role is Role.STANDING_BODY
         ],
-        naming_of=lambda one: hat.offer(
+        naming_of=lambda meeting: hat.offer(
             ledger,
             "meeting.propose",
             season=season,
-            cluster=one.cluster,
+            cluster=meeting.cluster,
             kind=MeetingKind.YEAREND.value,
         ),
         reminder_of=lambda work: _reminder(ledger, hat, season, work, answer.on),
     )
 
 
-def _led(ledger: Ledger, hat: Hat, season: str) -> str | None:
+def _cluster_led(ledger: Ledger, hat: Hat, season: str) -> str | None:
     """Return the cluster that a role leads in a season, as its head or deputy."""
-    by = hat.actor
-    if by.role not in LEADS:
+    actor = hat.actor
+    if actor.role not in LEADS:
         return None
-    roles = at_work(ledger, by.person, ledger.today(), season).roles
-    return next((one.cluster for one in roles if (one.body, one.role) == (by.body, by.role)), None)
+    roles = at_work(ledger, actor.person, ledger.today(), season).roles
+    return next(
+        (role.cluster for role in roles if (role.body, role.role) == (actor.body, actor.role)), None
+    )
 
 
-def _left_in(ledger: Ledger, hat: Hat, seasons: frozenset[str]) -> list[Task]:
+def _tasks_left_in(ledger: Ledger, hat: Hat, seasons: frozenset[str]) -> list[Task]:
     """Return what still waits for a role in some other seasons."""
-    by = hat.actor
-    found = places(ledger, at_work(ledger, by.person, ledger.today()), by.person, only=seasons)
-    own = (place for place in found if (place.role.body, place.role.role) == (by.body, by.role))
-    return [task for place in own for task in place.tasks]
+    actor = hat.actor
+    workplaces = places(
+        ledger, at_work(ledger, actor.person, ledger.today()), actor.person, only=seasons
+    )
+    own_places = (
+        place
+        for place in workplaces
+        if (place.role.body, place.role.role) == (actor.body, actor.role)
+    )
+    return [task for place in own_places for task in place.tasks]
 
 
 def _with_late_units(answer: Board) -> list[str]:

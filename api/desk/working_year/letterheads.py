@@ -28,17 +28,17 @@ _PAPER = re.compile(r"/seasons/[\w-]+/papers/[\w-]+/[\w.-]+", re.ASCII)
 @router.get("/{office}")
 def letterhead(request: Request, ledger: Asked, hat: Worn, office: Code) -> Response:
     """Return what the office typed last."""
-    stored = letterheads.letterhead(ledger, office)
-    return _page(request, ledger, hat, office, Filled(as_typed(stored.settings)))
+    current = letterheads.letterhead(ledger, office)
+    return _page(request, ledger, hat, office, Filled(as_typed(current.settings)))
 
 
 @router.post("/{office}")
 def save(request: Request, ledger: Asked, hat: Worn, office: Code, sent: SentForm) -> Response:
     """Store a new version, and lead back to the paper that `paper` and `form` name."""
-    filled = Filled(sent.typed)
-    settings, filled.faults = read_as(OfficeSettings, filled)
+    form_data = Filled(sent.typed)
+    settings, form_data.faults = read_as(OfficeSettings, form_data)
     if settings is None:
-        return _page(request, ledger, hat, office, filled)
+        return _page(request, ledger, hat, office, form_data)
     letterheads.save(ledger, office, settings, hat.actor)
     if _PAPER.fullmatch(paper := request.query_params.get("paper", "")):
         form = request.query_params.get("form", "")

@@ -89,16 +89,19 @@ def _page(
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
-def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, cluster = form.place["season"], form.place["cluster"]
     action, kind = ACTIONS[form.act], KINDS[form.act]
     answer = cluster_meeting(ledger, season, cluster, kind)
     names = names_in_season(ledger, season, None, None)
-    rows = _rows(answer, filled)
+    rows = _rows(answer, form_data)
     choices = Choices(ledger, hat.actor, action, form.place)
-    fields = {f.name: _as_here(f, answer) for f in drawn(action.body, filled, choices=choices)}
-    came = sum(any(filled.typed.get(f"attendance.{row.number}.came", ())) for row in rows)
+    fields = {
+        field.name: _adapt_field(field, answer)
+        for field in drawn(action.body, form_data, choices=choices)
+    }
+    came = sum(any(form_data.typed.get(f"attendance.{row.number}.came", ())) for row in rows)
     is_usual = kind == agreeing_meeting(choices.rules)
     has_open_card = any(member.is_ready for member in answer.members)
     return render(
@@ -111,9 +114,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         overdue=overdue(ledger, form),
         action=action,
         answer=answer,
-        filled=filled,
+        filled=form_data,
         rows=rows,
-        settled=_numbers(filled, "settled", "dispute", [one.dispute for one in answer.disputes]),
+        settled=_numbers(form_data, "settled", "dispute", [row.dispute for row in answer.disputes]),
         preparatory=form.act == PREPARATORY,
         agrees=is_usual or (choices.rules.scoring.agreed and has_open_card),
         is_usual=is_usual,
@@ -126,7 +129,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         nominable=choices.names("requestable-award"),
         titles=[code for code in choices.rules.requestable if code in choices.rules.titles],
         leaves=choices.leaves,
-        wrong=list(_wrong(filled, fields, rows, names)),
+        wrong=list(_faults(form_data, fields, rows, names)),
         came=came,
         again="again" in request.query_params or bool(form.id),
         shared_days=SHARED_DAYS,
@@ -134,7 +137,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     )
 
 
-def _as_here(field: FormField, answer: ClusterMeeting) -> FormField:
+def _adapt_field(field: FormField, answer: ClusterMeeting) -> FormField:
     """Return a field as the sheet has it: the day is the meeting's, guests are no members."""
     if field.name == "on":
         return replace(field, label="Ngày họp")
@@ -152,33 +155,37 @@ def _as_here(field: FormField, answer: ClusterMeeting) -> FormField:
 
 def _items(answer: ClusterMeeting) -> Mapping[str, str]:
     """Return what such a meeting may have covered, by name: first what the guidance asks for."""
-    asked = answer.agenda or ("SCORES_AGREED",)
-    return {item: VIET_ITEM[item] for item in (*asked, "OTHER")}
+    agenda = answer.agenda or ("SCORES_AGREED",)
+    return {item: VIET_ITEM[item] for item in (*agenda, "OTHER")}
 
 
-def _rows(answer: ClusterMeeting, filled: Filled) -> list[MemberRow]:
+def _rows(answer: ClusterMeeting, form_data: Filled) -> list[MemberRow]:
     """Return the members, each with the same number as in the stored form."""
     units = [member.unit for member in answer.members]
-    attendance = _numbers(filled, "attendance", "unit", units)
-    votes, cards = (_numbers(filled, rows, "unit", units) for rows in ("elected", "cards"))
+    attendance = _numbers(form_data, "attendance", "unit", units)
+    votes, cards = (_numbers(form_data, rows, "unit", units) for rows in ("elected", "cards"))
     rows = []
     for member in answer.members:
-        disputed = {
-            one.criterion: one.dispute
-            for one in answer.disputes
-            if one.unit == member.unit and one.criterion
+        open_disputes = {
+            row.criterion: row.dispute
+            for row in answer.disputes
+            if row.unit == member.unit and row.criterion
         }
         unit = member.unit
-        rows.append(MemberRow(attendance[unit], member, disputed, votes[unit], cards[unit]))
+        rows.append(MemberRow(attendance[unit], member, open_disputes, votes[unit], cards[unit]))
     return rows
 
 
-def _numbers(filled: Filled, rows: str, subject: str, codes: Sequence[str]) -> dict[str, int]:
+def _numbers(form_data: Filled, rows: str, subject: str, codes: Sequence[str]) -> dict[str, int]:
     """Return the number of the row about each code: the stored one, else its place if free."""
-    stored = {code: n for n in filled.rows(rows) if (code := filled.value(f"{rows}.{n}.{subject}"))}
-    free = count(max((len(codes), *stored.values())) + 1)
+    stored_numbers = {
+        code: number
+        for number in form_data.rows(rows)
+        if (code := form_data.value(f"{rows}.{number}.{subject}"))
+    }
+    free = count(max((len(codes), *stored_numbers.values())) + 1)
     return {
-        code: stored.get(code, next(free) if place in stored.values() else place)
+        code: stored_numbers.get(code, next(free) if place in stored_numbers.values() else place)
         for place, code in enumerate(codes)
     }
 
@@ -191,31 +198,31 @@ def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Type
     """
     answer = cluster_meeting(ledger, place["season"], place["cluster"], KINDS[act])
     choices = Choices(ledger, by, ACTIONS[act], place)
-    typed = [("meeting", answer.planned or choices.new_code("meeting"))]
+    inputs = [("meeting", answer.planned or choices.new_code("meeting"))]
     day = answer.agreed_for or answer.planned_for
     if day is not None and day < ledger.today():
-        typed.append(("on", viet_day(day)))
+        inputs.append(("on", viet_day(day)))
     if answer.head:
-        typed.append(("chair", answer.head))
-    typed += [("guests", guest) for guest in answer.guests]
+        inputs.append(("chair", answer.head))
+    inputs += [("guests", guest) for guest in answer.guests]
     rows = _rows(answer, Filled())
     for row in rows:
-        typed += _attended(row)
+        inputs += _attendance_fields(row)
     if KINDS[act] == agreeing_meeting(choices.rules):
-        typed += _agreed(answer, rows)
+        inputs += _agreement_fields(answer, rows)
     if act == CONFERENCE:
-        typed += _elected(answer, rows, choices.rules)
-    return typed
+        inputs += _election_fields(answer, rows, choices.rules)
+    return inputs
 
 
-def _attended(row: MemberRow) -> Iterator[tuple[str, str]]:
+def _attendance_fields(row: MemberRow) -> Iterator[tuple[str, str]]:
     name = f"attendance.{row.number}."
     yield f"{name}{GIVEN}", "unit"
     yield f"{name}unit", row.member.unit
     yield from ((f"{name}came", part) for part in row.member.sends or ("LEADER",))
 
 
-def _agreed(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator[tuple[str, str]]:
+def _agreement_fields(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator[tuple[str, str]]:
     for row in rows:
         if row.member.is_ready:
             name = f"cards.{row.number}."
@@ -223,12 +230,12 @@ def _agreed(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator[tuple[str
             if row.member.total is not None:
                 yield f"{name}seen", str(row.member.total)
             yield from ((f"{name}unsettled", criterion) for criterion in row.disputed)
-    for n, one in enumerate(answer.disputes):
-        yield f"settled.{n}.{GIVEN}", "dispute"
-        yield f"settled.{n}.dispute", one.dispute
+    for number, matter in enumerate(answer.disputes):
+        yield f"settled.{number}.{GIVEN}", "dispute"
+        yield f"settled.{number}.dispute", matter.dispute
 
 
-def _elected(
+def _election_fields(
     answer: ClusterMeeting, rows: list[MemberRow], rules: Regulation
 ) -> Iterator[tuple[str, str]]:
     """Yield what a conference covers; next year's leaders only count if some are introduced."""
@@ -236,49 +243,55 @@ def _elected(
     for row in rows:
         yield f"elected.{row.number}.{GIVEN}", "unit"
         yield f"elected.{row.number}.unit", row.member.unit
-        placed = [code for code in row.member.by_place if code in rules.requestable]
-        if placed and not row.member.nominated:
-            level, *titles = sorted(placed, key=lambda code: code in rules.titles)
+        awards = [code for code in row.member.by_place if code in rules.requestable]
+        if awards and not row.member.nominated:
+            level, *titles = sorted(awards, key=lambda code: code in rules.titles)
             yield f"elected.{row.number}.level", level
             yield from ((f"elected.{row.number}.titles", title) for title in titles)
-    for n, role in enumerate(("HEAD", "DEPUTY")):
-        yield f"introduced.{n}.{GIVEN}", "role"
-        yield f"introduced.{n}.role", role
+    for number, role in enumerate(("HEAD", "DEPUTY")):
+        yield f"introduced.{number}.{GIVEN}", "role"
+        yield f"introduced.{number}.role", role
     if later := a_year_later(answer.season):
         yield "for_season", later
 
 
-def cleaned(typed: Typed) -> Typed:
-    """Leave out what is said about cards that are not ticked."""
-    ticked = {name.rpartition(".")[0] for name, value in typed if name.endswith(".unit") and value}
+def without_unticked_cards(inputs: Typed) -> Typed:
+    """Return the inputs without the fields of scorecards that are not ticked."""
+    ticked_rows = {
+        name.rpartition(".")[0] for name, value in inputs if name.endswith(".unit") and value
+    }
     return [
         (name, value)
-        for name, value in typed
-        if not name.startswith("cards.") or name.rpartition(".")[0] in ticked
+        for name, value in inputs
+        if not name.startswith("cards.") or name.rpartition(".")[0] in ticked_rows
     ]
 
 
-def _wrong(
-    filled: Filled,
+def _faults(
+    form_data: Filled,
     fields: Mapping[str, FormField],
     rows: list[MemberRow],
     names: Mapping[str, str],
 ) -> Iterator[tuple[str, str]]:
     """Yield everything that is wrong, each with the place on the page where it can be put right."""
     units = {
-        f"{of}.{n}": called(row.member.unit, names)
+        f"{table}.{number}": called(row.member.unit, names)
         for row in rows
-        for of, n in (("attendance", row.number), ("cards", row.card), ("elected", row.result))
+        for table, number in (
+            ("attendance", row.number),
+            ("cards", row.card),
+            ("elected", row.result),
+        )
     }
     labels = {field.name: field.label for field in every([*fields.values()])}
-    for name, messages in filled.faults.items():
+    for name, messages in form_data.faults.items():
         line = ".".join(name.split(".")[:2])
         unit = units.get(line)
-        at = name if name in labels or not unit else line
+        anchor = name if name in labels or not unit else line
         for says in messages:
-            where = unit or labels.get(name, "")
-            yield at, f"{where}: {says}" if where else says
+            label = unit or labels.get(name, "")
+            yield anchor, f"{label}: {says}" if label else says
 
 
 for _act, _path in _PATHS.items():
-    SHEETS[_act] = ActSheet(_path, draw, cleaned, partial(begin, _act))
+    SHEETS[_act] = ActSheet(_path, draw, without_unticked_cards, partial(begin, _act))

@@ -1,7 +1,8 @@
-"""Pages of papers: what can be drawn for a cluster, and the way of one paper until it is signed.
+"""Pages for generated documents: the list for a council or cluster, and issuing one of them.
 
-A draft is looked at, then made with its number and day, signed, and sent back. The form of the act
-that the paper is about offers the signed file. With `?form=`, the paper is drawn from that form.
+A draft is viewed, then issued with its number and date, signed, and uploaded again. The form of
+the related command then offers the signed file. With `?form=`, the document is generated from that
+form.
 """
 
 from collections.abc import Iterable, Mapping
@@ -74,19 +75,25 @@ class PaperProgress(NamedTuple):
 @router.get("/seasons/{season}/papers")
 def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: CutAsked) -> Response:
     """Return the papers of the council, and the way to those of each cluster."""
-    found = disputes(ledger, season, **cut._asdict()).disputes
+    dispute_rows = disputes(ledger, season, **cut._asdict()).disputes
     council = council_of(ledger, season)
     names = names_in_season(ledger, season, **cut._asdict())
     of_council = kinds_about("council", rules_at_hand(ledger, season))
-    wanted = [WantedPaper(kind, council) for kind in of_council]
-    wanted += [WantedPaper(PaperKind.HEARING_PAPER, row.dispute) for row in found]
-    offices = dict.fromkeys(wanted, council)
+    council_papers = [WantedPaper(kind, council) for kind in of_council]
+    council_papers += [WantedPaper(PaperKind.HEARING_PAPER, row.dispute) for row in dispute_rows]
+    offices = dict.fromkeys(council_papers, council)
     drawing = papers.drawing(ledger, season, **cut._asdict())
-    decided = _of_proceedings(drawing)
-    said = {one.about: drawing.named(one) for one in decided if one.kind.trait.meeting}
-    said = _said(found, names) | {code: f"{n[:1].upper()}{n[1:]}" for code, n in said.items()}
+    proceedings = _of_proceedings(drawing)
+    labels = {
+        paper.about: drawing.named(paper) for paper in proceedings if paper.kind.trait.meeting
+    }
+    labels = _names_with_disputes(dispute_rows, names) | {
+        code: f"{label[:1].upper()}{label[1:]}" for code, label in labels.items()
+    }
     issuers = {
-        one.about: drawing.named(one) for one in decided if one.kind.trait.about == "council"
+        paper.about: drawing.named(paper)
+        for paper in proceedings
+        if paper.kind.trait.about == "council"
     }
     return render(
         request,
@@ -96,15 +103,20 @@ def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: Cu
         clusters=clusters_of(ledger, season),
         cluster=None,
         groups=[
-            ("Của Hội đồng", _offered(ledger, caller.person, season, offices, said, cut.as_of)),
+            (
+                "Của Hội đồng",
+                _offer_papers(ledger, caller.person, season, offices, labels, cut.as_of),
+            ),
             (
                 "Biên bản, quyết định, tờ trình cấp trên",
-                _offered(ledger, caller.person, season, decided, said | issuers, cut.as_of),
+                _offer_papers(
+                    ledger, caller.person, season, proceedings, labels | issuers, cut.as_of
+                ),
             ),
         ],
         issued=papers.issued_papers(ledger, season),
-        names=said,
-        unclear=_unclear(ledger, season, **cut._asdict()),
+        names=labels,
+        unclear=_award_concerns(ledger, season, **cut._asdict()),
         unit_names=names,
         letterhead=_letterhead(ledger, caller.person, council),
     )
@@ -116,13 +128,17 @@ def of_cluster(
 ) -> Response:
     """Return the papers of a cluster and its units."""
     rows = standings(ledger, season, cluster, **cut._asdict()).rows
-    found = disputes(ledger, season, cluster=cluster, **cut._asdict()).disputes
+    dispute_rows = disputes(ledger, season, cluster=cluster, **cut._asdict()).disputes
     names = names_in_season(ledger, season, **cut._asdict())
     rules = rules_at_hand(ledger, season)
-    of = [
+    cluster_papers = [
         *(WantedPaper(kind, cluster) for kind in kinds_about("cluster", rules)),
-        *(WantedPaper(PaperKind.DISAGREEMENT_REPORT, row.dispute) for row in found),
-        *(WantedPaper(PaperKind.DISPUTE_NOTICE, row.dispute) for row in found if row.outcome),
+        *(WantedPaper(PaperKind.DISAGREEMENT_REPORT, row.dispute) for row in dispute_rows),
+        *(
+            WantedPaper(PaperKind.DISPUTE_NOTICE, row.dispute)
+            for row in dispute_rows
+            if row.outcome
+        ),
     ]
     units = sorted((row.unit for row in rows if row.has_points), key=lambda u: names.get(u, u))
     unsent = {row.unit for row in rows if row.own is None}
@@ -134,8 +150,8 @@ def of_cluster(
                 continue
             issuer = council if kind is PaperKind.RESULT_STATEMENT else unit
             of_units[WantedPaper(kind, unit)] = issuer
-    own = dict.fromkeys(of, cluster)
-    said = _said(found, names)
+    cluster_offices = dict.fromkeys(cluster_papers, cluster)
+    labels = _names_with_disputes(dispute_rows, names)
     return render(
         request,
         "desk/papers.html",
@@ -148,15 +164,21 @@ def of_cluster(
         clusters=(),
         cluster=cluster,
         groups=[
-            ("Của cụm, khối", _offered(ledger, caller.person, season, own, said, cut.as_of)),
-            ("Của từng đơn vị", _offered(ledger, caller.person, season, of_units, said, cut.as_of)),
+            (
+                "Của cụm, khối",
+                _offer_papers(ledger, caller.person, season, cluster_offices, labels, cut.as_of),
+            ),
+            (
+                "Của từng đơn vị",
+                _offer_papers(ledger, caller.person, season, of_units, labels, cut.as_of),
+            ),
         ],
         issued=[
             paper
             for paper in papers.issued_papers(ledger, season)
-            if paper.wanted in own or paper.wanted in of_units
+            if paper.wanted in cluster_offices or paper.wanted in of_units
         ],
-        names=said,
+        names=labels,
         letterhead=_letterhead(ledger, caller.person, cluster),
     )
 
@@ -180,8 +202,8 @@ def draft(
 ) -> Response:
     """Return a draft as a file."""
     drawing = papers.drawing(ledger, season, **cut._asdict(), reader=caller.person)
-    wanted = WantedPaper(paper, about)
-    return paper_file(drawing, wanted, drawing.paper(wanted), format)
+    paper_request = WantedPaper(paper, about)
+    return paper_file(drawing, paper_request, drawing.paper(paper_request), format)
 
 
 @router.get("/desk/{hat}/seasons/{season}/papers/{paper}/{about}")
@@ -203,49 +225,65 @@ def go_on(
     sent: SentForm,
 ) -> Response:
     """Do the step that was chosen: a draft, the paper with its number, or the signed file."""
-    wanted = WantedPaper(paper, about)
-    do = sent.own.get("_do", "issue")
-    filled = Filled(sent.typed)
+    paper_request = WantedPaper(paper, about)
+    button = sent.own.get("_do", "issue")
+    form_data = Filled(sent.typed)
     form = _drafted_for(request, ledger, hat)
-    typed, filled.faults = read_as(Particulars, filled)
-    if typed is None:
-        return _steps(request, ledger, hat, season, wanted, _as_refused(do, filled))
-    draft = Drafted(wanted, ())
-    draws = do in {"pdf", "docx", "issue"}
+    particulars, form_data.faults = read_as(Particulars, form_data)
+    if particulars is None:
+        return _steps(request, ledger, hat, season, paper_request, _as_refused(button, form_data))
+    draft = Drafted(paper_request, ())
+    draws = button in {"pdf", "docx", "issue"}
     if form and draws:
-        of_form = draft_of(ledger, form, typed.date)
-        if isinstance(of_form, Filled) or of_form.wanted != wanted:
+        of_form = draft_of(ledger, form, particulars.date)
+        if isinstance(of_form, Filled) or of_form.wanted != paper_request:
             return to_draft(request, ledger, hat, form)
         draft = of_form
     try:
         file = None
-        if do in {"pdf", "docx"}:
+        if button in {"pdf", "docx"}:
             drawing = papers.drawing(ledger, season, coming=draft.coming, reader=hat.actor.person)
-            as_: Format = "docx" if do == "docx" else "pdf"
-            file = paper_file(drawing, wanted, drawing.paper(wanted, typed), as_)
-        elif do == "issue":
+            as_: Format = "docx" if button == "docx" else "pdf"
+            file = paper_file(
+                drawing, paper_request, drawing.paper(paper_request, particulars), as_
+            )
+        elif button == "issue":
             id_ = sent.own.get("_id") or None
-            papers.issue(ledger, season, wanted, typed, by=hat.actor, id=id_, coming=draft.coming)
-        elif do == "record" and form:
-            signed = papers.issued_paper(ledger, sent.own.get("_paper", "")).document
-            return with_signed(ledger, hat, form, signed)
-        elif do != "record":
-            _with_issued(ledger, hat, do, sent, typed)
+            papers.issue(
+                ledger,
+                season,
+                paper_request,
+                particulars,
+                by=hat.actor,
+                id=id_,
+                coming=draft.coming,
+            )
+        elif button == "record" and form:
+            signed_paper = papers.issued_paper(ledger, sent.own.get("_paper", "")).document
+            return with_signed(ledger, hat, form, signed_paper)
+        elif button != "record":
+            _sign_or_withdraw(ledger, hat, button, sent, particulars)
     except LedgerError as answer:
-        filled.faults = {".".join(map(str, f.path)): [f.says] for f in answer.errors}
-        return _steps(request, ledger, hat, season, wanted, _as_refused(do, filled))
+        form_data.faults = {".".join(map(str, f.path)): [f.says] for f in answer.errors}
+        return _steps(request, ledger, hat, season, paper_request, _as_refused(button, form_data))
     if form and draws:
         paper_drafts.remember(ledger, form, draft)
     query = f"?form={form.id}" if form else ""
-    return file or RedirectResponse(f"{_issuing(hat, season, wanted)}{query}#issued", 303)
+    return file or RedirectResponse(
+        f"{_issuing_url(hat, season, paper_request)}{query}#issued", 303
+    )
 
 
-def _as_refused(do: str, filled: Filled) -> Filled:
+def _as_refused(button: str, form_data: Filled) -> Filled:
     """Return a step's faults; those of a signed paper apart from the fields of the next draft."""
-    if do != "sign":
-        return filled
+    if button != "sign":
+        return form_data
     labels = {"number": "Số trên bản đã ký: ", "date": "Ngày trên bản đã ký: "}
-    faults = [labels.get(name, "") + says for name, of in filled.faults.items() for says in of]
+    faults = [
+        labels.get(name, "") + says
+        for name, messages in form_data.faults.items()
+        for says in messages
+    ]
     return Filled((), {"": faults})
 
 
@@ -267,24 +305,26 @@ def _drafted_for(request: Request, ledger: Ledger, hat: Hat) -> Form | None:
     return form if waits else None
 
 
-def _with_issued(ledger: Ledger, hat: Hat, do: str, sent: Sent, added: Particulars) -> None:
+def _sign_or_withdraw(
+    ledger: Ledger, hat: Hat, button: str, submission: Sent, particulars: Particulars
+) -> None:
     """Keep the signed file of a paper, or forget the paper. Refused: the file will not do."""
-    paper = papers.issued_paper(ledger, sent.own.get("_paper", ""))
-    if do == "withdraw":
+    paper = papers.issued_paper(ledger, submission.own.get("_paper", ""))
+    if button == "withdraw":
         papers.withdraw(ledger, paper, hat.actor)
         return
-    if paper.signed and not sent.files:
-        papers.keep_signed(ledger, paper, paper.signed, hat.actor, added)
+    if paper.signed and not submission.files:
+        papers.keep_signed(ledger, paper, paper.signed, hat.actor, particulars)
         return
-    if not sent.files:
+    if not submission.files:
         raise Refused("hãy chọn tệp đã ký")
-    (file, *_) = sent.files
+    (file, *_) = submission.files
     if file.fault:
         raise Refused(file.fault)
     letterheads.expect_own(ledger, paper.office, hat.actor)
     command = f"signed-{paper.id}-{sha256(file.body).hexdigest()[:16]}"
-    kept = ledger.keep_file(file.body, file.kind, by=hat.actor, command=command)
-    papers.keep_signed(ledger, paper, kept.sha256, hat.actor, added)
+    stored_file = ledger.keep_file(file.body, file.kind, by=hat.actor, command=command)
+    papers.keep_signed(ledger, paper, stored_file.sha256, hat.actor, particulars)
 
 
 def _steps(
@@ -293,7 +333,7 @@ def _steps(
     hat: Hat,
     season: str,
     paper_request: WantedPaper,
-    filled: Filled,
+    form_data: Filled,
 ) -> Response:
     form, trait = _drafted_for(request, ledger, hat), paper_request.kind.trait
     draft = draft_of(ledger, form) if form else Drafted(paper_request, ())
@@ -306,13 +346,13 @@ def _steps(
     if issues:
         letterheads.expect_own(ledger, office, hat.actor)
     names = names_in_season(ledger, season, None, None)
-    fields = _fields(paper_request, filled)
-    shown = {field.name for field in fields}
+    fields = _fields(paper_request, form_data)
+    field_names = {field.name for field in fields}
     return render(
         request,
         "desk/paper.html",
         Page(f"{trait.viet}: {drawing.named(paper_request)}"),
-        status=422 if filled.faults else 200,
+        status=422 if form_data.faults else 200,
         hat=hat,
         names=names,
         season=season,
@@ -328,8 +368,15 @@ def _steps(
         sheet=_form(hat, season, paper_request),
         typed=drawing.letter(paper_request, Particulars()).office,
         fields=fields,
-        general=[says for name, of in filled.faults.items() if name not in shown for says in of],
-        unclear=_unclear(ledger, season) if paper_request.kind is PaperKind.AWARD_PROPOSAL else [],
+        general=[
+            says
+            for name, messages in form_data.faults.items()
+            if name not in field_names
+            for says in messages
+        ],
+        unclear=_award_concerns(ledger, season)
+        if paper_request.kind is PaperKind.AWARD_PROPOSAL
+        else [],
         new_id=new_id(),
         steps=[
             PaperProgress(
@@ -350,7 +397,7 @@ def _is_outdated(ledger: Ledger, paper: IssuedPaper, form: Form | None) -> bool:
     return papers.is_outdated(ledger, paper)
 
 
-def _fields(paper_request: WantedPaper, filled: Filled) -> tuple[FormField, ...]:
+def _fields(paper_request: WantedPaper, form_data: Filled) -> tuple[FormField, ...]:
     """Return the fields that a kind of paper needs."""
     trait = paper_request.kind.trait
     left_out = (frozenset() if trait.symbol else {"number"}) | (
@@ -358,18 +405,18 @@ def _fields(paper_request: WantedPaper, filled: Filled) -> tuple[FormField, ...]
     )
     return tuple(
         replace(field, seldom=False, required=False)
-        for field in drawn(Particulars, filled)
+        for field in drawn(Particulars, form_data)
         if field.name not in left_out
     )
 
 
-def _unclear(
+def _award_concerns(
     ledger: Ledger, season: str, as_of: Moment = None, valid_on: date | None = None
 ) -> list[tuple[str, list[str]]]:
     """Return what the ledger holds against proposed awards, by unit: to be seen before signing."""
     against: dict[str, list[str]] = {}
     for award in proposed(award_register(ledger, season, as_of=as_of, valid_on=valid_on)):
-        against.setdefault(award.unit, []).extend(one.says for one in award.faults)
+        against.setdefault(award.unit, []).extend(fault.says for fault in award.faults)
     for end in loose_ends(ledger, season, as_of=as_of, valid_on=valid_on) if against else ():
         if end.unit in against:
             against[end.unit].append(end.says)
@@ -381,43 +428,43 @@ def _form(hat: Hat, season: str, wanted: WantedPaper, signed: str | None = None)
     trait = wanted.kind.trait
     if trait.act is None or not (hat.may(trait.act) or hat.enters(trait.act)):
         return None
-    about = {trait.about: wanted.about, "season": season, "period": trait.period}
-    about[f"{paper_drafts.paper_field(trait.act)}.file"] = signed
-    return hat.form_of(trait.act, **about)
+    presets = {trait.about: wanted.about, "season": season, "period": trait.period}
+    presets[f"{paper_drafts.paper_field(trait.act)}.file"] = signed
+    return hat.form_of(trait.act, **presets)
 
 
 def _of_proceedings(drawing: Drawing) -> dict[WantedPaper, str]:
     """Return the papers of what was voted or decided, with the office that issues each."""
     offices = {}
-    for wanted in drawing.of_proceedings():
+    for paper in drawing.of_proceedings():
         with suppress(Unknown):  # the body that issues it is not registered
-            offices[wanted] = drawing.office(wanted)
+            offices[paper] = drawing.office(paper)
     return offices
 
 
-def _said(found: Iterable[DisputeRow], names: NamesView) -> dict[str, str]:
+def _names_with_disputes(dispute_rows: Iterable[DisputeRow], names: NamesView) -> dict[str, str]:
     """Return names by code, with what each disagreement is about."""
-    said = {row.dispute: for_officials(row.says, names) for row in found}
-    return {**names, **{code: f"{text[:1].upper()}{text[1:]}" for code, text in said.items()}}
+    subjects = {row.dispute: for_officials(row.says, names) for row in dispute_rows}
+    return {**names, **{code: f"{text[:1].upper()}{text[1:]}" for code, text in subjects.items()}}
 
 
-def _offered(
+def _offer_papers(
     ledger: Ledger,
     person: str,
     season: str,
     offices: Mapping[WantedPaper, str],
-    said: Mapping[str, str],
+    labels: Mapping[str, str],
     as_of: object,
 ) -> list[Offered]:
     """Return papers with the address on which the reader can issue them, if any."""
     hats = {} if as_of is not None else _hats(ledger, person)
     return [
         Offered(
-            wanted,
-            said.get(wanted.about, wanted.about),
-            _issuing(hats[office], season, wanted) if office in hats else None,
+            paper,
+            labels.get(paper.about, paper.about),
+            _issuing_url(hats[office], season, paper) if office in hats else None,
         )
-        for wanted, office in offices.items()
+        for paper, office in offices.items()
     ]
 
 
@@ -429,12 +476,12 @@ def _letterhead(ledger: Ledger, person: str, office: str) -> str | None:
 
 def _hats(ledger: Ledger, person: str) -> dict[str, Hat]:
     """Return in which role a person can issue papers today, by office."""
-    held: Iterable[Actor] = (
+    actors: Iterable[Actor] = (
         role.actor(person) for role in at_work(ledger, person, ledger.today()).roles
     )
-    hats = [Hat(actor, scopes=present_scopes(ledger, actor)) for actor in held]
+    hats = [Hat(actor, scopes=present_scopes(ledger, actor)) for actor in actors]
     return {office: hat for hat in hats for office in letterheads.offices(ledger, hat.actor)}
 
 
-def _issuing(hat: Hat, season: str, paper_request: WantedPaper) -> str:
+def _issuing_url(hat: Hat, season: str, paper_request: WantedPaper) -> str:
     return hat.link(f"/seasons/{season}/papers/{paper_request.kind.value}/{paper_request.about}")

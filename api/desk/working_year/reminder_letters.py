@@ -31,18 +31,23 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
     names = names_in_season(ledger, season, None, None)
     answer = reminder_letter(ledger, season, cluster)
     rules = rules_at_hand(ledger, season)
-    was = reopened(ledger, hat, ACT, request)
+    form_data = reopened(ledger, hat, ACT, request)
 
-    def said(one: Overdue) -> str:
-        whom = f", của {', '.join(called(unit, names) for unit in one.units)}" if one.units else ""
-        under = f" ({clause_said(one.clause, rules)})" if one.clause else ""
-        return f"{one.name}{whom}: hạn {viet_day(one.due)}, quá {counted(one.days)} ngày{under}"
+    def describe(duty: Overdue) -> str:
+        whom = (
+            f", của {', '.join(called(unit, names) for unit in duty.units)}" if duty.units else ""
+        )
+        clause = f" ({clause_said(duty.clause, rules)})" if duty.clause else ""
+        return f"{duty.name}{whom}: hạn {viet_day(duty.due)}, quá {counted(duty.days)} ngày{clause}"
 
-    owed = [(called(unit, names), [said(one) for one in of]) for unit, of in answer.by_unit]
+    duties_by_unit = [
+        (called(unit, names), [describe(duty) for duty in duties])
+        for unit, duties in answer.by_unit
+    ]
     if answer.by_head:
         title = with_titles(ledger, "cụm, khối trưởng", [cluster])
         head = f"{called(answer.head, names)} ({title})" if answer.head else answer.name
-        owed.insert(0, (head, [said(one) for one in answer.by_head]))
+        duties_by_unit.insert(0, (head, [describe(duty) for duty in answer.by_head]))
     return render(
         request,
         "desk/reminder.html",
@@ -51,12 +56,12 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
         names=names,
         answer=answer,
         place=place,
-        owed=owed,
+        owed=duties_by_unit,
         act=ACT,
-        form_id=was.value("_form"),
+        form_id=form_data.value("_form"),
         fields=drawn(
             action.body,
-            was if was.typed else Filled([("sent_on", viet_day(answer.on))]),
+            form_data if form_data.typed else Filled([("sent_on", viet_day(answer.on))]),
             choices=Choices(ledger, hat.actor, action, place),
             only=("sent_on", "document"),
         ),
