@@ -78,35 +78,37 @@ def init(  # noqa: PLR0913 — the options of its command
     if says := damage_typed("\n".join([council_name, body_name, *bodies.values()])):
         raise Refused(f"tên {says}")
     on = from_day or ledger.today()
-    by = Actor(person=person, body=body, role=Role.ADMIN)
-    given = {"council": council, "council_name": str(council_name), "body_name": str(body_name)}
+    actor = Actor(person=person, body=body, role=Role.ADMIN)
+    names = {"council": council, "council_name": str(council_name), "body_name": str(body_name)}
     content = canonical(
         {
             "act": LEDGER_INIT.act,
-            "by": by.model_dump(mode="json"),
+            "by": actor.model_dump(mode="json"),
             "from_day": from_day.isoformat() if from_day else None,
             "level": level,
-            **given,
+            **names,
             **{kind: str(name) for kind, name in bodies.items()},
             **({"is_clerk": True} if is_clerk else {}),
             **({"kept_from": kept_from.isoformat()} if kept_from else {}),
         }
     )
-    under = Mandate(by=by, on=on, command=LEDGER_INIT.act)
+    mandate = Mandate(by=actor, on=on, command=LEDGER_INIT.act)
     try:
-        first = ledger.journal.first_answer(under, content)
+        earlier_receipt = ledger.journal.first_answer(mandate, content)
     except Refused as other:  # the same person founded it, and said something else then
         raise Refused(ALREADY) from other
-    if first:
-        return first
+    if earlier_receipt:
+        return earlier_receipt
     if ledger.journal.head()[0]:
         raise Refused(ALREADY)
-    plan = founding_plan(by, council, as_recorded(council_name), as_recorded(body_name), level, on)
+    plan = founding_plan(
+        actor, council, as_recorded(council_name), as_recorded(body_name), level, on
+    )
     if kept_from:
         keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=ledger.today())
         plan.put(Council, Council.stream_id(council), keeping, on=on)
-    plan_office(plan, ledger, by, council, bodies, on, is_clerk=is_clerk)
-    return ledger.journal.record(first_acts(plan), under=under, content=content)
+    plan_office(plan, ledger, actor, council, bodies, on, is_clerk=is_clerk)
+    return ledger.journal.record(first_acts(plan), under=mandate, content=content)
 
 
 def founding_plan(
@@ -164,10 +166,10 @@ def plan_office(
 
 def first_acts(plan: Plan) -> list[Act[Any]]:
     """Return the acts of a founding plan, one for each stream; only an empty ledger takes them."""
-    streams = [planned.stream for planned in plan.planned]
-    together = sorted(plan.planned, key=lambda planned: streams.index(planned.stream))
-    first, *others = replace(plan, planned=together).acts()
-    return [replace(first, decision=_only_at_first(first)), *others]
+    streams = [entry.stream for entry in plan.planned]
+    by_stream = sorted(plan.planned, key=lambda entry: streams.index(entry.stream))
+    first, *others = replace(plan, planned=by_stream).acts()
+    return [replace(first, decision=_requiring_empty_ledger(first)), *others]
 
 
 def appoint_administrator(
@@ -184,30 +186,33 @@ def appoint_administrator(
             "(DATABASE_URL), không qua kết nối của dịch vụ"
         )
     today = ledger.today()
-    registered = ledger.state(Body, body)
+    body_state = ledger.state(Body, body)
     faults = Faults()
-    faults.check(registered.kind is not None, f"không có cơ quan {body}", field="body")
+    faults.check(body_state.kind is not None, f"không có cơ quan {body}", field="body")
     faults.basis(reason.strip(), "phải nêu lý do", field="reason")
     faults.refuse()
-    appointed = AdministratorAppointed(body=body, reason=reason, document=document)
-    under = Mandate(by=Actor(person=person, body=body, role=Role.ADMIN), on=today)
-    return Desk(ledger, under, Scope()).decide(
+    appointment = AdministratorAppointed(body=body, reason=reason, document=document)
+    mandate = Mandate(by=Actor(person=person, body=body, role=Role.ADMIN), on=today)
+    return Desk(ledger, mandate, Scope()).decide(
         RoleBinding,
         ROLES.format(person=person),
-        lambda roles: (appointed, roles.grant(body, Role.ADMIN, from_day=today, document=document)),
+        lambda roles: (
+            appointment,
+            roles.grant(body, Role.ADMIN, from_day=today, document=document),
+        ),
     )
 
 
-def _only_at_first(act: Act[Any]) -> Callable[[Any], Sequence[Decided]]:
+def _requiring_empty_ledger(act: Act[Any]) -> Callable[[Any], Sequence[Decided]]:
     """Return the act's decision, which refuses under the append lock if the ledger is not empty."""
     first, *others = act.decision(Council(stream=act.stream))  # type: ignore[misc]
 
-    def sealed(position: int) -> Event:
+    def first_event(position: int) -> Event:
         if position != 1 or not isinstance(first, Event):
             raise Refused(ALREADY)
         return first
 
-    return lambda _: (sealed, *others)
+    return lambda _: (first_event, *others)
 
 
 def _is_owner(ledger: Ledger) -> bool:

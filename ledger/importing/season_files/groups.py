@@ -24,7 +24,7 @@ class Tables:
 
     def groups(self, cluster: str) -> set[str]:
         """Return the groups of a cluster."""
-        return {group for of, group in (*self.of_group, *self.held) if of == cluster}
+        return {group for owner, group in (*self.of_group, *self.held) if owner == cluster}
 
     def sure(self, cluster: str) -> bool:
         """Return whether every row that may belong to a cluster names its group."""
@@ -57,9 +57,9 @@ def tables_of(check: Check) -> Tables:
     for stream in check.plan.histories:
         kind, *path = stream.split("/")
         if kind == "criteria" and path[1] in codes:
-            held = check.held(CriteriaSet, stream)
-            if held.latest:
-                tables.held[path[1], path[2]] = held
+            criteria_set = check.held(CriteriaSet, stream)
+            if criteria_set.latest:
+                tables.held[path[1], path[2]] = criteria_set
     return tables
 
 
@@ -86,13 +86,13 @@ def check_groups(check: Check, tables: Tables) -> None:
 def _one_group_each(check: Check) -> None:
     """Add errors for units in two groups of one cluster: each unit has one table there."""
     units = check.files.units
-    seen: dict[tuple[str, str], FileRow] = {}
+    first_rows: dict[tuple[str, str], FileRow] = {}
     for row in units.rows:
         if row["unit"] is None or row["cluster"] is None or not row.reads("group"):
             continue
-        first = seen.setdefault((row["unit"], row["cluster"]), row)
+        first = first_rows.setdefault((row["unit"], row["cluster"]), row)
         if group_of(row) != group_of(first):
             says = f"khác với dòng {first.line}: «{first['group'] or ''}»"
-            one = "trong một cụm, khối mỗi đơn vị thuộc một nhóm"
+            rule = "trong một cụm, khối mỗi đơn vị thuộc một nhóm"
             english = f"Row {first.line} puts this unit in another group of the same cluster."
-            check.fault(At(units, row, "group"), both(f"{says}; {one}", english))
+            check.fault(At(units, row, "group"), both(f"{says}; {rule}", english))

@@ -55,8 +55,8 @@ def a_scorer(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
     for role, name in SCORERS.items():
         if plain(cell) == plain(name):
             return role
-    given = a_code(cell)
-    return given.upper() if given.upper() in SCORERS else given
+    code = a_code(cell)
+    return code.upper() if code.upper() in SCORERS else code
 
 
 def _a_maximum(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal:
@@ -134,7 +134,7 @@ def criteria_rows(table: TableReading) -> Iterator[RowReading]:
     for part in table.parts:
         for row in part.sheet.rows[: part.header.first][-1:] if len(table.parts) > 1 else ():
             title = " ".join(map(words, row.cells or ())).strip()
-            if row_number("", title).number or _kind_named(title):
+            if row_number("", title).number or _kind_in_name(title):
                 yield RowReading(table, part, row.number, [*[""] * part.places["name"], title])
         yield from table.walk(part, sums=True)
 
@@ -148,38 +148,38 @@ def _one_table(table: TableReading) -> tuple[SheetLayout, ...]:
     says = f"tệp có {len(candidates)} bảng tiêu chí"
     fault = at_header(table, first.sheet, first.header, 0, says)
     candidates["0"] = "tất cả các trang, nối tiếp nhau"
-    chosen = choose(table, fault, "Bộ tiêu chí này ở trang nào?", candidates)
-    return tuple(part for n, part in enumerate(table.parts, 1) if chosen in {str(n), "0"})
+    answer = choose(table, fault, "Bộ tiêu chí này ở trang nào?", candidates)
+    return tuple(part for n, part in enumerate(table.parts, 1) if answer in {str(n), "0"})
 
 
 def _with_numbers(table: TableReading, part: SheetLayout) -> SheetLayout | None:
     """Return a table with its column of numbers, if a person must name it; None while asked."""
     sheet, header = part.sheet, part.header
     unknown = (
-        at for at, heading in enumerate(header.headings[: header.places["name"]])
-        if plain(heading) and at not in header.places.values()
+        index for index, heading in enumerate(header.headings[: header.places["name"]])
+        if plain(heading) and index not in header.places.values()
     )  # fmt: skip
     if "code" in header.places:
         return part
-    if not any(any(map(is_number, column_of(sheet, header, at))) for at in unknown):
+    if not any(any(map(is_number, column_of(sheet, header, index))) for index in unknown):
         return _with_unheaded_numbers(part)
-    before = len(table.questions)
-    named = with_named_column(table, sheet, header, "code", "Số thứ tự")
-    return None if len(table.questions) > before else part.with_header(named)
+    question_count = len(table.questions)
+    new_header = with_named_column(table, sheet, header, "code", "Số thứ tự")
+    return None if len(table.questions) > question_count else part.with_header(new_header)
 
 
 def _with_unheaded_numbers(part: SheetLayout) -> SheetLayout:
     """Return a table with the column before the names as its numbers, if no word heads it."""
-    at = part.places["name"] - 1
-    if at < 0 or plain(heading := part.header.heading(at)) or heading == IGNORED:
+    index = part.places["name"] - 1
+    if index < 0 or plain(heading := part.header.heading(index)) or heading == IGNORED:
         return part
-    if not any(map(is_number, column_of(part.sheet, part.header, at))):
+    if not any(map(is_number, column_of(part.sheet, part.header, index))):
         return part
-    return part.with_header(part.header.with_place("code", at))
+    return part.with_header(part.header.with_place("code", index))
 
 
 def read_criteria(
-    table: TableReading, given: Iterable[RowReading], scale: object = None
+    table: TableReading, table_rows: Iterable[RowReading], scale: object = None
 ) -> dict[str, ReadCriterion]:
     """Return the criteria by their codes; every other row is a check, an error or left out.
 
@@ -188,24 +188,28 @@ def read_criteria(
     rows: dict[str, ReadCriterion] = {}
     totals: list[tuple[RowReading, str]] = []
     numbering, last = Numbering(), ""
-    lines = _to_the_end([(row, row_number(row.text("code"), row.text("name"))) for row in given])
-    has_numbers = any(written.words and is_number(written.number) for _, written in lines)
-    for (row, written), (after, below) in zip(lines, _following(lines), strict=True):
-        number, _, name = written
+    lines = _to_the_end(
+        [(row, row_number(row.text("code"), row.text("name"))) for row in table_rows]
+    )
+    has_numbers = any(label.words and is_number(label.number) for _, label in lines)
+    for (row, label), (after, below) in zip(lines, _following(lines), strict=True):
+        number, _, name = label
         if row.ruled and not name and not is_number(number):
             number, name = "", row.text("code")  # merged over both columns
         most = bare_maximum(row.text("max"))
         has_points = is_figure(most) or no_value(words(most)) or _MAXIMUM_IN_NAME.search(name)
-        heads = "" if number else _heads(name, after.number, has_points=bool(has_points))
+        part_code = (
+            "" if number else _unnumbered_part_code(name, after.number, has_points=bool(has_points))
+        )
         if row.ruled == "group" and not number:
-            heads = _UNNUMBERED.get(_kind_named(name), "")
+            part_code = _UNNUMBERED.get(_kind_in_name(name), "")
         is_sum = row.ruled == "total" if row.ruled else is_total(name or number)
         if is_sum:
             totals += _total(row, last)
-        elif begun := _part_begun(row, written, rows):
-            rows[begun.code], last = begun, numbering.part(begun.code)
+        elif new_part := _part_begun(row, label, rows):
+            rows[new_part.code], last = new_part, numbering.part(new_part.code)
         elif not (has_points or row.ruled) and not (
-            name and " " not in number and (number or heads) and not _is_header(row, written)
+            name and " " not in number and (number or part_code) and not _is_header(row, label)
         ):
             table.leave_out(row, "không có số mục và điểm tối đa")
         elif not name:
@@ -214,12 +218,12 @@ def read_criteria(
                 "max",
                 both("có điểm nhưng không ghi tên tiêu chí", "This row has points, but no name."),
             )
-        elif not number and has_numbers and not (heads or row.ruled) and not _is_criterion(row):
+        elif not number and has_numbers and not (part_code or row.ruled) and not _is_criterion(row):
             table.leave_out(row, "không có số mục")
         elif (
-            code := numbering.code(written, after)
+            code := numbering.code(label, after)
             if number
-            else _free_code(numbering, row, heads, written, below)
+            else _free_code(numbering, row, part_code, label, below)
         ) in rows:
             table.fault(
                 row,
@@ -230,11 +234,11 @@ def read_criteria(
                 ),
             )
         else:
-            parent = row.text("parent").rstrip(".-–—") or _parent(row, code, written, rows)
-            rows[code], last = _read(row, code, parent, name, rows), code
+            parent = row.text("parent").rstrip(".-–—") or _parent(row, code, label, rows)
+            rows[code], last = _read_criterion(row, code, parent, name, rows), code
     _ask_about_deductions(table, rows, [figure(row.text("max")) for row, _ in totals])
-    _compare(table, rows, totals, scale if isinstance(scale, Decimal) else None)
-    return _shown(_with_groups(table, rows))
+    _check_sums(table, rows, totals, scale if isinstance(scale, Decimal) else None)
+    return _note_for_preview(_with_groups(table, rows))
 
 
 def _total(row: RowReading, last: str) -> list[tuple[RowReading, str]]:
@@ -246,27 +250,27 @@ def _total(row: RowReading, last: str) -> list[tuple[RowReading, str]]:
     return [(row, last)]
 
 
-def _is_header(row: RowReading, written: RowNumber) -> bool:
-    """Tell whether a row calls the maxima below it bonuses or deductions, as a new header does."""
-    return not (row.ruled or is_number(written.number)) and bool(outside_named(row.text("max")))
+def _is_header(row: RowReading, label: RowNumber) -> bool:
+    """Return whether a row labels the maxima below it as bonuses or deductions."""
+    return not (row.ruled or is_number(label.number)) and bool(outside_named(row.text("max")))
 
 
 def _part_begun(
-    row: RowReading, written: RowNumber, rows: Mapping[str, ReadCriterion]
+    row: RowReading, label: RowNumber, rows: Mapping[str, ReadCriterion]
 ) -> ReadCriterion | None:
     """Return the part of bonuses or deductions that a further header begins.
 
     It is asked whether a row is such a header, unless it has a heading for the numbers too.
     """
     kind = outside_named(row.text("max"))
-    if not _is_header(row, written) or any(one.type == kind for one in [*rows.values()][-1:]):
+    if not _is_header(row, label) or any(last.type == kind for last in [*rows.values()][-1:]):
         return None
     name = "Điểm thưởng" if kind == "bonus" else "Điểm trừ"
-    asks = f"Các dòng dưới dòng {row.number} có phải là {name.lower()} không?"
-    at = _at(row, "có thể là tiêu đề của một bảng khác")._replace(found=row.text("max"))
+    question = f"Các dòng dưới dòng {row.number} có phải là {name.lower()} không?"
+    fault = _row_fault(row, "có thể là tiêu đề của một bảng khác")._replace(found=row.text("max"))
     if row.text("code") == "#" or plain(row.text("code")) in map(plain, FORM["number"]):
         remark(row.table, f"các dòng dưới tiêu đề ở dòng {row.number} được đọc là {name.lower()}")
-    elif choose(row.table, at, asks, {YES: f"là {name.lower()}", NO: "không phải"}) == NO:
+    elif choose(row.table, fault, question, {YES: f"là {name.lower()}", NO: "không phải"}) == NO:
         return None
     code = f"N{row.number}" if _UNNUMBERED[kind] in rows else _UNNUMBERED[kind]
     return ReadCriterion(code, "", name, "", kind, "SELF", None, "", row)
@@ -278,18 +282,20 @@ def _to_the_end(lines: list[tuple[RowReading, RowNumber]]) -> list[tuple[RowRead
     They may begin below the last points, where a number and its words share the cell for numbers.
     """
     end = len(lines)
-    for n, (row, written) in reversed([*enumerate(lines)]):
-        if row.ruled or figure(row.text("max")) or _MAXIMUM_IN_NAME.search(written.words):
+    for index, (row, label) in reversed([*enumerate(lines)]):
+        if row.ruled or figure(row.text("max")) or _MAXIMUM_IN_NAME.search(label.words):
             break
-        if written.words and not row.text("name") and not _kind_named(written.words):
-            end = n
+        if label.words and not row.text("name") and not _kind_in_name(label.words):
+            end = index
     if end == len(lines):
         return lines
     row = lines[end][0]
-    asks = f"Từ dòng {row.number} «{shown(row.text('code'))}» trở xuống có còn là tiêu chí không?"
+    question = (
+        f"Từ dòng {row.number} «{shown(row.text('code'))}» trở xuống có còn là tiêu chí không?"
+    )
     candidates = {NO: "không, bảng đã hết", YES: "vẫn là tiêu chí"}
-    at = _at(row, "có thể không thuộc bảng tiêu chí")._replace(found=row.text("code"))
-    if choose(row.table, at, asks, candidates) == YES:
+    fault = _row_fault(row, "có thể không thuộc bảng tiêu chí")._replace(found=row.text("code"))
+    if choose(row.table, fault, question, candidates) == YES:
         return lines
     for row, _ in lines[end:]:
         row.table.leave_out(row, "ở dưới bảng tiêu chí")
@@ -299,47 +305,47 @@ def _to_the_end(lines: list[tuple[RowReading, RowNumber]]) -> list[tuple[RowRead
 def _following(lines: Sequence[tuple[RowReading, RowNumber]]) -> list[tuple[RowNumber, RowNumber]]:
     """Return for each row the next one with a number, and the next with a number or points."""
     following = [(RowNumber(), RowNumber())] * len(lines)
-    for n in range(len(lines) - 1, 0, -1):
-        (row, written), (after, below) = lines[n], following[n]
-        after = written if is_number(written.number) else after
-        following[n - 1] = after, written if after is written or row.text("max") else below
+    for index in range(len(lines) - 1, 0, -1):
+        (row, label), (after, below) = lines[index], following[index]
+        after = label if is_number(label.number) else after
+        following[index - 1] = after, label if after is label or row.text("max") else below
     return following
 
 
 def _free_code(
-    numbering: Numbering, row: RowReading, heads: str, written: RowNumber, below: RowNumber
+    numbering: Numbering, row: RowReading, part_code: str, label: RowNumber, below: RowNumber
 ) -> str:
     """Return the code of a row without a number."""
-    if heads:
-        return numbering.part(heads)
+    if part_code:
+        return numbering.part(part_code)
     if row.ruled == "group":
         return numbering.group(f"N{row.number}", below)
-    return numbering.free(written.mark)
+    return numbering.free(label.mark)
 
 
-def _shown(rows: dict[str, ReadCriterion]) -> dict[str, ReadCriterion]:
+def _note_for_preview(rows: dict[str, ReadCriterion]) -> dict[str, ReadCriterion]:
     """Return the rows, and note for the preview what each has become."""
-    for code, one in rows.items():
-        kind = {"bonus": ", điểm thưởng", "penalty": ", điểm trừ"}.get(one.type, "")
-        one.row.took("line" if one.type else "group", f"mục {code}{kind}")
-        one.row.records("max", figure(one.max))
+    for code, criterion in rows.items():
+        kind = {"bonus": ", điểm thưởng", "penalty": ", điểm trừ"}.get(criterion.type, "")
+        criterion.row.took("line" if criterion.type else "group", f"mục {code}{kind}")
+        criterion.row.records("max", figure(criterion.max))
     return rows
 
 
-def _kind_named(name: str) -> str:
+def _kind_in_name(name: str) -> str:
     """Return `bonus` or `penalty` if a name begins by saying so."""
     text = re.sub(f"^{_BEFORE}", "", plain(name))
     return next((kind for kind, says in _KINDS.items() if says.match(text)), "")
 
 
-def _heads(name: str, after: str, *, has_points: bool) -> str:
+def _unnumbered_part_code(name: str, after: str, *, has_points: bool) -> str:
     """Return the code of a part «Điểm thưởng» or «Điểm trừ» that has no number; else nothing.
 
     `after` is the next number. Where the count goes on, the row only explains the one above it.
     """
     is_part = after == "1" or (has_points and (not after or after[0].isupper()))
     is_short = len(plain(name).split()) <= _SHORT
-    return _UNNUMBERED.get(_kind_named(name), "") if is_part and is_short else ""
+    return _UNNUMBERED.get(_kind_in_name(name), "") if is_part and is_short else ""
 
 
 def _is_criterion(row: RowReading) -> bool:
@@ -349,10 +355,10 @@ def _is_criterion(row: RowReading) -> bool:
     if any(fault.asked and fault.asked.asks == asks for fault in table.faults):
         return True
     candidates = {YES: "tiêu chí nhỏ của mục ở ngay trên", NO: "lời giải thích, không ghi"}
-    return choose(table, _at(row, says), asks, candidates) != NO
+    return choose(table, _row_fault(row, says), asks, candidates) != NO
 
 
-def _at(row: RowReading, says: str) -> FileFault:
+def _row_fault(row: RowReading, says: str) -> FileFault:
     return FileFault(
         row.table.file, row.number, "", says, row.text("name"), sheet=row.part.sheet.name
     )
@@ -362,38 +368,48 @@ def _ask_about_deductions(
     table: TableReading, rows: dict[str, ReadCriterion], totals: Sequence[Decimal | None]
 ) -> None:
     """Ask about each lone row that speaks of taking points off, unless a total counts it."""
-    groups = {one.parent for one in rows.values()}
-    if {*totals} & {*_sums(_counting(rows))[:2]}:
+    groups = {row.parent for row in rows.values()}
+    if {*totals} & {*_sums(_summed_rows(rows))[:2]}:
         return
-    for code, one in rows.items():
-        is_open = one.type == "graded" and not (
-            one.parent or code in groups or one.row.text("type")
+    for code, criterion in rows.items():
+        is_open = criterion.type == "graded" and not (
+            criterion.parent or code in groups or criterion.row.text("type")
         )
-        if is_open and _TAKES_OFF.search(one.name):
-            asks = f"Mục {code} «{shown(one.name)}» là điểm trừ hay tiêu chí được điểm?"
-            candidates = {"tru": f"điểm trừ, nhiều nhất {one.max}", "diem": "tiêu chí được điểm"}
-            if choose(table, _at(one.row, "có thể là điểm trừ"), asks, candidates) != "diem":
-                rows[code] = one._replace(type="penalty")
+        if is_open and _TAKES_OFF.search(criterion.name):
+            asks = f"Mục {code} «{shown(criterion.name)}» là điểm trừ hay tiêu chí được điểm?"
+            candidates = {
+                "tru": f"điểm trừ, nhiều nhất {criterion.max}",
+                "diem": "tiêu chí được điểm",
+            }
+            if (
+                choose(table, _row_fault(criterion.row, "có thể là điểm trừ"), asks, candidates)
+                != "diem"
+            ):
+                rows[code] = criterion._replace(type="penalty")
 
 
 def _with_groups(table: TableReading, rows: dict[str, ReadCriterion]) -> dict[str, ReadCriterion]:
     """Return the rows with groups as they are issued: not scored, and with a maximum."""
     below: dict[str, list[ReadCriterion]] = {}
-    for code, one in reversed([*rows.items()]):
-        within, most = below.get(code, ()), one.max
-        kinds = {row.type if row.type in _KINDS else "" for row in within}
-        if not most and kinds in ({""}, {"bonus"}) and all(row.max for row in within):
-            most = str(sum(figure(row.cap or row.max) or _NONE for row in within)).replace(".", ",")
+    for code, criterion in reversed([*rows.items()]):
+        children, most = below.get(code, ()), criterion.max
+        kinds = {row.type if row.type in _KINDS else "" for row in children}
+        if not most and kinds in ({""}, {"bonus"}) and all(row.max for row in children):
+            most = str(sum(figure(row.cap or row.max) or _NONE for row in children)).replace(
+                ".", ","
+            )
             remark(table, f"mục {code} không ghi điểm tối đa, lấy tổng các dòng của nó: {most}")
-        elif not most and not within:
-            then = f"nếu có giới hạn thì {LOOK_AGAIN}" if one.type == "penalty" else LOOK_AGAIN
-            remark(table, f"mục {code} «{shown(one.name)}» không ghi điểm tối đa, {then}")
-        rows[code] = one._replace(max=most)
-        below.setdefault(one.parent, []).append(rows[code])
-    groups = {one.parent for one in rows.values()}
+        elif not most and not children:
+            advice = (
+                f"nếu có giới hạn thì {LOOK_AGAIN}" if criterion.type == "penalty" else LOOK_AGAIN
+            )
+            remark(table, f"mục {code} «{shown(criterion.name)}» không ghi điểm tối đa, {advice}")
+        rows[code] = criterion._replace(max=most)
+        below.setdefault(criterion.parent, []).append(rows[code])
+    groups = {criterion.parent for criterion in rows.values()}
     return {
-        code: one._replace(type="", scored_by="", rule=None) if code in groups else one
-        for code, one in rows.items()
+        code: criterion._replace(type="", scored_by="", rule=None) if code in groups else criterion
+        for code, criterion in rows.items()
     }
 
 
@@ -408,9 +424,9 @@ def lacking(rows: Mapping[str, ReadCriterion], column: str) -> list[str]:
 
 
 def lack_said(codes: Sequence[str], column: str) -> str:
-    """Return in Vietnamese of which criteria a file does not say something."""
-    named = ", ".join(codes[:_NAMED]) + ("…" if len(codes) > _NAMED else "")
-    return f"tệp không ghi {DEFAULTS[column][0]} của {len(codes)} tiêu chí ({named})"
+    """Return, in Vietnamese, the message that a file lacks a column for these criteria."""
+    examples = ", ".join(codes[:_NAMED]) + ("…" if len(codes) > _NAMED else "")
+    return f"tệp không ghi {DEFAULTS[column][0]} của {len(codes)} tiêu chí ({examples})"
 
 
 def as_issued(rows: Mapping[str, ReadCriterion]) -> dict[str, ReadCriterion]:
@@ -425,12 +441,10 @@ def as_issued(rows: Mapping[str, ReadCriterion]) -> dict[str, ReadCriterion]:
 
 def total_of(rows: Mapping[str, ReadCriterion]) -> Decimal:
     """Return the sum of the maxima without deductions."""
-    return _sums(_counting(rows))[0]
+    return _sums(_summed_rows(rows))[0]
 
 
-def _parent(
-    row: RowReading, code: str, written: RowNumber, rows: Mapping[str, ReadCriterion]
-) -> str:
+def _parent(row: RowReading, code: str, label: RowNumber, rows: Mapping[str, ReadCriterion]) -> str:
     """Return the nearest row above whose code begins a row's own, unless a ruling says otherwise.
 
     A row that was ruled a line has no rows without numbers below it. One that was ruled a group,
@@ -439,29 +453,29 @@ def _parent(
     parent = code
     while parent and parent not in rows:
         parent = parent.rpartition(".")[0]
-    if parent and not written.number and rows[parent].row.ruled == "line":
+    if parent and not label.number and rows[parent].row.ruled == "line":
         parent = rows[parent].parent
-    if row.part.sheet.grid.ruled_rows and row.ruled != "group" and not _kind_named(written.words):
+    if row.part.sheet.grid.ruled_rows and row.ruled != "group" and not _kind_in_name(label.words):
         below = code
         for above in reversed([*rows.values()]):
             if parent in {above.code, above.parent}:
-                takes = above.row.ruled == "group" and not below.startswith(f"{above.code}.")
-                return above.code if takes else parent
+                adopts = above.row.ruled == "group" and not below.startswith(f"{above.code}.")
+                return above.code if adopts else parent
             below = above.code
     return parent
 
 
-def _read(
+def _read_criterion(
     row: RowReading, code: str, parent: str, name: str, rows: Mapping[str, ReadCriterion]
 ) -> ReadCriterion:
     """Return a row; one below «Điểm trừ» is a penalty too, and so is one with a minus."""
     row.is_usable()  # adds the errors; the row keeps its place in the tree
-    written = row.text("max").strip("-–—")
-    most = row.value("max") if written else None
+    max_text = row.text("max").strip("-–—")
+    most = row.value("max") if max_text else None
     cap = row.value("cap") if row.said("cap") or is_figure(row.text("cap")) else None
-    if not written and (named := _MAXIMUM_IN_NAME.search(name)):
-        most, name = figure(named[1], row.table.answers.decimal), name[: named.start()] or name
-    kind = _kind_named(name)
+    if not max_text and (match := _MAXIMUM_IN_NAME.search(name)):
+        most, name = figure(match[1], row.table.answers.decimal), name[: match.start()] or name
+    kind = _kind_in_name(name)
     if not kind and parent in rows and rows[parent].type in _KINDS:
         kind = _kind_below(rows[parent], row, name)
     kind = row.value("type") or ("penalty" if most and most < 0 else kind or "graded")
@@ -469,7 +483,7 @@ def _read(
         code=code,
         parent=parent,
         name=" ".join(name.lstrip("-–—−+•* ").split()),
-        max=written if most is None else str(abs(most)).replace(".", ","),
+        max=max_text if most is None else str(abs(most)).replace(".", ","),
         type=kind,
         scored_by=row.value("scored_by") or "SELF",
         rule=of_type(row.value("rule"), kind),
@@ -485,8 +499,11 @@ def _kind_below(part: ReadCriterion, row: RowReading, name: str) -> str:
     if not _BOTH.search(plain(part.name)) or row.text("type") or sign in {*"-−–"}:
         return part.type
     asks = f"Dòng {row.number} «{shown(name)}» là điểm thưởng hay điểm trừ?"
-    at, candidates = _at(row, "chưa rõ cộng hay trừ"), {"thuong": "điểm thưởng", "tru": "điểm trừ"}
-    is_penalty = sign != "+" and choose(row.table, at, asks, candidates) == "tru"
+    fault, candidates = (
+        _row_fault(row, "chưa rõ cộng hay trừ"),
+        {"thuong": "điểm thưởng", "tru": "điểm trừ"},
+    )
+    is_penalty = sign != "+" and choose(row.table, fault, asks, candidates) == "tru"
     return "penalty" if is_penalty else "bonus"
 
 
@@ -498,7 +515,7 @@ def _sums(rows: Sequence[ReadCriterion]) -> tuple[Decimal, ...]:
     )
 
 
-def _compare(
+def _check_sums(
     table: TableReading,
     rows: Mapping[str, ReadCriterion],
     totals: Sequence[tuple[RowReading, str]],
@@ -506,77 +523,86 @@ def _compare(
 ) -> None:
     """Remark on each group and total that is not the sum of its rows, and ask at the likely cell.
 
-    `totals` has each with the code of the row before it, whose group it may also be the sum of.
+    `totals` pairs each total with the code of the row before it, whose group it may also sum up.
     """
     below: dict[str, list[ReadCriterion]] = {}
-    for one in rows.values():
-        below.setdefault(one.parent, []).append(one)
-    sums = {code: _sums(within) for code, within in below.items()}
-    whole = _sums(_counting(rows))
-    counting = [one for one in _counting(rows) if one.type != "penalty"]
+    for entry in rows.values():
+        below.setdefault(entry.parent, []).append(entry)
+    sums = {code: _sums(children) for code, children in below.items()}
+    table_sums = _sums(_summed_rows(rows))
+    counting = [entry for entry in _summed_rows(rows) if entry.type != "penalty"]
     checks = [
-        (row.row, f"mục {c}", (*sums[c][::-1], figure(row.cap) or sums[c][0]), below[c])
-        for c, row in rows.items()
-        if c in below
+        (row.row, f"mục {code}", (*sums[code][::-1], figure(row.cap) or sums[code][0]), below[code])
+        for code, row in rows.items()
+        if code in below
     ]
     for row, last in totals:
         candidates = filter(None, sums) if last else ()
-        ended = [c for c in candidates if last.startswith(f"{c}.") or rows[last].parent == c]
-        groups = (one for c in ended for one in sums[c])
-        checks.append((row, "tổng cộng", (*whole[:2], *groups), counting))
+        ancestors = [
+            code for code in candidates if last.startswith(f"{code}.") or rows[last].parent == code
+        ]
+        groups = (amount for code in ancestors for amount in sums[code])
+        checks.append((row, "tổng cộng", (*table_sums[:2], *groups), counting))
 
     def term(row: RowReading) -> Summand:
         value = abs(figure(row.text("max"), table.answers.decimal) or _NONE)
-        at = Summand(row.part.sheet.name, row.number, row.part.places["max"], value, _LEAST)
-        return at._replace(most=scale) if scale else at
+        summand = Summand(row.part.sheet.name, row.number, row.part.places["max"], value, _LEAST)
+        return summand._replace(most=scale) if scale else summand
 
-    base = [term(one.row) for one in counting if one.type != "bonus"]
+    base = [term(entry.row) for entry in counting if entry.type != "bonus"]
     equations: list[Equation] = []
-    for row, what, right, parts in checks:
-        if (printed := figure(row.text("max"), table.answers.decimal)) is not None:
-            says = differs(row.part.sheet.name, row.number, what, printed, right[0])
-            excess = _NONE if abs(printed) in right else right[0] - abs(printed)
+    for row, label, valid_sums, parts in checks:
+        if (in_file := figure(row.text("max"), table.answers.decimal)) is not None:
+            says = differs(row.part.sheet.name, row.number, label, in_file, valid_sums[0])
+            excess = _NONE if abs(in_file) in valid_sums else valid_sums[0] - abs(in_file)
             table.remarks += [says] if excess else []
-            ways = [Equation([term(one.row) for one in parts], term(row), excess, says)]
-            says = differs(row.part.sheet.name, row.number, what, printed, whole[1])
-            without_bonus = Equation(base, term(row), whole[1] - abs(printed), says)
-            ways += [without_bonus] if parts is counting else []
-            equations.append(likelier(ways, equations))
+            readings = [Equation([term(entry.row) for entry in parts], term(row), excess, says)]
+            says = differs(row.part.sheet.name, row.number, label, in_file, table_sums[1])
+            without_bonus = Equation(base, term(row), table_sums[1] - abs(in_file), says)
+            readings += [without_bonus] if parts is counting else []
+            equations.append(likelier(readings, equations))
     if scale:
-        agreeing = [term(row) for row, _ in totals if term(row).value in whole[:2]]
-        blamed = [] if scale in whole[:2] else agreeing[:1]  # the whole table is of another scale
-        ways = [
+        agreeing = [term(row) for row, _ in totals if term(row).value in table_sums[:2]]
+        suspects = (
+            [] if scale in table_sums[:2] else agreeing[:1]
+        )  # the whole table is of another scale
+        readings = [
             Equation(
-                blamed or terms,
+                suspects or terms,
                 None,
-                summed - scale,
+                actual - scale,
                 both(
-                    f"các tiêu chí cộng lại {viet(summed)} điểm, thang điểm là {viet(scale)}",
-                    f"The maxima add up to {summed}; they must add up to {scale}.",
+                    f"các tiêu chí cộng lại {viet(actual)} điểm, thang điểm là {viet(scale)}",
+                    f"The maxima add up to {actual}; they must add up to {scale}.",
                 ),
             )
-            for terms, summed in (([term(one.row) for one in counting], whole[0]), (base, whole[1]))
+            for terms, actual in (
+                ([term(entry.row) for entry in counting], table_sums[0]),
+                (base, table_sums[1]),
+            )
         ]
-        equations.append(likelier(ways, equations))
-        for one in rows.values():
-            if one.type in _KINDS and (own := term(one.row)).value > scale:
-                says = f"mục {one.code} ghi {viet(own.value)}, lớn hơn thang điểm {viet(scale)}"
-                equations.append(Equation([own], None, own.value, says))
+        equations.append(likelier(readings, equations))
+        for entry in rows.values():
+            if entry.type in _KINDS and (maximum := term(entry.row)).value > scale:
+                says = (
+                    f"mục {entry.code} ghi {viet(maximum.value)}, lớn hơn thang điểm {viet(scale)}"
+                )
+                equations.append(Equation([maximum], None, maximum.value, says))
     if not table.faults:  # an unread cell or an open question may be the cause
         ask_about_sums(table, equations)
 
 
-def _counting(rows: Mapping[str, ReadCriterion]) -> list[ReadCriterion]:
+def _summed_rows(rows: Mapping[str, ReadCriterion]) -> list[ReadCriterion]:
     """Return the leaves; a capped group stands in the place of its own, with its cap."""
     groups = {row.parent for row in rows.values()}
-    capped: set[str] = set()
-    found = []
+    under_cap: set[str] = set()
+    leaves = []
     for row in rows.values():
-        if row.parent in capped:
-            capped.add(row.code)
+        if row.parent in under_cap:
+            under_cap.add(row.code)
         elif row.code not in groups:
-            found.append(row)
+            leaves.append(row)
         elif row.cap:
-            capped.add(row.code)
-            found.append(row._replace(max=row.cap))
-    return found
+            under_cap.add(row.code)
+            leaves.append(row._replace(max=row.cap))
+    return leaves

@@ -44,65 +44,71 @@ _AGAIN = extended(
 
 
 def bonus_inside(check: Check) -> bool:
-    """Tell whether bonus points count within the scale: from the files, or else the regulation."""
-    given = check.files.season["bonus_inside"]
-    return check.regulation.scale.bonus_inside if given is None else bool(given)
+    """Return whether bonus points count within the scale, by the files or the regulation."""
+    setting = check.files.season["bonus_inside"]
+    return check.regulation.scale.bonus_inside if setting is None else bool(setting)
 
 
 def issue(check: Check, tables: Tables, group: Group) -> int | None:
     """Plan that the cluster's Head issues a table; return its present or planned version."""
     cluster, _ = group
     rows = tables.of_group.get(group, [])
-    held = tables.held.get(group)
-    named = len(tables.groups(cluster)) > 1 or bool(held and held.sets[held.latest].units)
+    criteria_set = tables.held.get(group)
+    lists_units = len(tables.groups(cluster)) > 1 or bool(
+        criteria_set and criteria_set.sets[criteria_set.latest].units
+    )
     draft = CriteriaDraft(
         criteria=tuple(criterion_of(row) for row in rows),
-        units=tuple(_units(check, group)) if named else (),
+        units=tuple(_units(check, group)) if lists_units else (),
         bonus_inside=bonus_inside(check),
         not_applicable=check.files.season["not_applicable"],
     )
-    if held is not None:
-        before = len(check.faults)
-        version = _same_table(check, rows, draft, held) if rows else held.latest
+    if criteria_set is not None:
+        fault_count = len(check.faults)
+        version = (
+            _matching_version(check, rows, draft, criteria_set) if rows else criteria_set.latest
+        )
         if version is None and check.correcting:
-            del check.faults[before:]
-            draft = _with_omitted(check, cluster, draft, latest := held.sets[held.latest])
-            if not _is(check, draft, latest):
-                return _replace(check, rows[0], draft, held)
-            version = held.latest
+            del check.faults[fault_count:]
+            draft = _with_omitted(
+                check, cluster, draft, latest := criteria_set.sets[criteria_set.latest]
+            )
+            if not _equals_draft(check, draft, latest):
+                return _replace(check, rows[0], draft, criteria_set)
+            version = criteria_set.latest
         if not rows:
             says = both(
                 f"không có tiêu chí của {cluster}, nhóm {group[1]}; sổ vẫn giữ như đã ghi",
                 f"The criteria of {cluster} are missing; the ledger keeps its own.",
             )
             check.remark(check.files.criteria.file, says)
-        return version and _joined(check, tables, group, draft.units, version)
-    if check.sums is None or (named and not _has_units(check, tables, rows[0], draft)):
+        return version and _reissue_for_joiners(check, tables, group, draft.units, version)
+    if check.sums is None or (lists_units and not _has_units(check, tables, rows[0], draft)):
         return None
     on, head = _head(check, cluster)
-    at = At(check.files.criteria, rows[0], "cluster")
+    cell = At(check.files.criteria, rows[0], "cluster")
     if head is None:
-        _no_head(check, at)
+        _no_head(check, cell)
         return None
     places = {u["unit"]: u for u in check.files.units.rows_by("cluster").get(cluster, ())}
-    if _elsewhere(check, tables, group, draft.units, places):
+    if _units_in_other_groups(check, tables, group, draft.units, places):
         return None
-    assumed = None if _issued_on(check, cluster)[0] else DAY_ASSUMED
-    if assumed:
+    assumptions = None if _issued_on(check, cluster)[0] else DAY_ASSUMED
+    if assumptions:
         says = both(
             f"không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy {viet_day(on)}",
             f"No file has criteria_on, the day of the criteria; {on} is assumed.",
         )
         check.remark(check.files.criteria.file, Detail(says))
-    issued = check.put(
-        at,
+    is_planned = check.put(
+        cell,
         CriteriaSet,
         stream_of(check, group),
-        lambda s: s.issue(draft, regulation=check.regulation, assumed=assumed),
+        lambda s: s.issue(draft, regulation=check.regulation, assumed=assumptions),
         on=on,
         behalf=head or None,
     )
-    return 1 if issued else None
+    return 1 if is_planned else None
 
 
 def _has_units(check: Check, tables: Tables, row: FileRow, draft: CriteriaDraft) -> bool:
@@ -111,8 +117,8 @@ def _has_units(check: Check, tables: Tables, row: FileRow, draft: CriteriaDraft)
         return True
     units, (cluster, group) = check.files.units, group_of(row)
     of_cluster = units.rows_by("cluster").get(cluster, ())
-    placed = all(group_of(u)[1] in tables.groups(cluster) for u in of_cluster)
-    if placed and units.reads("unit", "cluster", "group"):
+    are_all_grouped = all(group_of(u)[1] in tables.groups(cluster) for u in of_cluster)
+    if are_all_grouped and units.reads("unit", "cluster", "group"):
         says = both(
             "chưa có đơn vị nào của nhóm này trong units.csv",
             "No unit in units.csv has this group.",
@@ -156,9 +162,9 @@ def _head(check: Check, cluster: str, since: date | None = None) -> tuple[date, 
     return first, None
 
 
-def _no_head(check: Check, at: At) -> None:
+def _no_head(check: Check, cell: At) -> None:
     """Add an error that there is no Head, or record that this could not be checked."""
-    files, cluster = check.files, at.row["cluster"]
+    files, cluster = check.files, cell.row["cluster"]
     leaders = files.leaders.rows_by("cluster")
     rows = [*leaders.get(None, ()), *leaders.get(cluster, ())]
     may_lead = not files.leaders.readable or any(r["role"] in {None, "HEAD"} for r in rows)
@@ -177,67 +183,71 @@ def _no_head(check: Check, at: At) -> None:
         "This cluster has no HEAD in leaders.csv, who would issue its criteria.",
     )
     check.fault(
-        at, extended(says, after=in_brackets(clause_about("criteria.scale"), check.regulation))
+        cell, extended(says, after=in_brackets(clause_about("criteria.scale"), check.regulation))
     )
 
 
 # The current state of the ledger
 
 
-def _issued(check: Check, held: CriteriaSet, version: int) -> AnyRecorded | None:
+def _issuing_event(check: Check, held: CriteriaSet, version: int) -> AnyRecorded | None:
     return check.recorded(held.stream, CriteriaSetIssued, fits=lambda e: e.version == version)
 
 
-def _same_table(
+def _matching_version(
     check: Check, rows: Sequence[FileRow], draft: CriteriaDraft, criteria_set: CriteriaSet
 ) -> int | None:
     """Return the ledger's version with the same table; add errors where the latest differs."""
-    same = [n for n in sorted(criteria_set.sets) if _is(check, draft, criteria_set.sets[n])]
-    if same and not any(
-        _was_corrected(check, criteria_set, n) for n in criteria_set.sets if n > same[-1]
+    matches = [
+        version
+        for version in sorted(criteria_set.sets)
+        if _equals_draft(check, draft, criteria_set.sets[version])
+    ]
+    if matches and not any(
+        _was_corrected(check, criteria_set, version)
+        for version in criteria_set.sets
+        if version > matches[-1]
     ):
-        _same_day(check, rows[0]["cluster"], _issued(check, criteria_set, same[0]))
-        return same[-1]
+        _check_issue_day(check, rows[0]["cluster"], _issuing_event(check, criteria_set, matches[0]))
+        return matches[-1]
     table, latest = check.files.criteria, criteria_set.sets[criteria_set.latest]
-    by = _issued(check, criteria_set, criteria_set.latest)
+    event = _issuing_event(check, criteria_set, criteria_set.latest)
     recorded = {c.code: c for c in latest.criteria}
-    before = len(check.faults)
+    fault_count = len(check.faults)
     for row, criterion in zip(rows, draft.criteria, strict=True):
-        issued = recorded.pop(criterion.code, None)
-        if issued is None:
-            check.differs(At(table, row, "code"), ", ".join(_codes(latest)), by, _AGAIN)
+        in_ledger = recorded.pop(criterion.code, None)
+        if in_ledger is None:
+            check.differs(At(table, row, "code"), ", ".join(_codes(latest)), event, _AGAIN)
             continue
         cells = _cells(criterion)
-        for column, value in _cells(issued).items():
+        for column, value in _cells(in_ledger).items():
             if value != cells[column]:
-                check.differs(At(table, row, column), value, by, _AGAIN)
-    at = At(table, rows[0], "cluster")
-    for code, was in recorded.items():
+                check.differs(At(table, row, column), value, event, _AGAIN)
+    cell = At(table, rows[0], "cluster")
+    for code, missing in recorded.items():
         check.differs(
-            at,
-            f"{code}: {was.name}",
-            by,
+            cell,
+            f"{code}: {missing.name}",
+            event,
             both(f"tệp không ghi; {_AGAIN}", f"The file lacks that. {english_of(_AGAIN)}"),
         )
     for key in ("bonus_inside", "not_applicable"):
         if getattr(latest, key) != getattr(draft, key) and key not in check.files.season.broken:
-            check.season_differs(key, getattr(latest, key), by, _AGAIN)
-    if len(check.faults) == before:
-        way = both(
+            check.season_differs(key, getattr(latest, key), event, _AGAIN)
+    if len(check.faults) == fault_count:
+        remedy = both(
             f"tệp xếp theo thứ tự khác; {_AGAIN}",
             f"The file has another order. {english_of(_AGAIN)}",
         )
-        check.differs(at, ", ".join(_codes(latest)), by, way)
+        check.differs(cell, ", ".join(_codes(latest)), event, remedy)
     return None
 
 
 def _was_corrected(check: Check, criteria_set: CriteriaSet, version: int) -> bool:
     """Return whether a version came from corrected files, rather than from a later decision."""
-    issued = _issued(check, criteria_set, version)
+    event = _issuing_event(check, criteria_set, version)
     before = criteria_set.sets.get(version - 1)
-    return bool(
-        issued and was_loaded(issued) and before and before.criteria != issued.facts.criteria
-    )
+    return bool(event and was_loaded(event) and before and before.criteria != event.facts.criteria)
 
 
 def _cells(criterion: Criterion) -> dict[str, object]:
@@ -247,17 +257,17 @@ def _cells(criterion: Criterion) -> dict[str, object]:
     return {**{column: getattr(criterion, column) for column in columns}, "rule": rule}
 
 
-def _codes(issued: CriteriaSetIssued) -> list[str]:
-    return [criterion.code for criterion in issued.criteria]
+def _codes(version: CriteriaSetIssued) -> list[str]:
+    return [criterion.code for criterion in version.criteria]
 
 
-def _is(check: Check, draft: CriteriaDraft, issued: CriteriaSetIssued) -> bool:
-    """Tell whether a version equals the draft; units that join its group are checked separately."""
+def _equals_draft(check: Check, draft: CriteriaDraft, version: CriteriaSetIssued) -> bool:
+    """Return whether a version equals the draft, apart from the units of its group."""
     broken = check.files.season.broken
     return (
-        draft.criteria == issued.criteria
-        and ("bonus_inside" in broken or draft.bonus_inside == issued.bonus_inside)
-        and ("not_applicable" in broken or draft.not_applicable == issued.not_applicable)
+        draft.criteria == version.criteria
+        and ("bonus_inside" in broken or draft.bonus_inside == version.bonus_inside)
+        and ("not_applicable" in broken or draft.not_applicable == version.not_applicable)
     )
 
 
@@ -268,21 +278,25 @@ def _with_omitted(
 
     They go if the file has new ones, or has shared out their points among the others.
     """
-    given = {criterion.code: criterion for criterion in draft.criteria}
-    omitted = [criterion for criterion in latest.criteria if criterion.code not in given]
-    if not omitted:
+    in_file = {criterion.code: criterion for criterion in draft.criteria}
+    missing = [criterion for criterion in latest.criteria if criterion.code not in in_file]
+    if not missing:
         return draft
     outside = {None, "penalty"} if latest.bonus_inside else {None, "penalty", "bonus"}
-    stays = given.keys() <= {*_codes(latest)} and all(
-        c.type in outside and c.parent not in given for c in omitted
+    are_kept = in_file.keys() <= {*_codes(latest)} and all(
+        criterion.type in outside and criterion.parent not in in_file for criterion in missing
     )
-    says = f"không còn tiêu chí {', '.join(c.code for c in omitted)} của {cluster}"
-    then = f"sổ vẫn giữ, {_AGAIN}" if stays else "bảng mới không có nữa"
-    check.remark(check.files.criteria.file, f"{says}, {LOOK_AGAIN}; {then}")
-    if not stays:
+    says = f"không còn tiêu chí {', '.join(criterion.code for criterion in missing)} của {cluster}"
+    outcome = f"sổ vẫn giữ, {_AGAIN}" if are_kept else "bảng mới không có nữa"
+    check.remark(check.files.criteria.file, f"{says}, {LOOK_AGAIN}; {outcome}")
+    if not are_kept:
         return draft
     return draft.model_copy(
-        update={"criteria": tuple(given.get(c.code, c) for c in latest.criteria)}
+        update={
+            "criteria": tuple(
+                in_file.get(criterion.code, criterion) for criterion in latest.criteria
+            )
+        }
     )
 
 
@@ -291,46 +305,46 @@ def _replace(
 ) -> int | None:
     """Plan that the Head issues a table that differs from the latest one as the next version."""
     latest = criteria_set.sets[criteria_set.latest]
-    issued = _issued(check, criteria_set, criteria_set.latest)
-    at = At(check.files.criteria, row, "cluster")
-    on, head = _head(check, row["cluster"], issued.on if issued else None)
+    event = _issuing_event(check, criteria_set, criteria_set.latest)
+    cell = At(check.files.criteria, row, "cluster")
+    on, head = _head(check, row["cluster"], event.on if event else None)
     if head is None:
-        _no_head(check, at)
+        _no_head(check, cell)
         return None
     if latest.units:
         units = tuple(dict.fromkeys((*latest.units, *draft.units)))
         draft = draft.model_copy(update={"units": units})
     is_stated = on == _issued_on(check, row["cluster"])[0] or (
-        issued and on == issued.on and not issued.facts.assumed
+        event and on == event.on and not event.facts.assumed
     )
-    assumed = None if is_stated else DAY_ASSUMED
-    planned = check.put(
-        at,
+    assumptions = None if is_stated else DAY_ASSUMED
+    is_planned = check.put(
+        cell,
         CriteriaSet,
         criteria_set.stream,
-        lambda s: s.issue(
-            draft, regulation=check.regulation, reason=check.correcting, assumed=assumed
+        lambda state: state.issue(
+            draft, regulation=check.regulation, reason=check.correcting, assumed=assumptions
         ),
         on=on,
         behalf=head or None,
     )
-    return criteria_set.latest + 1 if planned else None
+    return criteria_set.latest + 1 if is_planned else None
 
 
-def _same_day(check: Check, cluster: str, issued: AnyRecorded | None) -> None:
+def _check_issue_day(check: Check, cluster: str, event: AnyRecorded | None) -> None:
     """Add an error if the files name another date of issue than the ledger."""
     given_day, row = _issued_on(check, cluster)
-    if given_day is None or issued is None or issued.on == given_day:
+    if given_day is None or event is None or event.on == given_day:
         return
-    way = by_declaring(issued)
+    remedy = by_declaring(event)
     if row is None:
-        check.season_differs("criteria_on", issued.on, issued, way)
+        check.season_differs("criteria_on", event.on, event, remedy)
     else:
-        check.differs(At(check.files.clusters, row, "criteria_on"), issued.on, issued, way)
+        check.differs(At(check.files.clusters, row, "criteria_on"), event.on, event, remedy)
 
 
-def _joined(
-    check: Check, tables: Tables, group: Group, listed: Sequence[str], version: int
+def _reissue_for_joiners(
+    check: Check, tables: Tables, group: Group, file_units: Sequence[str], version: int
 ) -> int | None:
     """Let units join a group: its Head issues the table once more, also for them (B.I).
 
@@ -338,23 +352,23 @@ def _joined(
     version that the files' table then has.
     """
     cluster, name = group
-    held = tables.held[group]
-    latest, units = held.sets[held.latest], check.files.units
+    criteria_set = tables.held[group]
+    latest, units = criteria_set.sets[criteria_set.latest], check.files.units
     if not latest.units:
         return version
     places = {u["unit"]: u for u in units.rows_by("cluster").get(cluster, ())}
     members = {b.what for b in check.plan.state(Cluster, Cluster.stream_id(cluster)).members}
-    strange = _elsewhere(check, tables, group, listed, places)
-    joining = [u for u in listed if u not in {*latest.units, *strange} and u in members]
+    misplaced_units = _units_in_other_groups(check, tables, group, file_units, places)
+    joining = [u for u in file_units if u not in {*latest.units, *misplaced_units} and u in members]
     if not joining:
         return version
-    issued = _issued(check, held, held.latest)
+    event = _issuing_event(check, criteria_set, criteria_set.latest)
     days = [places[u]["from"] for u in joining if places[u]["from"]]
-    since = max([*days, *([issued.on] if issued else [])], default=check.days[0])
+    since = max([*days, *([event.on] if event else [])], default=check.days[0])
     on, head = _head(check, cluster, since)
-    at = At(units, places[joining[0]], "group")
+    cell = At(units, places[joining[0]], "group")
     if head is None:
-        _no_head(check, at)
+        _no_head(check, cell)
         return None
     draft = CriteriaDraft(
         criteria=latest.criteria,
@@ -364,19 +378,19 @@ def _joined(
     )
     reason = f"{some(set(joining))} vào nhóm {name}"
     if not check.put(
-        at,
+        cell,
         CriteriaSet,
-        held.stream,
+        criteria_set.stream,
         lambda s: s.issue(draft, regulation=check.regulation, reason=reason, assumed=DAY_ASSUMED),
         on=on,
         behalf=head or None,
     ):
         return None
-    _spare_again(check, held, at, on, head)
-    return held.latest + 1 if version == held.latest else version
+    _carry_over_exemptions(check, criteria_set, cell, on, head)
+    return criteria_set.latest + 1 if version == criteria_set.latest else version
 
 
-def _elsewhere(
+def _units_in_other_groups(
     check: Check,
     tables: Tables,
     group: Group,
@@ -384,27 +398,33 @@ def _elsewhere(
     places: Mapping[str, FileRow],
 ) -> set[str]:
     """Return the units that the ledger has in another group of the cluster, each an error."""
-    found: set[str] = set()
-    for (cluster, name), held in tables.held.items():
+    misplaced_units: set[str] = set()
+    for (cluster, name), criteria_set in tables.held.items():
         if cluster != group[0] or name == group[1]:
             continue
-        by = _issued(check, held, held.latest)
+        event = _issuing_event(check, criteria_set, criteria_set.latest)
         for unit in units:
-            if unit in held.sets[held.latest].units:
-                found.add(unit)
-                way = by_act("criteria.issue", ", cụm, khối trưởng ban hành lại bảng của hai nhóm")
-                check.differs(At(check.files.units, places[unit], "group"), name, by, way)
-    return found
+            if unit in criteria_set.sets[criteria_set.latest].units:
+                misplaced_units.add(unit)
+                remedy = by_act(
+                    "criteria.issue", ", cụm, khối trưởng ban hành lại bảng của hai nhóm"
+                )
+                check.differs(At(check.files.units, places[unit], "group"), name, event, remedy)
+    return misplaced_units
 
 
-def _spare_again(check: Check, criteria_set: CriteriaSet, at: At, on: date, head: str) -> None:
+def _carry_over_exemptions(
+    check: Check, criteria_set: CriteriaSet, cell: At, on: date, head: str
+) -> None:
     """Carry over to the next version which criteria do not apply to which units."""
 
-    def marked(was: CriterionMarkedNotApplicable) -> Callable[[CriteriaSet], Event]:
-        reason = was.reason or f"giữ như bộ tiêu chí lần {was.version}"
-        return lambda s: s.mark_not_applicable(was.unit, was.criterion, reason=reason)
+    def marking(mark: CriterionMarkedNotApplicable) -> Callable[[CriteriaSet], Event]:
+        reason = mark.reason or f"giữ như bộ tiêu chí lần {mark.version}"
+        return lambda s: s.mark_not_applicable(mark.unit, mark.criterion, reason=reason)
 
     for recorded in standing(check.plan.histories[criteria_set.stream]):
-        was = recorded.facts
-        if isinstance(was, CriterionMarkedNotApplicable) and was.version == criteria_set.latest:
-            check.put(at, CriteriaSet, criteria_set.stream, marked(was), on=on, behalf=head or None)
+        facts = recorded.facts
+        if isinstance(facts, CriterionMarkedNotApplicable) and facts.version == criteria_set.latest:
+            check.put(
+                cell, CriteriaSet, criteria_set.stream, marking(facts), on=on, behalf=head or None
+            )

@@ -24,27 +24,27 @@ def check_leaders(check: Check, doubtful: set[str]) -> None:
     `doubtful` are the units whose membership has errors; what they lead is not checked.
     """
     table, clusters, units = check.files.leaders, check.files.clusters, check.files.units
-    twice = each_once(check, table, ("unit", "role", "from"))
+    duplicates = each_once(check, table, ("unit", "role", "from"))
     for row in table.rows:
-        found = [
+        are_listed = [
             in_file(check, At(table, row, column), other, other.rows_by(column).keys())
             for column, other in (("cluster", clusters), ("unit", units))
         ]
-        strange = not found[1] or (not found[0] and clusters.knows_all("cluster"))
-        if not row.sound or row.line in twice or strange:
+        is_unknown = not are_listed[1] or (not are_listed[0] and clusters.knows_all("cluster"))
+        if not row.sound or row.line in duplicates or is_unknown:
             continue
         if not meets_season(check, table, row):
             continue
         if row["unit"] in doubtful or not cluster_stands(check, row["cluster"]):
-            who = f"{row['unit']} có là thành viên của {row['cluster']}"
+            membership = f"{row['unit']} có là thành viên của {row['cluster']}"
             check.waits(
                 table.file,
                 both(
-                    f"{who} khi được phân công hay không",
+                    f"{membership} khi được phân công hay không",
                     f"whether {row['unit']} is a member of {row['cluster']}",
                 ),
             )
-        elif not _held(check, row):
+        elif not _is_recorded(check, row):
             _assign(check, row)
 
 
@@ -81,55 +81,55 @@ def _whole_term(check: Check, first: date) -> date:
     return years_later(first, term.term_years) - timedelta(days=1) if term else check.days[1]
 
 
-def _held(check: Check, row: FileRow) -> bool:
+def _is_recorded(check: Check, row: FileRow) -> bool:
     """Return whether the ledger has this term already; add an error if it differs.
 
     If an act ended the term early after the files were written, that is no error.
     """
     table, days, role = check.files.leaders, Days.of(row), row["role"]
-    held = check.held(Cluster, Cluster.stream_id(row["cluster"])).leadership.terms
-    of_role = [t for t in held if (t.what.role, t.what.season) == (role, check.season)]
-    own = [t for t in of_role if t.what.unit == row["unit"]]
-    same = [t for t in own if t.from_day == days.first]
-    meeting = [t for t in own if t.overlaps(days.first, days.last)]
-    if there := same or meeting:
-        _same_term(check, row, there[-1])
+    terms = check.held(Cluster, Cluster.stream_id(row["cluster"])).leadership.terms
+    of_role = [t for t in terms if (t.what.role, t.what.season) == (role, check.season)]
+    of_unit = [t for t in of_role if t.what.unit == row["unit"]]
+    same_start = [t for t in of_unit if t.from_day == days.first]
+    overlapping = [t for t in of_unit if t.overlaps(days.first, days.last)]
+    if matches := same_start or overlapping:
+        _check_same_term(check, row, matches[-1])
         return True
     others = [t for t in of_role if t.overlaps(days.first, days.last)]
     if others:
-        by = _assigned(check, row, others[-1].what, others[-1])
-        way = by_act("cluster.hand-over-leadership")
-        check.differs(At(table, row, "unit"), others[-1].what.unit, by, way)
+        event = _assignment_event(check, row, others[-1].what, others[-1])
+        remedy = by_act("cluster.hand-over-leadership")
+        check.differs(At(table, row, "unit"), others[-1].what.unit, event, remedy)
     return bool(others)
 
 
-def _same_term(check: Check, row: FileRow, held: Binding[Leader]) -> None:
+def _check_same_term(check: Check, row: FileRow, term: Binding[Leader]) -> None:
     table, stream = check.files.leaders, Cluster.stream_id(row["cluster"])
-    by = _assigned(check, row, held.what, held)
-    if row["from"] != held.from_day:
-        check.differs(At(table, row, "from"), held.from_day, by, by_declaring(by))
+    assignment = _assignment_event(check, row, term.what, term)
+    if row["from"] != term.from_day:
+        check.differs(At(table, row, "from"), term.from_day, assignment, by_declaring(assignment))
         return
     last = row["to"] or _whole_term(check, row["from"])
-    if last in {held.to_day, by.facts.to_day if by else None}:
+    if last in {term.to_day, assignment.facts.to_day if assignment else None}:
         return
-    unit, role = held.what[:2]
-    ended = check.recorded(
+    unit, role = term.what[:2]
+    ending = check.recorded(
         stream,
         LeadershipEnded,
-        fits=lambda e: (e.unit, e.role, e.to_day) == (unit, role, held.to_day),
+        fits=lambda e: (e.unit, e.role, e.to_day) == (unit, role, term.to_day),
     )
-    at = At(table, row, "to")
-    if ended is None and held.to_day is not None and last < held.to_day:
-        check.differs(at, held.to_day, by, by_act("cluster.end-leadership", ", có lý do"))
+    cell = At(table, row, "to")
+    if ending is None and term.to_day is not None and last < term.to_day:
+        check.differs(cell, term.to_day, assignment, by_act("cluster.end-leadership", ", có lý do"))
     else:
-        check.differs(at, held.to_day, ended or by, by_declaring(ended or by))
+        check.differs(cell, term.to_day, ending or assignment, by_declaring(ending or assignment))
 
 
-def _assigned(
-    check: Check, row: FileRow, leader: Leader, held: Binding[Leader]
+def _assignment_event(
+    check: Check, row: FileRow, leader: Leader, term: Binding[Leader]
 ) -> AnyRecorded | None:
     return check.recorded(
         Cluster.stream_id(row["cluster"]),
         LeadershipAssigned,
-        fits=lambda e: (e.unit, e.role, e.season, e.from_day) == (*leader, held.from_day),
+        fits=lambda e: (e.unit, e.role, e.season, e.from_day) == (*leader, term.from_day),
     )

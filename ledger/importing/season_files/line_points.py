@@ -19,21 +19,21 @@ def as_meant(
 
 
 def _as_meant(check: Check, row: FileRow, leaf: Leaf | None) -> FileRow:
-    written = row["points"]
+    raw_points = row["points"]
     if leaf is None:
-        return _with(row, written.points) if isinstance(written, PointsOutOf) else row
+        return _with_points(row, raw_points.points) if isinstance(raw_points, PointsOutOf) else row
     if not row.reads("points"):
         return row
-    points, remark, fault = meant(written, leaf)
-    if fault and isinstance(written, PointsOutOf):
-        found = f"{viet(written.points)}/{viet(written.most)}"
-        at = At(check.files.self_scores, row, "points")
-        check.faults.append(at.table.fault(row, at.column, fault, found))
-        return replace(_with(row, None), broken=row.broken | {"points"})
+    points, remark, fault = meant(raw_points, leaf)
+    if fault and isinstance(raw_points, PointsOutOf):
+        text = f"{viet(raw_points.points)}/{viet(raw_points.most)}"
+        cell = At(check.files.self_scores, row, "points")
+        check.faults.append(cell.table.fault(row, cell.column, fault, text))
+        return replace(_with_points(row, None), broken=row.broken | {"points"})
     if remark:
         check.remark(check.files.self_scores.file, remark)
-    return _with(row, points)
+    return _with_points(row, points)
 
 
-def _with(row: FileRow, points: object) -> FileRow:
+def _with_points(row: FileRow, points: object) -> FileRow:
     return replace(row, cells={**row.cells, "points": points})

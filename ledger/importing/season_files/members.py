@@ -53,37 +53,39 @@ def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
 
     A page asks, unless the names differ only in marks: with own codes, Thạnh is not Thành.
     """
-    known = Namesakes(check.known.names.get(kind, {}))
+    namesakes = Namesakes(check.known.names.get(kind, {}))
     asking = TableReading(table.layout, table.file, check.files.answers)
     for code, (row, *_) in table.rows_by(kind).items():
         name = row["name"]
         if not code or not name or standing(check.plan.histories.get(f"{kind}/{code}", ())):
             continue
-        if alike := known.of(name):
-            at = table.fault(row, "name", "có thể là một tên đã có, viết cách khác", name)
-            candidates = {other: f"là «{called}» (mã {other})" for other, called in alike.items()}
+        if similar := namesakes.of(name):
+            fault = table.fault(row, "name", "có thể là một tên đã có, viết cách khác", name)
+            candidates = {other: f"là «{title}» (mã {other})" for other, title in similar.items()}
             candidates[NO] = f"không, là {CODED[kind]} khác"
-            answer = choose(asking, at, f"«{name}» (mã {code}) có ghi trùng không?", candidates)
+            answer = choose(asking, fault, f"«{name}» (mã {code}) có ghi trùng không?", candidates)
             is_settled = all(
-                plain(c) == plain(name) and spelling(c) != spelling(name) for c in alike.values()
+                plain(title) == plain(name) and spelling(title) != spelling(name)
+                for title in similar.values()
             )
-            if answer in alike:
+            if answer in similar:
                 says = (
-                    f"ghi trùng với «{alike[answer]}»; hãy dùng mã {answer} và tên đó trong các tệp"
+                    f"ghi trùng với «{similar[answer]}»; hãy dùng mã {answer} và tên đó "
+                    "trong các tệp"
                 )
                 check.fault(At(table, row, kind), says)
             elif not answer and asking.answers.preview and not is_settled:
                 check.faults.append(asking.faults[-1])
             elif not answer:
-                others = ", ".join(f"«{called}» (mã {other})" for other, called in alike.items())
+                others = ", ".join(f"«{title}» (mã {other})" for other, title in similar.items())
                 asking.remark(
                     both(
                         f"«{name}» (mã {code}) được ghi riêng, dù giống {others}; {LOOK_AGAIN}",
                         f"«{name}» ({code}) is recorded apart, though its name resembles that of "
-                        f"{', '.join(alike)}.",
+                        f"{', '.join(similar)}.",
                     )
                 )
-        known.add(code, name)
+        namesakes.add(code, name)
     for says in asking.remarks:
         check.remark(table.file, says)
 
@@ -102,9 +104,11 @@ def _ask_about_lost_zeros(check: Check, table: FileTable, kind: str) -> None:
             f"chỉ khác mã {other} ở số 0 đứng đầu, mà bảng tính thường làm mất",
             f"This differs from the code {other} only in leading zeros, which spreadsheets drop.",
         )
-        at = table.fault(row, kind, says, code)
+        fault = table.fault(row, kind, says, code)
         is_apart = {YES: both(f"là {CODED[kind]} khác", f"it is another {kind}")}
-        choose(asking, at, f"Mã {code} có phải là {CODED[kind]} khác với {other} không?", is_apart)
+        choose(
+            asking, fault, f"Mã {code} có phải là {CODED[kind]} khác với {other} không?", is_apart
+        )
     check.faults.extend(asking.faults)
 
 
@@ -114,22 +118,22 @@ def _ask_about_lost_zeros(check: Check, table: FileTable, kind: str) -> None:
 def check_clusters(check: Check) -> None:
     """Plan to establish the clusters that the ledger lacks (A.I.1)."""
     table = check.files.clusters
-    seen: dict[str, FileRow] = {}
+    rows: dict[str, FileRow] = {}
     for row in table.rows:
         code = row["cluster"]
         if code is None:
             continue
-        if code in seen:
+        if code in rows:
             check.fault(
                 At(table, row, "cluster"),
                 both(
-                    f"đã ghi ở dòng {seen[code].line}", f"This is already in row {seen[code].line}."
+                    f"đã ghi ở dòng {rows[code].line}", f"This is already in row {rows[code].line}."
                 ),
             )
             continue
-        seen[code] = row
+        rows[code] = row
         check.code_is_free(At(table, row, "cluster"), "cluster")
-        if (issued := row["criteria_on"]) and not check.days[0] <= issued <= check.days[1]:
+        if (issued_on := row["criteria_on"]) and not check.days[0] <= issued_on <= check.days[1]:
             check.fault(
                 At(table, row, "criteria_on"),
                 both("nằm ngoài năm thi đua", "This is outside the season."),
@@ -137,14 +141,14 @@ def check_clusters(check: Check) -> None:
         if check.held(Cluster, Cluster.stream_id(code)).from_day is None:
             _establish(check, row)
         else:
-            _same_cluster(check, row)
+            _check_same_cluster(check, row)
     if not table.knows_all("cluster"):
-        _stand_in(check, seen)
+        _stand_in(check, rows)
     _ask_about_lost_zeros(check, table, "cluster")
     _ask_about_namesakes(check, table, "cluster")
 
 
-def _begins(check: Check, row: FileRow) -> date:
+def _first_day(check: Check, row: FileRow) -> date:
     """Return a cluster's first day: as given, or else that of its first member."""
     units = check.files.units.rows_by("cluster").get(row["cluster"], ())
     first: date = row["from"] or min((u["from"] for u in units if u["from"]), default=check.days[0])
@@ -153,7 +157,7 @@ def _begins(check: Check, row: FileRow) -> date:
 
 def _establish(check: Check, row: FileRow) -> None:
     code = row["cluster"]
-    from_day = _begins(check, row)
+    from_day = _first_day(check, row)
     check.put(
         At(check.files.clusters, row, "cluster"),
         Cluster,
@@ -182,7 +186,7 @@ def _stand_in(check: Check, rows: dict[str, FileRow]) -> None:
             check.plan.put(
                 Cluster,
                 Cluster.stream_id(code),
-                lambda c, first=from_day: c.establish(  # type: ignore[misc]
+                lambda cluster, first=from_day: cluster.establish(  # type: ignore[misc]
                     STAND_IN,
                     kind="CUM",
                     council=check.council or STAND_IN,
@@ -200,41 +204,41 @@ def cluster_stands(check: Check, code: str) -> bool:
     return check.plan.state(Cluster, Cluster.stream_id(code)).from_day is not None
 
 
-def _same_cluster(check: Check, row: FileRow) -> None:
+def _check_same_cluster(check: Check, row: FileRow) -> None:
     """Add errors where the files' cluster differs from the ledger's with the same code."""
     table, stream = check.files.clusters, Cluster.stream_id(row["cluster"])
-    held = check.held(Cluster, stream)
-    if later_year(check, held.from_day):
+    cluster = check.held(Cluster, stream)
+    if later_year(check, cluster.from_day):
         _establish_earlier(check, row)
         return
-    names = names_in_season(check, held.names)
+    names = names_in_season(check, cluster.names)
     if row.reads("name") and row["name"] not in names:
-        named = check.naming(stream, names[-1])
-        way = by_renaming(named, "cluster.rename")
-        check.differs(At(table, row, "name"), names[-1], named, way)
-    established = check.recorded(stream, ClusterEstablished)
-    if established is None:
+        naming = check.naming(stream, names[-1])
+        remedy = by_renaming(naming, "cluster.rename")
+        check.differs(At(table, row, "name"), names[-1], naming, remedy)
+    founding = check.recorded(stream, ClusterEstablished)
+    if founding is None:
         return
-    facts: ClusterEstablished = established.facts
+    facts: ClusterEstablished = founding.facts
     recorded = {"kind": facts.kind, "from": facts.from_day, "decision": facts.document.printed}
     for column, value in recorded.items():
-        given = row.reads(column) and row[column] is not None
+        is_given = row.reads(column) and row[column] is not None
         if (
-            given
+            is_given
             and row[column] != value
             and not _stated_before(check, stream, column, row[column])
         ):
-            way = by_declaring(established)
-            check.differs(At(table, row, column), value, established, way)
+            remedy = by_declaring(founding)
+            check.differs(At(table, row, column), value, founding, remedy)
     if check.council and facts.council != check.council:
         says = both(
-            f"trong sổ cái thuộc Hội đồng {facts.council} (sự kiện số {established.position})",
+            f"trong sổ cái thuộc Hội đồng {facts.council} (sự kiện số {founding.position})",
             f"In the ledger, this cluster belongs to the council {facts.council}.",
         )
         check.fault(At(table, row, "cluster"), says)
 
 
-def _names(cell: object, document: DocumentRef | None) -> bool:
+def _cites(cell: object, document: DocumentRef | None) -> bool:
     """Return whether a cell names a document."""
     return bool(cell and document and same_paper(DocumentRef(printed=str(cell)), document))
 
@@ -242,15 +246,15 @@ def _names(cell: object, document: DocumentRef | None) -> bool:
 def _stated_before(check: Check, stream: str, column: str, value: object) -> bool:
     """Return whether another year's files said this about a cluster known from earlier."""
 
-    def fits(e: ClusterEstablished) -> bool:
-        return value == e.from_day if column == "from" else _names(value, e.document)
+    def fits(facts: ClusterEstablished) -> bool:
+        return value == facts.from_day if column == "from" else _cites(value, facts.document)
 
     return column != "kind" and check.recorded(stream, ClusterEstablished, fits=fits) is not None
 
 
 def _establish_earlier(check: Check, row: FileRow) -> None:
     """Let a cluster exist in a year that is entered after a later one (A.I.1)."""
-    from_day = _begins(check, row)
+    from_day = _first_day(check, row)
     check.put(
         At(check.files.clusters, row, "from"),
         Cluster,
@@ -291,39 +295,39 @@ def check_units(check: Check) -> set[str]:
         if row["unit"] is not None:
             of_unit.setdefault(row["unit"], []).append(row)
         in_file(check, At(table, row, "cluster"), clusters, codes)
-    twice = each_once(check, table, ("unit", "cluster", "from"))
+    duplicates = each_once(check, table, ("unit", "cluster", "from"))
     for code, rows in of_unit.items():
         _register(check, code, rows)
     _ask_about_lost_zeros(check, table, "unit")
     _ask_about_namesakes(check, table, "unit")
     doubtful: set[str] = set()
     for row in table.rows:
-        if row["unit"] is None or row.line in twice:
+        if row["unit"] is None or row.line in duplicates:
             continue
-        of_same = of_unit[row["unit"]]
-        if not _admit(check, row, of_same[: of_same.index(row)]):
+        unit_rows = of_unit[row["unit"]]
+        if not _admit(check, row, unit_rows[: unit_rows.index(row)]):
             doubtful.add(row["unit"])
     return doubtful
 
 
-def in_file(check: Check, at: At, other: FileTable, codes: AbstractSet[object]) -> bool:
+def in_file(check: Check, cell: At, other: FileTable, codes: AbstractSet[object]) -> bool:
     """Return whether another file has a code; add an error if not, or record that it is unknown."""
-    code = at.row[at.column]
+    code = cell.row[cell.column]
     if code is None or code in codes:
         return code is not None
-    if other.knows_all(at.column):
+    if other.knows_all(cell.column):
         check.fault(
-            at,
-            both(f"không có trong {other.file}", f"{other.file} has no such {at.column}."),
+            cell,
+            both(f"không có trong {other.file}", f"{other.file} has no such {cell.column}."),
             some(codes),
         )
     else:
-        says = f"các mã ở cột {at.column} có trong {other.file} hay không"
+        says = f"các mã ở cột {cell.column} có trong {other.file} hay không"
         check.waits(
-            at.table.file,
+            cell.table.file,
             both(
                 f"{says}, vì {other.file} còn phần chưa đọc được",
-                f"whether {other.file} has each {at.column}",
+                f"whether {other.file} has each {cell.column}",
             ),
         )
     return False
@@ -334,57 +338,57 @@ def each_once(check: Check, table: FileTable, columns: tuple[str, str, str]) -> 
 
     The first one of each is not included.
     """
-    seen: dict[tuple[object, ...], FileRow] = {}
-    twice: set[int] = set()
+    first_rows: dict[tuple[object, ...], FileRow] = {}
+    duplicates: set[int] = set()
     for row in table.rows:
         key = tuple(row[column] for column in columns)
         if None in key:
             continue
-        if (first := seen.setdefault(key, row)) is not row:
+        if (first := first_rows.setdefault(key, row)) is not row:
             check.fault(
                 At(table, row, columns[-1]),
                 both(f"đã ghi ở dòng {first.line}", f"This repeats row {first.line}."),
             )
-            twice.add(row.line)
-    return twice
+            duplicates.add(row.line)
+    return duplicates
 
 
 def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
     table, first = check.files.units, rows[0]
-    at = At(table, first, "unit")
+    cell = At(table, first, "unit")
     for column in ("name", "kind"):
-        given = [row for row in rows if row[column] is not None]
-        for row in given[1:]:
-            if row[column] != given[0][column]:
+        filled_rows = [row for row in rows if row[column] is not None]
+        for row in filled_rows[1:]:
+            if row[column] != filled_rows[0][column]:
                 says = both(
-                    f"khác với dòng {given[0].line}: «{given[0][column]}»",
-                    f"Row {given[0].line} has «{given[0][column]}» for the same unit.",
+                    f"khác với dòng {filled_rows[0].line}: «{filled_rows[0][column]}»",
+                    f"Row {filled_rows[0].line} has «{filled_rows[0][column]}» for the same unit.",
                 )
                 check.fault(At(table, row, column), says)
-    check.code_is_free(at, "unit")
+    check.code_is_free(cell, "unit")
     if code in check.files.clusters.rows_by("cluster"):
         check.fault(
-            at,
+            cell,
             both(
                 "là mã của cụm, khối trong clusters.csv; mỗi mã chỉ dùng một lần",
                 "A cluster has this code; a code is used only once.",
             ),
         )
-    held = check.held(Unit, Unit.stream_id(code))
+    state = check.held(Unit, Unit.stream_id(code))
     from_day = min((row["from"] for row in rows if row["from"]), default=None)
     name = next((row["name"] for row in rows if row["name"]), STAND_IN)
-    if from_day and later_year(check, held.from_day):
+    if from_day and later_year(check, state.from_day):
         register = partial(Unit.register_earlier, name=name, from_day=from_day)
-        check.put(at, Unit, held.stream, register, on=from_day)
+        check.put(cell, Unit, state.stream, register, on=from_day)
         return
-    if held.from_day is not None:
-        _same_unit(check, rows, held)
+    if state.from_day is not None:
+        _check_same_unit(check, rows, state)
         return
     if from_day is None:
         return
     kind = next((row["kind"] for row in rows if row["kind"]), UnitKind.OTHER)
     check.put(
-        at,
+        cell,
         Unit,
         Unit.stream_id(code),
         lambda unit: unit.register(name, from_day=from_day, kind=UnitKind(kind)),
@@ -392,26 +396,26 @@ def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
     )
 
 
-def _same_unit(check: Check, rows: Sequence[FileRow], held: Unit) -> None:
+def _check_same_unit(check: Check, rows: Sequence[FileRow], unit: Unit) -> None:
     """Add errors where the files' unit differs from the ledger's with the same code."""
     table = check.files.units
-    registered = check.recorded(held.stream, UnitRegistered)
+    registration = check.recorded(unit.stream, UnitRegistered)
     first = next((row for row in rows if row["name"] is not None), rows[0])
-    names = names_in_season(check, held.names)
+    names = names_in_season(check, unit.names)
     if first["name"] not in {None, *names}:
-        named = check.naming(held.stream, names[-1])
-        way = by_renaming(named, "unit.rename")
-        check.differs(At(table, first, "name"), names[-1], named, way)
+        naming = check.naming(unit.stream, names[-1])
+        remedy = by_renaming(naming, "unit.rename")
+        check.differs(At(table, first, "name"), names[-1], naming, remedy)
     kind = next((row for row in rows if row["kind"] is not None), None)
-    if kind is not None and kind["kind"] != held.kind:
-        way = by_declaring(registered)
-        check.differs(At(table, kind, "kind"), held.kind, registered, way)
+    if kind is not None and kind["kind"] != unit.kind:
+        remedy = by_declaring(registration)
+        check.differs(At(table, kind, "kind"), unit.kind, registration, remedy)
 
 
 def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
     """Plan to admit a unit to its cluster, unless the ledger has that membership (A.I.1).
 
-    Tell whether the unit is, or will be, a member as the row says.
+    Return whether the unit is, or will be, a member as the row says.
     """
     table, unit = check.files.units, row["unit"]
     if not row.reads("cluster", "from", "to"):
@@ -432,18 +436,18 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
             says = extended(says, after=in_brackets(_MEMBERS, check.regulation))
             check.fault(At(table, row, "from"), says)
             return False
-    known = check.known.memberships.get(unit, ())
-    if later := [m.from_day for m in known if later_year(check, m.from_day)]:
+    memberships = check.known.memberships.get(unit, ())
+    if later := [m.from_day for m in memberships if later_year(check, m.from_day)]:
         eve = min(later) - ONE_DAY  # this is before the memberships from a later year's files
         days = days._replace(last=min(days.last or eve, eve))
-    held = [b for b in check.held(Cluster, stream).members if b.what == unit]
-    same = [b for b in held if b.from_day == days.first]
-    if there := same or [b for b in held if b.overlaps(days.first, days.last)]:
-        return _same_membership(check, row, days.last, there[-1])
-    if not meets_season(check, table, row) or not _lives(check, row):
+    terms = [b for b in check.held(Cluster, stream).members if b.what == unit]
+    same_start = [b for b in terms if b.from_day == days.first]
+    if matches := same_start or [b for b in terms if b.overlaps(days.first, days.last)]:
+        return _same_membership(check, row, days.last, matches[-1])
+    if not meets_season(check, table, row) or not _check_unit_exists(check, row):
         return False
     joining = check.plan.state(Unit, Unit.stream_id(unit))
-    others = [check.held(Cluster, Cluster.stream_id(m.cluster)) for m in known]
+    others = [check.held(Cluster, Cluster.stream_id(m.cluster)) for m in memberships]
     if joining.from_day is None or not cluster_stands(check, row["cluster"]):
         return False
     clusters = check.files.clusters.rows_by("cluster")
@@ -459,66 +463,66 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
     )
 
 
-def _lives(check: Check, row: FileRow) -> bool:
-    """Add an error for a membership outside the time in which the unit exists."""
+def _check_unit_exists(check: Check, row: FileRow) -> bool:
+    """Return whether the unit exists on the first day of its membership; add an error if not."""
     table, stream = check.files.units, Unit.stream_id(row["unit"])
-    held = check.held(Unit, stream)
-    there = held.exists(row["from"]) or check.plan.state(Unit, stream).exists(row["from"])
-    if held.from_day is None or there:
+    unit = check.held(Unit, stream)
+    exists = unit.exists(row["from"]) or check.plan.state(Unit, stream).exists(row["from"])
+    if unit.from_day is None or exists:
         return True
-    begun = row["from"] >= held.from_day
-    by = check.recorded(stream, UnitDissolved if begun else UnitRegistered)
-    if begun and held.to_day is not None:
-        says = f"đơn vị đã kết thúc hoạt động sau ngày {viet_day(held.to_day)}"
+    has_begun = row["from"] >= unit.from_day
+    event = check.recorded(stream, UnitDissolved if has_begun else UnitRegistered)
+    if has_begun and unit.to_day is not None:
+        says = f"đơn vị đã kết thúc hoạt động sau ngày {viet_day(unit.to_day)}"
     else:
-        says = f"sổ cái có đơn vị này từ ngày {viet_day(held.from_day)}"
-    where = f" (sự kiện số {by.position})" if by else ""
-    english = f"In the ledger, this unit exists from {held.from_day} to {held.to_day or 'now'}."
-    check.fault(At(table, row, "from"), both(f"{says}{where}; {by_declaring(by)}", english))
+        says = f"sổ cái có đơn vị này từ ngày {viet_day(unit.from_day)}"
+    of_event = f" (sự kiện số {event.position})" if event else ""
+    english = f"In the ledger, this unit exists from {unit.from_day} to {unit.to_day or 'now'}."
+    check.fault(At(table, row, "from"), both(f"{says}{of_event}; {by_declaring(event)}", english))
     return False
 
 
-def _same_membership(check: Check, row: FileRow, last: date | None, held: Binding[str]) -> bool:
+def _same_membership(check: Check, row: FileRow, last: date | None, term: Binding[str]) -> bool:
     """Return whether the ledger's membership equals the row's; add an error if not.
 
     If an act ended it after the files were written, that is no error.
     """
     table, unit, stream = check.files.units, row["unit"], Cluster.stream_id(row["cluster"])
-    before = len(check.faults)
-    admitted = check.recorded(
-        stream, MemberAdmitted, fits=lambda e: (e.unit, e.from_day) == (unit, held.from_day)
+    fault_count = len(check.faults)
+    joining = check.recorded(
+        stream, MemberAdmitted, fits=lambda e: (e.unit, e.from_day) == (unit, term.from_day)
     )
-    first: date | None = admitted.facts.to_day if admitted else held.to_day
-    if row["from"] != held.from_day:
-        where = f" (sự kiện số {admitted.position})" if admitted else ""
+    first: date | None = joining.facts.to_day if joining else term.to_day
+    if row["from"] != term.from_day:
+        source = f" (sự kiện số {joining.position})" if joining else ""
         says = both(
-            f"{unit} đã là thành viên từ ngày {viet_day(held.from_day)}{where}; giữ nguyên ngày đó",
-            f"In the ledger, {unit} has been a member since {held.from_day}.",
+            f"{unit} đã là thành viên từ ngày {viet_day(term.from_day)}{source}; giữ nguyên ngày đó",
+            f"In the ledger, {unit} has been a member since {term.from_day}.",
         )
-        if held.from_day >= check.days[0]:
-            says = joined("", [says, both("; ", " "), by_declaring(admitted)])
+        if term.from_day >= check.days[0]:
+            says = joined("", [says, both("; ", " "), by_declaring(joining)])
         check.fault(At(table, row, "from"), says)
-    if last not in {first, held.to_day, _goes_on_to(check, stream, held)}:
-        if held.to_day is None:
-            way = by_act("cluster.leave", ", có văn bản")
-            check.differs(At(table, row, "to"), None, admitted, way)
+    if last not in {first, term.to_day, _last_unbroken_day(check, stream, term)}:
+        if term.to_day is None:
+            remedy = by_act("cluster.leave", ", có văn bản")
+            check.differs(At(table, row, "to"), None, joining, remedy)
         else:
             left = check.recorded(
-                stream, MemberLeft, fits=lambda e: (e.unit, e.to_day) == (unit, held.to_day)
+                stream, MemberLeft, fits=lambda e: (e.unit, e.to_day) == (unit, term.to_day)
             )
-            by = left or admitted
-            check.differs(At(table, row, "to"), held.to_day, by, by_declaring(by))
-    paper = admitted.facts.document if admitted else None
-    if row["decision"] is not None and not _names(row["decision"], paper):
-        stated = paper.printed if paper else None
-        check.differs(At(table, row, "decision"), stated, admitted, by_declaring(admitted))
-    return len(check.faults) == before
+            event = left or joining
+            check.differs(At(table, row, "to"), term.to_day, event, by_declaring(event))
+    paper = joining.facts.document if joining else None
+    if row["decision"] is not None and not _cites(row["decision"], paper):
+        citation = paper.printed if paper else None
+        check.differs(At(table, row, "decision"), citation, joining, by_declaring(joining))
+    return len(check.faults) == fault_count
 
 
-def _goes_on_to(check: Check, stream: str, held: Binding[str]) -> date | None:
+def _last_unbroken_day(check: Check, stream: str, term: Binding[str]) -> date | None:
     """Return the last day of a membership and of those that follow it without a gap."""
-    members = [b for b in check.held(Cluster, stream).members if b.what == held.what]
-    last = held.to_day
+    members = [b for b in check.held(Cluster, stream).members if b.what == term.what]
+    last = term.to_day
     while last and (after := next((b for b in members if b.from_day == last + ONE_DAY), None)):
         last = after.to_day
     return last
