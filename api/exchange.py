@@ -107,7 +107,8 @@ class Exchange:
         if scope["type"] != "http" or _unconditional_get(scope):
             await self.app(scope, receive, send)
             return
-        asked, without = Headers(scope=scope), scope["method"] == "HEAD"
+        asked = Headers(scope=scope)
+        without = scope["method"] == "HEAD"
         reads = without or scope["method"] == "GET"
 
         async def answer(message: Message) -> None:

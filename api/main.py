@@ -317,7 +317,8 @@ def _serve(
         addresses(settings) as where,
         contextlib.closing(ServedLedger(settings, where.service, people)) as served,
     ):
-        log, ledger, health = served.check(where, fill), served.ledger, served.health
+        log = served.check(where, fill)
+        ledger, health = served.ledger, served.health
         bound = settings.model_copy(update={"port": made.getsockname()[1]})  # PORT may be 0
         greeting = ""
         with contextlib.suppress(Damaged):
@@ -423,7 +424,8 @@ def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
             incidents = opened.enter_context(Reported(served.unwell))
             app = served.application(incidents)
         else:
-            register, incidents = Register(settings, handed["server"]), Reported(frozenset)
+            register = Register(settings, handed["server"])
+            incidents = Reported(frozenset)
             limits = limits_of(handed["processes"], first=False)
             app = opened.enter_context(Switchboard(register, reported=incidents, limits=limits))
         inherited = socket.socket(fileno=handed["socket"])

@@ -145,7 +145,8 @@ class _OfLedger(Collector):
 
     def collect(self) -> Iterator[Metric]:
         """Return all available metrics; without the database, those that do not need it."""
-        unwell, ledger = self._unwell(), self._ledger()
+        unwell = self._unwell()
+        ledger = self._ledger()
         yield parts_up(unwell)
         if ledger is None:
             return

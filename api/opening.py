@@ -83,7 +83,8 @@ class ServedLedger:
     ) -> None:
         """Take the service's address of a migrated database. `since` as for `ServiceHealth`."""
         self.settings, self.people, self.mail = settings, people, mail_of(settings)
-        self._keys, promised = keyring(settings), promises(settings)
+        self._keys = keyring(settings)
+        promised = promises(settings)
         self.ledger = open_ledger(
             service,
             self._keys,
