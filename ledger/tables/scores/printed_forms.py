@@ -116,16 +116,16 @@ class PrintedForm:
         self.criteria = {c.code: c for c in self.issued.criteria(self.unit)}
         if not self.criteria:
             part, says = self._part("number"), "chưa có tiêu chí nào cho đơn vị này"
-            file, known = reading.file, ", ".join(sorted(self.issued.units)[:12])
+            file, examples = reading.file, ", ".join(sorted(self.issued.units)[:12])
             reading.faults.append(
-                fault_at(file, part, line, "", says, self.unit, f"mã một đơn vị, như {known}")
+                fault_at(file, part, line, "", says, self.unit, f"mã một đơn vị, như {examples}")
             )
             return
-        made = self.marks.values.get("version")
-        now = self.issued.version(self.unit)
-        if made and now and made != str(now):
+        form_version = self.marks.values.get("version")
+        in_force = self.issued.version(self.unit)
+        if form_version and in_force and form_version != str(in_force):
             reading.remark(
-                f"phiếu lập theo bộ tiêu chí ban hành lần {made}, nay dùng lần {now}; "
+                f"phiếu lập theo bộ tiêu chí ban hành lần {form_version}, nay dùng lần {in_force}; "
                 f"{LOOK_AGAIN} từng dòng"
             )
         if self.is_column or self.issued.layer == OWN or self._take_layer():
@@ -133,8 +133,10 @@ class PrintedForm:
 
     def _take_layer(self) -> bool:
         """Read the points from the wanted layer's column; return false if there is none."""
-        whose = self.issued.units.get(self.unit, self.unit)
-        if header := with_layer(self.reading, self.sheet, self.header, self.issued.layer, whose):
+        unit_name = self.issued.units.get(self.unit, self.unit)
+        if header := with_layer(
+            self.reading, self.sheet, self.header, self.issued.layer, unit_name
+        ):
             self.header, self.is_column = header, True
         return self.is_column
 
@@ -150,9 +152,9 @@ class PrintedForm:
             return
         self.header = header
         part = SheetLayout.of(self.sheet, header)
-        for met in reading.walk(part, sums=True, is_note=_is_split_prose):
-            met.took(met.ruled or "out")  # until it is known as a line or a sum
-            self._sort(SheetRow(met.number, met.cells), met.ruled)
+        for row_reading in reading.walk(part, sums=True, is_note=_is_split_prose):
+            row_reading.took(row_reading.ruled or "out")  # until it is known as a line or a sum
+            self._classify_row(SheetRow(row_reading.number, row_reading.cells), row_reading.ruled)
         reading.name_left_out()
         lines = [*self.lines.values()]
         scores = ScoreSheet(
@@ -180,12 +182,14 @@ class PrintedForm:
 
     def _with_unread_asked(self, header: Header, rows: Sequence[SheetRow]) -> Header:
         """Ask about the other columns of the criteria's rows, except those of another scorer."""
-        headings = (f"{header.blocks.get(at, '')} {h}" for at, h in enumerate(header.headings))
+        headings = (
+            f"{header.blocks.get(index, '')} {text}" for index, text in enumerate(header.headings)
+        )
         layer = self.issued.layer
         layers = (
-            at
-            for at, heading in enumerate(headings)
-            if layers_in(heading) or (layer != OWN and may_hold(header.heading(at), layer))
+            index
+            for index, heading in enumerate(headings)
+            if layers_in(heading) or (layer != OWN and may_hold(header.heading(index), layer))
         )
         header = header._replace(declined=header.declined.union(layers))
         sheet = replace(self.sheet, rows=[*self.sheet.rows[: header.last + 1], *rows])
@@ -197,21 +201,23 @@ class PrintedForm:
         """Return the unit's code: as marked, answered, or named; nothing if that is not clear."""
         reading, sheet, units = self.reading, self.sheet, self.issued.units
         head = paper_head(sheet, self.header)
-        told = self.marks.values.get("unit") or (reading.answers.unit if self.alone else None)
-        named = (unit_in_head(head.lines, sheet.name, units), unit_named(sheet.name, units))
-        codes = [*dict.fromkeys(filter(None, (told, *named)))]
+        stated_unit = self.marks.values.get("unit") or (
+            reading.answers.unit if self.alone else None
+        )
+        named_units = (unit_in_head(head.lines, sheet.name, units), unit_named(sheet.name, units))
+        codes = [*dict.fromkeys(filter(None, (stated_unit, *named_units)))]
         says = "không rõ là phiếu tự chấm của đơn vị nào"
         fault = at_header(reading, sheet, self.header, self.header.places.get("number", 0), says)
-        where = f"trang «{sheet.name}»" if sheet.name else "bảng tự chấm"
-        asks = f"Trong tệp {reading.file}, {where} là phiếu của đơn vị nào?"
+        source = f"trang «{sheet.name}»" if sheet.name else "bảng tự chấm"
+        asks = f"Trong tệp {reading.file}, {source} là phiếu của đơn vị nào?"
         if len(codes) > 1:
             candidates = {code: units.get(code, code) for code in codes}
             fault = fault._replace(says=f"{says}: {' hay '.join(candidates.values())}")
             return choose(reading, fault, asks, candidates) or ""
-        if told:
-            return told
-        if named[0] and not (reading.answers.preview and head.says_more(units)):
-            reading.remarks.append(f"{where} được đọc là phiếu của {units[named[0]]}")
+        if stated_unit:
+            return stated_unit
+        if named_units[0] and not (reading.answers.preview and head.says_more(units)):
+            reading.remarks.append(f"{source} được đọc là phiếu của {units[named_units[0]]}")
         elif reading.answers.preview and ((name := head.owner(units)) or not self.alone):
             unit = asked_unit(reading, fault, name or sheet.name, asks, units, "không đọc bảng này")
             return unit if unit and unit != NO else ""
@@ -220,7 +226,7 @@ class PrintedForm:
         else:  # one answer could not serve for several sheets
             accepts = "tên một đơn vị ở đầu bảng, như trong danh sách đơn vị"
             reading.faults.append(fault._replace(accepts=accepts))
-        return named[0] or ""
+        return named_units[0] or ""
 
     # Which row is what
 
@@ -230,15 +236,15 @@ class PrintedForm:
     def _figure(self, row: SheetRow, column: str) -> Decimal | None:
         return figure(self._cell(row, column), self.reading.answers.decimal)
 
-    def _sort(self, row: SheetRow, ruled: str | None) -> None:
+    def _classify_row(self, row: SheetRow, ruled_role: str | None) -> None:
         """Keep a row as a criterion's, as a sum, or as neither."""
         name, number = self._cell(row, "name"), self._cell(row, "number")
         criterion = self._criterion(row, numbered(number), plain(name))
         apart, says = number_and_words(number, name)
         if criterion is None and says != words(name):
             criterion = self._criterion(row, apart, plain(says))
-        if ruled:
-            self._sort_as_ruled(row, ruled, criterion)
+        if ruled_role:
+            self._classify_as_ruled(row, ruled_role, criterion)
         elif criterion is None:
             label = name or number or row_words(row)
             if is_total(label) or _BEGINS_A_TOTAL.match(plain(label)):
@@ -247,8 +253,8 @@ class PrintedForm:
                     self.sums.append((row, "", sure))
                     return
             if is_rank(label):
-                why = "sổ tự xếp thứ theo điểm"
-                self.reading.remarks += rows_left_out(self.sheet, [row], why)
+                reason = "sổ tự xếp thứ theo điểm"
+                self.reading.remarks += rows_left_out(self.sheet, [row], reason)
             else:
                 self.others.append(row)
         elif criterion.type is None:
@@ -262,10 +268,12 @@ class PrintedForm:
         else:
             self._fault(row, "code", f"tiêu chí {criterion.code} đã có ở dòng {first.row.number}")
 
-    def _sort_as_ruled(self, row: SheetRow, ruled: str, criterion: Criterion | None) -> None:
-        if ruled == "total":
+    def _classify_as_ruled(
+        self, row: SheetRow, ruled_role: str, criterion: Criterion | None
+    ) -> None:
+        if ruled_role == "total":
             self.sums.append((row, "", True))
-        elif ruled == "line":
+        elif ruled_role == "line":
             if not (criterion and criterion.type) or criterion.code in self.lines:
                 criterion = self._asked_criterion(row)
             first = criterion and self.lines.setdefault(criterion.code, ScoreLine(row, criterion))
@@ -278,14 +286,14 @@ class PrintedForm:
     def _asked_criterion(self, row: SheetRow) -> Criterion | None:
         """Return the criterion that a person names for a row which they have ruled a line."""
         leaves = {code: f"{code}. {shown(c.name)}" for code, c in self.criteria.items() if c.type}
-        at = FileFault(self.reading.file, row.number, "", "", sheet=self.sheet.name)
+        fault = FileFault(self.reading.file, row.number, "", "", sheet=self.sheet.name)
         asks = f"Dòng {row.number} «{shown(words(self._cell(row, 'name')))}» là tiêu chí nào?"
-        return self.criteria.get(choose(self.reading, at, asks, leaves) or "")
+        return self.criteria.get(choose(self.reading, fault, asks, leaves) or "")
 
     def _is_heading(self, line: ScoreLine) -> bool:
         """Return whether a line only says «Điểm trừ», and so may stand above its criterion."""
         name = plain(number_and_words(*(self._cell(line.row, c) for c in ("number", "name")))[1])
-        return name != plain(line.criterion.name) and self._only(name) is not None
+        return name != plain(line.criterion.name) and self._sole_bonus_or_penalty(name) is not None
 
     def _criterion(self, row: SheetRow, number: str, name: str) -> Criterion | None:
         """Return the issued criterion of a line: by its words, or by its number and maximum."""
@@ -294,36 +302,43 @@ class PrintedForm:
         top = self.group.partition(".")[0]
         codes = (number, f"{self.group}.{number}", f"{top}.{number}")
         by_number = [self.criteria[code] for code in codes if code in self.criteria]
-        alike = [c for c in self.criteria.values() if plain(c.name) == name]
-        if both := [c for c in by_number if c in alike]:
-            return both[0]
-        within = [c for c in alike if c.parent == self.group] or alike
-        if len(within) == 1:
+        by_name = [c for c in self.criteria.values() if plain(c.name) == name]
+        if by_both := [c for c in by_number if c in by_name]:
+            return by_both[0]
+        in_group = [c for c in by_name if c.parent == self.group] or by_name
+        if len(in_group) == 1:
             if "." in number and number in self.criteria:
-                says = f"ghi mục {number}, đọc theo tên là tiêu chí {within[0].code}; {LOOK_AGAIN}"
+                says = (
+                    f"ghi mục {number}, đọc theo tên là tiêu chí {in_group[0].code}; {LOOK_AGAIN}"
+                )
                 self.reading.remarks.append(on_line(self.sheet.name, row.number, says))
-            return within[0]
+            return in_group[0]
         most = self._figure(row, "max")
-        same = [c for c in by_number if most and c.max == most]
-        if same and not alike and self._is_renamed(row, same[0]):
+        by_maximum = [c for c in by_number if most and c.max == most]
+        if by_maximum and not by_name and self._is_renamed(row, by_maximum[0]):
             says = f"dòng «{words(self._cell(row, 'name'))}» được đọc là tiêu chí "
-            self.reading.remarks.append(f"{says}{same[0].code} «{same[0].name}», theo số mục")
-            return same[0]
-        return self._only(name)
+            self.reading.remarks.append(
+                f"{says}{by_maximum[0].code} «{by_maximum[0].name}», theo số mục"
+            )
+            return by_maximum[0]
+        return self._sole_bonus_or_penalty(name)
 
     def _is_renamed(self, row: SheetRow, criterion: Criterion) -> bool:
         """Return whether a line with other words is a criterion; a page asks once for all lines."""
         name = words(self._cell(row, "name"))
-        own = plain(number_and_words(self._cell(row, "number"), name)[1])
-        is_same = own == plain(criterion.name) or self._only(own) is criterion
+        plain_name = plain(number_and_words(self._cell(row, "number"), name)[1])
+        is_same = (
+            plain_name == plain(criterion.name)
+            or self._sole_bonus_or_penalty(plain_name) is criterion
+        )
         if is_same or not self.reading.answers.preview:
             return True
         says = f"khác tên tiêu chí {criterion.code} «{shown(criterion.name)}»"
-        at = FileFault(self.reading.file, row.number, "", says, name, sheet=self.sheet.name)
+        fault = FileFault(self.reading.file, row.number, "", says, name, sheet=self.sheet.name)
         asks = "Các dòng khác tên nhưng cùng số mục và điểm tối đa có phải là tiêu chí đã ban hành?"
-        return choose(self.reading, at, asks, {YES: "đúng", NO: "không, là tiêu chí khác"}) != NO
+        return choose(self.reading, fault, asks, {YES: "đúng", NO: "không, là tiêu chí khác"}) != NO
 
-    def _only(self, name: str) -> Criterion | None:
+    def _sole_bonus_or_penalty(self, name: str) -> Criterion | None:
         """Return the only criterion of a kind for a line that just says «Điểm thưởng» or «trừ»."""
         kinds = [k for k, w in _ONLY.items() if name in {f"diem {w}", w, f"diem {w} khac"}]
         of_kind = [c for c in self.criteria.values() if c.type in kinds]
@@ -333,108 +348,117 @@ class PrintedForm:
         """Return the sums with their lines; a total before the last may be that of a group."""
         head = self.sheet.rows[: self.header.first]
         above = [row for row in head if total_in_words(row) and "tự chấm" in row_words(row).lower()]
-        found = [SumRow(SheetRow(row.number, [row_words(row)]), "", [lines]) for row in above]
+        sum_rows = [SumRow(SheetRow(row.number, [row_words(row)]), "", [lines]) for row in above]
         totals = [row for row, group, _ in self.sums if not group]
         last = max((row.number for row in (*totals, *(line.row for line in lines))), default=0)
         for row, group, sure in self.sums:
             if group:
-                own = [self.lines[group]] if group in self.lines else []
-                found.append(SumRow(row, group, [own or below(group, lines, self.criteria)]))
+                own_line = [self.lines[group]] if group in self.lines else []
+                sum_rows.append(
+                    SumRow(row, group, [own_line or below(group, lines, self.criteria)])
+                )
                 continue
             before = [line for line in lines if line.row.number < row.number < last]
             groups = groups_of(before[-1].criterion, self.criteria) if before else []
             scopes = [lines, before, *(below(code, lines, self.criteria) for code in groups)]
-            found.append(SumRow(row, "", [scope for scope in scopes if scope], sure))
+            sum_rows.append(SumRow(row, "", [scope for scope in scopes if scope], sure))
         summing = self.issued.summing(self.unit)
-        return [one._replace(summing=summing) for one in found]
+        return [sum_row._replace(summing=summing) for sum_row in sum_rows]
 
     def _account(self, others: Sequence[SheetRow]) -> None:
         """Add an error for each other row that has points; name the rest, and unread columns."""
-        left: list[SheetRow] = []
+        ignored_rows: list[SheetRow] = []
         for row in others:
-            given = [words(self._cell(row, column)) for column in ("points", *OUTSIDE)]
-            if total_in_words(row) or any(map(has_points, given)):
-                found = words(self._cell(row, "name")) or words(self._cell(row, "number"))
-                self._fault(row, "code", "có điểm nhưng không khớp tiêu chí nào đã ban hành", found)
+            texts = [words(self._cell(row, column)) for column in ("points", *OUTSIDE)]
+            if total_in_words(row) or any(map(has_points, texts)):
+                label = words(self._cell(row, "name")) or words(self._cell(row, "number"))
+                self._fault(row, "code", "có điểm nhưng không khớp tiêu chí nào đã ban hành", label)
             elif not (self.marks.values and _is_for_signing(row)):  # we printed that
-                left.append(row)
+                ignored_rows.append(row)
         for says in around_left_out(self.sheet, self.header):
             self.reading.remark(says)
         self.reading.remarks += rows_left_out(
-            self.sheet, left, "không phải tiêu chí, không có điểm"
+            self.sheet, ignored_rows, "không phải tiêu chí, không có điểm"
         )
 
     # Lines
 
     def _leaf(self, row: SheetRow, criterion: Criterion) -> None:
-        own = criterion.type if criterion.type in OUTSIDE else "points"
-        column = own if words(self._cell(row, own)).strip("-–—") else "points"
+        usual_column = criterion.type if criterion.type in OUTSIDE else "points"
+        column = usual_column if words(self._cell(row, usual_column)).strip("-–—") else "points"
         for other in ("points", *OUTSIDE):
             if other != column:
-                self._check_beside(row, other, column, own)
+                self._check_beside(row, other, column, usual_column)
         most = self._figure(row, "max")
-        if most is not None and own == "points" and most != criterion.max:
+        if most is not None and usual_column == "points" and most != criterion.max:
             says = f"điểm tối đa in {viet(most)}, đã ban hành {viet(criterion.max)}; {LOOK_AGAIN}"
             self.reading.remarks.append(on_line(self.sheet.name, row.number, says))
-        given = {c: self._cell(row, c) for c in ("evidence", "note", "measured")}
-        given["points"] = self._cell(row, column)
+        cells = {c: self._cell(row, c) for c in ("evidence", "note", "measured")}
+        cells["points"] = self._cell(row, column)
         if self.note_in:
-            given["note"] = self.note_in(row)
-        if criterion.rule is not None and given["points"] == UNCOMPUTED:
-            given["points"] = ""  # the ledger computes these points
-        if isinstance(given["evidence"], str):
-            given["evidence"] = given["evidence"].replace(";", "\n")
-        level = plain(given["measured"])
-        given["measured"] = self.marks.levels.get((criterion.code, level), given["measured"])
-        if criterion.rule is None and not self.marks.values and given["measured"] != "":
-            given["measured"] = ""  # an office's own remark on the result, such as «Đạt 100%»
+            cells["note"] = self.note_in(row)
+        if criterion.rule is not None and cells["points"] == UNCOMPUTED:
+            cells["points"] = ""  # the ledger computes these points
+        if isinstance(cells["evidence"], str):
+            cells["evidence"] = cells["evidence"].replace(";", "\n")
+        level = plain(cells["measured"])
+        cells["measured"] = self.marks.levels.get((criterion.code, level), cells["measured"])
+        if criterion.rule is None and not self.marks.values and cells["measured"] != "":
+            cells["measured"] = ""  # an office's own remark on the result, such as «Đạt 100%»
             heading = self.header.named(self.header.places["measured"])
             self.reading.remark(f"bỏ qua cột {heading} ở các tiêu chí không có cách tính")
-        self._add(row.number, criterion.code, column, given)
+        self._add(row.number, criterion.code, column, cells)
 
-    def _check_beside(self, row: SheetRow, other: str, column: str, own: str) -> None:
+    def _check_beside(self, row: SheetRow, other: str, column: str, usual_column: str) -> None:
         """Add an error if a line has points in another column than the one that is read."""
         text = words(self._cell(row, other))
-        beside = self._figure(row, other)
+        other_points = self._figure(row, other)
         if wrong := no_value(text):
             self._fault(row, "points", wrong[0], text, other, wrong[1])
         elif other == "points":
-            if beside is not None and abs(beside) != abs(self._figure(row, column) or _NONE):
+            if other_points is not None and abs(other_points) != abs(
+                self._figure(row, column) or _NONE
+            ):
                 says = f"khác với «{shown(words(self._cell(row, column)))}» ghi ở cùng dòng"
                 self._fault(row, "points", says, text, other)
-        elif other != own and has_points(text) and beside != 0 and not self._is_explained(row):
+        elif (
+            other != usual_column
+            and has_points(text)
+            and other_points != 0
+            and not self._is_explained(row)
+        ):
             says = "điểm thưởng, điểm trừ phải ghi ở dòng riêng của điểm thưởng, điểm trừ"
             self._fault(row, "points", says, text, other)
 
     def _is_explained(self, row: SheetRow) -> bool:
-        """Tell whether the points are the maximum with what the line itself adds and takes away."""
-        most, own = (self._figure(row, column) for column in ("max", "points"))
-        more, less = (abs(self._figure(row, column) or _NONE) for column in OUTSIDE)
-        return most is not None and own == most + more - less
+        """Return whether the points are the maximum plus the line's bonus, less its penalty."""
+        most, points = (self._figure(row, column) for column in ("max", "points"))
+        bonus, penalty = (abs(self._figure(row, column) or _NONE) for column in OUTSIDE)
+        return most is not None and points == most + bonus - penalty
 
-    def _add(self, line: int, code: str, column: str, given: Mapping[str, Cell]) -> None:
-        cells = {"unit": self.unit, "code": code, "points": "", **given}
-        known = [(_COLUMNS[name], cell) for name, cell in cells.items()]
-        self.reading.taken.append(self.reading.row(line, known, self._part(column)))
+    def _add(self, line: int, code: str, column: str, row_cells: Mapping[str, Cell]) -> None:
+        cells = {"unit": self.unit, "code": code, "points": "", **row_cells}
+        column_cells = [(_COLUMNS[name], cell) for name, cell in cells.items()]
+        self.reading.taken.append(self.reading.row(line, column_cells, self._part(column)))
 
     def _fault(
         self,
         row: SheetRow,
         name: str,
         says: str,
-        found: str | None = None,
+        content: str | None = None,
         column: str = "points",
         accepts: str | None = None,
     ) -> None:
         part = self._part(column)
-        fault = fault_at(self.reading.file, part, row.number, name, says, found, accepts)
+        fault = fault_at(self.reading.file, part, row.number, name, says, content, accepts)
         self.reading.faults.append(fault)
 
     def _part(self, column: str) -> TablePart:
         """Return where the cells of a line stand whose points are in some column."""
-        places = {name: at for name, at in self.header.places.items() if name in _COLUMNS}
-        at = self.header.places.get(column, 0)
-        places = {**places, "points": at, "code": self.header.places.get("name", 0)}
+        places = {name: index for name, index in self.header.places.items() if name in _COLUMNS}
+        index = self.header.places.get(column, 0)
+        places = {**places, "points": index, "code": self.header.places.get("name", 0)}
         headings = {name: " ".join(self.header.headings[n].split()) for name, n in places.items()}
         return TablePart(self.sheet.name, places, headings)
 

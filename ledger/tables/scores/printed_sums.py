@@ -26,9 +26,9 @@ def figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
     (Decimal('1020.00'), Decimal('98.00'), None, None)
     """
     cell = bare_maximum(cell)
-    given = _OUT_OF.sub("", cell).strip() if isinstance(cell, str) else cell
+    bare_cell = _OUT_OF.sub("", cell).strip() if isinstance(cell, str) else cell
     try:
-        return round(Decimal(measured(given, Answers(decimal or ","))), 2)
+        return round(Decimal(measured(bare_cell, Answers(decimal or ","))), 2)
     except Invalid, ArithmeticError:
         return None
 
@@ -38,11 +38,11 @@ def on_line(sheet: str, line: int, says: str) -> str:
     return f"trang «{sheet}», dòng {line}: {says}" if sheet else f"dòng {line}: {says}"
 
 
-def differs(sheet: str, line: int, what: str, printed: Decimal, summed: Decimal) -> str:
+def differs(sheet: str, line: int, label: str, printed_sum: Decimal, actual_sum: Decimal) -> str:
     """Return the remark on a printed sum that is not that of its lines."""
-    says = on_line(sheet, line, f"{what} in {viet(printed)}, {DIFFERS} {viet(summed)}")
+    says = on_line(sheet, line, f"{label} in {viet(printed_sum)}, {DIFFERS} {viet(actual_sum)}")
     row = f"Sheet «{sheet}», row {line}" if sheet else f"Row {line}"
-    return both(says, f"{row} has the sum {printed}, but its rows add up to {summed}.")
+    return both(says, f"{row} has the sum {printed_sum}, but its rows add up to {actual_sum}.")
 
 
 def is_doubt(remark: str) -> bool:

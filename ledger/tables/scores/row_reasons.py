@@ -38,24 +38,24 @@ def reasons_by_unit(cell: str, units: Mapping[str, str]) -> dict[str, str]:
     >>> reasons_by_unit("Thôn Đông: nộp muộn; thiếu ảnh. Thôn Đoài bị phê bình", units)
     {'A': 'nộp muộn; thiếu ảnh', 'B': 'Thôn Đoài bị phê bình'}
     """
-    said = defaultdict[str, list[str]](list)
+    reasons = defaultdict[str, list[str]](list)
     owners = {_NOBODY}
     is_labelled = False
-    parts = (one for part in _PART.split(cell) for one in _cut_at_labels(part, units))
+    parts = (piece for part in _PART.split(cell) for piece in _cut_at_labels(part, units))
     for part in filter(None, (part.strip("-+•–, ") for part in parts)):
         label, says = match.groups() if (match := _LABELLED.fullmatch(part)) else ("", part)
-        if named := units_mentioned(label, units):
-            owners, is_labelled = named, True
+        if named_units := units_mentioned(label, units):
+            owners, is_labelled = named_units, True
         elif is_labelled and begins_as_body(label, units):
             owners, says = {_NOBODY}, part
         else:  # under a label, another unit is only spoken of, unless it begins the sentence
             start = part.split()[:_LONGEST_NAME]
             heads = (unit_named(" ".join(start[:n]), units) for n in range(len(start), 1, -1))
-            named = {*filter(None, heads)} if is_labelled else units_mentioned(part, units)
-            owners, says = named or owners, part
+            named_units = {*filter(None, heads)} if is_labelled else units_mentioned(part, units)
+            owners, says = named_units or owners, part
         for unit in owners:
-            said[unit].append(says)
-    return {unit: " ".join(parts).strip(";. ") for unit, parts in said.items()}
+            reasons[unit].append(says)
+    return {unit: " ".join(parts).strip(";. ") for unit, parts in reasons.items()}
 
 
 def _cut_at_labels(text: str, units: Mapping[str, str]) -> Iterator[str]:
@@ -87,7 +87,7 @@ def _is_label(text: str, units: Mapping[str, str]) -> bool:
 
 
 def begins_as_body(text: str, units: Mapping[str, str]) -> bool:
-    """Tell whether some words begin as the name of a body does, or as that of one of the units."""
+    """Return whether a text begins like the name of an organisation, or of one of the units."""
     kinds = tuple(f"{name.casefold().partition(' ')[0]} " for name in units.values())
     return is_collective(text) or bool(_INITIALS.match(text)) or text.casefold().startswith(kinds)
 
@@ -95,28 +95,31 @@ def begins_as_body(text: str, units: Mapping[str, str]) -> bool:
 class RowReasons:
     """The columns of reasons in a review, and what they say of each unit."""
 
-    def __init__(self, found: UnitColumns, units: Mapping[str, str]) -> None:
+    def __init__(self, unit_columns: UnitColumns, units: Mapping[str, str]) -> None:
         """Find the columns by their headings."""
-        self._found, self._units = found, units
+        self._found, self._units = unit_columns, units
         self.columns = {
-            at: unit
-            for at, unit in found.units.items()
-            for parts in [found.header.heading(at).split(": ")]
+            index: unit
+            for index, unit in unit_columns.units.items()
+            for parts in [unit_columns.header.heading(index).split(": ")]
             if IGNORED not in parts and any(map(heads_reasons, parts))
         }
         """Each with the unit whose own it is, if any."""
 
     def of(self, unit: str, row: SheetRow) -> str:
-        """Return a unit's reason in a row. One that names nobody is of those whose points moved."""
-        said = []
-        for at in (at for at, owner in self.columns.items() if owner in {None, unit}):
-            cell = words(cell_at(row, at))
-            parts = {unit: cell} if self.columns[at] else reasons_by_unit(cell, self._units)
-            is_for_all = parts.keys() == {_NOBODY} and not self._is_unmoved(unit, row)
-            said.append(cell if is_for_all else parts.get(unit, ""))
-        return "; ".join(filter(None, said))
+        """Return a unit's reason in a row.
 
-    def _is_unmoved(self, unit: str, row: SheetRow) -> bool:
-        own = (cell_at(row, at) for at, owner in self._found.units.items() if owner == unit)
-        figures = [words(cell) for cell in own if is_figure(cell)]
+        A reason that names no unit applies to all, except those whose points are unchanged.
+        """
+        reasons = []
+        for index in (index for index, owner in self.columns.items() if owner in {None, unit}):
+            cell = words(cell_at(row, index))
+            parts = {unit: cell} if self.columns[index] else reasons_by_unit(cell, self._units)
+            is_for_all = parts.keys() == {_NOBODY} and not self._has_unchanged_points(unit, row)
+            reasons.append(cell if is_for_all else parts.get(unit, ""))
+        return "; ".join(filter(None, reasons))
+
+    def _has_unchanged_points(self, unit: str, row: SheetRow) -> bool:
+        cells = (cell_at(row, index) for index, owner in self._found.units.items() if owner == unit)
+        figures = [words(cell) for cell in cells if is_figure(cell)]
         return len(figures) > 1 and len({*figures}) == 1

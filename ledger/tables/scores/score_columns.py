@@ -70,8 +70,8 @@ class SumRow(NamedTuple):
 
 def total_in_words(row: SheetRow) -> str:
     """Return the figure of a row such as «Tổng điểm tự chấm: 928,5 điểm»; nothing if it is none."""
-    found = (_IN_WORDS.search(cell) for cell in row.cells or () if isinstance(cell, str))
-    return next((written[1].rstrip(".,") for written in found if written), "")
+    matches = (_IN_WORDS.search(cell) for cell in row.cells or () if isinstance(cell, str))
+    return next((match[1].rstrip(".,") for match in matches if match), "")
 
 
 def has_points(text: str) -> bool:
@@ -88,33 +88,33 @@ def below(
 
 def groups_of(criterion: Criterion, criteria: Mapping[str, Criterion]) -> list[str]:
     """Return the groups above a criterion, the nearest first."""
-    found: list[str] = []
+    groups: list[str] = []
     parent = criterion.parent
-    while parent and parent in criteria and parent not in found:
-        found.append(parent)
+    while parent and parent in criteria and parent not in groups:
+        groups.append(parent)
         parent = criteria[parent].parent
-    return found
+    return groups
 
 
 def with_layer(
-    reading: TableReading, sheet: Sheet, header: Header, layer: str, whose: str
+    reading: TableReading, sheet: Sheet, header: Header, layer: str, owner: str
 ) -> Header | None:
     """Return a header whose points are in the column of a layer; None if there is none."""
     scores = {"points", *(OUTSIDE if layer == REVIEWED else ())}
-    places = {name: at for name, at in header.places.items() if name not in scores}
+    places = {name: index for name, index in header.places.items() if name not in scores}
     columns: dict[int, str] = {}
-    for at in range(width_of(sheet.rows)):
-        heading = header.heading(at)
-        is_free = at not in places.values() and heading != IGNORED
-        if is_free and any(map(is_figure, column_of(sheet, header, at))):
-            block = header.blocks.get(at, "")
-            columns[at] = heading if layers_in(heading) else f"{block} {heading}"
-    sheet.grid.offered[called := REVIEWED.capitalize()] = None
-    at = layer_column(reading, sheet, header, columns, layer, whose, is_form=True)
-    if at is None:
+    for index in range(width_of(sheet.rows)):
+        heading = header.heading(index)
+        is_free = index not in places.values() and heading != IGNORED
+        if is_free and any(map(is_figure, column_of(sheet, header, index))):
+            block = header.blocks.get(index, "")
+            columns[index] = heading if layers_in(heading) else f"{block} {heading}"
+    sheet.grid.offered[review_heading := REVIEWED.capitalize()] = None
+    index = layer_column(reading, sheet, header, columns, layer, owner, is_form=True)
+    if index is None:
         return None
-    names = {**header.called, "points": called} if layer == REVIEWED else header.called
-    return header._replace(places=places, called=names).with_place("points", at)
+    names = {**header.called, "points": review_heading} if layer == REVIEWED else header.called
+    return header._replace(places=places, called=names).with_place("points", index)
 
 
 @dataclass(slots=True)
@@ -148,18 +148,24 @@ class ScoreSheet:
 
         Such a total goes to the reading's `totals`, with its unit, to be compared with the ledger.
         """
-        at, decimal = self.header.places["points"], self.reading.answers.decimal
-        totals = [(unit_of(one), one) for one in self.sums if one.sure and not one.group]
-        for unit, printed in totals:
-            row, written = printed.row, total_in_words(printed.row)
+        index, decimal = self.header.places["points"], self.reading.answers.decimal
+        totals = [
+            (unit_of(sum_row), sum_row)
+            for sum_row in self.sums
+            if sum_row.sure and not sum_row.group
+        ]
+        for unit, total_row in totals:
+            row, total_text = total_row.row, total_in_words(total_row.row)
             if layer == REPEATED:
-                cells = (cell_at(n.row, self._place(n, at)) for n in printed.scopes[0])
+                cells = (cell_at(n.row, self._place(n, index)) for n in total_row.scopes[0])
                 is_own = not any(has_points(words(cell)) for cell in cells)
             else:
-                has_another = any(of == unit and other is not printed for of, other in totals)
+                has_another = any(
+                    owner == unit and other is not total_row for owner, other in totals
+                )
                 is_named = layer == REVIEWED and layers_in(row_words(row)) == {OWN}
-                is_own = is_named and bool(written or has_another)
-            total = figure(written, decimal) if written else self._figure(row, at)
+                is_own = is_named and bool(total_text or has_another)
+            total = figure(total_text, decimal) if total_text else self._figure(row, index)
             if unit and is_own and total is not None:
                 self.reading.totals.append(FileRow(row.number, {"unit": unit, "points": total}))
                 self.sheet.grid.took(row.number, "total")
@@ -170,277 +176,324 @@ class ScoreSheet:
 
         None: a question is open, or a person said that there is no such column.
         """
-        taken = self.header.places["points"]
-        is_ruled = taken in self.sheet.grid.ruled_columns and "points" not in self.header.rivals
-        at = taken if self.is_settled or is_ruled else self._column()
-        if at is None:
+        proposed_index = self.header.places["points"]
+        is_ruled = (
+            proposed_index in self.sheet.grid.ruled_columns and "points" not in self.header.rivals
+        )
+        index = proposed_index if self.is_settled or is_ruled else self._choose_column()
+        if index is None:
             self.reading.whole = False
             return None
-        if self._is_maximum(at):
-            says = f"{self.header.label(at)} bằng điểm tối đa ở mọi tiêu chí; {LOOK_AGAIN}"
+        if self._is_maximum(index):
+            says = f"{self.header.label(index)} bằng điểm tối đa ở mọi tiêu chí; {LOOK_AGAIN}"
             line = self.sheet.rows[self.header.first].number
             remark(self.reading, on_line(self.sheet.name, line, says))
-        for printed in self.sums:
-            differing = [*self._differences(printed, at, at)]
-            if differing and not printed.sure:
-                self.strays.append(printed.row)
+        for sum_row in self.sums:
+            differing = [*self._differences(sum_row, index, index)]
+            if differing and not sum_row.sure:
+                self.strays.append(sum_row.row)
             else:
-                self.reading.remarks += [*differing, *self._unchecked(printed, at)]
-                self.sheet.grid.took(printed.row.number, "group" if printed.group else "total")
+                self.reading.remarks += [*differing, *self._unchecked_remarks(sum_row, index)]
+                self.sheet.grid.took(sum_row.row.number, "group" if sum_row.group else "total")
         if self.reading.answers.preview and not self.has_unmatched:
-            ask_about_sums(self.reading, [*self.equations(at)])
-        return self.header.with_place("points", at)
+            ask_about_sums(self.reading, [*self.equations(index)])
+        return self.header.with_place("points", index)
 
     # Which column
 
-    def _column(self) -> int | None:
-        header, taken = self.header, self.header.places["points"]
-        at_most = self._is_maximum(taken)
-        adds_up = self._adds_up(taken, taken)
-        doubt = self._doubt(taken, at_most=at_most, adds_up=adds_up)
-        others = [*self._others(taken, at_most=at_most, adds_up=adds_up)]
+    def _choose_column(self) -> int | None:
+        header, likeliest = self.header, self.header.places["points"]
+        at_most = self._is_maximum(likeliest)
+        adds_up = self._adds_up(likeliest, likeliest)
+        doubt = self._doubt(likeliest, at_most=at_most, adds_up=adds_up)
+        others = [*self._others(likeliest, at_most=at_most, adds_up=adds_up)]
         if others:
-            places = sorted((taken, *others))
+            places = sorted((likeliest, *others))
             self.header = header._replace(declined=header.declined.union(places))
-            each = (f"{header.label(at)} cộng lại {viet(self._sum(at))}" for at in places)
+            each = (f"{header.label(index)} cộng lại {viet(self._sum(index))}" for index in places)
             says = f"có {len(places)} cột có thể là điểm tự chấm: {'; '.join(each)}"
-            says += f"; cột {letters(taken)} {doubt}" if doubt else ""
+            says += f"; cột {letters(likeliest)} {doubt}" if doubt else ""
             english = f"{len(places)} columns can be the self-score. {english_of(doubt) or ''}"
-            fault = at_header(self.reading, self.sheet, header, taken, both(says, english.strip()))
-            candidates = {letters(at): header.label(at) for at in places}
-            chosen = choose(self.reading, fault, "Cột nào là điểm tự chấm?", candidates)
-            return next((at for at in places if letters(at) == chosen), None)
-        is_own = self._says_own(taken)
+            fault = at_header(
+                self.reading, self.sheet, header, likeliest, both(says, english.strip())
+            )
+            candidates = {letters(index): header.label(index) for index in places}
+            answer = choose(self.reading, fault, "Cột nào là điểm tự chấm?", candidates)
+            return next((index for index in places if letters(index) == answer), None)
+        is_own = self._is_headed_self_score(likeliest)
         if not doubt or (is_own and self.reading.answers.previewed):
-            return taken
-        says = both(f"{header.label(taken)} {doubt}", english_of(doubt))
-        fault = at_header(self.reading, self.sheet, header, taken, says)
-        where = f"trang «{shown(self.sheet.name)}» của " if self.sheet.name else ""
-        asks = f"Ở {where}tệp {self.reading.file}, {header.label(taken)} "
+            return likeliest
+        says = both(f"{header.label(likeliest)} {doubt}", english_of(doubt))
+        fault = at_header(self.reading, self.sheet, header, likeliest, says)
+        sheet_prefix = f"trang «{shown(self.sheet.name)}» của " if self.sheet.name else ""
+        asks = f"Ở {sheet_prefix}tệp {self.reading.file}, {header.label(likeliest)} "
         asks += "có đúng ở từng dòng không?" if is_own else "có phải điểm tự chấm?"
-        asks = both(asks, f"Does {prefer_english(header.label(taken))} have the self-scores?")
+        asks = both(asks, f"Does {prefer_english(header.label(likeliest))} have the self-scores?")
         answers = {YES: both("đúng", "its rows are right"), NO: both("không phải", "they are not")}
-        chosen = choose(self.reading, fault, asks, answers)
-        if chosen == NO:
+        answer = choose(self.reading, fault, asks, answers)
+        if answer == NO:
             says = "điểm tự chấm chưa đúng" if is_own else "bảng không có cột điểm tự chấm"
             self.reading.faults.append(fault._replace(says=both(says, "Correct the self-scores.")))
-        return taken if chosen == YES or (is_own and chosen is None) else None
+        return likeliest if answer == YES or (is_own and answer is None) else None
 
-    def _doubt(self, at: int, *, at_most: bool, adds_up: bool) -> str:
+    def _doubt(self, index: int, *, at_most: bool, adds_up: bool) -> str:
         """Return why a column must be confirmed; nothing if it need not.
 
         In our own files nobody can have mistaken the column, so full marks are only remarked on.
         Under «tự chấm», a total that agrees with the lines outweighs a group's sum that does not.
         """
-        if at_most and not (self.is_ours or self.header.heading(at) == "points"):
+        if at_most and not (self.is_ours or self.header.heading(index) == "points"):
             return both("bằng điểm tối đa ở mọi tiêu chí", "Every score equals its maximum.")
-        if at in self.sheet.marks.hidden_columns:
+        if index in self.sheet.marks.hidden_columns:
             return both("đang bị ẩn", "The column of the scores is hidden.")
-        is_open = self.reading.answers.preview and not self._says_own(at)
+        is_open = self.reading.answers.preview and not self._is_headed_self_score(index)
         if is_open and REVIEWED in layers_in(paper_head(self.sheet, self.header).title):
             return "ở trong một bảng thẩm định"
         most = [(self._figure(row, self.places.get("max")), c.max) for row, c in self.lines]
-        if 2 * sum(printed not in {None, issued} for printed, issued in most) > len(most):
+        if 2 * sum(printed_max not in {None, issued_max} for printed_max, issued_max in most) > len(
+            most
+        ):
             says = "chấm theo điểm tối đa khác với bộ tiêu chí đã ban hành"
             return both(says, "The maxima differ from those of the criteria.")
-        if adds_up or (self.reading.answers.preview and self._says_own(at)):
+        if adds_up or (self.reading.answers.preview and self._is_headed_self_score(index)):
             return ""
-        sure = [printed for printed in self.sums if printed.sure]
-        totals = [one for one in sure if not one.group and self._figure(one.row, at) is not None]
-        agreed = {
+        sure = [sum_row for sum_row in self.sums if sum_row.sure]
+        totals = [row for row in sure if not row.group and self._figure(row.row, index) is not None]
+        confirmed_lines = {
             line.row.number
-            for one in totals
-            if self._says_own(at)
-            and not any(self._differences(one._replace(scopes=one.scopes[:1]), at, at))
-            for line in one.scopes[0]
+            for row in totals
+            if self._is_headed_self_score(index)
+            and not any(self._differences(row._replace(scopes=row.scopes[:1]), index, index))
+            for line in row.scopes[0]
         }
         unconfirmed_sums = (
-            one
-            for one in sure
-            if not (one.group and agreed.issuperset(line.row.number for line in one.scopes[0]))
+            row
+            for row in sure
+            if not (
+                row.group and confirmed_lines.issuperset(line.row.number for line in row.scopes[0])
+            )
         )
-        differing = (says for one in unconfirmed_sums for says in self._differences(one, at, at))
+        differing = (
+            says for row in unconfirmed_sums for says in self._differences(row, index, index)
+        )
         first = next(differing, "")
         return first and both(f"không khớp các dòng tổng của bảng ({first})", english_of(first))
 
-    def _others(self, taken: int, *, at_most: bool, adds_up: bool) -> Iterator[int]:
+    def _others(self, likeliest: int, *, at_most: bool, adds_up: bool) -> Iterator[int]:
         """Yield the other columns that could be the score."""
         header = self.header
         movable = {"points", "max", "measured"} if at_most else {"points"}
-        known = {at for name, at in self.places.items() if name not in movable}
-        known |= {at for name, ats in header.rivals.items() if name not in movable for at in ats}
+        other_roles = {index for name, index in self.places.items() if name not in movable}
+        other_roles |= {
+            index for name, ats in header.rivals.items() if name not in movable for index in ats
+        }
         width = width_of(line.row for line in self.lines)
         if self.sheet.delimiter == ",":  # further cells come from commas, and are errors
             width = len(header.headings)
-        unsure = at_most or not self._says_own(taken) or taken in self.sheet.marks.hidden_columns
-        for at in range(width):
-            merged = at > taken and not any(map(header.heading, range(taken + 1, at + 1)))
-            if at == taken or at in known or not (merged or plain(header.heading(at))):
+        unsure = (
+            at_most
+            or not self._is_headed_self_score(likeliest)
+            or likeliest in self.sheet.marks.hidden_columns
+        )
+        for index in range(width):
+            is_merged = index > likeliest and not any(
+                map(header.heading, range(likeliest + 1, index + 1))
+            )
+            if (
+                index == likeliest
+                or index in other_roles
+                or not (is_merged or plain(header.heading(index)))
+            ):
                 continue
-            if merged or at in header.rivals.get("points", ()) or self._says_own(at):
-                fits = self._says_own(at) or not self._is_maximum(at)
-            elif unsure or (not adds_up and self._adds_up(at, taken)):
-                fits = self._has_scores(at) and not self._is_maximum(at)
+            if (
+                is_merged
+                or index in header.rivals.get("points", ())
+                or self._is_headed_self_score(index)
+            ):
+                fits = self._is_headed_self_score(index) or not self._is_maximum(index)
+            elif unsure or (not adds_up and self._adds_up(index, likeliest)):
+                fits = self._has_scores(index) and not self._is_maximum(index)
             else:
                 fits = False
-            if self.reading.answers.preview and may_hold(header.heading(at), OWN):
-                fits = fits or self.places.get("max", at) != at or not self._is_maximum(at)
-            given = ((self._figure(row, at), self._figure(row, taken)) for row, _ in self.lines)
-            if fits and any(other not in {None, own} for other, own in given):
-                yield at
+            if self.reading.answers.preview and may_hold(header.heading(index), OWN):
+                fits = fits or self.places.get("max", index) != index or not self._is_maximum(index)
+            pairs = (
+                (self._figure(row, index), self._figure(row, likeliest)) for row, _ in self.lines
+            )
+            if fits and any(other not in {None, points} for other, points in pairs):
+                yield index
 
-    def _says_own(self, at: int) -> bool:
+    def _is_headed_self_score(self, index: int) -> bool:
         blocks = self.header.blocks
         is_title = len({blocks.get(n) for n in self.header.places.values()}) == 1
-        headings = (self.header.heading(at), "" if is_title else blocks.get(at, ""))
+        headings = (self.header.heading(index), "" if is_title else blocks.get(index, ""))
         return any(_OWN.search(plain(text.replace("(", " "))) for text in headings)
 
-    def _is_maximum(self, at: int) -> bool:
-        """Tell whether a column has the maximum on every line, apart from bonuses and penalties."""
-        given = ((self._figure(row, at), c.max) for row, c in self.lines if c.type not in OUTSIDE)
-        first = next(given, None)
-        return first is not None and first[0] == first[1] and all(a == b for a, b in given)
+    def _is_maximum(self, index: int) -> bool:
+        """Return whether a column has the maximum on every line but bonuses and penalties."""
+        pairs = (
+            (self._figure(row, index), criterion.max)
+            for row, criterion in self.lines
+            if criterion.type not in OUTSIDE
+        )
+        first = next(pairs, None)
+        return first is not None and first[0] == first[1] and all(a == b for a, b in pairs)
 
-    def _has_scores(self, at: int) -> bool:
+    def _has_scores(self, index: int) -> bool:
         """Return whether at least half of the lines have possible points in a column."""
-        given = ((self._figure(row, at), c.max) for row, c in self.lines)
-        return 2 * sum(f is not None and abs(f) <= (most or 0) for f, most in given) >= len(
+        pairs = ((self._figure(row, index), c.max) for row, c in self.lines)
+        return 2 * sum(f is not None and abs(f) <= (most or 0) for f, most in pairs) >= len(
             self.lines
         )
 
-    def _adds_up(self, at: int, printed_at: int) -> bool:
-        sure = (printed for printed in self.sums if printed.sure)
-        return not any(any(self._differences(printed, at, printed_at)) for printed in sure)
+    def _adds_up(self, index: int, printed_at: int) -> bool:
+        sure = (sum_row for sum_row in self.sums if sum_row.sure)
+        return not any(any(self._differences(sum_row, index, printed_at)) for sum_row in sure)
 
     # Sums
 
-    def _figure(self, row: SheetRow, at: int | None) -> Decimal | None:
-        return figure(cell_at(row, at), self.reading.answers.decimal)
+    def _figure(self, row: SheetRow, index: int | None) -> Decimal | None:
+        return figure(cell_at(row, index), self.reading.answers.decimal)
 
-    def _place(self, line: ScoreLine, at: int) -> int:
+    def _place(self, line: ScoreLine, index: int) -> int:
         """Return the column of a line's points: that of its kind, if it is filled."""
-        kind, at = line.criterion.type, self.across.get(line.criterion.code, at)
-        own = self.places.get(kind, at) if kind in OUTSIDE else at
-        return own if own == at or words(cell_at(line.row, own)) not in _BLANK else at
+        kind, index = line.criterion.type, self.across.get(line.criterion.code, index)
+        kind_index = self.places.get(kind, index) if kind in OUTSIDE else index
+        return (
+            kind_index
+            if kind_index == index or words(cell_at(line.row, kind_index)) not in _BLANK
+            else index
+        )
 
-    def _points(self, line: ScoreLine, at: int) -> Decimal | None:
+    def _points(self, line: ScoreLine, index: int) -> Decimal | None:
         """Return the points of a line, penalties below zero; None if they are not in the file."""
-        place = self._place(line, at)
+        place = self._place(line, index)
         if words(cell_at(line.row, place)) in _BLANK:
             return _NONE if line.criterion.rule is None else None
         points = self._figure(line.row, place)
         return -abs(points) if points and line.criterion.type == "penalty" else points
 
-    def _sum(self, at: int) -> Decimal:
-        return sum((self._points(line, at) or _NONE for line in self.lines), _NONE)
+    def _sum(self, index: int) -> Decimal:
+        return sum((self._points(line, index) or _NONE for line in self.lines), _NONE)
 
-    def _parts(self, lines: Sequence[ScoreLine], at: int) -> dict[str, Decimal] | None:
+    def _parts(self, lines: Sequence[ScoreLine], index: int) -> dict[str, Decimal] | None:
         """Return the sums of ordinary points, bonuses and penalties; None if a line is unknown."""
         parts = dict.fromkeys(("points", *OUTSIDE), _NONE)
         for line in lines:
-            if (points := self._points(line, at)) is None:
+            if (points := self._points(line, index)) is None:
                 return None
             kind = line.criterion.type
             parts[kind if kind in OUTSIDE else "points"] += points
         return parts
 
-    def equations(self, at: int) -> Iterator[Equation]:
+    def equations(self, index: int) -> Iterator[Equation]:
         """Yield the sums of groups, and then the totals.
 
         A total leaves out bonuses and penalties if it then holds, or is off as much as a group.
         """
-        explained = {_NONE}
-        for printed in sorted((one for one in self.sums if one.sure), key=lambda s: not s.group):
-            for column, said, summed, says in self._compared(printed, at, at):
-                lines = [n for n in printed.scopes[0] if column in {"points", n.criterion.type}]
+        known_excesses = {_NONE}
+        for sum_row in sorted((row for row in self.sums if row.sure), key=lambda s: not s.group):
+            for column, printed_sum, actual_sum, says in self._compared(sum_row, index, index):
+                lines = [n for n in sum_row.scopes[0] if column in {"points", n.criterion.type}]
                 sign = -1 if all(line.criterion.type == "penalty" for line in lines) else 1
-                excess = sign * (abs(summed) - abs(said))
-                terms = [*self._terms(lines, at)]
-                base = [*self._terms([n for n in lines if n.criterion.type not in OUTSIDE], at)]
-                off = sum((term.value for term in base), -said)
-                if base and off in explained and (not off or excess not in explained):
+                excess = sign * (abs(actual_sum) - abs(printed_sum))
+                terms = [*self._terms(lines, index)]
+                base = [*self._terms([n for n in lines if n.criterion.type not in OUTSIDE], index)]
+                off = sum((term.value for term in base), -printed_sum)
+                if base and off in known_excesses and (not off or excess not in known_excesses):
                     terms, excess = base, off
-                explained.add(excess)
-                place = at if column == "points" else self.places[column]
-                own = Summand(self.sheet.name, printed.row.number, place, abs(said), sign=sign)
-                yield Equation(terms, own, excess, says)
+                known_excesses.add(excess)
+                place = index if column == "points" else self.places[column]
+                sum_cell = Summand(
+                    self.sheet.name, sum_row.row.number, place, abs(printed_sum), sign=sign
+                )
+                yield Equation(terms, sum_cell, excess, says)
 
-    def _terms(self, lines: Sequence[ScoreLine], at: int) -> Iterator[Summand]:
+    def _terms(self, lines: Sequence[ScoreLine], index: int) -> Iterator[Summand]:
         """Yield the cells that may be mistyped; a bonus or penalty only if there is one."""
         for line in lines:
-            row, kind, value = line.row, line.criterion.type, abs(self._points(line, at) or _NONE)
+            row, kind, value = (
+                line.row,
+                line.criterion.type,
+                abs(self._points(line, index) or _NONE),
+            )
             if (most := line.criterion.max) and (value or kind not in OUTSIDE):
-                place, sign = self._place(line, at), -1 if kind == "penalty" else 1
+                place, sign = self._place(line, index), -1 if kind == "penalty" else 1
                 yield Summand(self.sheet.name, row.number, place, value, most=most, sign=sign)
 
-    def _differences(self, printed: SumRow, at: int, printed_at: int) -> Iterator[str]:
+    def _differences(self, sum_row: SumRow, index: int, printed_at: int) -> Iterator[str]:
         """Yield a remark for each figure of a sum's row that the lines in a column do not give."""
-        return (says for *_, says in self._compared(printed, at, printed_at) if says)
+        return (says for *_, says in self._compared(sum_row, index, printed_at) if says)
 
     def _compared(
-        self, printed: SumRow, at: int, printed_at: int
+        self, sum_row: SumRow, index: int, printed_at: int
     ) -> Iterator[tuple[str, Decimal, Decimal, str]]:
         """Yield column, figure and right sum of each figure of a sum's row; and any difference."""
-        if printed.row.number in self.set_aside:
+        if sum_row.row.number in self.set_aside:
             return
-        scopes = [parts for lines in printed.scopes if (parts := self._parts(lines, at))]
-        written = total_in_words(printed.row) if not printed.group else ""
-        given = [
-            ("points", figure(written, self.reading.answers.decimal)),
-            ("points", self._figure(printed.row, printed_at)),
-            *((kind, self._figure(printed.row, self.places.get(kind))) for kind in OUTSIDE),
+        scopes = [parts for lines in sum_row.scopes if (parts := self._parts(lines, index))]
+        total_text = total_in_words(sum_row.row) if not sum_row.group else ""
+        printed_sums = [
+            ("points", figure(total_text, self.reading.answers.decimal)),
+            ("points", self._figure(sum_row.row, printed_at)),
+            *((kind, self._figure(sum_row.row, self.places.get(kind))) for kind in OUTSIDE),
         ]
-        for column, said in given:
-            if said is None or not scopes or len(scopes) < len(printed.scopes):
+        for column, printed_sum in printed_sums:
+            if printed_sum is None or not scopes or len(scopes) < len(sum_row.scopes):
                 continue
             right = [
-                one for parts in scopes for one in self._right(printed, column, parts, at) if one
+                total
+                for parts in scopes
+                for total in self._acceptable_sums(sum_row, column, parts, index)
+                if total
             ]
-            if column == "points" and printed.summing:
-                right.append(self._counted(printed, printed.summing, at))
-            first = self._right(printed, column, scopes[0], at)[0]
-            if abs(said) not in {abs(one) for one in (first, *right)}:
-                what = f"mục {printed.group}" if printed.group else "tổng cộng"
-                what += f" ở {self.header.label(at)}" if self.is_settled else ""
+            if column == "points" and sum_row.summing:
+                right.append(self._counted(sum_row, sum_row.summing, index))
+            first = self._acceptable_sums(sum_row, column, scopes[0], index)[0]
+            if abs(printed_sum) not in {abs(total) for total in (first, *right)}:
+                label = f"mục {sum_row.group}" if sum_row.group else "tổng cộng"
+                label += f" ở {self.header.label(index)}" if self.is_settled else ""
                 yield (
                     column,
-                    said,
+                    printed_sum,
                     first,
-                    differs(self.sheet.name, printed.row.number, what, said, first),
+                    differs(self.sheet.name, sum_row.row.number, label, printed_sum, first),
                 )
             else:
-                yield column, said, said, ""
+                yield column, printed_sum, printed_sum, ""
 
-    def _counted(self, printed: SumRow, summing: Summing, at: int) -> Decimal:
+    def _counted(self, sum_row: SumRow, summing: Summing, index: int) -> Decimal:
         """Return a sum as it counts on the card: a group's within its cap, or the card's total."""
-        lines = printed.scopes[0]
-        figures = {line.criterion.code: self._points(line, at) or _NONE for line in lines}
-        if printed.group:
+        lines = sum_row.scopes[0]
+        figures = {line.criterion.code: self._points(line, index) or _NONE for line in lines}
+        if sum_row.group:
             return summing._replace(rescaling=None).uncut(figures)
         return summing.total(figures)
 
-    def _right(
-        self, printed: SumRow, column: str, parts: Mapping[str, Decimal], at: int
+    def _acceptable_sums(
+        self, sum_row: SumRow, column: str, parts: Mapping[str, Decimal], index: int
     ) -> list[Decimal]:
         """Return the figures that a sum may show in a column, the usual one first."""
         if column != "points":  # lines may say there what they add to or take from their maximum
-            each = (self._figure(row, self.places[column]) for row, _ in printed.scopes[0])
-            return [parts[column], sum((abs(one) for one in each if one), _NONE)]
-        whole = sum(parts.values(), _NONE)
-        if not printed.sure:
-            return [whole, *parts.values()]
-        apart = [parts[kind] for kind in OUTSIDE if self.places.get(kind, at) != at]
-        return [whole, whole - sum(apart, _NONE), parts["points"]]
+            each = (self._figure(row, self.places[column]) for row, _ in sum_row.scopes[0])
+            return [parts[column], sum((abs(points) for points in each if points), _NONE)]
+        total = sum(parts.values(), _NONE)
+        if not sum_row.sure:
+            return [total, *parts.values()]
+        apart = [parts[kind] for kind in OUTSIDE if self.places.get(kind, index) != index]
+        return [total, total - sum(apart, _NONE), parts["points"]]
 
-    def _unchecked(self, printed: SumRow, at: int) -> Iterator[str]:
+    def _unchecked_remarks(self, sum_row: SumRow, index: int) -> Iterator[str]:
         """Yield a remark if a sum could not be compared."""
-        text = words(cell_at(printed.row, at))
+        text = words(cell_at(sum_row.row, index))
         if text in _BLANK:
             return
-        if self._figure(printed.row, at) is None and not total_in_words(printed.row):
+        if self._figure(sum_row.row, index) is None and not total_in_words(sum_row.row):
             says = f"«{shown(text)}» không phải là số, nên không đối chiếu"
-        elif not self.is_ours and any(self._parts(lines, at) is None for lines in printed.scopes):
+        elif not self.is_ours and any(
+            self._parts(lines, index) is None for lines in sum_row.scopes
+        ):
             says = "không đối chiếu tổng này, vì có tiêu chí chưa có điểm trong tệp"
         else:
             return
-        yield on_line(self.sheet.name, printed.row.number, says)
+        yield on_line(self.sheet.name, sum_row.row.number, says)

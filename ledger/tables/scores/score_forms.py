@@ -52,70 +52,81 @@ from ledger.tables.summary.rows import SAYS, read_summary
 from ledger.tables.table import TableReading, find_table
 from ledger.text.names import unit_named
 
-_OF_LINES = frozenset(("unit", "code", "points"))
+_LINE_COLUMNS = frozenset(("unit", "code", "points"))
 _SAMPLE = 5
 
 
 def find_self_scores(
-    sheets: Sheets, issued: Issued, answers: Answers = NOTHING_ANSWERED
+    sheets: Sheets, reference: Issued, answers: Answers = NOTHING_ANSWERED
 ) -> FileTable:
     """Return the scores of a file: one table of lines, a summary, or printed forms."""
-    known = {c.name: (c.name, *c.headings) for c in _layout(sheets, issued).columns}
-    lines = ((sheet, header_of(sheet, known, _OF_LINES)) for sheet in sheets.visible)
-    has_lines = any(h and _has_lines(s, h, issued) for s, h in lines)
-    if issued.layer == OWN and has_lines:
-        return _lines(sheets, issued, answers)
+    headings_by_column = {c.name: (c.name, *c.headings) for c in _layout(sheets, reference).columns}
+    lines = (
+        (sheet, header_of(sheet, headings_by_column, _LINE_COLUMNS)) for sheet in sheets.visible
+    )
+    has_lines = any(header and _has_lines(sheet, header, reference) for sheet, header in lines)
+    if reference.layer == OWN and has_lines:
+        return _read_line_table(sheets, reference, answers)
     reading = TableReading(SELF_SCORES, sheets.file, answers)
     wide = [
-        (s, found)
-        for s in sheets.visible
-        if (found := unit_rows(s, issued) or unit_columns(s, issued.units, issued.layer))
+        (sheet, summary)
+        for sheet in sheets.visible
+        if (
+            summary := unit_rows(sheet, reference)
+            or unit_columns(sheet, reference.units, reference.layer)
+        )
     ]
     if has_lines and not wide:
-        return _lines(sheets, issued, answers)
-    forms = _forms(sheets, but={sheet.name for sheet, _ in wide}, guess=bool(answers.preview))
-    has_forms = any("points" in h.places for _, h in forms)
-    is_own = issued.layer == OWN
+        return _read_line_table(sheets, reference, answers)
+    forms = _find_forms(sheets, but={sheet.name for sheet, _ in wide}, guess=bool(answers.preview))
+    has_forms = any("points" in header.places for _, header in forms)
+    is_own = reference.layer == OWN
     if (wide and not has_forms) if is_own else (wide or not forms):
-        return _summaries(reading, sheets, wide, issued)
+        return _read_summaries(reading, sheets, wide, reference)
     if read_summary(sheets) is not None:  # beside forms, it is only left out
         forms = [
-            (s, h)
-            for s, h in forms
-            if "name" in h.places and read_summary(Sheets("", (s,))) is None
+            (sheet, header)
+            for sheet, header in forms
+            if "name" in header.places and read_summary(Sheets("", (sheet,))) is None
         ]
     complete_forms = []
     for sheet, header in forms:
         may_have_points = "points" in header.places or not has_forms
         if may_have_points or (answers.preview and "name" in header.places):
-            needed = _naming(sheet, header, issued) | ({"points"} if is_own else set())
-            named = with_named_columns(reading, sheet, header, needed)
-            if needed <= named.places.keys():
-                complete_forms.append((sheet, named))
+            required_names = _required_name_column(sheet, header, reference) | (
+                {"points"} if is_own else set()
+            )
+            new_header = with_named_columns(reading, sheet, header, required_names)
+            if required_names <= new_header.places.keys():
+                complete_forms.append((sheet, new_header))
     forms = complete_forms
     if not forms:
         reading.whole = False
-        return reading.table() if reading.faults else _no_scores(sheets, issued.lines, answers)
+        return reading.table() if reading.faults else _no_scores(sheets, reference.lines, answers)
     reading.remarks.extend(sheets.remarks)
     marks = form_marks(sheets)
-    season = marks.values.get("season", issued.season)
-    if issued.season and season != issued.season:
-        says = f"là phiếu của năm thi đua {season}, không phải năm {issued.season}"
+    season = marks.values.get("season", reference.season)
+    if reference.season and season != reference.season:
+        says = f"là phiếu của năm thi đua {season}, không phải năm {reference.season}"
         reading.faults.append(FileFault(sheets.file, 0, "", says, accepts="phiếu của đúng năm"))
-    kept = reading.meant(forms, issued.years)
-    for sheet, header in kept:
-        PrintedForm(reading, sheet, header, issued, marks, alone=len(kept) == 1).read()
-    return _finished(reading, sheets, {MARKS, *(sheet.name for sheet, _ in forms)}, issued.layer)
+    season_forms = reading.meant(forms, reference.years)
+    for sheet, header in season_forms:
+        PrintedForm(reading, sheet, header, reference, marks, alone=len(season_forms) == 1).read()
+    return _finish_table(
+        reading, sheets, {MARKS, *(sheet.name for sheet, _ in forms)}, reference.layer
+    )
 
 
-def _layout(sheets: Sheets, issued: Issued) -> Layout:
+def _layout(sheets: Sheets, reference: Issued) -> Layout:
     """Return the table of lines; a column «Tiêu chí» whose cells begin with codes has its codes."""
     below = {word for sheet in sheets.visible for word in _first_words_under_criterion(sheet)}
-    if not (below and any(c.code in below for unit in issued.units for c in issued.criteria(unit))):
-        return issued.lines
-    unit, code, *others = issued.lines.columns
+    if not (
+        below and any(c.code in below for unit in reference.units for c in reference.criteria(unit))
+    ):
+        return reference.lines
+    unit, code, *others = reference.lines.columns
     code = code._replace(headings=(*code.headings, "Tiêu chí"))
-    return replace(issued.lines, columns=(unit, code, *others))
+    return replace(reference.lines, columns=(unit, code, *others))
 
 
 def _first_words_under_criterion(sheet: Sheet) -> Iterator[str]:
@@ -128,37 +139,48 @@ def _first_words_under_criterion(sheet: Sheet) -> Iterator[str]:
                 yield words(cell).partition(" ")[0].rstrip(".")
 
 
-def _lines(sheets: Sheets, issued: Issued, answers: Answers) -> FileTable:
+def _read_line_table(sheets: Sheets, reference: Issued, answers: Answers) -> FileTable:
     """Return the scores in a table of lines. A review's column is found by its layer."""
-    layout = accepting_names(_layout(sheets, issued), {"unit": issued.units})
-    if issued.layer != OWN:
+    layout = accepting_names(_layout(sheets, reference), {"unit": reference.units})
+    if reference.layer != OWN:
         columns = (c._replace(optional=c.optional or c.name == "points") for c in layout.columns)
         layout = replace(layout, columns=tuple(columns))
-    read = partial(read_lines, issued.criteria, summing_of=issued.summing, layer=issued.layer)
-    table = find_table(layout, sheets, answers, years=issued.years, read=read)
-    if issued.layer == REVIEWED and not (table.rows or table.faults):
+    read_sheet = partial(
+        read_lines, reference.criteria, summing_of=reference.summing, layer=reference.layer
+    )
+    table = find_table(layout, sheets, answers, years=reference.years, read=read_sheet)
+    if reference.layer == REVIEWED and not (table.rows or table.faults):
         table.faults.append(FileFault(sheets.file, 0, "", f"không có {REVIEWED} của năm này"))
     return table
 
 
-def _has_lines(sheet: Sheet, header: Header, issued: Issued) -> bool:
-    """Tell whether a table has a row for each unit and criterion, even under an unknown heading."""
-    if len(missing := _OF_LINES - header.places.keys()) != 1:
+def _has_lines(sheet: Sheet, header: Header, reference: Issued) -> bool:
+    """Return whether a table has a row per unit and criterion, even under an unknown heading."""
+    if len(missing := _LINE_COLUMNS - header.places.keys()) != 1:
         return not missing
-    units = issued.units
-    if missing == {"points"} and issued.layer != OWN:  # its heading is that of the review
-        written = set(column_of(sheet, header, header.places["unit"]))
-        named = {cell if cell in units else unit_named(cell, units) for cell in written} - {None}
-        return len(named) == 1 or (bool(named) and not _is_a_form(sheet, header))
-    for at in range(len(header.headings)):
-        cells = Counter(column_of(sheet, header, at))
+    units = reference.units
+    if missing == {"points"} and reference.layer != OWN:  # its heading is that of the review
+        unit_cells = set(column_of(sheet, header, header.places["unit"]))
+        unit_codes = {cell if cell in units else unit_named(cell, units) for cell in unit_cells} - {
+            None
+        }
+        return len(unit_codes) == 1 or (bool(unit_codes) and not _is_a_form(sheet, header))
+    for index in range(len(header.headings)):
+        cells = Counter(column_of(sheet, header, index))
         is_merged = any(
-            column == at and first > sheet.rows[header.last].number
+            column == index and first > sheet.rows[header.last].number
             for column, first, _ in sheet.marks.merged
         )
-        repeated = (cell for cell, times in cells.most_common(_SAMPLE) if times > 1 or is_merged)
-        if len({unit_named(cell, units) for cell in repeated if not is_figure(cell)} - {None}) > 1:
-            return header.places.get("unit", at) == at and not _is_a_form(sheet, header)
+        repeated_cells = (
+            cell for cell, times in cells.most_common(_SAMPLE) if times > 1 or is_merged
+        )
+        if (
+            len(
+                {unit_named(cell, units) for cell in repeated_cells if not is_figure(cell)} - {None}
+            )
+            > 1
+        ):
+            return header.places.get("unit", index) == index and not _is_a_form(sheet, header)
     return False
 
 
@@ -170,28 +192,31 @@ def _is_a_form(sheet: Sheet, header: Header) -> bool:
     return sum(codes.values()) < 1.5 * len(codes)
 
 
-def _forms(sheets: Sheets, but: Container[str], *, guess: bool) -> list[tuple[Sheet, Header]]:
+def _find_forms(sheets: Sheets, but: Container[str], *, guess: bool) -> list[tuple[Sheet, Header]]:
     """Return the sheets that name criteria; if there are none, any that a person may explain."""
-    needed, own = frozenset(("name", "points")), [s for s in sheets.visible if s.name not in but]
-    found = [(s, h) for s in own if (h := header_of(s, FORM, needed, guess=guess))]
-    named = [(s, h) for s, h in found if {"name", "number"} & {*h.places}]
-    return named or [(s, h) for s, h in found if h.places] or found
+    required_names, candidates = (
+        frozenset(("name", "points")),
+        [s for s in sheets.visible if s.name not in but],
+    )
+    forms = [(s, h) for s in candidates if (h := header_of(s, FORM, required_names, guess=guess))]
+    with_criteria = [(s, h) for s, h in forms if {"name", "number"} & {*h.places}]
+    return with_criteria or [(s, h) for s, h in forms if h.places] or forms
 
 
-def _naming(sheet: Sheet, header: Header, issued: Issued) -> set[str]:
+def _required_name_column(sheet: Sheet, header: Header, reference: Issued) -> set[str]:
     """Return the column of names as needed, unless the numbers alone tell the criteria apart."""
     if "name" in header.places or "number" not in header.places:
         return {"name"}
-    codes = {one.code for unit in issued.units for one in issued.criteria(unit)}
+    codes = {criterion.code for unit in reference.units for criterion in reference.criteria(unit)}
     numbers = filter(is_number, column_of(sheet, header, header.places["number"]))
     return {"name"} if header.unknown() and {*map(numbered, numbers)} - codes else set()
 
 
-def _summaries(
+def _read_summaries(
     reading: TableReading,
     sheets: Sheets,
     wide: Sequence[tuple[Sheet, UnitColumns | UnitRows]],
-    issued: Issued,
+    reference: Issued,
 ) -> FileTable:
     """Return the scores in summaries. Each unit's column is read as a form of its own."""
     if not wide:
@@ -199,42 +224,45 @@ def _summaries(
         accepts = "mỗi đơn vị một cột, một dòng hay một trang"
         reading.faults.append(FileFault(sheets.file, 0, "", says, accepts=accepts))
     reading.remarks.extend(sheets.remarks)
-    for whole, found in wide:
-        if isinstance(found, UnitRows):
-            read_unit_rows(reading, whole, found, issued)
+    for full_sheet, summary in wide:
+        if isinstance(summary, UnitRows):
+            read_unit_rows(reading, full_sheet, summary, reference)
             continue
-        needed = _naming(whole, found.header, issued)
-        header = with_named_columns(reading, whole, found.header, needed)
-        reading.whole &= needed <= header.places.keys()
-        sheet = meant_rows(reading, whole, header, issued.years) if reading.whole else None
+        required_names = _required_name_column(full_sheet, summary.header, reference)
+        header = with_named_columns(reading, full_sheet, summary.header, required_names)
+        reading.whole &= required_names <= header.places.keys()
+        sheet = meant_rows(reading, full_sheet, header, reference.years) if reading.whole else None
         if sheet is None:
             continue
-        reasons = RowReasons(found, issued.units)
-        noted = reasons.columns if issued.layer == REVIEWED else {}
-        others = {at: unit for at, unit in found.units.items() if at not in noted}
+        reasons = RowReasons(summary, reference.units)
+        note_columns = reasons.columns if reference.layer == REVIEWED else {}
+        others = {index: unit for index, unit in summary.units.items() if index not in note_columns}
         columns = scored_columns(
-            reading, sheet, found._replace(units=others), issued.units, issued.layer
+            reading, sheet, summary._replace(units=others), reference.units, reference.layer
         )
-        for unit, at in columns.items():
-            own = header.with_place("points", at)
+        for unit, index in columns.items():
+            unit_header = header.with_place("points", index)
             headings = [
-                h if n in own.places.values() else IGNORED for n, h in enumerate(own.headings)
+                heading if index in unit_header.places.values() else IGNORED
+                for index, heading in enumerate(unit_header.headings)
             ]
-            own = own._replace(headings=headings)
-            note = partial(reasons.of, unit) if noted else None
-            PrintedForm(reading, sheet, own, issued, unit=unit, is_column=True, note_in=note).read()
+            unit_header = unit_header._replace(headings=headings)
+            note = partial(reasons.of, unit) if note_columns else None
+            PrintedForm(
+                reading, sheet, unit_header, reference, unit=unit, is_column=True, note_in=note
+            ).read()
         show_header(sheet, header)
-        sheet.grid.meanings |= {at: issued.units[unit] for unit, at in columns.items()}
-        sheet.grid.meanings |= dict.fromkeys(noted, FORM["note"][0])
-    return _finished(reading, sheets, {sheet.name for sheet, _ in wide}, issued.layer)
+        sheet.grid.meanings |= {index: reference.units[unit] for unit, index in columns.items()}
+        sheet.grid.meanings |= dict.fromkeys(note_columns, FORM["note"][0])
+    return _finish_table(reading, sheets, {sheet.name for sheet, _ in wide}, reference.layer)
 
 
-def _finished(
-    reading: TableReading, sheets: Sheets, taken: Container[str], layer: str
+def _finish_table(
+    reading: TableReading, sheets: Sheets, read_sheets: Container[str], layer: str
 ) -> FileTable:
     if not (reading.taken or reading.faults or layer == REPEATED):
         reading.faults.append(FileFault(sheets.file, 0, "", f"không có {layer} của năm này"))
-    others = [sheet for sheet in sheets.sheets if sheet.name not in taken]
+    others = [sheet for sheet in sheets.sheets if sheet.name not in read_sheets]
     summaries = {s.name for s in others if read_summary(Sheets("", (s,))) is not None}
     sheets_left_out(reading, others, reading.layout, {MARKS, *summaries})
     comments_left_out(reading, reading.sheets.sheets)

@@ -37,7 +37,9 @@ from ledger.text.damage import no_value
 
 _BEGINS_A_TOTAL = re.compile(r"(?:tong|cong|(?:grand |sub ?)?total)\b")
 _NONE = Decimal(0)
-_BESIDE = {plain(heading): name for name in FORM for heading in FORM[name] if name != "points"}
+_FORM_COLUMNS = {
+    plain(heading): name for name in FORM for heading in FORM[name] if name != "points"
+}
 """Columns of printed forms that may also stand beside the lines."""
 
 
@@ -50,50 +52,62 @@ def read_lines(
     layer: str = OWN,
 ) -> None:
     """Read the lines of a sheet, once it is clear which column has their points."""
-    chosen = with_chosen_columns(reading, sheet, header, ("measured", "on"))
-    if chosen is None:
+    chosen_header = with_chosen_columns(reading, sheet, header, ("measured", "on"))
+    if chosen_header is None:
         reading.whole = False
         return
-    beside = {_BESIDE[h]: at for at, h in enumerate(map(plain, header.headings)) if h in _BESIDE}
-    places = {**beside, **chosen.places}
+    form_places = {
+        _FORM_COLUMNS[heading]: index
+        for index, heading in enumerate(map(plain, header.headings))
+        if heading in _FORM_COLUMNS
+    }
+    places = {**form_places, **chosen_header.places}
     if layer != OWN:
-        known = chosen._replace(places=places)
-        if not (layered := with_layer(reading, sheet, known, layer, "các đơn vị")):
+        full_header = chosen_header._replace(places=places)
+        if not (layer_header := with_layer(reading, sheet, full_header, layer, "các đơn vị")):
             return
-        places = {**layered.places}
-        kept = {name: at for name, at in places.items() if name in {*chosen.places, "points"}}
-        chosen = layered._replace(places=kept)
-    lines, owners, sums = _sorted(criteria_of, summing_of, reading, sheet, chosen)
-    scores = ScoreSheet(reading, sheet, chosen, places, lines, sums, is_settled=layer != OWN)
+        places = {**layer_header.places}
+        kept_places = {
+            name: index
+            for name, index in places.items()
+            if name in {*chosen_header.places, "points"}
+        }
+        chosen_header = layer_header._replace(places=kept_places)
+    lines, owners, sums = _classify_rows(criteria_of, summing_of, reading, sheet, chosen_header)
+    scores = ScoreSheet(reading, sheet, chosen_header, places, lines, sums, is_settled=layer != OWN)
     scores.set_aside_own_totals(
         layer, lambda total: "" if total.scopes[1:] else owners[total.scopes[0][0].row.number]
     )
-    if (judged := scores.judged()) is None:
+    if (final_header := scores.judged()) is None:
         return
     # Columns with another scorer's points are read when that scorer's table is recorded.
-    layers = (at for at in range(len(header.headings)) if layers_in(_full_heading(header, at)))
-    judged = judged._replace(declined=judged.declined.union(places.values(), layers))
-    judged = with_unread_asked(reading, sheet, judged, reading.layout)
-    checks = {one.row.number for one in sums} - {row.number for row in scores.strays}
+    layers = (
+        index for index in range(len(header.headings)) if layers_in(_full_heading(header, index))
+    )
+    final_header = final_header._replace(
+        declined=final_header.declined.union(places.values(), layers)
+    )
+    final_header = with_unread_asked(reading, sheet, final_header, reading.layout)
+    checks = {sum_row.row.number for sum_row in sums} - {row.number for row in scores.strays}
     rows = [row for row in sheet.rows if row.number not in checks]
     foot: list[SheetRow] = []
     while (
         lines
         and rows[-1].number not in sheet.grid.ruled_rows
-        and _is_prose(rows[-1], judged, reading.layout.units)
+        and _is_prose(rows[-1], final_header, reading.layout.units)
     ):
         foot.append(rows.pop())
-    reading.read(replace(sheet, rows=rows), judged)
+    reading.read(replace(sheet, rows=rows), final_header)
     reading.remarks += rows_left_out(
         sheet, foot[::-1], both("không ghi mã và số liệu", "They have no code and no figures.")
     )
     for kind in OUTSIDE:
         if kind in places:
-            _check_beside(scores, kind, judged.places["points"])
+            _check_beside(scores, kind, final_header.places["points"])
 
 
-def _full_heading(header: Header, at: int) -> str:
-    return f"{header.blocks.get(at, '')} {header.heading(at)}"
+def _full_heading(header: Header, index: int) -> str:
+    return f"{header.blocks.get(index, '')} {header.heading(index)}"
 
 
 def _is_prose(row: SheetRow, header: Header, units: Mapping[str, str]) -> bool:
@@ -106,7 +120,7 @@ def _is_prose(row: SheetRow, header: Header, units: Mapping[str, str]) -> bool:
     return not any(map(is_figure, row.cells))
 
 
-def _sorted(
+def _classify_rows(
     criteria_of: Callable[[str], Sequence[Criterion]],
     summing_of: Callable[[str], Summing | None],
     reading: TableReading,
@@ -130,33 +144,37 @@ def _sorted(
         return {criterion.code: criterion for criterion in criteria_of(unit)} if unit else {}
 
     lines: list[ScoreLine] = []
-    of_unit: dict[str, list[ScoreLine]] = {}
+    lines_by_unit: dict[str, list[ScoreLine]] = {}
     owners: list[str] = []
     others: list[tuple[SheetRow, str, str, int]] = []
-    body, ruled = sheet.rows[header.last + 1 :], sheet.grid.ruled_rows
-    for row in (row for row in body if ruled.get(row.number, "line") == "line"):
+    body, ruled_rows = sheet.rows[header.last + 1 :], sheet.grid.ruled_rows
+    for row in (row for row in body if ruled_rows.get(row.number, "line") == "line"):
         unit = unit_of(cell_at(row, header.places["unit"]))
         code = code_meant(words(cell_at(row, header.places["code"])).rstrip("."), table_of(unit))
         criterion = table_of(unit).get(code)
         if criterion is not None and criterion.type is not None:
             lines.append(ScoreLine(row, criterion))
-            of_unit.setdefault(unit, []).append(lines[-1])
+            lines_by_unit.setdefault(unit, []).append(lines[-1])
             owners.append(unit)
         elif row.cells is not None:
             others.append((row, unit if table_of(unit) else "", code, len(lines)))
     sums: list[SumRow] = []
-    for row, unit, code, n in others:
+    for row, unit, code, lines_before in others:
         if code in table_of(unit):
-            within = below(code, of_unit.get(unit, ()), table_of(unit))
-            sums.append(SumRow(row, code, [within], summing=summing_of(unit)))
+            group_lines = below(code, lines_by_unit.get(unit, ()), table_of(unit))
+            sums.append(SumRow(row, code, [group_lines], summing=summing_of(unit)))
         else:  # a total without a unit is that of the lines before it, after it, or of all
-            around = [unit] if unit else dict.fromkeys(owners[max(n - 1, 0) : n + 1])
-            scopes = [of_unit.get(one, []) for one in around]
-            scopes += [lines] if not unit and n in {0, len(lines)} else []
+            around = (
+                [unit]
+                if unit
+                else dict.fromkeys(owners[max(lines_before - 1, 0) : lines_before + 1])
+            )
+            scopes = [lines_by_unit.get(owner, []) for owner in around]
+            scopes += [lines] if not unit and lines_before in {0, len(lines)} else []
             summing = summing_of(next(iter(around))) if around else None
-            sums += [one._replace(summing=summing) for one in _total(row, header, scopes)]
+            sums += [total._replace(summing=summing) for total in _total(row, header, scopes)]
     units = {line.row.number: unit for line, unit in zip(lines, owners, strict=True)}
-    return lines, units, [one for one in sums if all(one.scopes)]
+    return lines, units, [sum_row for sum_row in sums if all(sum_row.scopes)]
 
 
 def _total(row: SheetRow, header: Header, scopes: list[list[ScoreLine]]) -> list[SumRow]:
@@ -168,20 +186,20 @@ def _total(row: SheetRow, header: Header, scopes: list[list[ScoreLine]]) -> list
     return [SumRow(row, "", scopes, sure=any(map(is_total, labels)))]
 
 
-def _check_beside(scores: ScoreSheet, kind: str, at: int) -> None:
+def _check_beside(scores: ScoreSheet, kind: str, points_index: int) -> None:
     """Add an error for each bonus or penalty in a column of its own that the points leave out."""
     reading, places = scores.reading, scores.places
     part = TablePart(scores.sheet.name, places, {kind: scores.header.heading(places[kind])})
     for row, criterion in scores.lines:
-        own, more, less = (
-            abs(figure(cell_at(row, n), reading.answers.decimal) or _NONE)
-            for n in (at, places.get("bonus"), places.get("penalty"))
+        points, bonus, penalty = (
+            abs(figure(cell_at(row, index), reading.answers.decimal) or _NONE)
+            for index in (points_index, places.get("bonus"), places.get("penalty"))
         )
-        given, text = more if kind == "bonus" else less, words(cell_at(row, places[kind]))
-        counted = own == (
-            given if criterion.type == kind else (criterion.max or _NONE) + more - less
+        extra, text = bonus if kind == "bonus" else penalty, words(cell_at(row, places[kind]))
+        is_included = points == (
+            extra if criterion.type == kind else (criterion.max or _NONE) + bonus - penalty
         )
-        if (given and not counted) or no_value(text):
+        if (extra and not is_included) or no_value(text):
             says = "chưa có trong điểm tự chấm của dòng này"
             accepts = "điểm thưởng, điểm trừ ghi ở cột điểm tự chấm, trên dòng riêng của nó"
             reading.faults.append(
