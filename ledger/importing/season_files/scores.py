@@ -119,7 +119,8 @@ def _stated_day(check: Check, rows: Sequence[FileRow]) -> date | None:
 def _repeats_void(check: Check, unit: str, rows: Sequence[FileRow]) -> bool:
     """Return whether rows repeat a self-score that an act, not a load, has voided or corrected."""
     history = check.plan.histories.get(Scorecard.stream_id(check.season, unit), ())
-    valid, positions = _standing(check, unit), voided_on_purpose(history)
+    valid = _standing(check, unit)
+    positions = voided_on_purpose(history)
     taken_back = (
         e for e in history if e.position in positions and type(e.facts) is SelfScoreSubmitted
     )
@@ -280,7 +281,8 @@ def _send(
 ) -> None:
     """Compare a unit's rows with its scorecard; plan them, or a correction, if they are `sound`."""
     card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
-    stated, sent = _stated_day(check, rows), _standing(check, unit)
+    stated = _stated_day(check, rows)
+    sent = _standing(check, unit)
     assumed = None if stated else DAY_ASSUMED
     if sent and card.leaves and card.stage is not CardStage.RETURNED:
         differ = len(check.faults)

@@ -213,13 +213,10 @@ def conclusion(results: Sequence[CheckedSummary]) -> str:
     before = sum(file in earlier for file, *_ in wrong)
     now = len(wrong) - before
     asked = sum(len(checked.questions) for checked in results)
-    parts = [
-        f"Có {counted(now)} ô sai"
-        if now
-        else "Chưa kết luận được"
-        if asked
-        else "Không thấy ô nào sai"
-    ]
+    if now:
+        parts = [f"Có {counted(now)} ô sai"]
+    else:
+        parts = ["Chưa kết luận được" if asked else "Không thấy ô nào sai"]
     parts += [f"{counted(asked)} điều cần hỏi"] if asked else []
     if open_ := sum(one.kind in OPEN and one.at.file not in earlier for one in found):
         parts.append(f"{counted(open_)} đề nghị cần xem lại")

@@ -117,7 +117,8 @@ class _Way(NamedTuple):
 
     def misfits(self, written: Figures, totals: Figures) -> dict[SummaryRow, int]:
         """Return the right rank of each row that has another. Ties may have been decided."""
-        figures, wrong = self.figures(written, totals), dict[SummaryRow, int]()
+        figures = self.figures(written, totals)
+        wrong: dict[SummaryRow, int] = {}
         for group in grouped(figures, self.scope):
             ranks = ranked(group, figures)
             decided = ranked(group, {r: -ranks[r] - written[r] / _NO_RANK for r in group})
@@ -185,13 +186,12 @@ def _ways(summary: CheckedSummary, written: Figures, at: int) -> Iterator[_Way]:
     yield from (_Way(scope, by) for by, scope in product(usual, scopes))
     is_free = _rank_columns(first)[1:] or not columns.sums or at in columns.figures
     last = max(columns.sums, default=0)
-    others: list[str | int] = [
-        c.at
-        for c in sorted(columns.figures.values(), key=lambda c: abs(c.at - at))
-        if c.kind != "place"
-        and (is_free or c.kind == "percent" or c.at > last)
-        and len({row.figures.get(c.at) for row in written}) > min(len(written) / 3, 5)
-    ]
+    others: list[str | int] = []
+    for column in sorted(columns.figures.values(), key=lambda c: abs(c.at - at)):
+        if column.kind != "place" and (is_free or column.kind == "percent" or column.at > last):
+            distinct_figures = {row.figures.get(column.at) for row in written}
+            if len(distinct_figures) > min(len(written) / 3, 5):
+                others.append(column.at)
     for scope in scopes:
         largest = max(grouped(written, scope), key=len)
         sample = sorted(largest, key=written.__getitem__)
@@ -270,11 +270,9 @@ def _check_column(
     table, figures = next(iter(written)).table, way.figures(rows, summary.printed)
     columns, clear = table.columns, {row: rank for row, rank in written.items() if row in figures}
     by = way.called(columns)
-    unclear = [
-        row
-        for row in rows
-        if at in row.broken or (row not in figures and (row in written or not columns.sums))
-    ]
+    rows_to_rank = written if columns.sums else rows
+    without_figure = {row for row in rows_to_rank if row not in figures}
+    unclear = [row for row in rows if at in row.broken or row in without_figure]
     leeway = Counter(map(way.scope, unclear))  # each of them may stand before any other row
     as_printed, as_added = (way.misfits(clear, own) for own in (summary.printed, summary.totals))
     wrong = {r: n for r, n in as_printed.items() if not 0 < clear[r] - n <= leeway[way.scope(r)]}
@@ -308,11 +306,8 @@ def _check_column(
     asks = f"Có phải chỉ các đơn vị này được xếp hạng, theo {by} không?"
     if wrong and not summary.accepts(grounds, table, at, says, asks):
         return None
-    wrong = {
-        r: n
-        for r, n in wrong.items()
-        if r in strays or not (is_partial and strays and clear[r] > n)
-    }
+    if is_partial and strays:
+        wrong = {r: n for r, n in wrong.items() if r in strays or clear[r] <= n}
     for row, rank in wrong.items():
         has = f"{exactly(summary.printed[row])} điểm" if way.by == "total" else f"theo {by}"
         says = f"xếp hạng {clear[row]}, nhưng {has} là hạng {rank}"

@@ -107,7 +107,9 @@ class FigureTable:
 
     def __init__(self, rows: Sequence[SummaryRow]) -> None:
         """Take the rows of one table."""
-        self.rows, self.steps, self.decimals = rows, dict[int, Decimal](), dict[int, int]()
+        self.rows = rows
+        self.steps: dict[int, Decimal] = {}
+        self.decimals: dict[int, int] = {}
         for at in rows[0].table.columns.figures:
             own = (row.figures[at].normalize() for row in rows if at in row.figures)
             if places := sorted(min(int(figure.as_tuple().exponent), 0) for figure in own):
@@ -129,7 +131,8 @@ class FigureTable:
         is_usual = len(near) >= max(len(gaps) / 12, 4 if step < 1 else 6)
         if is_usual and formula.mean and step < 1:  # a mean of means is rounded more than once
             near = {row for row in off if gaps[row] <= self._rounding(total, formula, row) * 3}
-        off -= {r for r in near if is_usual or (divides and step < 1) or formula.looks_rounded(r)}
+        expects_rounding = is_usual or (divides and step < 1)
+        off -= {r for r in near if expects_rounding or formula.looks_rounded(r)}
         off = {r for r in off if r.figures[total.at] != self._as_shown(r, total.at, expected[r])}
         places = max(-step.adjusted(), 2) if divides else 6
         wrong = {row: value for row, value in expected.items() if row in off}
@@ -155,7 +158,8 @@ class FigureTable:
         sheet, header = self.rows[0].table.sheet, self.rows[0].table.columns.header
         heads = (one_line(*row.cells or ()) for row in sheet.rows[header.first : header.last + 1])
         lists_some = "trong đó" in " ".join(heads).lower() and not any(c.most for c in parts)
-        above, doubtful = dict[int, Decimal](), set[SummaryRow]()
+        above: dict[int, Decimal] = {}
+        doubtful: set[SummaryRow] = set()
         for row in self.rows:
             above |= row.figures
             if row not in relation.wrong:
@@ -209,7 +213,8 @@ class FigureTable:
                 probes = rows[:: max(len(rows) // _PROBES, 1)][:_PROBES]
                 runs = (f for line in lines for f in self._runs(total, line, probes))
                 for formula in dict.fromkeys(self._pairs(total) if stage == "pairs" else runs):
-                    one, best = self._tried(total, formula, probes), found.get(total)
+                    one = self._tried(total, formula, probes)
+                    best = found.get(total)
                     if one and not _repeats(total, one, found) and _is_better(one, best):
                         found[total] = one
 

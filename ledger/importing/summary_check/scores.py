@@ -50,9 +50,7 @@ class SummaryScores:
         }
         first = next(iter(self._groups.values()), {})
         is_whole = all(
-            groups.keys() == first.keys()
-            and all(name and term[-1].most for name, term in groups.items())
-            and all(self._by_group(row, total) for row in rows if total.at in row.figures)
+            groups.keys() == first.keys() and self._has_whole_groups(total, rows)
             for total, groups in self._groups.items()
         )
         self.groups = {name: term[-1] for name, term in first.items() if is_whole}
@@ -86,6 +84,12 @@ class SummaryScores:
         terms = (term for groups in self._groups.values() for term in groups.values())
         taken = {*self._groups, *(column for term in terms for column in term if by_group)}
         return [c.name for c in self.table.columns.figures.values() if c not in taken]
+
+    def _has_whole_groups(self, total: FigureColumn, rows: Sequence[SummaryRow]) -> bool:
+        """Return whether a total's groups have names and maxima, and add up to it in each row."""
+        if not all(name and term[-1].most for name, term in self._groups[total].items()):
+            return False
+        return all(self._by_group(row, total) for row in rows if total.at in row.figures)
 
     def _by_group(self, row: SummaryRow, total: FigureColumn) -> LinePoints:
         """Return a layer of a row by group; nothing unless that adds up to its total."""

@@ -71,7 +71,8 @@ class Addition(NamedTuple):
 
     def fits(self, row: SummaryRow) -> bool | None:
         """Return whether a row has the expected total; None: it cannot be told."""
-        expected, total = self.expected(row), row.figures.get(self.total.at)
+        expected = self.expected(row)
+        total = row.figures.get(self.total.at)
         return None if expected is None or total is None else expected == total
 
     def with_cuts(self, highest: Decimal) -> Iterator[Addition]:
@@ -166,7 +167,8 @@ def _candidates(table: SummaryTable, total: FigureColumn) -> Iterator[Addition]:
 
 def check_sums(summary: CheckedSummary, table: SummaryTable, rows: Sequence[SummaryRow]) -> None:
     """Find figures that do not follow from the others or exceed their maxima; set each total."""
-    figures, found = FigureTable(rows), dict[FigureColumn, Relation]()
+    figures = FigureTable(rows)
+    found: dict[FigureColumn, Relation] = {}
     added = {one.total: one for one in additions(table, rows)}
     for total, one in added.items():
         formula = Formula(tuple((column, Decimal(1)) for term in one.terms for column in term))
@@ -201,13 +203,15 @@ def check_sums(summary: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
 def _is_other_layer(total: FigureColumn, found: Mapping[FigureColumn, Relation]) -> bool:
     """Return whether the parts of a total fit another better: most self-scores equal the review."""
     own = found[total]
-    return any(
-        one.parts & own.parts
-        and one.formula.mean == own.formula.mean
-        and (len(one.wrong), -column.at) < (len(own.wrong), -total.at)
-        for column, one in found.items()
-        if own.wrong and column.kind == total.kind and column.layer != total.layer
-    )
+    if not own.wrong:
+        return False
+    for column, one in found.items():
+        if column.kind != total.kind or column.layer == total.layer:
+            continue
+        is_rival = one.parts & own.parts and one.formula.mean == own.formula.mean
+        if is_rival and (len(one.wrong), -column.at) < (len(own.wrong), -total.at):
+            return True
+    return False
 
 
 def _unexplained(
@@ -274,13 +278,10 @@ def _main_column(
     ]
     results = [c for c in scores if c in found]
     called = [c for c in scores if c.is_called_total]
-    largest = [
-        last
-        for last in scores[-1:]
-        if table.columns.all_of("rank")
-        and not found
-        and last == max(scores, key=lambda c: sum(row.figures.get(c.at, 0) for row in figures.rows))
-    ]
+    largest: list[FigureColumn] = []
+    if scores and table.columns.all_of("rank") and not found:
+        highest = max(scores, key=lambda c: sum(row.figures.get(c.at, 0) for row in figures.rows))
+        largest = scores[-1:] if scores[-1] == highest else []
     choices = totals_in(table)[-1:], results, called, scores, largest
     return next((own[0] for own in choices if len(own) == 1), None)
 
@@ -324,7 +325,9 @@ def _check_maxima(
     relations: Mapping[FigureColumn, Relation],
 ) -> None:
     """Find figures above the maximum of their heading, of their parts, or of a column before."""
-    table, beside, compared = rows[0].table, -1, set[int]()
+    table = rows[0].table
+    beside = -1
+    compared: set[int] = set()
     columns = [c for c in table.columns.figures.values() if c.kind not in {"percent", "place"}]
     maxima = {c: added[c].most if c in added and c.most is None else c.most for c in columns}
     maxima |= {c: maxima[totals_in(table)[-1]] for c in totals_in(table) if maxima[c] is None}

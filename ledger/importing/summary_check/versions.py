@@ -58,7 +58,8 @@ def _changes(row: SummaryRow, old: SummaryRow, alike: dict[int, int]) -> Iterato
     if (places := row.table.columns.all_of("cluster")) and plain(old.cluster) != plain(row.cluster):
         yield places[0], f"từ «{old.cluster}» sang «{row.cluster}»"
     for column, called in _WORDS.items():
-        said, says = old.said(column), row.said(column)
+        said = old.said(column)
+        says = row.said(column)
         if plain(said) != plain(says) and (places := row.table.columns.all_of(column)):
             at = row.words.get(column, places)[0]
             yield at, f"{called} từ «{said or 'không'}» thành «{says or 'không'}»"
@@ -93,10 +94,12 @@ def _columns(table: SummaryTable) -> dict[tuple[str, int], int]:
 def _moves(
     checked: CheckedSummary, row: SummaryRow, earlier: CheckedSummary, old: SummaryRow
 ) -> Iterator[str]:
-    before, now = earlier.places.get(old), checked.places.get(row)
+    before = earlier.places.get(old)
+    now = checked.places.get(row)
     if before and now and before != now:
         yield f"từ thứ {before} {'lên' if now < before else 'xuống'} thứ {now}"
-    had, has = earlier.allowed.get(old, []), checked.allowed.get(row, [])
+    had = earlier.allowed.get(old, [])
+    has = checked.allowed.get(row, [])
     yield from (f"nay đạt {name}" for name in has if name not in had)
     yield from (f"không còn đạt {name}" for name in had if name not in has)
     if plain(old.said("award")) != plain(row.said("award")):
