@@ -86,28 +86,32 @@ _OF_BOTH = "lao dong tien tien"
 """A person's title, and the short form of «Tập thể lao động tiên tiến»."""
 
 
-def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+def fill(table: TableReading, choices: Choices, typed_fields: Typed) -> FilledForm:
     """Return the form with the results of a file, without those that are known or refused."""
     table.parts = tuple(_with_heads(table, choices.names("unit")))
     table.name_ignored()
-    listed = choices.result_list()
+    result_list = choices.result_list()
     lines: list[dict[str, str]] = []
-    again: list[str] = []
-    form = FilledForm([(name, value) for name, value in typed if not name.startswith("lines.")])
+    known_rows: list[str] = []
+    form = FilledForm(
+        [(name, value) for name, value in typed_fields if not name.startswith("lines.")]
+    )
     for row, unit in _rows_of_units(table, choices.names("unit")):
-        for column, kind, name, year, printed in _lines(row):
+        for column, kind, name, year, citation in _lines(row):
             line = {"unit": unit, "year": year, "kind": kind, "name": name}
-            line |= {f"document.{part}": value for part, value in _paper(row, printed).items()}
+            line |= {f"document.{part}": value for part, value in _paper(row, citation).items()}
             try:
-                if not unit or listed.take(unit, year, kind, name or None, _document(row, printed)):
+                if not unit or result_list.take(
+                    unit, year, kind, name or None, _document(row, citation)
+                ):
                     lines.append(line)
                 else:
-                    again.append(str(row.number))
-            except DecidedInSeason as refused:
-                table.fault(row, column, refused.says)
-                form.links[refused.season.name] = f"/seasons/{refused.season.code(1)}"
-            except Refused as refused:
-                if not _add_errors(row, column, refused):
+                    known_rows.append(str(row.number))
+            except DecidedInSeason as refusal:
+                table.fault(row, column, refusal.says)
+                form.links[refusal.season.name] = f"/seasons/{refusal.season.code(1)}"
+            except Refused as refusal:
+                if not _add_errors(row, column, refusal):
                     lines.append(line)  # the form asks for what the table lacks
     rows = [(f"lines.{n}.{k}", v) for n, line in enumerate(lines) for k, v in line.items() if v]
     form.typed = [*form.typed, *rows]
@@ -115,10 +119,12 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         form.cite_as_listing(table)
     units = {line["unit"] for line in lines} - {""}
     form.read.append(f"{len(lines)} kết quả của {len(units)} đơn vị")
-    if again:
-        form.read.append(f"không ghi lại kết quả đã có ở dòng {', '.join(dict.fromkeys(again))}")
+    if known_rows:
+        form.read.append(
+            f"không ghi lại kết quả đã có ở dòng {', '.join(dict.fromkeys(known_rows))}"
+        )
     form.is_empty = not lines
-    form.is_known = bool(again) and not (lines or table.faults)
+    form.is_known = bool(known_rows) and not (lines or table.faults)
     return form
 
 
@@ -128,7 +134,11 @@ def _with_heads(table: TableReading, names: Mapping[str, str]) -> Iterator[Sheet
     for part in table.parts:
         sheet, header, before = part.sheet, part.header, len(table.faults)
         head = paper_head(sheet, header)
-        stated = {"year": "-".join(map(str, head.years)), "document": head.document, "unit": ""}
+        head_values = {
+            "year": "-".join(map(str, head.years)),
+            "document": head.document,
+            "unit": "",
+        }
         others = {*range(len(header.headings))} - {*part.places.values()}
         cells = {cell for n in others for cell in column_of(sheet, header, n)}
         for name, is_in_cells in (
@@ -140,15 +150,17 @@ def _with_heads(table: TableReading, names: Mapping[str, str]) -> Iterator[Sheet
         if "unit" not in header.places and len(table.faults) == before:
             goes_on = is_one_paper and not head.owner(names)
             unit = unit_in_head(head.lines, sheet.name, names) or (unit if goes_on else None)
-            at = at_header(table, sheet, header, 0, "không rõ là của đơn vị nào")
-            asks = f"«{sheet.name or table.file}» ghi thành tích của đơn vị nào?"
-            unit = unit or choose(table, at, asks, {**names, NO: "không ghi bảng này"})
-            stated["unit"] = names.get(unit or "", "")
-        stated = {name: says for name, says in stated.items() if says and name not in header.places}
-        for name, says in stated.items():
+            fault = at_header(table, sheet, header, 0, "không rõ là của đơn vị nào")
+            question = f"«{sheet.name or table.file}» ghi thành tích của đơn vị nào?"
+            unit = unit or choose(table, fault, question, {**names, NO: "không ghi bảng này"})
+            head_values["unit"] = names.get(unit or "", "")
+        head_values = {
+            name: says for name, says in head_values.items() if says and name not in header.places
+        }
+        for name, says in head_values.items():
             table.remark(f"{header.called[name].lower()} của cả bảng: {says}")
-        if "unit" in {*header.places, *stated}:
-            yield replace(part.with_header(header), stated=stated)
+        if "unit" in {*header.places, *head_values}:
+            yield replace(part.with_header(header), stated=head_values)
 
 
 def _rows_of_units(
@@ -180,7 +192,7 @@ def _rows_of_units(
 
 
 def _is_personal(row: RowReading, *, is_unit: bool) -> bool:
-    """Tell whether a row is about a person; ask where its unit may only be a person's workplace."""
+    """Return whether a row is about a person; ask if its unit may be only a workplace."""
     name, results = row.text("unit"), [plain(row.text(column)) for column in _KIND_IN]
     is_named = row.said("person") or (not is_unit and A_PERSON.match(name))
     if is_named or any(map(_OF_PERSONS.match, results)):
@@ -189,10 +201,12 @@ def _is_personal(row: RowReading, *, is_unit: bool) -> bool:
         return False
     if not (is_unit or is_collective(name)):
         return True
-    header, at = row.part.header, row.part.places.get("unit")
-    if at is not None and "tap the" in plain(header.heading(at)):
+    header, unit_column = row.part.header, row.part.places.get("unit")
+    if unit_column is not None and "tap the" in plain(header.heading(unit_column)):
         return False
-    fault = at_header(row.table, row.part.sheet, header, at or 0, "không rõ tập thể hay cá nhân")
+    fault = at_header(
+        row.table, row.part.sheet, header, unit_column or 0, "không rõ tập thể hay cá nhân"
+    )
     options = {"tap-the": "của tập thể", NO: "của cá nhân, không ghi"}
     return choose(row.table, fault, "«Lao động tiên tiến» trong bảng là của ai?", options) == NO
 
@@ -216,21 +230,27 @@ def _lines(row: RowReading) -> Iterator[tuple[str, ResultKind, str, str, str]]:
             row, "document", "không rõ văn bản nào của kết quả nào", "mỗi văn bản một dòng"
         )
     elif not row.fails("date"):
-        paired = [(*line, paper) for line, paper in zip(lines, cycle(papers))]
+        cited_results = [(*line, paper) for line, paper in zip(lines, cycle(papers))]
         if len(papers) > 1:
-            each = (f"{name} {year}: {paper}" for _, _, name, year, paper in paired)
+            each = (f"{name} {year}: {paper}" for _, _, name, year, paper in cited_results)
             row.records("document", "; ".join(each))
-        yield from paired
+        yield from cited_results
 
 
 def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:
     """Yield the column, kind and name of each result in a row, from left to right."""
     places = row.part.places
-    denied = [c for c in ("award", "title") if plain(row.text(c)).startswith("k")]
-    if denied and not (row.said("award") or row.said("title")):
-        yield denied[0], "NOTHING", ""
-    failed = (c for c in _KIND_IN if _KIND_IN[c] != "AWARD" and plain(row.text(c)).endswith(" dat"))
-    for column in sorted({*filter(row.said, _KIND_IN), *failed}, key=places.__getitem__):
+    denial_columns = [
+        column for column in ("award", "title") if plain(row.text(column)).startswith("k")
+    ]
+    if denial_columns and not (row.said("award") or row.said("title")):
+        yield denial_columns[0], "NOTHING", ""
+    fail_columns = (
+        column
+        for column in _KIND_IN
+        if _KIND_IN[column] != "AWARD" and plain(row.text(column)).endswith(" dat")
+    )
+    for column in sorted({*filter(row.said, _KIND_IN), *fail_columns}, key=places.__getitem__):
         kind, text = _KIND_IN[column], row.text(column)
         each = several(text, AWARD_BEGINS) if kind == "AWARD" else [" ".join(text.split())]
         row.records(column, "; ".join(each))
@@ -253,24 +273,24 @@ def _paper(row: RowReading, printed: str) -> dict[str, str]:
     return {"printed": printed, **parts} if printed else {}
 
 
-def _document(row: RowReading, printed: str) -> DocumentRef | None:
+def _document(row: RowReading, citation: str) -> DocumentRef | None:
     """Return a row's decision with its day; what else is wrong with it, the form says."""
-    if not printed:
+    if not citation:
         return None
-    day = row.value("date") or day_written(details_in(printed).get("date", ""))
+    day = row.value("date") or day_written(details_in(citation).get("date", ""))
     try:
-        return DocumentRef(printed=printed, date=day)
+        return DocumentRef(printed=citation, date=day)
     except ValidationError:
         return DocumentRef(printed="?")
 
 
-def _add_errors(row: RowReading, column: str, refused: Refused) -> bool:
-    """Add each error of a result at its cell; tell whether one of those cells is filled."""
+def _add_errors(row: RowReading, column: str, refusal: Refused) -> bool:
+    """Add each error of a result at its cell; return whether one of those cells is filled."""
     is_filled = False
-    for fault in refused.errors:
-        at = field if (field := str(fault.path[-1])) in {"year", "document"} else column
-        row.table.fault(row, at, fault.says)
-        is_filled |= at in row.part.places and bool(row.said(at))
+    for fault in refusal.errors:
+        cell = field if (field := str(fault.path[-1])) in {"year", "document"} else column
+        row.table.fault(row, cell, fault.says)
+        is_filled |= cell in row.part.places and bool(row.said(cell))
     return is_filled
 
 

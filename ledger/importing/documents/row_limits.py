@@ -1,4 +1,4 @@
-"""Tell at the preview that a file has more rows than its act takes at once."""
+"""Report in the preview that a file has more rows than its command accepts at once."""
 
 from ledger.acts.act import Action
 from ledger.desk.forms.form_fields import Filled
@@ -10,11 +10,11 @@ from ledger.tables.table import TableReading
 
 def check_row_limits(table: TableReading, form: FilledForm, action: Action) -> None:
     """Add an error for each list that is too long, and keep the file out of the form."""
-    filled = Filled(form.typed)
+    form_values = Filled(form.typed)
     for name, field in action.body.model_fields.items():
         limits = (getattr(limit, "max_length", None) for limit in field.metadata)
         most = min(filter(None, limits), default=LIST_ENTRIES)
-        form.is_empty |= refuse_if_too_long(table, len(filled.rows(name)), most)
+        form.is_empty |= refuse_if_too_long(table, len(form_values.rows(name)), most)
 
 
 def refuse_if_too_long(table: TableReading, rows: int, most: int = LIST_ENTRIES) -> bool:

@@ -34,8 +34,8 @@ def day_sent(heads: Sequence[TableHead]) -> date | None:
 
 def day_rated(heads: Sequence[TableHead]) -> date | None:
     """Return the day that a list of ratings describes, as in «tính đến ngày 30/11/2024»."""
-    said = (day for head in heads for line in head.lines for day in _AS_OF.findall(line))
-    days = {printed_day(f"ngày {day}") for day in said}
+    day_texts = (day for head in heads for line in head.lines for day in _AS_OF.findall(line))
+    days = {printed_day(f"ngày {day}") for day in day_texts}
     return days.pop() if len(days) == 1 else None
 
 

@@ -99,45 +99,49 @@ def read_cards(
 
     Ask for REPEATED after REVIEWED: it adds to what the preview says about the review.
     """
-    found, preview = _scores(table, choices, unit, layer), table.answers.preview
+    scores, preview = _scores(table, choices, unit, layer), table.answers.preview
     sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
     heads = {sheet.name: paper_head(sheet) for sheet in sheets}
     cards: dict[str, ReadCard] = {}
     first: dict[tuple[str, str], FileRow] = {}
-    nobody_named = all(row["unit"] is None for row in found.rows) and not any(
-        fault.column == "unit" and fault.found for fault in found.faults
+    nobody_named = all(row["unit"] is None for row in scores.rows) and not any(
+        fault.column == "unit" and fault.found for fault in scores.faults
     )
     alone, faults = unit if nobody_named else "", list[FileFault]()
-    for row in _rows_meant(found, choices, layer):
-        if not (of := row["unit"] or alone):
+    for row in _rows_meant(scores, choices, layer):
+        if not (owner := row["unit"] or alone):
             continue  # its cell has an error
-        if of not in choices.names_of_units:
-            faults.append(found.fault(row, "unit", "không phải đơn vị của cụm, khối", of))
+        if owner not in choices.names_of_units:
+            faults.append(scores.fault(row, "unit", "không phải đơn vị của cụm, khối", owner))
             continue
-        if of not in cards:
-            cards[of] = ReadCard(choices.leaves_of(of), sheet=row.part.sheet)
+        if owner not in cards:
+            cards[owner] = ReadCard(choices.leaves_of(owner), sheet=row.part.sheet)
             if head := heads.get(row.part.sheet):
-                cards[of].paper, cards[of].day = head.sent_as
-        card = cards[of]
+                cards[owner].paper, cards[owner].day = head.sent_as
+        card = cards[owner]
         code = row["code"] and code_meant(row["code"], card.leaves)
-        if code and (other := first.setdefault((of, code), row)) is not row:
+        if code and (other := first.setdefault((owner, code), row)) is not row:
             sheet = f"trang «{other.part.sheet}», " if other.part.sheet != row.part.sheet else ""
             says = f"đơn vị đã chấm tiêu chí này ở {sheet}dòng {other.line}"
-            faults.append(found.fault(row, "code", says, code))
+            faults.append(scores.fault(row, "code", says, code))
             if code in card.lines and other["points"] != row["points"]:
                 card.lines[code] = ReadLine()  # neither figure counts in the preview's total
         elif code in card.leaves:
             card.lines[code], wrong = _line(table, row, card.leaves[code])
             figure = card.lines[code].figure
-            written = None if figure is None else viet(figure)
-            faults += [found.fault(row, "points", wrong, written)] if wrong else []
+            points_text = None if figure is None else viet(figure)
+            faults += [scores.fault(row, "points", wrong, points_text)] if wrong else []
         elif code:
             says = "không phải là tiêu chí chấm điểm của đơn vị này"
-            faults.append(found.fault(row, "code", says, code))
+            faults.append(scores.fault(row, "code", says, code))
     table.faults += faults
-    stopped = _units_at([*found.faults, *faults], found.rows, alone) | _possible_owners(found)
-    cards = _with_own_totals(cards, found, choices)
-    return {of: replace(card, is_stopped=of in stopped) for of, card in cards.items()}
+    stopped_units = _units_at([*scores.faults, *faults], scores.rows, alone) | _possible_owners(
+        scores
+    )
+    cards = _with_own_totals(cards, scores, choices)
+    return {
+        owner: replace(card, is_stopped=owner in stopped_units) for owner, card in cards.items()
+    }
 
 
 def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) -> set[str]:
@@ -148,8 +152,8 @@ def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) 
     owners = defaultdict[tuple[str, int, str], set[str]](set)
     for row in rows:
         if unit := row["unit"] or alone:
-            at = letters(row.part.places.get("points", 0))
-            for line, column in product((row.line, 0), (at, "")):
+            points_column = letters(row.part.places.get("points", 0))
+            for line, column in product((row.line, 0), (points_column, "")):
                 owners[row.part.sheet, line, column].add(unit)
     units: set[str] = set()
     for fault in faults:
@@ -160,15 +164,15 @@ def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) 
     return units
 
 
-def _possible_owners(found: FileTable) -> set[str]:
+def _possible_owners(scores: FileTable) -> set[str]:
     """Return the units to which rows without a known unit may belong: those that lack their lines.
 
     Rows under one readable name go together, so a stranger's whole card stops nobody.
     """
-    wrong = {(f.sheet, f.line): f for f in found.faults if f.column == "unit" and not f.question}
+    wrong = {(f.sheet, f.line): f for f in scores.faults if f.column == "unit" and not f.question}
     lines = defaultdict[tuple[str, str], set[str]](set)
     strays = defaultdict[tuple[str, str | int], set[str]](set)
-    for row in found.rows:
+    for row in scores.rows:
         sheet = row.part.sheet
         if row["unit"]:
             lines[sheet, row["unit"]].add(row["code"])
@@ -177,22 +181,24 @@ def _possible_owners(found: FileTable) -> set[str]:
             strays[sheet, name].add(row["code"])
     return {
         unit
-        for ((sheet, unit), codes), ((at, _), stray) in product(lines.items(), strays.items())
-        if sheet == at and codes.isdisjoint(stray)
+        for ((sheet, unit), codes), ((stray_sheet, _), stray) in product(
+            lines.items(), strays.items()
+        )
+        if sheet == stray_sheet and codes.isdisjoint(stray)
     }
 
 
 def _with_own_totals(
-    cards: dict[str, ReadCard], found: FileTable, choices: Choices
+    cards: dict[str, ReadCard], scores: FileTable, choices: Choices
 ) -> dict[str, ReadCard]:
-    for row in found.totals:
-        if (of := row["unit"]) in choices.names_of_units and row["points"] is not None:
-            cards.setdefault(of, ReadCard(choices.leaves_of(of))).own_total = row["points"]
+    for row in scores.totals:
+        if (unit := row["unit"]) in choices.names_of_units and row["points"] is not None:
+            cards.setdefault(unit, ReadCard(choices.leaves_of(unit))).own_total = row["points"]
     return cards
 
 
 def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> FileTable:
-    issued = Issued(
+    expectation = Issued(
         choices.names_of_units,
         choices.criteria_of,
         choices.season,
@@ -205,18 +211,18 @@ def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> Fil
     before = [
         (sheet.grid, sheet.grid.meanings, {**sheet.grid.roles}) for sheet in table.sheets.sheets
     ]
-    found = find_self_scores(table.sheets, issued, answers)
-    if unit and any(question.key == "unit" for question in found.questions):
-        found = find_self_scores(table.sheets, issued, answers._replace(unit=unit))
+    scores = find_self_scores(table.sheets, expectation, answers)
+    if unit and any(question.key == "unit" for question in scores.questions):
+        scores = find_self_scores(table.sheets, expectation, answers._replace(unit=unit))
     if layer == REPEATED:
         for grid, meanings, roles in before:
             grid.meanings, grid.roles = grid.meanings | meanings, grid.roles | roles
-        if found.rows or found.totals:  # the review has named their columns as left out
-            table.remarks[:] = _left_by_both(table.remarks, found.remarks)
-        found.remarks[:] = filter(is_doubt, found.remarks)
-    table.remarks += [says for says in found.remarks if says not in table.remarks]
-    table.faults += [fault for fault in found.faults if fault not in table.faults]
-    return found
+        if scores.rows or scores.totals:  # the review has named their columns as left out
+            table.remarks[:] = _left_by_both(table.remarks, scores.remarks)
+        scores.remarks[:] = filter(is_doubt, scores.remarks)
+    table.remarks += [says for says in scores.remarks if says not in table.remarks]
+    table.faults += [fault for fault in scores.faults if fault not in table.faults]
+    return scores
 
 
 def _left_by_both(remarks: Iterable[str], others: Iterable[str]) -> list[str]:
@@ -225,24 +231,24 @@ def _left_by_both(remarks: Iterable[str], others: Iterable[str]) -> list[str]:
     >>> _left_by_both(["bỏ qua cột «Tự chấm», «Ký»"], ["bỏ qua cột «Khối chấm», «Ký»"])
     ['bỏ qua cột «Ký»']
     """
-    unread, kept = " ".join(says for says in others if _LEFT_OUT in says), []
+    unread, kept_remarks = " ".join(says for says in others if _LEFT_OUT in says), []
     for says in remarks:
-        where, _, names = says.partition(_LEFT_OUT)
+        location, _, names = says.partition(_LEFT_OUT)
         if is_doubt(says) or not names:
-            kept.append(says)
+            kept_remarks.append(says)
         elif left := [name for name in re.split(r"(?<=[»)]), ", names) if name in unread]:
-            kept.append(where + _LEFT_OUT + ", ".join(left))
-    return kept
+            kept_remarks.append(location + _LEFT_OUT + ", ".join(left))
+    return kept_remarks
 
 
-def _rows_meant(found: FileTable, choices: Choices, layer: str) -> Iterator[FileRow]:
+def _rows_meant(scores: FileTable, choices: Choices, layer: str) -> Iterator[FileRow]:
     """Yield the rows that say something. A blank one does so only in a whole self-score."""
-    for unit, rows in found.rows_by("unit").items():
-        filled = [row for row in rows if row["points"] is not None or row.broken]
+    for unit, rows in scores.rows_by("unit").items():
+        filled_rows = [row for row in rows if row["points"] is not None or row.broken]
         leaves = choices.leaves_of(unit) if unit and layer == REPEATED else {}
-        needed = {code for code, leaf in leaves.items() if leaf.type not in OUTSIDE}
-        is_whole = layer == REPEATED and needed <= {row["code"] for row in filled}
-        yield from rows if layer == OWN or is_whole else filled
+        needed_codes = {code for code, leaf in leaves.items() if leaf.type not in OUTSIDE}
+        is_whole = layer == REPEATED and needed_codes <= {row["code"] for row in filled_rows}
+        yield from rows if layer == OWN or is_whole else filled_rows
 
 
 def _line(table: TableReading, row: FileRow, leaf: Leaf) -> tuple[ReadLine, str]:
@@ -250,7 +256,7 @@ def _line(table: TableReading, row: FileRow, leaf: Leaf) -> tuple[ReadLine, str]
     line = ReadLine(
         evidence=tuple(filterfalse(is_none, map(str.strip, (row["evidence"] or "").splitlines()))),
         note=note if (note := row["note"] or "").strip("-–—") else "",
-        entered=_entered(row["measured"] or "", leaf),
+        entered=_achievement_text(row["measured"] or "", leaf),
     )
     if not row.reads("points"):
         return line, ""
@@ -275,7 +281,7 @@ def _unfit(points: Decimal | None, leaf: Leaf) -> str:
     return f"nằm ngoài khoảng từ {viet(low)} đến {viet(high)} của tiêu chí"
 
 
-def _entered(text: str, leaf: Leaf) -> str:
+def _achievement_text(text: str, leaf: Leaf) -> str:
     """Return what was achieved, as the form takes it: a number, or the code of a level."""
     return text if isinstance(leaf.rule, Lookup | PassFail) else text.replace(".", ",")
 

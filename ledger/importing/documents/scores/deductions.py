@@ -96,7 +96,7 @@ class NotedCell:
     @property
     def rest(self) -> Decimal:
         """The figure from which the papers' amounts lead to the table's."""
-        rest = self.figure + sum(one.amount for one in self.shares if not one.included)
+        rest = self.figure + sum(share.amount for share in self.shares if not share.included)
         return min(rest, max(self.was + self.returned, self.figure)) if self.is_at_floor else rest
 
     @property
@@ -104,8 +104,8 @@ class NotedCell:
         """The line as an answer."""
         figure = viet(self.figure)
         moves = f"từ {viet(self.was)} còn {figure}" if self.cut > 0 else f"{figure}, đã trừ rồi"
-        called = {TARIFF_LINE: "điểm trừ", TOTAL_LINE: self.name}.get(self.code, self.code)
-        return f"{called}: {moves}"
+        label = {TARIFF_LINE: "điểm trừ", TOTAL_LINE: self.name}.get(self.code, self.code)
+        return f"{label}: {moves}"
 
     @property
     def fields(self) -> dict[str, str]:
@@ -145,36 +145,40 @@ class Deductions:
         for code, line in lines.items():
             if line.figure is None or code not in leaves:
                 continue
-            was = now.get(code)
-            if was is None and not (self._in_steps and leaves[code].scored_by == "HEAD"):
+            before = now.get(code)
+            if before is None and not (self._in_steps and leaves[code].scored_by == "HEAD"):
                 continue
             cells[code] = NotedCell(
                 code,
                 leaves[code],
-                line.figure if was is None else was,
+                line.figure if before is None else before,
                 line.figure,
                 line.note or reason,
                 line_called(code, groups),
                 sum((cost.least for cost in costs if cost.criterion == code), NOTHING),
             )
-        self._tell_lacking([cell.note for cell in cells.values() if cell.cut > 0])
+        self._warn_of_missing_papers([cell.note for cell in cells.values() if cell.cut > 0])
         notes = Counter(cell.note for cell in cells.values())
         for cell in cells.values():
-            cell.returned = self._returned(cell) if self._in_steps else NOTHING
+            cell.returned = self._points_returned(cell) if self._in_steps else NOTHING
             cell.is_rows = notes[cell.note] > 1
         due = [p for p in self._papers if p.state == "UNAPPLIED"]
-        placed = [(paper, self._line_of(paper, [*cells.values()])) for paper in due]
+        placements = [(paper, self._line_of(paper, [*cells.values()])) for paper in due]
         faults = [
             fault
             for code, cell in cells.items()
-            if (fault := self._share(cell, [paper for paper, at in placed if at == code]))
+            if (
+                fault := self._share(
+                    cell, [paper for paper, line_code in placements if line_code == code]
+                )
+            )
         ]
         if faults:
             self._form.leave(self._name, "; ".join(faults))
             return None
         for cell in cells.values():
             self._cite(cell)
-            self._tell(cell)
+            self._report_shares(cell)
             self._offer_other_matter(cell)
         return cells
 
@@ -182,8 +186,8 @@ class Deductions:
         """Put the act's question beside the file, if an earlier cut names a paper of a cell."""
         places = [
             (ReprimandBatch.stream_id(paper.season, paper.batch), paper.code)
-            for paper, _, included in cell.shares
-            if not included
+            for paper, _, is_included in cell.shares
+            if not is_included
         ]
         cuts = [PointCut(cell.code, cell.was, cell.figure, places=places)] if places else []
         card = self._choices.card_of(self._unit)
@@ -192,25 +196,33 @@ class Deductions:
 
     def _paper(self, mention: Mention) -> ReprimandTold | None:
         """Return the unit's paper that a note means; a number without a symbol may fit several."""
-        meant = [
+        matches = [
             paper
             for paper in self._papers
             for number in _number(paper)
             if mention.number in {number, number.partition("/")[0]} and not paper.duplicate_of
         ]
-        return meant[0] if len(meant) == 1 else None
+        return matches[0] if len(matches) == 1 else None
 
     def _mention(self, paper: ReprimandTold, cell: NotedCell) -> Mention | None:
         return next((m for m in read_note(cell.note).mentions if self._paper(m) is paper), None)
 
-    def _tell_lacking(self, notes: Sequence[str]) -> None:
+    def _warn_of_missing_papers(self, notes: Sequence[str]) -> None:
         """Warn of each reprimand that a cut cites and the ledger lacks."""
         for note in filter(kinds_named, dict.fromkeys(notes)):
             papers = self._choices.units_reprimanded.items()
-            printed = (one.printed for one, units in papers if self._unit in units)
-            known = {number for one in printed for number in numbers_cited(one)}
-            cited = (m for m in read_note(note).mentions if m.may_reprimand and not m.is_spared)
-            if lacking := [m.number for m in cited if m.number not in known and not self._paper(m)]:
+            citations = (document.printed for document, units in papers if self._unit in units)
+            known_numbers = {number for citation in citations for number in numbers_cited(citation)}
+            mentions = (
+                mention
+                for mention in read_note(note).mentions
+                if mention.may_reprimand and not mention.is_spared
+            )
+            if lacking := [
+                mention.number
+                for mention in mentions
+                if mention.number not in known_numbers and not self._paper(mention)
+            ]:
                 self._form.doubts.append(
                     f"{self._name} bị trừ theo văn bản số {', '.join(lacking)}, mà sổ chưa có "
                     "văn bản phê bình, nhắc nhở đó của đơn vị; hãy ghi cả văn bản ấy"
@@ -223,9 +235,9 @@ class Deductions:
         for cell, mention in citing:
             amount, is_named = mention.amount, cell.code in criteria_named(mention.sentence)
             if not is_named and (
-                named := criteria_named(mention.sentence) & {*self._choices.leaves}
+                named_codes := criteria_named(mention.sentence) & {*self._choices.leaves}
             ):
-                others = (c for c in cells if c.code in named and c.leaf.type == "penalty")
+                others = (c for c in cells if c.code in named_codes and c.leaf.type == "penalty")
                 fits |= {c.code: (True,) for c in others if c.room > 0 and c.code not in fits}
                 continue
             total = sum(m.amount or 0 for m in read_note(cell.note).mentions)
@@ -236,28 +248,28 @@ class Deductions:
             if cell.cut > 0 or (is_own and (bears or (is_penalty and cell.is_at_floor))):
                 is_exact, is_enough = cell.cut in {amount, total or None}, cell.cut >= (amount or 1)
                 fits[cell.code] = is_named, is_exact, is_penalty and bears, is_enough, cell.cut
-        if not citing and (meant := self._by_kind(paper, cells)):
-            fits[meant] = (True,)
+        if not citing and (kind_match := self._by_kind(paper, cells)):
+            fits[kind_match] = (True,)
         is_guessed = not (citing or fits) and self._is_unexplained(cells)
         if is_guessed:
             fits[TARIFF_LINE] = (True,)
         options = {cell.code: cell.says for cell in cells if cell.cut > 0 or cell.code in fits}
-        printed, code = paper.document.printed, NO
+        citation, code = paper.document.printed, NO
         if options:
             key = f"tru-{self._unit}-{paper.batch}-{paper.code}"
-            label = f"{self._name} bị trừ theo «{printed}» ở"
+            label = f"{self._name} bị trừ theo «{citation}» ở"
             likely = max(fits, key=fits.__getitem__, default=NO)
             code = self._ask(key, label, {NO: _NOT_FOR_IT, **options}, first=likely)
         if citing and not fits and code == NO:
-            says = f"ghi chú của {self._name} nêu «{printed}», mà điểm trong bảng chưa trừ đủ"
+            says = f"ghi chú của {self._name} nêu «{citation}», mà điểm trong bảng chưa trừ đủ"
             self._form.doubts.append(f"{says}; văn bản đó vẫn chưa áp dụng")
         elif is_guessed and code == TARIFF_LINE:
             says = f"bảng không ghi vì sao {self._name} có điểm trừ"
-            self._form.doubts.append(f"{says}; sổ tính cho «{printed}», hãy đối chiếu")
+            self._form.doubts.append(f"{says}; sổ tính cho «{citation}», hãy đối chiếu")
         elif code != NO and len({cell.note for cell, _ in citing if cell.cut > 0}) > 1:
-            says = f"{self._name} bị trừ theo «{printed}» ở nhiều tiêu chí"
-            where = next(cell.name for cell in cells if cell.code == code)
-            self._form.doubts.append(f"{says}; sổ chỉ tính cho văn bản đó phần ở {where}")
+            says = f"{self._name} bị trừ theo «{citation}» ở nhiều tiêu chí"
+            line_name = next(cell.name for cell in cells if cell.code == code)
+            self._form.doubts.append(f"{says}; sổ chỉ tính cho văn bản đó phần ở {line_name}")
         return code
 
     def _is_unexplained(self, cells: Sequence[NotedCell]) -> bool:
@@ -272,20 +284,20 @@ class Deductions:
 
     def _by_kind(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
         """Return the only cut that says «bị nhắc nhở» without a number, if only this paper fits."""
-        alike = [p for p in self._papers if p.kind == paper.kind and not p.duplicate_of]
-        unnumbered = (cell for cell in cells if cell.cut > 0 and not read_note(cell.note).mentions)
+        same_kind_papers = [p for p in self._papers if p.kind == paper.kind and not p.duplicate_of]
+        bare_cuts = (cell for cell in cells if cell.cut > 0 and not read_note(cell.note).mentions)
         cuts = [
             cell.code
-            for cell in unnumbered
+            for cell in bare_cuts
             if kinds_named(cell.note) == [paper.kind] and not _DENIED.search(plain(cell.note))
         ]
-        return cuts[0] if len(cuts) == len(alike) == 1 else ""
+        return cuts[0] if len(cuts) == len(same_kind_papers) == 1 else ""
 
-    def _returned(self, cell: NotedCell) -> Decimal:
+    def _points_returned(self, cell: NotedCell) -> Decimal:
         """Return the points that a note says applied papers get back."""
-        spared = (m for m in read_note(cell.note).mentions if m.is_spared)
-        held = ((_held(self._paper(m), cell), m.amount) for m in spared)
-        return sum((min(most, amount or most) for most, amount in held), NOTHING)
+        refunds = (m for m in read_note(cell.note).mentions if m.is_spared)
+        limits = ((_points_held(self._paper(m), cell), m.amount) for m in refunds)
+        return sum((min(most, amount or most) for most, amount in limits), NOTHING)
 
     def _share(self, cell: NotedCell, papers: Sequence[ReprimandTold]) -> str:
         """Ask the amount of each paper of a cell; return why these cannot be recorded, if so."""
@@ -293,53 +305,69 @@ class Deductions:
             return ""
         cut, room = cell.cut + cell.returned, cell.room + cell.returned
         amounts = [
-            *map(partial(self._amount, cell), papers, self._likely(cell, papers, cut), strict=False)
+            *map(
+                partial(self._amount, cell),
+                papers,
+                self._likely_amounts(cell, papers, cut),
+                strict=False,
+            )
         ]
-        known = [amount for amount in amounts if amount is not None]
-        if len(known) < len(papers):
+        known_amounts = [amount for amount in amounts if amount is not None]
+        if len(known_amounts) < len(papers):
             return f"chưa rõ mỗi văn bản trừ bao nhiêu điểm ở {cell.name}"
-        if (total := sum(known, NOTHING)) > max(room, cut) and not cell.is_at_floor:
+        if (total := sum(known_amounts, NOTHING)) > max(room, cut) and not cell.is_at_floor:
             return (
                 f"các văn bản trừ {viet_whole(total)} điểm, mà {cell.name} chỉ bị trừ "
                 f"{viet_whole(max(room, cut, NOTHING))}; hãy sửa số điểm trừ hoặc điểm trong bảng"
             )
         # Mark as already deducted the smallest sum of amounts that lets the rest fit the cut.
         sums: dict[Decimal, tuple[int, ...]] = {NOTHING: ()}
-        for n, amount in enumerate(known):
-            sums = {had + amount: (*its, n) for had, its in sums.items()} | sums
+        for index, amount in enumerate(known_amounts):
+            sums = {
+                included_sum + amount: (*indexes, index) for included_sum, indexes in sums.items()
+            } | sums
         if total > max(room, cut):  # the line is at its floor
-            had = max(one for one in sums if one <= max(room - max(cut, NOTHING), NOTHING))
+            included_sum = max(
+                subtotal for subtotal in sums if subtotal <= max(room - max(cut, NOTHING), NOTHING)
+            )
         else:
-            had = min((one for one in sums if total - one <= cut), default=total)
-        shares = (PaperShare(p, known[n], n in sums[had]) for n, p in enumerate(papers))
+            included_sum = min(
+                (subtotal for subtotal in sums if total - subtotal <= cut), default=total
+            )
+        shares = (
+            PaperShare(paper, known_amounts[index], index in sums[included_sum])
+            for index, paper in enumerate(papers)
+        )
         cell.shares = sorted(shares, key=lambda share: not share.included)
         return ""
 
-    def _likely(
+    def _likely_amounts(
         self, cell: NotedCell, papers: Sequence[ReprimandTold], cut: Decimal
     ) -> list[Decimal | None]:
         """Return each paper's amount by the note, or else if the cell leaves only one likely."""
         note = read_note(cell.note)
-        own = [self._mention(paper, cell) for paper in papers]
-        stated = [mention.amount if mention else None for mention in own]
+        mentions = [self._mention(paper, cell) for paper in papers]
+        amounts = [mention.amount if mention else None for mention in mentions]
         others = []
         for mention in note.mentions:
-            is_other_charge = mention not in own and mention.may_reprimand and not mention.is_spared
-            if is_other_charge and not _held(self._paper(mention), cell):
+            is_other_charge = (
+                mention not in mentions and mention.may_reprimand and not mention.is_spared
+            )
+            if is_other_charge and not _points_held(self._paper(mention), cell):
                 others.append(mention.amount)
-        whole = cut if cut > 0 or cell.leaf.type != "penalty" else cell.room
-        left = whole - sum(filter(None, (*stated, *others)))
-        left -= sum(one for one in note.loose if one < whole) if any(own) else 0
-        if left > 0 and len(papers) == 1 and not (any(own) and None in others):
-            return [left if amount is None else amount for amount in stated]
+        available = cut if cut > 0 or cell.leaf.type != "penalty" else cell.room
+        left = available - sum(filter(None, (*amounts, *others)))
+        left -= sum(amount for amount in note.loose if amount < available) if any(mentions) else 0
+        if left > 0 and len(papers) == 1 and not (any(mentions) and None in others):
+            return [left if amount is None else amount for amount in amounts]
         prices = {
-            n: reprimand_price(self._choices.rules, paper.kind)
-            for n, paper in enumerate(papers)
-            if stated[n] is None
+            index: reprimand_price(self._choices.rules, paper.kind)
+            for index, paper in enumerate(papers)
+            if amounts[index] is None
         }
         if all(prices.values()) and sum(prices.values()) == left:
-            return [prices.get(n, amount) for n, amount in enumerate(stated)]
-        return stated
+            return [prices.get(index, amount) for index, amount in enumerate(amounts)]
+        return amounts
 
     def _amount(
         self, cell: NotedCell, paper: ReprimandTold, likely: Decimal | None
@@ -362,66 +390,75 @@ class Deductions:
 
         A paper that the ledger lacks counts as deducted once it is recorded.
         """
-        mentions, moved = read_note(cell.note).mentions, cell.rest - cell.was
-        asked, stated = 0, list[Decimal | None]()
-        for mention in mentions if moved or cell.cut > 0 else ():
+        mentions, change = read_note(cell.note).mentions, cell.rest - cell.was
+        question_count, stated_amounts = 0, list[Decimal | None]()
+        for mention in mentions if change or cell.cut > 0 else ():
             paper = self._paper(mention)
-            held, amount = _held(paper, cell), mention.amount
+            held_points, amount = _points_held(paper, cell), mention.amount
             number = next(iter(_number(paper)), "") if paper else mention.number
             if "/" not in number or (paper and paper.state == "UNAPPLIED"):
                 continue
-            if moved > 0 and held:
-                stays = amount >= held if amount else any(m.is_spared for m in mentions)
-                is_likely, does = mention.is_spared or not stays, "được trả lại điểm đã trừ"
+            if change > 0 and held_points:
+                stays = amount >= held_points if amount else any(m.is_spared for m in mentions)
+                is_likely, verb = mention.is_spared or not stays, "được trả lại điểm đã trừ"
                 options = {_YES: "Đúng", NO: "Bảng nâng điểm vì lý do khác"}
-                amount = amount if mention.is_spared or not amount else held - amount
-            elif moved <= 0:
-                amount = amount - held if amount and held else amount
-                is_taken = held or (paper and paper.points_most and cell.is_rows)
+                amount = amount if mention.is_spared or not amount else held_points - amount
+            elif change <= 0:
+                amount = amount - held_points if amount and held_points else amount
+                is_taken = held_points or (paper and paper.points_most and cell.is_rows)
                 is_likely = bool(
                     kinds_named(cell.note) or paper or (amount and mention.may_reprimand)
                 )
-                is_likely = bool(held) and amount == -moved if is_taken else is_likely
-                is_likely, does = is_likely and not mention.is_spared, "bị trừ"
+                is_likely = bool(held_points) and amount == -change if is_taken else is_likely
+                is_likely, verb = is_likely and not mention.is_spared, "bị trừ"
                 options = {_YES: "Đúng, đó là văn bản phê bình, nhắc nhở", NO: _NOT_FOR_IT}
             else:
                 continue
-            asked += 1
+            question_count += 1
             key = f"so-{self._unit}-{cell.code}-{number}"
-            label = f"{self._name} {does} theo văn bản số {number}"
+            label = f"{self._name} {verb} theo văn bản số {number}"
             if self._ask(key, label, options, first=_YES if is_likely else NO) == _YES:
                 cell.numbers.append(number)
-                stated += [amount] if mention.may_reprimand and (moved or not cell.is_rows) else []
-            elif held and amount and not mention.is_spared:
-                says = f"sổ đã trừ {self._name} {viet_whole(held)} điểm theo văn bản số {number}"
+                stated_amounts += (
+                    [amount] if mention.may_reprimand and (change or not cell.is_rows) else []
+                )
+            elif held_points and amount and not mention.is_spared:
+                says = (
+                    f"sổ đã trừ {self._name} {viet_whole(held_points)} điểm "
+                    f"theo văn bản số {number}"
+                )
                 self._form.doubts.append(f"{says}, ghi chú nêu {viet_whole(mention.amount)}")
-        holders = sum(bool(_held(paper, cell)) for paper in self._papers)
-        cell.for_other = moved > 0 and not cell.numbers and 0 < holders == asked
-        if stated and None not in stated and (total := sum(filter(None, stated))) != abs(moved):
+        holders = sum(bool(_points_held(paper, cell)) for paper in self._papers)
+        cell.for_other = change > 0 and not cell.numbers and 0 < holders == question_count
+        if (
+            stated_amounts
+            and None not in stated_amounts
+            and (total := sum(filter(None, stated_amounts))) != abs(change)
+        ):
             self._form.doubts.append(
                 f"{self._name}, {cell.name}: ghi chú nêu {viet_whole(Decimal(total))} điểm "
                 f"theo văn bản số {', '.join(cell.numbers)}, "
-                f"mà sổ sẽ tính theo bảng là {viet_whole(abs(moved))}"
+                f"mà sổ sẽ tính theo bảng là {viet_whole(abs(change))}"
             )
 
-    def _tell(self, cell: NotedCell) -> None:
+    def _report_shares(self, cell: NotedCell) -> None:
         """Say how a cell is shared, and doubt what its figures alone do not bear out."""
         if not cell.shares:
             return
         parts = [
-            f"{'đã trừ rồi' if included else 'trừ'} {viet_whole(amount)} điểm "
+            f"{'đã trừ rồi' if is_included else 'trừ'} {viet_whole(amount)} điểm "
             f"theo «{paper.document.printed}»"
-            for paper, amount, included in cell.shares
+            for paper, amount, is_included in cell.shares
         ]
-        if moved := cell.rest - cell.was:
-            parts.append(f"điều chỉnh {'tăng' if moved > 0 else 'giảm'} {viet_whole(abs(moved))}")
-        where = f"{self._name}, {cell.name}"
-        self._form.read.append(f"{where}: {'; '.join(parts)}")
-        total = sum((one.amount for one in cell.shares), NOTHING)
-        says = f"{where}: các văn bản trừ {viet_whole(total)} điểm"
+        if change := cell.rest - cell.was:
+            parts.append(f"điều chỉnh {'tăng' if change > 0 else 'giảm'} {viet_whole(abs(change))}")
+        location = f"{self._name}, {cell.name}"
+        self._form.read.append(f"{location}: {'; '.join(parts)}")
+        total = sum((share.amount for share in cell.shares), NOTHING)
+        says = f"{location}: các văn bản trừ {viet_whole(total)} điểm"
         if cell.is_at_floor and total > max(cell.room, cell.cut):
             self._form.doubts.append(f"{says}, mà tiêu chí đã hết mức trừ")
-        elif 0 < cell.cut < total and moved <= 0 and (moved or cell.leaf.type != "penalty"):
+        elif 0 < cell.cut < total and change <= 0 and (change or cell.leaf.type != "penalty"):
             self._form.doubts.append(
                 f"{says}, bảng chỉ giảm {viet_whole(cell.cut)}; sổ coi phần còn lại là đã trừ rồi"
             )
@@ -429,12 +466,12 @@ class Deductions:
 
 def _number(paper: ReprimandTold) -> list[str]:
     """Return a paper's own number with its symbol, if it has one."""
-    one = paper.document
-    given = f"{one.number}/{one.symbol}; " if one.number and one.symbol else ""
-    return numbers_cited(given + one.printed)[:1]
+    document = paper.document
+    prefix = f"{document.number}/{document.symbol}; " if document.number and document.symbol else ""
+    return numbers_cited(prefix + document.printed)[:1]
 
 
-def _held(paper: ReprimandTold | None, cell: NotedCell) -> Decimal:
-    """Return the most that a paper holds of a cell's line."""
+def _points_held(paper: ReprimandTold | None, cell: NotedCell) -> Decimal:
+    """Return the most points that a reprimand may already have deducted on a cell's line."""
     lines = paper.lines if paper else ()
     return next((line.most for line in lines if line.criterion == cell.code), NOTHING)

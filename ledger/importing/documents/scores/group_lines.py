@@ -35,9 +35,9 @@ class PaperLines(NamedTuple):
     def itemises(self, code: str, name: str, key: str, ask: Callable[..., str]) -> dict[str, str]:
         """Return the field `itemises` of a changed line; ask only if the paper does not tell."""
         above = self.card.unitemised(code, self.layer)
-        if not (unstated := [group for group in above if group not in self.lines]):
+        if not (unstated_groups := [group for group in above if group not in self.lines]):
             return {"itemises": "0"} if above else {}
-        group = unstated[0]
+        group = unstated_groups[0]
         rest = self.card.figures(self.layer)[rest_of(group)]
         change = (self.lines[code].figure or 0) - (self.now[code] or Decimal(0))
         label = f"{name}. {itemises_question(group, signed(rest))}"
@@ -45,22 +45,29 @@ class PaperLines(NamedTuple):
         return {"itemises": ask(key, label, ITEMISES, first="1" if fits else "0")}
 
 
-def paper_lines(card: Scorecard, layer: Layer, read: ReadCard) -> PaperLines:
+def paper_lines(card: Scorecard, layer: Layer, file_card: ReadCard) -> PaperLines:
     """Return a paper's lines; one that gives all lines of a group gives the group's figure too."""
     figures = card.figures(layer) if card.leaves else {}
-    lines = {code: line for code, line in read.lines.items() if code not in card.groups}
+    lines = {code: line for code, line in file_card.lines.items() if code not in card.groups}
     now: dict[str, Decimal | None] = {c: figures[c] for c in card.leaves if c in figures}
-    seen = dict(now)
+    seen_points = dict(now)
     figures |= {code: line.figure for code, line in lines.items() if line.figure is not None}
-    given = set() if read.is_from_ledger else {code for code, one in lines.items() if one.points}
+    given_codes = (
+        set() if file_card.is_from_ledger else {code for code, line in lines.items() if line.points}
+    )
     for group in sorted(card.groups, key=lambda code: inner_first(card.groups, code)):
-        line, below = read.lines.get(group), card.groups[group]
-        is_itemised = all(c in given or card.leaves[c].may_be_blank for c in below)
-        if not line and figures.get(rest_of(group)) and is_itemised and given.intersection(below):
-            summed = card.group_figure(group, figures | {rest_of(group): Decimal(0)})
-            line = None if summed is None else line_of(summed)
+        line, below = file_card.lines.get(group), card.groups[group]
+        is_itemised = all(c in given_codes or card.leaves[c].may_be_blank for c in below)
+        if (
+            not line
+            and figures.get(rest_of(group))
+            and is_itemised
+            and given_codes.intersection(below)
+        ):
+            subtotal = card.group_figure(group, figures | {rest_of(group): Decimal(0)})
+            line = None if subtotal is None else line_of(subtotal)
         if line and line.figure is not None:
-            lines[group], seen[group] = line, card.figure(group, layer)
+            lines[group], seen_points[group] = line, card.figure(group, layer)
             now[group] = card.group_figure(group, figures)
             figures |= card.as_line(group, line.figure, figures)
-    return PaperLines(card, layer, lines, now, seen)
+    return PaperLines(card, layer, lines, now, seen_points)

@@ -97,7 +97,7 @@ _OF_MINUTES = re.compile(
 def fill(
     table: TableReading,
     choices: Choices,
-    typed: Typed,
+    typed_fields: Typed,
     cells: Mapping[str, str] | None = None,
     plan: FilePlan | None = None,
 ) -> FilledForm:
@@ -107,39 +107,53 @@ def fill(
     """
     is_bare = has_no_scores(table.sheets)
     has_table = cells is None and not (is_bare or prose_totals(table, choices))
-    given = _as_stored(choices) if is_bare else typed_cards(choices, cells)[0] if cells else {}
-    cards, repeated = _layers(table, choices) if has_table else (given, {})
-    review = _Review(table, choices, typed, cells[PAPER] if cells else "")
+    known_cards = (
+        _as_stored(choices) if is_bare else typed_cards(choices, cells)[0] if cells else {}
+    )
+    cards, self_scores = _layers(table, choices) if has_table else (known_cards, {})
+    review = _Review(table, choices, typed_fields, cells[PAPER] if cells else "")
     totals = {} if cards or cells or is_bare else review.totals()
     units = {*cards, *totals}
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
     meeting = review.meeting(paper) if units else {}
-    entered = review.entered(plan, cards, repeated, totals, paper, meeting) if units else set()
-    choices = review.on_its_day(plan, units - entered, paper) if plan else choices
+    done_units = (
+        review.entered(plan, cards, self_scores, totals, paper, meeting) if units else set()
+    )
+    choices = review.on_its_day(plan, units - done_units, paper) if plan else choices
     cards |= _as_stored(choices) if is_bare else {}  # the paper's day may have other points
     form.read += ["biên bản không có bảng điểm; các điểm dưới đây lấy theo sổ"] if is_bare else []
     cards = cards if cells else review.with_unchanged(cards, paper)
     units |= cards.keys()
     for unit, name in choices.names_of_units.items():
-        if unit in cards and any(of[unit].is_stopped for of in (cards, repeated) if unit in of):
+        if unit in cards and any(
+            layer[unit].is_stopped for layer in (cards, self_scores) if unit in layer
+        ):
             review.stop(unit, cards[unit], _OUTDATED if cells else STOPPED)
-        elif unit in entered:
-            review.take_again(unit, cards.get(unit), repeated.get(unit))
+        elif unit in done_units:
+            review.take_again(unit, cards.get(unit), self_scores.get(unit))
         elif unit in cards and choices.card_of(unit).is_total_only and not cells:
             review.take_sum(unit, cards[unit], paper)
         elif unit in cards:
             form.read.append(f"{name}: {review.summary_of(unit, cards[unit])}")
-            review.take(unit, cards[unit], repeated.get(unit), paper)
+            review.take(unit, cards[unit], self_scores.get(unit), paper)
         elif unit in totals:
             review.take_total(unit, totals[unit], paper)
     if units:
         absent = [name for unit, name in members_at(table, choices).items() if unit not in units]
         form.read += [f"bảng không có điểm của {', '.join(absent)}"] if absent else []
     fields = review.with_paper(meeting, is_entered=bool(plan and plan.has_rows))
-    kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))
-    kept = ((n, v) for n, v in kept if not _OF_MINUTES.match(n))
-    form.typed = [*kept, *fields.items()]
-    left = {v for n, v in typed if _OF_UNIT.match(n) and v not in units and fields}
+    kept_fields = (
+        (name, value)
+        for name, value in typed_fields
+        if name not in fields and not name.startswith(review.replaced)
+    )
+    kept_fields = ((name, value) for name, value in kept_fields if not _OF_MINUTES.match(name))
+    form.typed = [*kept_fields, *fields.items()]
+    left = {
+        value
+        for name, value in typed_fields
+        if _OF_UNIT.match(name) and value not in units and fields
+    }
     if others := [name for unit, name in choices.names_of_units.items() if unit in left]:
         form.doubts.append(f"bản nháp còn phần của {', '.join(others)}, sẽ ghi cùng bảng này")
     if form.waits:
@@ -148,7 +162,7 @@ def fill(
     form.reason = NO_REASON if totals else ""
     form.is_empty = not (fields or form.drafted)
     form.is_known = bool(units) and form.is_empty and not table.faults
-    form.is_known &= not (form.waits or form.links) if entered else not form.doubts
+    form.is_known &= not (form.waits or form.links) if done_units else not form.doubts
     return form
 
 
@@ -175,26 +189,28 @@ def _as_stored(choices: Choices) -> dict[str, ReadCard]:
 
 def _layers(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard], ...]:
     """Return the cluster's points by unit, and what the table repeats of the self-scores."""
-    cards, repeated = (read_cards(table, choices, "", layer) for layer in (REVIEWED, REPEATED))
+    cards, self_scores = (read_cards(table, choices, "", layer) for layer in (REVIEWED, REPEATED))
     for unit, card in cards.items():
         if card.own_total is not None:  # it stands in the column of the review
-            repeated.setdefault(unit, ReadCard(card.leaves)).own_total = card.own_total
-    return {unit: card for unit, card in cards.items() if card.lines or card.is_stopped}, repeated
+            self_scores.setdefault(unit, ReadCard(card.leaves)).own_total = card.own_total
+    return {
+        unit: card for unit, card in cards.items() if card.lines or card.is_stopped
+    }, self_scores
 
 
-def _compared(card: Scorecard) -> Layer:
+def _layer_to_compare(card: Scorecard) -> Layer:
     """Return the layer that a cluster's table speaks of: a locked card's is not the council's."""
     return Layer.COUNCIL if card.stage in TAKES else Layer.AGREED
 
 
 def _points_of(card: Scorecard) -> Mapping[str, Decimal]:
     """Return a card's points by criterion, without the differences that are derived from them."""
-    figures = card.figures(_compared(card))
+    figures = card.figures(_layer_to_compare(card))
     return {code: figures[code] for code in card.leaves if code in figures}
 
 
 def _has_same_points(card: Scorecard, file_card: ReadCard) -> bool:
-    layer = _compared(card)
+    layer = _layer_to_compare(card)
     return all(line.figure == card.figure(code, layer) for code, line in file_card.lines.items())
 
 
@@ -202,18 +218,20 @@ def _is_whole(card: ReadCard) -> bool:
     return all(code in card.lines or leaf.may_be_blank for code, leaf in card.leaves.items())
 
 
-def _reviewed(totals: Mapping[str | None, Decimal]) -> Decimal | None:
+def _reviewed_total(totals: Mapping[str | None, Decimal]) -> Decimal | None:
     return next((totals[key] for key in ("agreed", "review", None) if key in totals), None)
 
 
 class _Review:
     """Collects the fields that a table fills, and the rows of the draft that it replaces."""
 
-    def __init__(self, table: TableReading, choices: Choices, typed: Typed, title: str) -> None:
+    def __init__(
+        self, table: TableReading, choices: Choices, typed_fields: Typed, title: str
+    ) -> None:
         self._table, self._choices, self._names = table, choices, choices.names_of_units
         self._disputes = choices.open_disputes
-        self.draft = Filled(typed)
-        self.form = FilledForm(typed)
+        self.draft = Filled(typed_fields)
+        self.form = FilledForm(typed_fields)
         self.fields: dict[str, str] = {}
         self.ask = partial(self.form.ask, table)
         self.replaced: tuple[str, ...] = ()
@@ -221,8 +239,8 @@ class _Review:
         self._planned: Collection[Key] = ()
         """The nominations that the plan deals with, as unit and award."""
         rows, value = (f"lines.{n}." for n in self.draft.rows("lines")), self.draft.value
-        drafted = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
-        self._line = LineNames(drafted, [*choices.leaves])
+        draft_rows = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
+        self._line = LineNames(draft_rows, [*choices.leaves])
         self._rows = {unit: f"table.{n}." for n, unit in enumerate(choices.names_of_units)}
         self._totals = TotalsTable(table, choices, self.form)
         self._dissent = Dissent(table, choices, self.form)
@@ -275,37 +293,42 @@ class _Review:
         """
         if plan is None:
             return set()
-        choices, read = self._choices, {**cards}
-        for unit, of in totals.items():
-            if (total := _reviewed(of)) is not None:
+        choices, file_cards = self._choices, {**cards}
+        for unit, layers in totals.items():
+            if (total := _reviewed_total(layers)) is not None:
                 line = line_of(total, self._totals.reasons.get(unit, ""))
                 parts = {code: line_of(n) for code, n in self._totals.parts.get(unit, {}).items()}
-                read[unit] = ReadCard(choices.card_of(unit).leaves, parts | {TOTAL_LINE: line})
+                file_cards[unit] = ReadCard(
+                    choices.card_of(unit).leaves, parts | {TOTAL_LINE: line}
+                )
         rows: dict[Key, Values] = {}
-        for unit, card in read.items():
+        for unit, card in file_cards.items():
             if card.is_stopped or (unit in cards and choices.card_of(unit).is_total_only):
                 continue
             self_scores = repeated[unit].lines if unit in repeated else {}
             for code, line in card.lines.items():
                 rows[unit, code] = row_of(line, self_scores.get(code))
         is_whole = not self._table.faults and (bool(totals) or any(map(_is_whole, cards.values())))
-        again = ResentReview(plan, choices, meeting or {})
+        resent_review = ResentReview(plan, choices, meeting or {})
         kind = _MINUTES.get(paper, "")
-        units = again.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
-        again.correct(MendedTable(read, repeated, partial(self._before, plan)))
-        self._planned = again.planned_nominations
+        units = resent_review.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
+        resent_review.correct(MendedTable(file_cards, repeated, partial(self._before, plan)))
+        self._planned = resent_review.planned_nominations
         plan.goes_on = bool(kind) and any(choices.card_of(unit).stage in TAKES for unit in units)
         differing = {key[0] for key in rows.keys() - plan.same}
         done_units = set()
         for unit in units:
             scorecard = choices.card_with_groups(unit)
-            is_open = unit not in differing and unit in read and scorecard.stage in TAKES
-            if not (is_open and _has_same_points(scorecard, read[unit])):
+            is_open = unit not in differing and unit in file_cards and scorecard.stage in TAKES
+            if not (is_open and _has_same_points(scorecard, file_cards[unit])):
                 done_units.add(unit)
         return done_units
 
     def on_its_day(self, plan: FilePlan, units: Collection[str], paper: str) -> Choices:
-        """Read on against the cards of the paper's day, if some have steps of later days."""
+        """Return the choices to read on with: as of the document's day, if it arrives late.
+
+        That applies if some scorecards have events of later days; the user may append it instead.
+        """
         day, cards = plan.day, map(self._choices.card_of, units)
         later = [r for card in cards if day for r in card_at_day(card.past, day).later]
         if self._agrees(paper) and any(r.facts.nature == "FACT" for r in later):
@@ -329,8 +352,8 @@ class _Review:
     def _before(self, plan: FilePlan, ledger: Ledger) -> _Review:
         """Return the reader of the same table in an earlier ledger; it asks in this one's form."""
         earlier = _Review(self._table, Choices(ledger, plan.by, ACTIONS[ACT], plan.place), (), "")
-        for shared in ("defaults", "doubts", "unanswered"):
-            setattr(earlier.form, shared, getattr(self.form, shared))
+        for attribute in ("defaults", "doubts", "unanswered"):
+            setattr(earlier.form, attribute, getattr(self.form, attribute))
         earlier._totals.reasons, earlier._totals.parts = self._totals.reasons, self._totals.parts
         return earlier
 
@@ -342,56 +365,60 @@ class _Review:
         """Return the codes of a card's groups, and that of its total."""
         return self._choices.card_with_groups(unit).groups.keys()
 
-    def summary_of(self, unit: str, read: ReadCard) -> str:
+    def summary_of(self, unit: str, card: ReadCard) -> str:
         """Say how many of a unit's criteria the table has, and what they add up to."""
-        lines = {code: line for code, line in read.lines.items() if code in read.leaves}
-        has_groups = len(lines) < len(read.lines) or (
-            read.is_from_ledger and self._choices.card_of(unit).groups
+        lines = {code: line for code, line in card.lines.items() if code in card.leaves}
+        has_groups = len(lines) < len(card.lines) or (
+            card.is_from_ledger and self._choices.card_of(unit).groups
         )
-        more = ", chưa kể phần chưa chia theo tiêu chí" if has_groups else ""
-        return next(replace(read, lines=lines).says()) + more
+        caveat = ", chưa kể phần chưa chia theo tiêu chí" if has_groups else ""
+        return next(replace(card, lines=lines).says()) + caveat
 
     def reason_for(self, unit: str, code: str) -> str:
         """Ask why a line was changed, where its table does not say; empty until answered."""
-        asks = f"Lý do đổi điểm ({self._line_of(unit, code)}); bảng không ghi"
+        question = f"Lý do đổi điểm ({self._line_of(unit, code)}); bảng không ghi"
         first = NO_REASON if code in self.groups_of(unit) else ""
-        if not (why := self.ask(f"ly-do-{unit}-{code}", asks, kind="line", first=first)):
+        if not (reason := self.ask(f"ly-do-{unit}-{code}", question, kind="line", first=first)):
             self.form.unanswered.append(self.form.defaults[-1])
-        return why
+        return reason
 
     def request(
         self, unit: str, lines: Mapping[str, ReadLine], now: Mapping[str, Decimal]
     ) -> Known:
         """Return the part of a request that takes some lines from `now` to their figures."""
         card, self.fields = ReadCard(self._choices.leaves_of(unit), {**lines}), {}
-        stated = self._stated(unit, card, now)
-        self._figures(unit, card, stated, self._cells(unit, card, stated) or {})
+        file_lines = self._stated(unit, card, now)
+        self._figures(unit, card, file_lines, self._cells(unit, card, file_lines) or {})
         return body_of(ACTIONS[ACT].body, Filled([*self.fields.items()]))
 
     def _stated(
-        self, unit: str, read: ReadCard, first: Mapping[str, Decimal | None] = {}
+        self, unit: str, file_card: ReadCard, first: Mapping[str, Decimal | None] = {}
     ) -> PaperLines:
         """Return a unit's lines as they are set; `first` are the points of a card that has none."""
         card = self._choices.card_with_groups(unit)
-        stated = paper_lines(card, _compared(card), read)
-        return stated._replace(now={**stated.now, **first}, seen={**stated.seen, **first})
+        lines = paper_lines(card, _layer_to_compare(card), file_card)
+        return lines._replace(now={**lines.now, **first}, seen={**lines.seen, **first})
 
-    def _cells(self, unit: str, read: ReadCard, stated: PaperLines) -> dict[str, NotedCell] | None:
+    def _cells(
+        self, unit: str, card: ReadCard, file_lines: PaperLines
+    ) -> dict[str, NotedCell] | None:
         """Return a unit's cells with the reprimands that they deduct; None while one is asked."""
         deductions = Deductions(self._table, self._choices, self.form, unit, in_steps=True)
-        leaves, reason = {**read.leaves, **stated.groups}, self._totals.reasons.get(unit, "")
-        return deductions.cells(stated.lines, leaves, stated.now, reason)
+        leaves, reason = {**card.leaves, **file_lines.groups}, self._totals.reasons.get(unit, "")
+        return deductions.cells(file_lines.lines, leaves, file_lines.now, reason)
 
     def _line_of(self, unit: str, code: str) -> str:
         return self._names[unit] + _LINES.get(code, f", {code}")
 
-    def take_again(self, unit: str, card: ReadCard | None, own: ReadCard | None) -> None:
+    def take_again(self, unit: str, card: ReadCard | None, self_score: ReadCard | None) -> None:
         """Skip a unit that the paper has entered; only add a disagreement that the ledger lacks."""
         self.replaced += (self._rows[unit],)
-        if own and (both := self._own_differences(unit, own)[1]):
-            self.form.read.append(f"điểm tự chấm của {self._names[unit]} khác với sổ: {both}")
+        if self_score and (difference := self._own_differences(unit, self_score)[1]):
+            self.form.read.append(f"điểm tự chấm của {self._names[unit]} khác với sổ: {difference}")
         if card:
-            self._disputed(unit, card, is_locked=self._choices.card_of(unit).stage not in TAKES)
+            self._take_disputes(
+                unit, card, is_locked=self._choices.card_of(unit).stage not in TAKES
+            )
 
     def with_unchanged(self, cards: dict[str, ReadCard], paper: str) -> dict[str, ReadCard]:
         """Return whole cards for minutes that list only the changed lines; others as they are.
@@ -401,55 +428,59 @@ class _Review:
         """
         if not (cards and self._agrees(paper)) or any(map(_is_whole, cards.values())):
             return cards
-        stored = {unit: self._choices.card_of(unit) for unit in self._names}
-        listed = sum(len(card.lines) for card in cards.values())
-        is_short = 2 * listed < sum(len(card.leaves) for card in stored.values())
+        scorecards = {unit: self._choices.card_of(unit) for unit in self._names}
+        line_count = sum(len(card.lines) for card in cards.values())
+        is_short = 2 * line_count < sum(len(card.leaves) for card in scorecards.values())
         options = {_YES: "Giữ điểm trong sổ, thống nhất cả phiếu", _NO: "Chưa thống nhất"}
-        asked = "con-lai", "Tiêu chí, đơn vị mà biên bản không nêu", options
-        if self.ask(*asked, first=_YES if is_short and not self._table.faults else _NO) != _YES:
+        question = "con-lai", "Tiêu chí, đơn vị mà biên bản không nêu", options
+        if self.ask(*question, first=_YES if is_short and not self._table.faults else _NO) != _YES:
             return cards
-        whole = dict(cards)
-        for unit, card in stored.items():
+        whole_cards = dict(cards)
+        for unit, card in scorecards.items():
             if card.stage in TAKES and not card.is_total_only:
-                read = cards.get(unit) or ReadCard(card.leaves)
+                file_card = cards.get(unit) or ReadCard(card.leaves)
                 lines = {code: ReadLine(figure=n) for code, n in _points_of(card).items()}
-                whole[unit] = replace(read, lines=lines | read.lines)
-        return whole
+                whole_cards[unit] = replace(file_card, lines=lines | file_card.lines)
+        return whole_cards
 
     def totals(self) -> dict[str, dict[str | None, Decimal]]:
         """Return the totals by unit and layer, if the table has no points by criterion."""
-        titled = "own" if layers_in(" ".join(self._head)) == {OWN} else None
+        title_layer = "own" if layers_in(" ".join(self._head)) == {OWN} else None
         is_sure = any(fault.says == SAYS for fault in self._table.faults)
-        totals = self._totals.read(titled=titled, is_sure=is_sure)
-        return totals or self._totals.read(WHOLE_TABLE, titled=titled, is_sure=False)
+        totals = self._totals.read(titled=title_layer, is_sure=is_sure)
+        return totals or self._totals.read(WHOLE_TABLE, titled=title_layer, is_sure=False)
 
     def take_total(self, unit: str, totals: Mapping[str | None, Decimal], paper: str) -> None:
         """Take a unit's total, and what else the paper states of it; the other lines stay."""
         choices, form = self._choices, self.form
         name, card = choices.names_of_units[unit], choices.card_of(unit)
         self.replaced += (self._rows[unit],)
-        total = _reviewed(totals)
+        total = _reviewed_total(totals)
         if card.stage in OPEN_FOR_UNIT - TAKES:
             self._first_total(unit, None if "own" in totals else total, paper)
             return
-        now = card.sum(_compared(card))[0]
+        now = card.sum(_layer_to_compare(card))[0]
         if not self._is_as_sent(unit, ReadCard(card.leaves, own_total=totals.get("own"))):
             form.waits = True
             return
         if total is not None and (total == now or (now is not None and card.stage in TAKES)):
-            stated = self._totals.lines(unit, total) if card.stage in TAKES else {}
+            stated_lines = self._totals.lines(unit, total) if card.stage in TAKES else {}
             form.read.append(
                 f"{name}: {viet(total)} điểm, {'khớp' if total == now else 'khác'} với sổ"
             )
             lines = {code: ReadLine(figure=n) for code, n in _points_of(card).items()}
-            self.take(unit, ReadCard(card.leaves, lines | stated, is_from_ledger=True), None, paper)
+            self.take(
+                unit, ReadCard(card.leaves, lines | stated_lines, is_from_ledger=True), None, paper
+            )
             return
-        ours, theirs = ("chưa có" if n is None else f"ghi {viet(n)}" for n in (now, total))
-        then = "ghi tiêu chí nào thay đổi"
+        in_ledger, in_file = ("chưa có" if n is None else f"ghi {viet(n)}" for n in (now, total))
+        advice = "ghi tiêu chí nào thay đổi"
         if card.stage is CardStage.SUBMITTED and total is not None:
             self._put(unit, opened="1")  # the paper bears that out, and gives its day
-            then = f"ghi bảng này để mở rà soát, rồi {then}"
-        self.form.leave(self._names[unit], f"tổng điểm sổ {ours}, bảng {theirs}; hãy {then}")
+            advice = f"ghi bảng này để mở rà soát, rồi {advice}"
+        self.form.leave(
+            self._names[unit], f"tổng điểm sổ {in_ledger}, bảng {in_file}; hãy {advice}"
+        )
         form.links["Rà soát điểm"] = ACT
 
     def _first_total(self, unit: str, total: Decimal | None, paper: str) -> None:
@@ -469,89 +500,97 @@ class _Review:
     def take_sum(self, unit: str, card: ReadCard, paper: str) -> None:
         """Take the sum of a unit's lines, for a card that has only a total."""
         self.take_total(
-            unit, {} if (n := self._totals.of_lines(unit, card)) is None else {None: n}, paper
+            unit,
+            {} if (total := self._totals.of_lines(unit, card)) is None else {None: total},
+            paper,
         )
 
-    def take(self, unit: str, card: ReadCard, own: ReadCard | None, paper: str) -> None:
+    def take(self, unit: str, card: ReadCard, self_score: ReadCard | None, paper: str) -> None:
         """Add the steps that the table shows for a unit, and say what it leaves."""
         choices, rules = self._choices, self._choices.rules
         name, stage = choices.names_of_units[unit], choices.card_of(unit).stage
         self.replaced += (self._rows[unit],)
         now: Mapping[str, Decimal | None] | None = _points_of(choices.card_of(unit))
-        has_own = rules.scoring.self and own is not None
+        has_own = rules.scoring.self and self_score is not None
         if is_new := stage in OPEN_FOR_UNIT - TAKES:
-            now = self._first_points(unit, own if own and has_own else card, is_own=has_own)
-        elif own and not self._is_as_sent(unit, own):
+            now = self._first_points(
+                unit, self_score if self_score and has_own else card, is_own=has_own
+            )
+        elif self_score and not self._is_as_sent(unit, self_score):
             now = None
             self.form.waits = True
         if now is None:
             self.replaced += tuple(self._line(unit, code) for code in card.lines)
             return
-        stated = self._stated(unit, card, now)
-        card = replace(card, lines=stated.lines)
-        disputed = self._disputed(unit, card, is_locked=not is_new and stage not in TAKES)
+        file_lines = self._stated(unit, card, now)
+        card = replace(card, lines=file_lines.lines)
+        disputed_codes = self._take_disputes(
+            unit, card, is_locked=not is_new and stage not in TAKES
+        )
         if not is_new and stage not in TAKES:
-            if any(line.figure != stated.now.get(code) for code, line in card.lines.items()):
+            if any(line.figure != file_lines.now.get(code) for code, line in card.lines.items()):
                 says = f"không đưa điểm của {name} vào phiếu, vì đã thống nhất hoặc đã đóng phiếu"
                 accepts = "sửa sai ở phiếu điểm của đơn vị, hoặc không đọc cột đó"
                 self._table.faults.append(FileFault(self._table.file, 0, "", says, accepts=accepts))
             return
-        if (cells := self._cells(unit, card, stated)) is None:
+        if (cells := self._cells(unit, card, file_lines)) is None:
             self.replaced += tuple(self._line(unit, code) for code in card.lines)
             row = self._rows[unit]
             self.fields = {n: v for n, v in self.fields.items() if not n.startswith(row)}
             return
         if stage is CardStage.SUBMITTED or (is_new and has_own):
             self._put(unit, opened="1")
-        if lacking := self._figures(unit, card, stated, cells):
+        if lacking := self._figures(unit, card, file_lines, cells):
             self.form.doubts.append(f"{name}: chưa rà soát xong, còn tiêu chí {', '.join(lacking)}")
         else:
-            self._conclude(unit, paper, disputed, is_new=is_new)
+            self._conclude(unit, paper, disputed_codes, is_new=is_new)
 
-    def _conclude(self, unit: str, paper: str, disputed: set[str], *, is_new: bool) -> None:
+    def _conclude(self, unit: str, paper: str, disputed_codes: set[str], *, is_new: bool) -> None:
         """Complete the review of a unit with all its lines, and agree it if the paper does."""
         choices = self._choices
         if paper != _UNFINISHED and choices.card_of(unit).stage is not CardStage.REVIEWED:
             self._put(unit, completed="1")
         if self._agrees(paper):
-            self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
+            self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed_codes)))
             total = sum(choices.figures_of(unit).values(), Decimal(0))
             self._put(unit, points_before="" if is_new else line_of(total).points)
 
-    def _disputed(self, unit: str, card: ReadCard, *, is_locked: bool) -> set[str]:
+    def _take_disputes(self, unit: str, card: ReadCard, *, is_locked: bool) -> set[str]:
         """Return the criteria on which a unit does not agree; add those that the ledger lacks."""
-        known = {d.criterion for d in self._disputes if d.unit == unit and d.criterion}
+        known_codes = {d.criterion for d in self._disputes if d.unit == unit and d.criterion}
         notes = (self._totals.reasons.get(unit, ""), *(line.note for line in card.lines.values()))
-        if not (says := self._dissent.words_of(unit, notes)) or (is_locked and known):
-            return known
+        if not (says := self._dissent.words_of(unit, notes)) or (is_locked and known_codes):
+            return known_codes
         name = self._names[unit]
         figures = {code: line.figure for code, line in card.lines.items()}
         criteria = self._dissent.criteria(unit, says, card.leaves, figures)
-        for n, code in enumerate(code for code in criteria if code not in known):
+        for index, code in enumerate(code for code in criteria if code not in known_codes):
             if self._choices.role is Role.STANDING_BODY:
-                self._put(unit, f"dissents.{n}.", criterion=code, reason=says)
-                then = "ghi là ý kiến khác nhau của đơn vị"
+                self._put(unit, f"dissents.{index}.", criterion=code, reason=says)
+                outcome = "ghi là ý kiến khác nhau của đơn vị"
             else:
-                then = "đơn vị hoặc Thường trực Hội đồng ghi ý kiến đó vào sổ"
-            what = line_called(code, self.groups_of(unit))
-            self.form.read.append(f"{name} chưa nhất trí ở {what}: {then}")
-        return known.union(criteria)
+                outcome = "đơn vị hoặc Thường trực Hội đồng ghi ý kiến đó vào sổ"
+            line_name = line_called(code, self.groups_of(unit))
+            self.form.read.append(f"{name} chưa nhất trí ở {line_name}: {outcome}")
+        return known_codes.union(criteria)
 
-    def stop(self, unit: str, card: ReadCard, why: str) -> None:
+    def stop(self, unit: str, card: ReadCard, reason: str) -> None:
         """Leave out a unit with a cell that cannot be used, and what the draft has of it."""
         self.replaced += (self._rows[unit], *(self._line(unit, code) for code in card.lines))
-        self.form.leave(self._names[unit], why)
+        self.form.leave(self._names[unit], reason)
 
     def meeting(self, paper: str) -> MeetingRows | None:
         """Return who came to the meeting of some minutes; None while that is asked."""
         is_prepared = paper == _AGREEMENT and has_meeting(self._choices.rules, "PREPARATORY")
         is_last = _MINUTES.get(paper) == _CONFERENCE
-        at = "at_conference" if is_last else "at_preparatory" if is_prepared else ""
-        return meeting_rows(self._table, self._choices, self.form, at, is_minutes=paper in _MINUTES)
+        field = "at_conference" if is_last else "at_preparatory" if is_prepared else ""
+        return meeting_rows(
+            self._table, self._choices, self.form, field, is_minutes=paper in _MINUTES
+        )
 
     def with_paper(self, meeting: MeetingRows | None, *, is_entered: bool) -> dict[str, str]:
         """Return all fields with meeting and paper; none if only an entered meeting is left."""
-        self.form.defaults.sort(key=lambda one: one.name == "minutes")  # it is asked last
+        self.form.defaults.sort(key=lambda field: field.name == "minutes")  # it is asked last
         for unit, values in (meeting or {}).items():
             row = {part: says for part, says in values.items() if part != IN_PROSE}
             levels = (n for n in row.pop("nominated", "").split() if (unit, n) not in self._planned)
@@ -563,8 +602,8 @@ class _Review:
             return {}
         self.fields |= {"late": "0"} if self.fields and self._appends else {}
         is_own = self.fields and not self._choices.only_enters  # an entry's paper is its `source`
-        asked = "van-ban", "Văn bản: loại, số và ngày"
-        if is_own and (line := self.ask(*asked, kind="line", first=self.printed)):
+        question = "van-ban", "Văn bản: loại, số và ngày"
+        if is_own and (line := self.ask(*question, kind="line", first=self.printed)):
             self.fields["documents.0.printed"] = line
         return self.fields
 
@@ -588,18 +627,18 @@ class _Review:
             self.form.leave(self._names[unit], "sổ chưa có điểm tự chấm")
             return None
         is_unsent = choices.rules.scoring.self and not is_own
-        then = "đơn vị chưa có điểm" if lacking else "ghi điểm trong bảng là điểm cụm, khối chấm"
-        if is_unsent and not self._sent_nothing(unit, then):
+        outcome = "đơn vị chưa có điểm" if lacking else "ghi điểm trong bảng là điểm cụm, khối chấm"
+        if is_unsent and not self._sent_nothing(unit, outcome):
             return None
         if lacking:
             self.form.leave(
                 self._names[unit], f"bảng chưa đủ điểm, còn tiêu chí {', '.join(lacking)}"
             )
             return None
-        for n, code in enumerate(leaves):
-            self._put(unit, f"first.{n}.", criterion=code, **values[code])
+        for index, code in enumerate(leaves):
+            self._put(unit, f"first.{index}.", criterion=code, **values[code])
         if is_unsent:
-            self.form.read.append(f"{name} không gửi điểm tự chấm: {then}")
+            self.form.read.append(f"{name} không gửi điểm tự chấm: {outcome}")
             self._put(unit, unsent="1")
         elif is_own:
             self.form.read.append(f"{name}: ghi cả điểm tự chấm theo bảng")
@@ -608,57 +647,63 @@ class _Review:
         counting = (code for code, leaf in leaves.items() if leaf.scored_by == "SELF")
         return {code: lines[code].figure if code in lines else Decimal(0) for code in counting}
 
-    def _sent_nothing(self, unit: str, then: str) -> bool:
+    def _sent_nothing(self, unit: str, outcome: str) -> bool:
         """Return whether a unit sent no self-score; ask, unless the ledger has that already."""
         name, stage = self._names[unit], self._choices.card_of(unit).stage
-        options = {_NO: "Chờ điểm tự chấm, ghi đơn vị này sau", _YES: f"Ghi nhận không gửi; {then}"}
+        options = {
+            _NO: "Chờ điểm tự chấm, ghi đơn vị này sau",
+            _YES: f"Ghi nhận không gửi; {outcome}",
+        }
         if stage is CardStage.MISSING:
             return True
-        asked = f"thieu-{unit}", f"{name} chưa có điểm tự chấm", options
-        if stage is CardStage.EMPTY and self.ask(*asked) == _YES:
-            ours = "Không có điểm tự chấm khi cụm, khối chấm điểm"
-            self._put(unit, missing=self._totals.reasons.get(unit) or ours)
+        question = f"thieu-{unit}", f"{name} chưa có điểm tự chấm", options
+        if stage is CardStage.EMPTY and self.ask(*question) == _YES:
+            default_reason = "Không có điểm tự chấm khi cụm, khối chấm điểm"
+            self._put(unit, missing=self._totals.reasons.get(unit) or default_reason)
             return True
         self.form.leave(self._names[unit], "sổ chưa có điểm tự chấm")
         return False
 
-    def _correction(self, unit: str, lines: Mapping[str, ReadLine], **cited: str) -> str:
+    def _correction(self, unit: str, lines: Mapping[str, ReadLine], **citation: str) -> str:
         """Return the address of a self-score's filled correction, if this role entered it.
 
         With `paper` it cites that one, and no longer the unit's own.
         """
         past = self._choices.card_of(unit).past
-        sent = next(r for r in reversed(past) if isinstance(r.facts, SelfScoreSubmitted))
-        if sent.by.role is not self._choices.role or sent.facts.entered_by:
+        submission = next(r for r in reversed(past) if isinstance(r.facts, SelfScoreSubmitted))
+        if submission.by.role is not self._choices.role or submission.facts.entered_by:
             return ""
-        offered = {f"points.{code}": line.points for code, line in lines.items()}
+        prefill = {f"points.{code}": line.points for code, line in lines.items()}
         query = urlencode(
-            {**offered, **cited, "reason": "Bảng chấm điểm ghi điểm tự chấm khác với sổ"}
+            {**prefill, **citation, "reason": "Bảng chấm điểm ghi điểm tự chấm khác với sổ"}
         )
-        return f"/events/{sent.position}/correction?{query}"
+        return f"/events/{submission.position}/correction?{query}"
 
-    def _own_differences(self, unit: str, own: ReadCard) -> tuple[dict[str, ReadLine], str]:
+    def _own_differences(self, unit: str, self_score: ReadCard) -> tuple[dict[str, ReadLine], str]:
         """Return the lines of a repeated self-score that differ, and all that differs in words."""
         card = self._choices.card_of(unit)
-        other = {
-            c: n
-            for c, n in own.lines.items()
-            if c in card.own and n.figure not in {None, card.own[c]}
+        other_lines = {
+            code: line
+            for code, line in self_score.lines.items()
+            if code in card.own and line.figure not in {None, card.own[code]}
         }
-        both = [f"{c} sổ ghi {viet(card.own[c])}, bảng ghi {viet(other[c].figure)}" for c in other]
+        notes = [
+            f"{code} sổ ghi {viet(card.own[code])}, bảng ghi {viet(other_lines[code].figure)}"
+            for code in other_lines
+        ]
         total = card.sum(Layer.SELF)[0]
-        if total is not None and own.own_total not in {None, total, sum(card.own.values())}:
-            both.append(f"tổng điểm sổ ghi {viet(total)}, bảng ghi {viet(own.own_total)}")
-        if card.leaves and not card.own and (own.lines or own.own_total is not None):
-            both.append("sổ ghi đơn vị không gửi, bảng có điểm tự chấm")
-        return other, "; ".join(both)
+        if total is not None and self_score.own_total not in {None, total, sum(card.own.values())}:
+            notes.append(f"tổng điểm sổ ghi {viet(total)}, bảng ghi {viet(self_score.own_total)}")
+        if card.leaves and not card.own and (self_score.lines or self_score.own_total is not None):
+            notes.append("sổ ghi đơn vị không gửi, bảng có điểm tự chấm")
+        return other_lines, "; ".join(notes)
 
-    def _is_as_sent(self, unit: str, own: ReadCard) -> bool:
-        """Compare the self-score that the table repeats; tell whether the ledger's is to stand."""
-        name, (other, both) = self._names[unit], self._own_differences(unit, own)
-        if not both:
+    def _is_as_sent(self, unit: str, self_score: ReadCard) -> bool:
+        """Return whether the ledger's self-score stands; ask if the table repeats it otherwise."""
+        name, (other, difference) = self._names[unit], self._own_differences(unit, self_score)
+        if not difference:
             return True
-        self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {both}")
+        self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {difference}")
         options = {
             _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
             _YES: "Sổ đúng; ghi điểm cụm, khối chấm theo bảng",
@@ -676,54 +721,62 @@ class _Review:
         self,
         unit: str,
         card: ReadCard,
-        stated: PaperLines,
+        file_lines: PaperLines,
         cells: Mapping[str, NotedCell],
     ) -> list[str]:
         """Add the figures that differ; return the criteria that the table does not settle."""
-        now, form, places = stated.now, self.form, count()
+        now, form, places = file_lines.now, self.form, count()
         lacking = [c for c in card.missing if not (card.leaves[c].may_be_blank and now.get(c) == 0)]
-        for n, (code, line) in enumerate(stated.lines.items()):
+        for index, (code, line) in enumerate(file_lines.lines.items()):
             row = self._line(unit, code)
-            what = self._line_of(unit, code)
-            cell, is_group, answer = cells.get(code), code in stated.card.groups, {}
+            label = self._line_of(unit, code)
+            cell, is_group, answer = cells.get(code), code in file_lines.card.groups, {}
             # Reprimands follow the adjustment of a criterion, and precede the figure of a group.
             points = (
                 line_of(cell.rest).points if cell and cell.shares and not is_group else line.points
             )
             if (before := self.draft.value(f"{row}points")) and before != points:
-                form.drafted.append(FileDifference(what, before, line.points))
-            given = {"criterion": code, "seen": str(stated.seen.get(code, "")), "points": points}
+                form.drafted.append(FileDifference(label, before, line.points))
+            values = {
+                "criterion": code,
+                "seen": str(file_lines.seen.get(code, "")),
+                "points": points,
+            }
             if code not in now and card.leaves[code].scored_by == "HEAD":
-                self._put(unit, f"scores.{n}.", **given)
+                self._put(unit, f"scores.{index}.", **values)
             elif code not in now:
                 lacking.append(code)
             elif line.figure != now[code] or (cell and cell.rest != cell.was):
-                given |= self._changed(unit, code, line, stated.seen[code])
-                answer = stated.itemises(code, what, f"da-tinh-{unit}-{code}", self.ask)
+                values |= self._changed(unit, code, line, file_lines.seen[code])
+                answer = file_lines.itemises(code, label, f"da-tinh-{unit}-{code}", self.ask)
                 if cell is None or cell.rest != cell.was or is_group:
-                    given |= {GIVEN: "unit criterion seen", "unit": unit}
-                    given |= cell.fields if cell else {}
-                    given |= answer
+                    values |= {GIVEN: "unit criterion seen", "unit": unit}
+                    values |= cell.fields if cell else {}
+                    values |= answer
                     if is_group and cell and cell.shares and cell.rest > cell.was:
-                        given["for_other"] = "1"
-                    self.fields |= {row + part: value for part, value in given.items()}
+                        values["for_other"] = "1"
+                    self.fields |= {row + part: value for part, value in values.items()}
             if f"{row}points" not in self.fields:
                 self.replaced += (row,)
             if cell:
-                fields = {"reason": given.get("reason", cell.note), **answer}
+                fields = {"reason": values.get("reason", cell.note), **answer}
                 self._apply(unit, cell, fields, places, is_group=is_group)
         return lacking
 
-    def _changed(self, unit: str, code: str, line: ReadLine, was: Decimal | None) -> dict[str, str]:
+    def _changed(
+        self, unit: str, code: str, line: ReadLine, before: Decimal | None
+    ) -> dict[str, str]:
         """Show that a line differs from the ledger's; return its own reason, if it has one."""
-        own = self._choices.card_of(unit).own.get(code)
-        what = self._line_of(unit, code)
-        is_raised = own is not None and was == own < (line.figure or 0)
+        self_score = self._choices.card_of(unit).own.get(code)
+        label = self._line_of(unit, code)
+        is_raised = self_score is not None and before == self_score < (line.figure or 0)
         link = self._correction(unit, {code: line}) if is_raised else ""
-        self.form.sent.append(FileDifference(what, viet(was), viet(line.figure), correction=link))
-        asked = f"ly-do-{unit}-{code}", f"Lý do ({what}), theo ghi chú của bảng"
-        if why := line.note and self.ask(*asked, kind="line", first=line.note):
-            return {"reason": why}
+        self.form.sent.append(
+            FileDifference(label, viet(before), viet(line.figure), correction=link)
+        )
+        question = f"ly-do-{unit}-{code}", f"Lý do ({label}), theo ghi chú của bảng"
+        if reason := line.note and self.ask(*question, kind="line", first=line.note):
+            return {"reason": reason}
         self.form.reason_in = ["reason"]
         return {}
 
@@ -737,13 +790,15 @@ class _Review:
         is_group: bool,
     ) -> None:
         """Add a cell's papers, each from the figure that the one before it leaves."""
-        seen = cell.rest
+        seen_points = cell.rest
         for share in cell.shares:
             row = {"criterion": cell.code, "included": "1" * share.included, **fields}
             row["reason"] = row["reason"] or share.reason
-            row |= {} if is_group else {"seen": str(seen)}
+            row |= {} if is_group else {"seen": str(seen_points)}
             self._put(unit, f"reprimands.{next(places)}.", **row, **share.fields)
-            seen = seen if share.included else max(seen - share.amount, cell.figure)
+            seen_points = (
+                seen_points if share.included else max(seen_points - share.amount, cell.figure)
+            )
 
 
 def _to_review(choices: Choices) -> Tab:

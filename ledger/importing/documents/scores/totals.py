@@ -39,7 +39,7 @@ _POINTS = re.compile(r"(?i)(?<![\w.,])(\d{1,6}(?:[.,]\d\d?)?) ?(?:điểm|đ)\b"
 
 def criteria_named(note: str) -> set[str]:
     """Return what may be codes of criteria in a reason."""
-    return {code for found in _CRITERIA.findall(note) for code in re.findall(_CODE, "".join(found))}
+    return {code for match in _CRITERIA.findall(note) for code in re.findall(_CODE, "".join(match))}
 
 
 def criterion_named(note: str, codes: Collection[str], figures: Collection[Decimal]) -> str:
@@ -52,9 +52,9 @@ def criterion_named(note: str, codes: Collection[str], figures: Collection[Decim
     >>> criterion_named("Trừ 2 điểm mục 1, và 1 điểm vì nộp muộn", ["1"], [Decimal(3)])
     ''
     """
-    named = criteria_named(note).intersection(codes)
+    named_codes = criteria_named(note).intersection(codes)
     agrees = all(Decimal(n.replace(",", ".")) in figures for n in _POINTS.findall(note))
-    return named.pop() if len(named) == 1 and agrees else ""
+    return named_codes.pop() if len(named_codes) == 1 and agrees else ""
 
 
 def prose_totals(table: TableReading, choices: Choices) -> list[tuple[str, Decimal]]:
@@ -76,7 +76,7 @@ class TotalsTable:
 
     def read(
         self,
-        declared: Mapping[re.Pattern[str], str] = {},
+        layers_by_heading: Mapping[re.Pattern[str], str] = {},
         *,
         titled: str | None = None,
         is_sure: bool = True,
@@ -87,28 +87,30 @@ class TotalsTable:
         that is not read makes it another table.
         """
         table, names = self._table, self.choices.names_of_units
-        if stated := prose_totals(table, self.choices):
-            return self._of_prose(stated)
-        if not (summary := summary_on_page(table, declared)):
+        if sentence_totals := prose_totals(table, self.choices):
+            return self._of_prose(sentence_totals)
+        if not (summary := summary_on_page(table, layers_by_heading)):
             return {}
         rows = {
             unit: (row, self._columns(unit, row))
             for row in summary.rows
             if (unit := unit_named(row.unit, names, whole=True))
         }
-        taken = {row.table.why_left(c.at) for row, columns in rows.values() for c in columns}
-        unread = {why: places for why, places in summary.unread.items() if why not in taken}
+        used_reasons = {row.table.why_left(c.at) for row, columns in rows.values() for c in columns}
+        unread = {
+            cause: places for cause, places in summary.unread.items() if cause not in used_reasons
+        }
         has_groups = any(c.kind == "part" for _, columns in rows.values() for c in columns)
         if summary.unread and not (is_sure or has_groups):
             return {}
         totals = dict[str, dict[str | None, Decimal]]()
         unsent = {*self._unsent(summary)}
         doubts = [
-            f"không đọc {place}: {why}"
-            for why, places in unread.items()
-            for place in [one for one in places if one not in unsent][:1]
+            f"không đọc {place}: {cause}"
+            for cause, places in unread.items()
+            for place in [cell for cell in places if cell not in unsent][:1]
         ]
-        for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
+        for name, _, layer, points, _ in (figure for figure in summary.figures if not figure.group):
             if not (unit := unit_named(name, names, whole=True)):
                 doubts.append(f"không đọc «{name}»: không phải tên đơn vị nào ở đây")
             elif totals.setdefault(unit, {}).setdefault(layer or titled, points) != points:
@@ -128,16 +130,16 @@ class TotalsTable:
         return totals
 
     def _of_prose(
-        self, stated: Sequence[tuple[str, Decimal]]
+        self, stated_totals: Sequence[tuple[str, Decimal]]
     ) -> dict[str, dict[str | None, Decimal]]:
         """Return the totals in a paper's sentences, without the units that have two."""
         totals = dict[str, dict[str | None, Decimal]]()
-        for unit, total in stated:
+        for unit, total in stated_totals:
             totals.setdefault(unit, {None: total})
-        for unit, total in stated:
+        for unit, total in stated_totals:
             if unit in totals and (first := totals[unit][None]) != total:
-                both = f"văn bản ghi cả {viet(first)} và {viet(total)} điểm"
-                self._form.leave(self.choices.names_of_units[unit], both)
+                reason = f"văn bản ghi cả {viet(first)} và {viet(total)} điểm"
+                self._form.leave(self.choices.names_of_units[unit], reason)
                 del totals[unit]
         self._form.read.append("tổng điểm lấy theo phần lời của văn bản")
         return totals
@@ -150,14 +152,16 @@ class TotalsTable:
         columns = [c for c in row.table.columns.figures.values() if c.kind in _PARTS]
         criteria = self.choices.criteria_of(unit) if columns else []
         leaves = self.choices.leaves_of(unit) if columns else {}
-        below = {one.code: [one.code] for one in criteria if one.type}
-        parents = {one.code: one.parent for one in criteria}
+        below = {criterion.code: [criterion.code] for criterion in criteria if criterion.type}
+        parents = {criterion.code: criterion.parent for criterion in criteria}
         for leaf in [*below]:
             above = parents[leaf]
             while above:
                 below.setdefault(above, []).append(leaf)
                 above = parents[above]
-        names = {one.code: one.name for one in criteria if one.code in below}
+        names = {
+            criterion.code: criterion.name for criterion in criteria if criterion.code in below
+        }
         codes = dict[FigureColumn, str | None]()
         for column in columns:
             of_kind = [
@@ -180,7 +184,7 @@ class TotalsTable:
         totals: Mapping[str | None, Decimal],
     ) -> Iterator[str]:
         """Keep a row's figures if they add up to its total; else yield a doubt."""
-        layer = next((one for one in _LATEST_FIRST if one in totals), "own")
+        layer = next((name for name in _LATEST_FIRST if name in totals), "own")
         figures: dict[FigureColumn, Decimal] = {}
         for column in row.table.columns.figures.values():
             is_part = column.kind in _PARTS and column.layer in {None, layer}
@@ -190,17 +194,17 @@ class TotalsTable:
         if layer == "own" or not parts:
             return
         card = self.choices.card_with_groups(unit)
-        summed = sum(figures.values(), NOTHING)
+        parts_sum = sum(figures.values(), NOTHING)
         is_once = len(parts) == sum(bool(columns.get(column)) for column in figures)
-        if is_once and totals[layer] in {summed, _total_with(card, parts)}:
+        if is_once and totals[layer] in {parts_sum, _total_with(card, parts)}:
             self.parts[unit] = parts
             for column in filter(columns.get, figures):
                 grid = row.table.sheet.grid
                 grid.records(row.number, column.at, figures[column])
                 grid.meanings[column.at] = "Điểm của mục" if column.kind == "part" else column.group
-        elif summed not in totals.values() and any(column.kind == "part" for column in figures):
+        elif parts_sum not in totals.values() and any(column.kind == "part" for column in figures):
             yield (
-                f"các mục của {self.choices.names_of_units[unit]} cộng lại {viet(summed)} điểm, "
+                f"các mục của {self.choices.names_of_units[unit]} cộng lại {viet(parts_sum)} điểm, "
                 f"khác tổng {viet(totals[layer])}; sổ chỉ lấy tổng"
             )
 
@@ -208,34 +212,34 @@ class TotalsTable:
         """Yield the places of cells that say «không gửi» of a self-score that the ledger lacks."""
         for row in summary.rows:
             unit = unit_named(row.unit, self.choices.names_of_units, whole=True)
-            for at, fault in row.broken.items():
-                is_own = "own" in row.table.columns.sums.get(at, ())
+            for column, fault in row.broken.items():
+                is_own = "own" in row.table.columns.sums.get(column, ())
                 says_so = is_own and _UNSENT.fullmatch(plain(fault.found or ""))
                 if says_so and unit and not self.choices.card_of(unit).own:
-                    yield row.place(at)
+                    yield row.place(column)
 
     def lines(self, unit: str, total: Decimal) -> dict[str, ReadLine]:
         """Return all that the paper states of a unit: the figures that it names, then the total."""
         card = self.choices.card_with_groups(unit)
-        reasons = [reason] if (reason := self.reasons.get(unit)) else self._said_of(unit)
+        reasons = [reason] if (reason := self.reasons.get(unit)) else self._sentences_about(unit)
         if card.is_total_only:
             return {TOTAL_LINE: line_of(total, ". ".join(reasons))}
         parts = self.parts.get(unit) or self._named_in(unit, card, ". ".join(reasons), total)
         parts = {c: n for c, n in parts.items() if c in card.leaves or c in card.groups}
         if TOTAL_LINE in card.groups:
             parts[TOTAL_LINE] = total
-        changed = [code for code, n in parts.items() if n != card.figure(code, Layer.COUNCIL)]
+        changed_codes = [code for code, n in parts.items() if n != card.figure(code, Layer.COUNCIL)]
         if _total_with(card, {c: n for c, n in parts.items() if c != TOTAL_LINE}) == total:
-            changed = [code for code in changed if code != TOTAL_LINE]
+            changed_codes = [code for code in changed_codes if code != TOTAL_LINE]
         # A unit may have deducted a reprimand itself.
-        changed += (c for c, n in parts.items() if n < 0 and c not in changed)
+        changed_codes += (c for c, n in parts.items() if n < 0 and c not in changed_codes)
         notes = {code: list[str]() for code in parts}
         for says in reasons:
-            for code in parts if reason else _explained(says, card, changed):
+            for code in parts if reason else _lines_explained_by(says, card, changed_codes):
                 notes[code].append(says)
         return {code: line_of(points, ". ".join(notes[code])) for code, points in parts.items()}
 
-    def _said_of(self, unit: str) -> list[str]:
+    def _sentences_about(self, unit: str) -> list[str]:
         """Return the sentences around the table that add or deduct points of a unit."""
         changes = filter(_changes_points, sentences_of(self._form.prose))
         return [
@@ -256,12 +260,16 @@ class TotalsTable:
             return {}
         codes = [code for code in (*card.leaves, *card.groups) if code != TOTAL_LINE]
         figures = {code: card.figure(code, Layer.COUNCIL) or NOTHING for code in codes}
-        moved = (figures[c] + n for c in criteria_named(note) & {*codes} for n in (0, total - now))
-        code = criterion_named(note, codes, {abs(total - now), now, total, *moved})
+        line_points = (
+            figures[line] + shift
+            for line in criteria_named(note) & {*codes}
+            for shift in (0, total - now)
+        )
+        code = criterion_named(note, codes, {abs(total - now), now, total, *line_points})
         change = total - now
         if not code:
-            cited = (m for m in read_note(note).mentions if m.may_reprimand and not m.is_spared)
-            change = -sum((mention.amount or NOTHING for mention in cited), NOTHING)
+            charges = (m for m in read_note(note).mentions if m.may_reprimand and not m.is_spared)
+            change = -sum((mention.amount or NOTHING for mention in charges), NOTHING)
             penalties = [code for code, leaf in card.leaves.items() if leaf.type == "penalty"]
             is_due = change and len(penalties) == 1 and self.choices.unapplied_reprimands(unit)
             code = penalties[0] if is_due else ""
@@ -275,23 +283,25 @@ class TotalsTable:
             code: f"{name}: từ {viet(figures[code])} thành {viet(points)}",
             TOTAL_LINE: "Tổng điểm, chưa chia theo tiêu chí",
         }
-        asks = f"{self.choices.names_of_units[unit]} đổi từ {viet(now)} thành {viet(total)} điểm ở"
+        question = (
+            f"{self.choices.names_of_units[unit]} đổi từ {viet(now)} thành {viet(total)} điểm ở"
+        )
         hint, key = f"Chọn sẵn vì văn bản ghi «{note}»", f"tieu-chi-{unit}"
-        is_kept = self._form.ask(self._table, key, asks, options, hint=hint) == code
+        is_kept = self._form.ask(self._table, key, question, options, hint=hint) == code
         return {code: points} if is_kept else {}
 
-    def of_lines(self, unit: str, read: ReadCard) -> Decimal | None:
+    def of_lines(self, unit: str, card: ReadCard) -> Decimal | None:
         """Return what a table's lines give a card that has only a total; None if one is lacking."""
         name, summing = self.choices.names_of_units[unit], self.choices.summing_of(unit)
-        figures = {code: Decimal(0) for code, leaf in read.leaves.items() if leaf.may_be_blank}
-        figures |= {code: n.figure for code, n in read.lines.items() if n.figure is not None}
+        figures = {code: Decimal(0) for code, leaf in card.leaves.items() if leaf.may_be_blank}
+        figures |= {code: n.figure for code, n in card.lines.items() if n.figure is not None}
         self._form.doubts.append(
             f"phiếu của {name} chỉ có tổng điểm, nên sổ chỉ lấy tổng của bảng. Muốn ghi từng tiêu "
             "chí, hãy bỏ việc chấm tổng điểm ở «Sửa sai», rồi nạp bảng của cụm, khối"
         )
-        at = self.choices.card_of(unit).submitted_at
-        self._form.links[f"Tổng điểm của {name}"] = f"/events/{at}"
-        is_whole = figures.keys() == read.leaves.keys() and not read.is_stopped
+        position = self.choices.card_of(unit).submitted_at
+        self._form.links[f"Tổng điểm của {name}"] = f"/events/{position}"
+        is_whole = figures.keys() == card.leaves.keys() and not card.is_stopped
         return summing.total(figures) if summing and is_whole else None
 
 
@@ -304,16 +314,16 @@ def _changes_points(sentence: str) -> bool:
 def _total_with(card: Scorecard, parts: Mapping[str, Decimal]) -> Decimal | None:
     """Return the total that a card would have with some figures of criteria and groups."""
     figures = card.figures(Layer.COUNCIL)
-    for code in sorted(parts, key=lambda one: inner_first(card.groups, one)):
+    for code in sorted(parts, key=lambda part: inner_first(card.groups, part)):
         figures |= card.as_line(code, parts[code], figures)
     return card.knowing(TOTAL_LINE, (*card.leaves,)).group_figure(TOTAL_LINE, figures)
 
 
-def _explained(sentence: str, card: Scorecard, changed: Sequence[str]) -> Sequence[str]:
+def _lines_explained_by(sentence: str, card: Scorecard, changes: Sequence[str]) -> Sequence[str]:
     """Return those of the changed lines that a sentence can be the reason for."""
-    kinds = {c: card.summing.part(rest_of(c) if c in card.groups else c) for c in changed}
+    kinds = {c: card.summing.part(rest_of(c) if c in card.groups else c) for c in changes}
     is_reprimand = any(mention.may_reprimand for mention in read_note(sentence).mentions)
     kind = "bonus" if "diem thuong" in plain(sentence) else "penalty" if is_reprimand else "base"
-    named = [code for code in changed if code in criteria_named(sentence)]
-    of_kind = [code for code in changed if kinds[code] == kind and code != TOTAL_LINE]
-    return named or of_kind or ([TOTAL_LINE] if TOTAL_LINE in changed else changed)
+    named_codes = [code for code in changes if code in criteria_named(sentence)]
+    of_kind = [code for code in changes if kinds[code] == kind and code != TOTAL_LINE]
+    return named_codes or of_kind or ([TOTAL_LINE] if TOTAL_LINE in changes else changes)

@@ -36,7 +36,9 @@ def _groups(choices: Choices, unit: str) -> dict[str, Leaf]:
     card = choices.card_with_groups(unit)
     groups = choices.groups_of(unit)
     return {
-        c: card.leaf_or_group(c)._replace(name=groups[c].name) for c in groups if c in card.groups
+        code: card.leaf_or_group(code)._replace(name=groups[code].name)
+        for code in groups
+        if code in card.groups
     }
 
 
@@ -59,7 +61,7 @@ def typed_cards(
     A figure that was left as shown is an error once the ledger has another: it would undo a change.
     """
     cards, faults = dict[str, ReadCard](), {}
-    shown = set(cells.get(SHOWN, "").split())
+    shown_cells = set(cells.get(SHOWN, "").split())
     for unit, leaves in open_cards(choices).items():
         now = choices.figures_of(unit)
         reason = cells.get(f"{unit}/", "")
@@ -77,7 +79,7 @@ def typed_cards(
                 continue
             if figure != now.get(code) and not low <= figure <= high:
                 faults[cell] = f"phải từ {viet(low)} đến {viet(high)}"
-            if figure != now.get(code, figure) and f"{cell}={viet(figure)}" in shown:
+            if figure != now.get(code, figure) and f"{cell}={viet(figure)}" in shown_cells:
                 faults[cell] = f"sổ vừa đổi thành {viet(now[code])}; hãy xem lại theo văn bản"
             card = cards.setdefault(unit, ReadCard(criteria, is_from_ledger=True))
             card.lines[code] = line_of(figure, reason)

@@ -57,15 +57,22 @@ _LAYERS = {_VERIFIED: "council", _OF_CLUSTER: "agreed"}
 
 
 def is_verification(sheet: Sheet, head: TableHead, *, is_review: bool) -> bool:
-    """Tell a verification from a cluster's review, which may be called «thẩm định» too.
+    """Return whether a sheet is a verification; a cluster's review may be «thẩm định» too.
 
-    It has the cluster's points beside its own, or comes from a body above the clusters.
+    A verification has the cluster's points beside its own, or comes from a body above the clusters.
     """
     rows = [row.cells or () for row in sheet.rows[:LOOKED_AT]]
-    filled = {at for cells in rows for at, cell in enumerate(cells) if is_figure(cell)}
-    headings = {_said(cell) for cells in rows for at, cell in enumerate(cells) if at in filled}
+    figure_columns = {
+        column for cells in rows for column, cell in enumerate(cells) if is_figure(cell)
+    }
+    headings = {
+        _plain_text(cell)
+        for cells in rows
+        for column, cell in enumerate(cells)
+        if column in figure_columns
+    }
     has_column = any(map(_VERIFIED.fullmatch, headings))
-    if has_column and any(_OF_CLUSTER.fullmatch(said) and "cham" in said for said in headings):
+    if has_column and any(_OF_CLUSTER.fullmatch(text) and "cham" in text for text in headings):
         return True
     is_heads = re.search("(?:cum|khoi) truong(?! hoc| mam| tieu)", plain(" ".join(head.lines)))
     is_above = _ABOVE_CLUSTERS.match(plain(head.issuer)) and not is_heads
@@ -73,17 +80,22 @@ def is_verification(sheet: Sheet, head: TableHead, *, is_review: bool) -> bool:
 
 
 def fill(
-    table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
+    table: TableReading, choices: Choices, typed_fields: Typed, plan: FilePlan | None = None
 ) -> FilledForm:
     """Return the form with the table's units, of any cluster, and the lines that differ."""
     names = choices.named_in_season(*choices.names_of_units, *choices.names("unit"))
-    own, choices.names_of_units = choices.names_of_units, names
-    cards, before = ({}, {}) if prose_totals(table, choices) else _read(table, choices)
+    cluster_units, choices.names_of_units = choices.names_of_units, names
+    cards, before = ({}, {}) if prose_totals(table, choices) else _read_layers(table, choices)
     paper = _Verification(table, choices)
     totals = {} if cards else paper.totals.read(_LAYERS)
     if plan:
-        figures = {u: {TOTAL_LINE: of.get("council", of.get(None))} for u, of in totals.items()}
-        figures |= {u: {c: n.figure for c, n in card.lines.items()} for u, card in cards.items()}
+        figures = {
+            unit: {TOTAL_LINE: layers.get("council", layers.get(None))}
+            for unit, layers in totals.items()
+        }
+        figures |= {
+            unit: {c: line.figure for c, line in card.lines.items()} for unit, card in cards.items()
+        }
         paper.recorded = resent.compare(
             plan, figures, lambda key: f"{names[key[0]]}, {_LINES.get(key[1], key[1])}",
             is_whole=not table.faults,
@@ -93,59 +105,63 @@ def fill(
             paper.take(unit, cards[unit], before.get(unit))
         elif unit in totals:
             paper.take_total(unit, totals[unit])
-    form, listed = paper.form, {*cards, *totals}
-    is_read = listed and not (plan and plan.goes_on)
+    form, file_units = paper.form, {*cards, *totals}
+    is_read = file_units and not (plan and plan.goes_on)
     if is_read and (
-        absent := [n for u, n in names.items() if u not in listed and choices.takes(u)]
+        absent := [
+            name for unit, name in names.items() if unit not in file_units and choices.takes(unit)
+        ]
     ):
         form.read.append(f"bảng không có {', '.join(absent)}; phiếu vẫn chờ thẩm định")
-    if not own.keys() >= listed:
+    if not cluster_units.keys() >= file_units:
         paper.fields.append(("all_clusters", "1"))
-    kept = (
-        (n, v)
-        for n, v in typed
-        if not n.startswith(("units", "lines.", "all_clusters", "on_behalf_of"))
+    kept_fields = (
+        (name, value)
+        for name, value in typed_fields
+        if not name.startswith(("units", "lines.", "all_clusters", "on_behalf_of"))
     )
-    form.typed = [*kept, *(("units", unit) for unit in paper.units), *paper.fields]
+    form.typed = [*kept_fields, *(("units", unit) for unit in paper.units), *paper.fields]
     form.reason = NO_REASON if totals else ""
     form.is_empty = not paper.units
-    form.is_known = bool(listed) and form.is_empty and not (table.faults or form.doubts)
+    form.is_known = bool(file_units) and form.is_empty and not (table.faults or form.doubts)
     return form
 
 
-def _said(cell: Cell) -> str:
+def _plain_text(cell: Cell) -> str:
     return plain(words(cell))
 
 
-def _read(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard], dict[str, ReadCard]]:
+def _read_layers(
+    table: TableReading, choices: Choices
+) -> tuple[dict[str, ReadCard], dict[str, ReadCard]]:
     """Return by unit the verified points, and the cluster's if they stand beside them."""
-    verified, repeated = _columns_meant(table, choices)
-    beside = _apart(table, repeated)
-    before = read_cards(beside, choices, "", REVIEWED) if repeated else {}
-    own = table.answers
-    table.answers = own._replace(chosen=(*verified.items(), *own.chosen))
+    verified_answers, cluster_answers = _columns_meant(table, choices)
+    second_reading = _separate_reading(table, cluster_answers)
+    before = read_cards(second_reading, choices, "", REVIEWED) if cluster_answers else {}
+    user_answers = table.answers
+    table.answers = user_answers._replace(chosen=(*verified_answers.items(), *user_answers.chosen))
     cards = read_cards(table, choices, "", REVIEWED)
     for sheet, other in (
-        zip(table.sheets.sheets, beside.sheets.sheets, strict=True) if before else ()
+        zip(table.sheets.sheets, second_reading.sheets.sheets, strict=True) if before else ()
     ):
-        compared = dict.fromkeys(other.grid.meanings, "Điểm cụm, khối chấm")
-        sheet.grid.meanings = compared | sheet.grid.meanings
-    if own.preview:  # nobody was asked
-        for key in verified.keys() - dict(own.chosen).keys():
-            own.preview.answered.pop(key, None)
+        meanings = dict.fromkeys(other.grid.meanings, "Điểm cụm, khối chấm")
+        sheet.grid.meanings = meanings | sheet.grid.meanings
+    if user_answers.preview:  # nobody was asked
+        for key in verified_answers.keys() - dict(user_answers.chosen).keys():
+            user_answers.preview.answered.pop(key, None)
     for says in [says for says in table.remarks if before and says.startswith("bỏ qua cột")]:
-        headings = (plain(one.rpartition(": ")[2]) for one in re.findall("«(.*?)»", says))
+        headings = (plain(label.rpartition(": ")[2]) for label in re.findall("«(.*?)»", says))
         if all(map(_OF_CLUSTER.fullmatch, headings)):
             table.remarks.remove(says)
     return cards, before
 
 
-def _apart(table: TableReading, answers: Mapping[str, str]) -> TableReading:
+def _separate_reading(table: TableReading, answers: Mapping[str, str]) -> TableReading:
     """Return another reading of the file, of which the preview shows nothing."""
     sheets = tuple(replace(s, grid=deepcopy(s.grid)) for s in table.sheets.sheets)
-    chosen = (*table.answers.chosen, *answers.items())
-    given = table.answers._replace(chosen=chosen, preview=Preview())
-    return read_sheets(replace(table.sheets, sheets=sheets), COLUMNS, given, {}, table.years)
+    choices = (*table.answers.chosen, *answers.items())
+    new_answers = table.answers._replace(chosen=choices, preview=Preview())
+    return read_sheets(replace(table.sheets, sheets=sheets), COLUMNS, new_answers, {}, table.years)
 
 
 def _columns_meant(table: TableReading, choices: Choices) -> list[dict[str, str]]:
@@ -154,9 +170,9 @@ def _columns_meant(table: TableReading, choices: Choices) -> list[dict[str, str]
     To the reader of tables both are reviews, so it asks. If a further column could be meant, the
     question stays a person's.
     """
-    read_cards(reading := _apart(table, {}), choices, "", REVIEWED)
-    answered = reading.answers.preview.answered.values() if reading.answers.preview else ()
-    questions = (*reading.questions, *(fault.asked for fault in answered if fault.asked))
+    read_cards(reading := _separate_reading(table, {}), choices, "", REVIEWED)
+    answered_faults = reading.answers.preview.answered.values() if reading.answers.preview else ()
+    questions = (*reading.questions, *(fault.asked for fault in answered_faults if fault.asked))
     verified_answers: dict[str, str] = {}
     cluster_answers: dict[str, str] = {}
     for question in questions:
@@ -205,10 +221,13 @@ class _Verification:
     def take_total(self, unit: str, totals: Mapping[str | None, Decimal]) -> None:
         """Take a unit's total, and what else the paper states of it; the other lines stay."""
         card = self._choices.card_of(unit)
-        now, agreed = card.sum(Layer.COUNCIL)[0], card.sum(Layer.AGREED)[0]
+        now, agreed_total = card.sum(Layer.COUNCIL)[0], card.sum(Layer.AGREED)[0]
         total = totals.get("council", totals.get(None))
-        if agreed is not None and totals.get("agreed", agreed) not in {agreed, now}:
-            self._differs(unit, f"sổ ghi {viet(agreed)}, bảng ghi {viet(totals['agreed'])}")
+        if agreed_total is not None and totals.get("agreed", agreed_total) not in {
+            agreed_total,
+            now,
+        }:
+            self._differs(unit, f"sổ ghi {viet(agreed_total)}, bảng ghi {viet(totals['agreed'])}")
         if total is None or now is None:
             self.form.leave(
                 self._names[unit], "bảng không có điểm thẩm định" if now else card.why_not_waiting
@@ -222,22 +241,22 @@ class _Verification:
         lines |= self.totals.lines(unit, total) if card.is_determinable(self._choices.rules) else {}
         self._record(unit, ReadCard(card.leaves, lines, is_from_ledger=True), f"{viet(total)} điểm")
 
-    def take(self, unit: str, read: ReadCard, repeated: ReadCard | None) -> None:
+    def take(self, unit: str, file_card: ReadCard, cluster_card: ReadCard | None) -> None:
         """Take a unit's lines; a blank cell leaves its line as it is."""
         card = self._choices.card_of(unit)
         if card.is_total_only:
-            total = self.totals.of_lines(unit, read)
+            total = self.totals.of_lines(unit, file_card)
             self.take_total(unit, {} if total is None else {None: total})
             return
-        now, agreed = card.figures(Layer.COUNCIL), card.figures(Layer.AGREED)
-        for code, line in repeated.lines.items() if repeated else ():
-            if code in agreed and line.figure not in {None, agreed[code], now[code]}:
-                both = f"sổ ghi {viet(agreed[code])}, bảng ghi {viet(line.figure)}"
-                self._differs(unit, f"{code} {both}")
-        if read.is_stopped or any(line.figure is None for line in read.lines.values()):
+        now, agreed_points = card.figures(Layer.COUNCIL), card.figures(Layer.AGREED)
+        for code, line in cluster_card.lines.items() if cluster_card else ():
+            if code in agreed_points and line.figure not in {None, agreed_points[code], now[code]}:
+                difference = f"sổ ghi {viet(agreed_points[code])}, bảng ghi {viet(line.figure)}"
+                self._differs(unit, f"{code} {difference}")
+        if file_card.is_stopped or any(line.figure is None for line in file_card.lines.values()):
             self.form.leave(self._names[unit], STOPPED)
         else:
-            self._record(unit, read, next(read.says()))
+            self._record(unit, file_card, next(file_card.says()))
 
     def _is_open(self, unit: str, card: Scorecard) -> bool:
         """Return whether a card has come far enough for a change; if not, say so."""
@@ -245,33 +264,38 @@ class _Verification:
             self.form.leave(self._names[unit], card.why_not_waiting)
         return is_open
 
-    def _record(self, unit: str, read: ReadCard, says: str) -> None:
+    def _record(self, unit: str, file_card: ReadCard, says: str) -> None:
         """Take the lines that differ from the ledger's, and those that have a paper deducted."""
         choices, name = self._choices, self._names[unit]
         card = choices.card_with_groups(unit)
-        stated = paper_lines(card, Layer.COUNCIL, read)
-        changed = {
-            code for code, line in stated.lines.items() if line.figure != stated.now.get(code)
+        file_lines = paper_lines(card, Layer.COUNCIL, file_card)
+        changed_codes = {
+            code
+            for code, line in file_lines.lines.items()
+            if line.figure != file_lines.now.get(code)
         }
-        if changed and not self._is_open(unit, card):
+        if changed_codes and not self._is_open(unit, card):
             return
         deductions = Deductions(self._table, choices, self.form, unit, in_steps=False)
-        listed = stated.lines if card.is_determinable(choices.rules) else {}
+        open_lines = file_lines.lines if card.is_determinable(choices.rules) else {}
         if (
-            cells := deductions.cells(listed, {**card.leaves, **stated.groups}, stated.now)
+            cells := deductions.cells(
+                open_lines, {**card.leaves, **file_lines.groups}, file_lines.now
+            )
         ) is None:
             return
-        changed |= {code for code, cell in cells.items() if cell.shares}
-        changed -= {code for its_unit, code in self.recorded if its_unit == unit}
-        lines = {code: line for code, line in listed.items() if code in changed}
-        if lines and not self.is_councils and (decided := card.decided_by_council(lines)):
+        changed_codes |= {code for code, cell in cells.items() if cell.shares}
+        changed_codes -= {code for its_unit, code in self.recorded if its_unit == unit}
+        lines = {code: line for code, line in open_lines.items() if code in changed_codes}
+        if lines and not self.is_councils and (council_codes := card.decided_by_council(lines)):
             self.form.leave(
-                self._names[unit], f"bảng khác điểm Hội đồng đã quyết định ở {', '.join(decided)}"
+                self._names[unit],
+                f"bảng khác điểm Hội đồng đã quyết định ở {', '.join(council_codes)}",
             )
         elif lines or card.waits_for_council(choices.rules):
             self.units.append(unit)
             self.form.read.append(f"{name}: {says}, {'khác' if lines else 'khớp'} với sổ")
-            self._put(unit, stated, lines, cells)
+            self._put(unit, file_lines, lines, cells)
         elif card.stage is CardStage.VERIFIED:
             self.form.read.append(f"{name}: khớp với sổ, không ghi lại vì {card.why_not_waiting}")
         else:
@@ -286,27 +310,29 @@ class _Verification:
     ) -> None:
         name, now = self._names[unit], stated.seen
         for code, line in lines.items():
-            row, what = f"lines.{len(self.form.sent)}.", f"{name}, {_LINES.get(code, code)}"
-            self.form.sent.append(FileDifference(what, viet(now.get(code)), viet(line.figure)))
-            given = {GIVEN: "unit criterion seen", "unit": unit, "criterion": code}
-            given |= {"seen": str(now.get(code, "")), "points": line.points}
+            row, label = f"lines.{len(self.form.sent)}.", f"{name}, {_LINES.get(code, code)}"
+            self.form.sent.append(FileDifference(label, viet(now.get(code)), viet(line.figure)))
+            values = {GIVEN: "unit criterion seen", "unit": unit, "criterion": code}
+            values |= {"seen": str(now.get(code, "")), "points": line.points}
             cell = cells.get(code)
-            given |= cell.fields if cell else {}
-            given |= stated.itemises(code, what, f"da-tinh-{unit}-{code}", self._ask)
-            for n, share in enumerate(cell.shares if cell else ()):
-                given |= {f"reprimands.{n}.{part}": value for part, value in share.fields.items()}
+            values |= cell.fields if cell else {}
+            values |= stated.itemises(code, label, f"da-tinh-{unit}-{code}", self._ask)
+            for index, share in enumerate(cell.shares if cell else ()):
+                values |= {
+                    f"reprimands.{index}.{part}": value for part, value in share.fields.items()
+                }
             if line.note:
-                asked = f"ly-do-{unit}-{code}", f"Lý do ({what})"
-                given["reason"] = self._ask(*asked, kind="line", first=line.note)
+                question = f"ly-do-{unit}-{code}", f"Lý do ({label})"
+                values["reason"] = self._ask(*question, kind="line", first=line.note)
             elif cell and cell.shares and cell.rest == cell.was:
-                given["reason"] = "; ".join(share.reason for share in cell.shares)
-            if not given.get("reason"):
+                values["reason"] = "; ".join(share.reason for share in cell.shares)
+            if not values.get("reason"):
                 self.form.reason_in = (*self.form.reason_in, f"{row}reason")
-            self.fields += [(row + part, value) for part, value in given.items()]
+            self.fields += [(row + part, value) for part, value in values.items()]
 
-    def _differs(self, unit: str, both: str) -> None:
+    def _differs(self, unit: str, difference: str) -> None:
         name = self._names[unit]
-        self.form.doubts.append(f"điểm cụm, khối chấm cho {name} khác với sổ: {both}")
+        self.form.doubts.append(f"điểm cụm, khối chấm cho {name} khác với sổ: {difference}")
 
 
 def _to_verify(choices: Choices) -> Tab:
