@@ -109,13 +109,13 @@ def _why_not_run(error: Exception) -> str | None:
     from ledger.proofs.merkle.reading import MerkleError  # noqa: PLC0415
     from ledger.proofs.signing.promises import PromisesBroken  # noqa: PLC0415
 
-    worded = (
+    self_explaining = (
         CannotRun, ClockWrong, ServerUnavailable, EditedMigration, KeyUnusable, MerkleError,
         PromisesBroken, TooSlow, Busy,
     )  # fmt: skip
     if isinstance(error, Damaged):
         return with_advice(both(_with_notes(error), english_of(message_of(error))))
-    if isinstance(error, worded):
+    if isinstance(error, self_explaining):
         return message_of(error)
     if isinstance(error, DATABASE_AWAY):
         says = f"không làm việc được với cơ sở dữ liệu: {_with_notes(error)}"

@@ -1,7 +1,7 @@
-"""A file of acts (`acts.toml`), for papers without a table; each entry is one `thidua act`.
+"""Read a file of commands (`acts.toml`), for source documents that have no table.
 
-Each entry is one transaction, and its key is its command's id. So a second run skips the entry, and
-refuses it if it has changed.
+Each entry equals one `thidua act` and is one transaction. Its key is the command's id, so a second
+run skips the entry, and refuses it if it has changed.
 """
 
 import json
@@ -32,7 +32,7 @@ TURN = FileGlance(kind=proposals.BALLOT).turn
 """Its place among files: after what sets scores and ratings, before the steps to an award."""
 
 
-class _Written(BaseModel):
+class _EntryInFile(BaseModel):
     model_config = ConfigDict(extra="forbid")
 
     act: str
@@ -85,42 +85,42 @@ class ActEntry(NamedTuple):
 def read_acts(file: Path) -> list[ActEntry]:
     """Return the entries of a file. Invalid: it has errors, and all are named."""
     try:
-        given = tomllib.loads(text_of(file), parse_float=str)
+        document = tomllib.loads(text_of(file), parse_float=str)
     except (ValueError, RecursionError) as error:
         place = str(error).rpartition("(at line ")[2].partition(",")[0]
         line = f", dòng {place}" if place.isdecimal() else ""
         raise Invalid(f"{file}{line}: không phải TOML hợp lệ") from None
-    if [*given] != ["acts"] or not isinstance(given["acts"], list):
+    if [*document] != ["acts"] or not isinstance(document["acts"], list):
         raise Invalid(f"{file}: mỗi việc phải bắt đầu bằng một dòng [[acts]]")
     entries: list[ActEntry] = []
     faults: list[str] = []
-    for number, written in enumerate(given["acts"], start=1):
+    for number, table in enumerate(document["acts"], start=1):
         try:
-            entries.append(_entry(written, file.parent, {entry.key for entry in entries}))
+            entries.append(_entry(table, file.parent, {entry.key for entry in entries}))
         except (FaultyInput, typer.BadParameter) as error:
-            faults += (f"{file}, việc thứ {number}: {says}" for says in _said(error))
+            faults += (f"{file}, việc thứ {number}: {says}" for says in _error_messages(error))
     if faults:
         raise Invalid("\n".join(faults))
     return entries
 
 
-def _entry(given: object, folder: Path, keys: set[str]) -> ActEntry:
-    written = judged(_Written, json.dumps(given, default=str))
-    if (action := ACTIONS.get(written.act)) is None:
-        raise typer.BadParameter(f"không có việc {written.act}")
-    if written.key in keys:
-        raise typer.BadParameter(f"key «{written.key}» đã dùng cho một việc ở trên")
-    if written.where.keys() != {*action.parameters}:
+def _entry(table: object, folder: Path, keys: set[str]) -> ActEntry:
+    entry = judged(_EntryInFile, json.dumps(table, default=str))
+    if (action := ACTIONS.get(entry.act)) is None:
+        raise typer.BadParameter(f"không có việc {entry.act}")
+    if entry.key in keys:
+        raise typer.BadParameter(f"key «{entry.key}» đã dùng cho một việc ở trên")
+    if entry.where.keys() != {*action.parameters}:
         raise typer.BadParameter(f"«in» phải có đúng: {', '.join(action.parameters) or 'không gì'}")
-    if lost := [name for name in written.attach.values() if not is_there(folder / name)]:
-        raise typer.BadParameter(f"không có tệp {', '.join(lost)}")
-    papers = [paper_file(folder / name, field) for field, name in written.attach.items()]
-    body = with_files(judged(action.body, json.dumps(written.body)), papers)
-    path = path_from(action, ((name, str(code)) for name, code in written.where.items()))
-    return ActEntry(written.key, written.act, path, body, papers)
+    if missing := [name for name in entry.attach.values() if not is_there(folder / name)]:
+        raise typer.BadParameter(f"không có tệp {', '.join(missing)}")
+    papers = [paper_file(folder / name, field) for field, name in entry.attach.items()]
+    body = with_files(judged(action.body, json.dumps(entry.body)), papers)
+    path = path_from(action, ((name, str(code)) for name, code in entry.where.items()))
+    return ActEntry(entry.key, entry.act, path, body, papers)
 
 
-def _said(error: FaultyInput | typer.BadParameter) -> Iterator[str]:
+def _error_messages(error: FaultyInput | typer.BadParameter) -> Iterator[str]:
     if isinstance(error, FaultyInput):
         yield from (f"{fault.field}: {fault.says}" for fault in error.faults)
     else:

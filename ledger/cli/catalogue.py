@@ -63,8 +63,8 @@ class Catalogue:
         return sorted(
             text
             for text in self._asked
-            if not (known := self._known.get(text))
-            or {*_FIELD.findall(known)} != {*_FIELD.findall(text)}
+            if not (translation := self._known.get(text))
+            or {*_FIELD.findall(translation)} != {*_FIELD.findall(text)}
         )
 
     def files(self) -> dict[str, bytes]:
@@ -72,7 +72,7 @@ class Catalogue:
         messages = _Undated(header_comment=_COMMENT, fuzzy=False)
         for text in sorted(self._asked):
             messages.add(text, self._known.get(text, ""))
-        source, compiled = BytesIO(), BytesIO()
+        source, binary = BytesIO(), BytesIO()
         write_po(source, messages, width=0)
-        write_mo(compiled, messages)
-        return {SOURCE: source.getvalue(), COMPILED: compiled.getvalue()}
+        write_mo(binary, messages)
+        return {SOURCE: source.getvalue(), COMPILED: binary.getvalue()}

@@ -62,36 +62,36 @@ def check_command(
     }
     answers = Answers(chosen=parse_choices(choose))
     try:
-        typed = [typed_award(*award.rsplit(":", 2)) for award in awards or ()]
-        rules = _regulation(under) if under else typed_rules(typed) if typed else None
+        award_rules = [typed_award(*award.rsplit(":", 2)) for award in awards or ()]
+        rules = _regulation(under) if under else typed_rules(award_rules) if award_rules else None
         results = check_files(contents.items(), rules, answers)
     except (Invalid, Unknown) as unreadable:
         complain(unreadable.says)
         raise typer.Exit(_UNREADABLE) from None
-    written = _write_notes(notes, results, contents, replace=replace) if notes else []
+    note_lines = _write_notes(notes, results, contents, replace=replace) if notes else []
     if json:
         say(dumps({"files": [*map(_as_json, results)]}, ensure_ascii=False))
     else:
-        _say(results, written, brief=is_brief(whole=whole))
-    raise typer.Exit(int(any(checked.faults or checked.questions for checked in results)))
+        _say(results, note_lines, brief=is_brief(whole=whole))
+    raise typer.Exit(int(any(summary.faults or summary.questions for summary in results)))
 
 
-def _regulation(named: str) -> Regulation:
+def _regulation(file_or_id: str) -> Regulation:
     """Return the regulation of a file or an id; only an issued one needs the ledger."""
-    if named in SHIPPED:
-        return regulation(named)
-    if named in examples():
-        return from_text(examples()[named])
-    if not (Path(named).exists() or Path(named).suffix):
+    if file_or_id in SHIPPED:
+        return regulation(file_or_id)
+    if file_or_id in examples():
+        return from_text(examples()[file_or_id])
+    if not (Path(file_or_id).exists() or Path(file_or_id).suffix):
         from ledger.cli.opening import opened  # noqa: PLC0415 — it loads the whole ledger
 
         with opened() as ledger:
-            return ledger.regulations.by_id(named)
+            return ledger.regulations.by_id(file_or_id)
     from ledger.regulation_files.check import check  # noqa: PLC0415 — only a file needs it
 
-    if rules := check(content_of(Path(named), READ_BYTES)).rules:
+    if rules := check(content_of(Path(file_or_id), READ_BYTES)).rules:
         return rules
-    raise Invalid(f"tệp quy định còn lỗi; xem bằng: thidua regulation check {named}")
+    raise Invalid(f"tệp quy định còn lỗi; xem bằng: thidua regulation check {file_or_id}")
 
 
 def _write_notes(
@@ -101,37 +101,43 @@ def _write_notes(
     from ledger.tables.noted import APART, with_notes  # noqa: PLC0415 — openpyxl is slow to load
 
     copies, lines = dict[Path, bytes](), []
-    for n, checked in enumerate(results, 1):
-        notes = notes_on(checked.file, results)
-        name, content, is_copy = with_notes(checked.file, contents[checked.file], notes)
-        is_distinct = Path(checked.file).name == checked.file and directory / name not in copies
-        file = directory / (name if is_distinct else f"{n}-{name}")
+    for number, summary in enumerate(results, 1):
+        notes = notes_on(summary.file, results)
+        name, content, is_copy = with_notes(summary.file, contents[summary.file], notes)
+        is_distinct = Path(summary.file).name == summary.file and directory / name not in copies
+        file = directory / (name if is_distinct else f"{number}-{name}")
         copies[file] = content
         lines.append(f"{'Bản có ghi chú' if is_copy else APART}: {file}")
     write_files(copies, replace=replace)
     return lines
 
 
-def _say(results: Sequence[CheckedSummary], written: Sequence[str], *, brief: bool) -> None:
-    rows = [f"· {fault}." for checked in results for fault in checked.faults]
-    rows += [f"· Cần hỏi: {asked}." for checked in results for asked in checked.questions]
-    rows += [f"· Lưu ý: {remark}." for checked in results for remark in checked.remarks]
+def _say(results: Sequence[CheckedSummary], note_lines: Sequence[str], *, brief: bool) -> None:
+    rows = [f"· {fault}." for summary in results for fault in summary.faults]
+    rows += [f"· Cần hỏi: {question}." for summary in results for question in summary.questions]
+    rows += [f"· Lưu ý: {remark}." for summary in results for remark in summary.remarks]
     foot = []
-    for checked in results:
-        of = f" ({checked.file})" if results[1:] else ""
-        allowed = (f"{row.unit}: {', '.join(to)}" for row, to in checked.allowed.items() if to)
+    for summary in results:
+        file_label = f" ({summary.file})" if results[1:] else ""
+        eligible = (
+            f"{row.unit}: {', '.join(awards)}" for row, awards in summary.allowed.items() if awards
+        )
         parts = {
-            "Đủ điểm": [*allowed],
-            "Đã hiểu": checked.understood,
-            "Chưa soát": checked.unchecked,
+            "Đủ điểm": [*eligible],
+            "Đã hiểu": summary.understood,
+            "Chưa soát": summary.unchecked,
         }
-        for title, said in parts.items():
-            foot += [f"{title}{of}:", *(f"· {s[:1].upper()}{s[1:]}." for s in said)] if said else []
+        for title, lines in parts.items():
+            foot += (
+                [f"{title}{file_label}:", *(f"· {s[:1].upper()}{s[1:]}." for s in lines)]
+                if lines
+                else []
+            )
     head = f"{conclusion(results)}. {extent(results)}."
     if brief:
-        show([head], [*rows, *foot], written, noun="dòng", abridged=False)
+        show([head], [*rows, *foot], note_lines, noun="dòng", abridged=False)
     else:
-        say("\n".join([head, *rows, *foot, *written]))
+        say("\n".join([head, *rows, *foot, *note_lines]))
 
 
 def _as_json(summary: CheckedSummary) -> dict[str, object]:
@@ -139,13 +145,13 @@ def _as_json(summary: CheckedSummary) -> dict[str, object]:
         {
             "kind": kind,
             "unit": unit,
-            "file": at.file,
-            "sheet": at.sheet,
-            "cell": at.cell,
-            "place": at.place,
-            "says": at.finding,
+            "file": note.file,
+            "sheet": note.sheet,
+            "cell": note.cell,
+            "place": note.place,
+            "says": note.finding,
         }
-        for kind, unit, at in summary.findings
+        for kind, unit, note in summary.findings
     ]
     units = [
         {
@@ -158,8 +164,8 @@ def _as_json(summary: CheckedSummary) -> dict[str, object]:
     return {
         "file": summary.file,
         "earlier": summary.earlier or None,
-        "findings": [one for one in findings if one["kind"] not in REMARKS],
-        "remarks": [one for one in findings if one["kind"] in REMARKS],
+        "findings": [finding for finding in findings if finding["kind"] not in REMARKS],
+        "remarks": [finding for finding in findings if finding["kind"] in REMARKS],
         "questions": [*map(str, summary.questions)],
         "understood": summary.understood,
         "unchecked": summary.unchecked,

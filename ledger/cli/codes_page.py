@@ -63,7 +63,9 @@ def codes_page() -> str:
     for title, lists in _TABLES.items():
         lines += ["", f"## {title}", "", "| Code | Vietnamese | English |", "|---|---|---|"]
         names = {
-            c: names_of(codes)[c] for codes in lists for c in get_args(codes) or names_of(codes)
+            code: names_of(codes)[code]
+            for codes in lists
+            for code in get_args(codes) or names_of(codes)
         }
         lines += (f"| `{code}` | {name} | {english(name)} |" for code, name in names.items())
     return "\n".join(lines) + "\n"

@@ -106,13 +106,13 @@ def refusal_lines(answer: LedgerError) -> Iterator[str]:
     With `--lang en`, a reason that has no English of its own is followed by its Vietnamese.
     Notes on the refusal, which say what would work instead, come last.
     """
-    nested = len(answer.errors) > 1 or len(answer.errors[0].path) > 1
+    shows_field = len(answer.errors) > 1 or len(answer.errors[0].path) > 1
     for error in answer.errors:
-        says = str(error) if nested or error.line else error.says
+        says = str(error) if shows_field or error.line else error.says
         if error.under:
             says += _clause(error.under, answer.rules or regulation(answer.regulation or DEFAULT))
         if is_english():
-            field = ".".join(map(str, error.path)) if nested or error.line else ""
+            field = ".".join(map(str, error.path)) if shows_field or error.line else ""
             yield f"{field and f'{field}: '}{in_english(error)}"
             if not english_of(error.says):
                 yield f"  (in Vietnamese) {error.says}"

@@ -63,14 +63,16 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
     except FaultyInput as faulty:
         say_faults(faulty)
         raise typer.Exit(2) from None
-    wanted = WantedPaper(kind, about)
+    request = WantedPaper(kind, about)
     with opened() as ledger:
         coming = (
-            drafted_as(ledger, season, wanted, sheet, actor(who, ledger)) if sheet and who else ()
+            drafted_as(ledger, season, request, sheet, actor(who, ledger)) if sheet and who else ()
         )
-        drawn = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on), coming=coming)
-        paper = drawn.paper(wanted)
-        body = written(paper) if word else printed(paper, drawn.at)
+        drafter = drawing(
+            ledger, season, as_of=moment(as_of), valid_on=day(valid_on), coming=coming
+        )
+        paper = drafter.paper(request)
+        body = written(paper) if word else printed(paper, drafter.at)
     file = out or Path(f"{plain_name(f'{kind.trait.viet} {season} {about}')}.{ending}")
     write_files({file: body}, replace=replace)
     say(f"đã ghi {file}")
@@ -91,8 +93,8 @@ def meeting_papers_command(
     from ledger.exports.documents.folder import meeting_folder, plain_name  # noqa: PLC0415
 
     with opened() as ledger:
-        drawn = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
-        body = meeting_folder(drawn, cluster)
+        drafter = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
+        body = meeting_folder(drafter, cluster)
     file = out or Path(f"{plain_name(f'Hồ sơ họp {season} {cluster}')}.zip")
     write_files({file: body}, replace=replace)
     say(f"đã ghi {file}")

@@ -106,23 +106,25 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
             say(tr("đã ghi việc lập gói: sự kiện số {position}", position=made))
         elif (its_season := made_at(ledger, made).facts.season) != season:
             actual = phrase("gói số {made} thuộc năm {season}", made=made, season=its_season)
-            asked = phrase(", không phải {season}", season=season)
-            raise typer.BadParameter(joined("", [actual, asked]))
+            mismatch = phrase(", không phải {season}", season=season)
+            raise typer.BadParameter(joined("", [actual, mismatch]))
         file = out or Path(f"goi-chung-cu-{season}-{made}.zip")
-        again = pasteable("bundle", season, "--made", str(made))
+        retry_command = pasteable("bundle", season, "--made", str(made))
         try:
-            _cut(ledger, made, file, wait, again, replace=replace)
+            _write_bundle(ledger, made, file, wait, retry_command, replace=replace)
         except (CannotRun, OSError) as error:
             cause = message_of(error)
-            retry = phrase("cắt lại bằng: {again}", again=again)
+            retry = phrase("cắt lại bằng: {again}", again=retry_command)
             if isinstance(error, OSError):
                 cause = both(f"hệ điều hành không cho: {in_words(error)}", str(error))
                 retry = phrase("hãy xem quyền và chỗ trống của đĩa, rồi {retry}", retry=retry)
-            kept = phrase("Việc lập gói đã ghi vào sổ, không mất gì; {retry}", retry=retry)
-            _complain(joined(". ", [cause, kept]))
+            reassurance = phrase("Việc lập gói đã ghi vào sổ, không mất gì; {retry}", retry=retry)
+            _complain(joined(". ", [cause, reassurance]))
 
 
-def _cut(ledger: Ledger, made: int, file: Path, wait: int, again: str, *, replace: bool) -> None:
+def _write_bundle(
+    ledger: Ledger, made: int, file: Path, wait: int, again: str, *, replace: bool
+) -> None:
     """Write a bundle to a file, once a checkpoint covers it."""
     is_proven = awaited(ledger, made, wait).size is not None
     proof = proof_words(ledger, made)
@@ -141,11 +143,11 @@ def _complain(says: str) -> NoReturn:
 @app.command("policy")
 def policy_command() -> None:
     """In chính sách nhân chứng của nhật ký; người kiểm chứng phải nhận nó bằng đường riêng."""
-    written = log_view(Settings()).policy_text()
-    if written is None:
+    policy = log_view(Settings()).policy_text()
+    if policy is None:
         say(tr("nhật ký minh bạch chưa bắt đầu"), err=True)
         raise typer.Exit(1)
-    typer.echo(written, nl=False)
+    typer.echo(policy, nl=False)
 
 
 def verify_bundle(
@@ -162,13 +164,15 @@ def verify_bundle(
     """Verify a bundle and exit with its code; only the policy's file determines whom to trust."""
     if policy is None:
         raise typer.BadParameter(phrase("kiểm chứng gói phải nêu --policy, lấy từ ngoài gói"))
-    kept, proof, roots = (None if one is None else str(one) for one in (pin, consistency, tsa))
-    outside = Outside(str(policy), kept, proof, roots)
-    found = verified(str(bundle), outside, max_age, int(time.time()))
-    report = report_of(found, glossary() if account else None, as_json=json)
+    checkpoint, proof, roots = (
+        None if path is None else str(path) for path in (pin, consistency, tsa)
+    )
+    outside = Outside(str(policy), checkpoint, proof, roots)
+    outcome = verified(str(bundle), outside, max_age, int(time.time()))
+    report = report_of(outcome, glossary() if account else None, as_json=json)
     # The report is the standalone verifier's, which has no English.
-    limits = [_LIMITS] * (found.code in {SOUND, ERASED})
-    verdict = prefer_english(verdict_line(found.code))
+    limits = [_LIMITS] * (outcome.code in {SOUND, ERASED})
+    verdict = prefer_english(verdict_line(outcome.code))
     english = "\n".join(["Details, in Vietnamese:", report, *limits, verdict, ""])
     say(report if json else both(report, english), nl=False)
-    raise typer.Exit(found.code)
+    raise typer.Exit(outcome.code)

@@ -48,10 +48,10 @@ def help_page(say: Translate = str, *, whole: bool) -> str:
 
     Raises LookupError unless `GROUPS` has exactly the program's commands.
     """
-    return "\n".join([_ENGLISH, "", *_lines(say, whole=whole), ""])
+    return "\n".join([_ENGLISH, "", *_lines(say, show_all=whole), ""])
 
 
-def _lines(say: Translate, *, whole: bool) -> Iterator[str]:
+def _lines(say: Translate, *, show_all: bool) -> Iterator[str]:
     group = get_command(app)
     commands: dict[str, object] = getattr(group, "commands", {})
     if stray := commands.keys() ^ " ".join(GROUPS.values()).split():
@@ -67,7 +67,7 @@ def _lines(say: Translate, *, whole: bool) -> Iterator[str]:
     for heading, names in GROUPS.items():
         yield ""
         yield f"{say(heading)}:"
-        for name in (name for name in names.split() if whole or name in FIRST_PAGE.split()):
+        for name in (name for name in names.split() if show_all or name in FIRST_PAGE.split()):
             says = (getattr(commands[name], "help", None) or "").partition("\n\n")[0]
             yield from _entry(name, say(" ".join(says.split())), column)
 

@@ -65,13 +65,17 @@ def opened(*, rehearsing: bool = False) -> Iterator[Ledger]:
 
 def _with_codes(ledger: Ledger, sought: Sought) -> str:
     """Return a refusal with the codes that exist, unless the sought one is among them."""
-    known = sorted(s.removeprefix(sought.prefix) for s in ledger.journal.streams(sought.prefix))
-    if not known or sought.code in known:
+    known_codes = sorted(
+        stream.removeprefix(sought.prefix) for stream in ledger.journal.streams(sought.prefix)
+    )
+    if not known_codes or sought.code in known_codes:
         return sought.says
-    codes = ", ".join(known[:_LISTED]) + ", …" * bool(known[_LISTED:])
+    codes = ", ".join(known_codes[:_LISTED]) + ", …" * bool(known_codes[_LISTED:])
     says = extended(sought.says, after=both(f"; mã hiện có: {codes}", f"Known codes: {codes}."))
-    if alike := next((code for code in known if code.casefold() == sought.code.casefold()), None):
-        return extended(says, after=both(f"; có phải là {alike}?", f"Did you mean {alike}?"))
+    if similar := next(
+        (code for code in known_codes if code.casefold() == sought.code.casefold()), None
+    ):
+        return extended(says, after=both(f"; có phải là {similar}?", f"Did you mean {similar}?"))
     return says
 
 
@@ -104,32 +108,33 @@ def _citing(ledger: Ledger) -> Iterator[None]:
         raise
 
 
-def moment(given: str | None) -> int | datetime | None:
+def moment(option: str | None) -> int | datetime | None:
     """Return the position or time in `--as-of`; BadParameter says what is accepted."""
-    if given is None:
+    if option is None:
         return None
     try:
-        return cuts.moment(given)
+        return cuts.moment(option)
     except Invalid as invalid:
         says = in_chosen_language(both(invalid.says, _MOMENTS))
-        raise typer.BadParameter(f"«{shown(given)}»: {says}") from None
+        raise typer.BadParameter(f"«{shown(option)}»: {says}") from None
 
 
-def day(given: datetime | None) -> date | None:
+def day(option: datetime | None) -> date | None:
     """Return the date of a date option."""
-    return given.date() if given else None
+    return option.date() if option else None
 
 
-def actor(given: str, ledger: Ledger | None = None) -> Actor:
+def actor(option: str, ledger: Ledger | None = None) -> Actor:
     """Return the actor in `--as`, by code or by a login of the ledger. BadParameter."""
     from ledger.accounts.local_accounts import person_called  # noqa: PLC0415 — it loads acts
 
-    parts = given.rsplit(":", 2)
+    parts = option.rsplit(":", 2)
     roles = [role.value for role in Role]
     if len(parts) != 3 or parts[2] not in roles:  # noqa: PLR2004 — person, body, role
         says = both(
-            f"«{given}» phải có dạng NGƯỜI:ĐƠN_VỊ:VAI_TRÒ, vai trò là một trong {', '.join(roles)}",
-            f"«{given}» must be PERSON:BODY:ROLE. The roles are {', '.join(roles)}.",
+            f"«{option}» phải có dạng NGƯỜI:ĐƠN_VỊ:VAI_TRÒ, "
+            f"vai trò là một trong {', '.join(roles)}",
+            f"«{option}» must be PERSON:BODY:ROLE. The roles are {', '.join(roles)}.",
         )
         raise typer.BadParameter(says)
     person = person_called(ledger, parts[0]) if ledger else parts[0]

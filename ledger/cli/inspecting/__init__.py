@@ -1,1 +1,1 @@
-"""The commands that answer questions. Each lays out its answer once, for both languages."""
+"""The read-only query commands. Each has one layout for both Vietnamese and English."""

@@ -34,9 +34,9 @@ def awards_command(
 
 def register_lines(words: AnswerWords, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
     """Yield a count of the awards, then quotas and awards: all, or those that need a look."""
-    at, awards = answer.as_of.position, answer.awards
+    position, awards = answer.as_of.position, answer.awards
     ends = open_ends(
-        awards, loose_ends(words.ledger, answer.season, as_of=at, valid_on=answer.valid_on)
+        awards, loose_ends(words.ledger, answer.season, as_of=position, valid_on=answer.valid_on)
     )
     yield tr(
         "Khen thưởng năm {season}: {count} trường hợp, chưa đúng quy định: {faulty}",

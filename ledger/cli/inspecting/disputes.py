@@ -85,15 +85,17 @@ def _ending(words: AnswerWords, answer: DisputeTold, ruling: RulingView | None) 
         ending = tr("Hội đồng quyết định khác với ý kiến các bên")
     if answer.figure is not None and answer.points not in {None, answer.figure}:
         ending += tr("; điểm từ {before} thành {after}", before=answer.figure, after=answer.points)
-    declined = answer.declined and words.names.within(in_chosen_language(answer.declined))
-    yield listed(ending, declined, between=", ") + "."
+    refusal = answer.declined and words.names.within(in_chosen_language(answer.declined))
+    yield listed(ending, refusal, between=", ") + "."
     for handover in ruling.handovers if ruling else ():
         sides = {
             tr("xét cho"): handover.gained_by,
             tr("chưa phân định giữa"): handover.tied,
             tr("không còn xét cho"): handover.lost_by,
         }
-        moves = (f"{how} {', '.join(map(words.name, of))}" for how, of in sides.items() if of)
+        moves = (
+            f"{verb} {', '.join(map(words.name, units))}" for verb, units in sides.items() if units
+        )
         award = words.rung(handover.level)
         yield tr("Theo thứ hạng, {award}: {moves}.", award=award, moves=listed(*moves))
 

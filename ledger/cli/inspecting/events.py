@@ -63,8 +63,8 @@ def year_lines(words: AnswerWords, answer: YearTold) -> Iterator[str]:
         for entry in getattr(answer, subject):
             yield from words.event(entry)
     for meeting in answer.meetings:
-        held = tr("họp ngày {day}" if meeting.held_on else "chưa họp", day=meeting.held_on)
-        yield from ("", f"{meeting.meeting}: {named(meeting.kind, names_of(MeetingKind))}, {held}")
+        when = tr("họp ngày {day}" if meeting.held_on else "chưa họp", day=meeting.held_on)
+        yield from ("", f"{meeting.meeting}: {named(meeting.kind, names_of(MeetingKind))}, {when}")
         for entry in (*meeting.events, *meeting.outcomes):
             yield from words.event(entry)
     yield from ("", *words.foot())
@@ -89,10 +89,10 @@ def history_lines(words: AnswerWords, answer: History) -> Iterator[str]:
     """Yield every event about a unit."""
     yield from (tr("{name}, năm {season}", name=words.name(answer.unit), season=answer.season), "")
     for entry in answer.entries:
-        moved = entry.after is not None and entry.before not in {None, entry.after}
+        is_changed = entry.after is not None and entry.before not in {None, entry.after}
         line = line_named(entry.criterion or TOTAL_LINE)
         figures = f"{line} {points(entry.before)} → {points(entry.after)}"
-        yield from words.event(entry, figures if moved else "")
+        yield from words.event(entry, figures if is_changed else "")
         if entry.corrected:
             yield "    " + tr(
                 "Khi xét, tổng điểm bị ghi nhầm; đúng là {points}.", points=entry.corrected.points
@@ -143,23 +143,23 @@ def events_command(
         answer = events(ledger, after=after, limit=limit or 100)
         AnswerWords.say(ledger, answer, _page_lines, None, json=json, whole=whole)
     if answer.next is not None and limit is None:
-        more = tr(
+        hint = tr(
             "sổ có {count} sự kiện; xem tiếp bằng --after {next}",
             count=answer.as_of.position, next=answer.next,
         )  # fmt: skip
-        say(more, err=True)
+        say(hint, err=True)
 
 
 def _page_lines(words: AnswerWords, answer: EventPage) -> Iterator[str]:
     """Yield one line for each event; the whole answer has its source below it."""
-    stored = words.ledger.journal.chosen([entry.position for entry in answer.events])
-    facts = {recorded.position: recorded.facts for recorded in stored}
+    stored_events = words.ledger.journal.chosen([entry.position for entry in answer.events])
+    facts = {recorded.position: recorded.facts for recorded in stored_events}
     for entry in answer.events:
         details = listed(*words.facts(facts[entry.position]))
         details = listed(details, documents_named(entry, besides=details))
         void = entry.voided_by and tr("[vô hiệu theo sự kiện số {event}]", event=entry.voided_by)
-        what = listed(listed(called(entry), details, between=": "), void, between=" ")
-        yield f"{entry.position:>7}  {day_named(entry.on)}  {entry.stream}  {what}"
+        description = listed(listed(called(entry), details, between=": "), void, between=" ")
+        yield f"{entry.position:>7}  {day_named(entry.on)}  {entry.stream}  {description}"
         if words.whole:
             yield from (f"{'':9}{line}" for line in words.source(entry))
     yield from words.objections()
@@ -176,14 +176,14 @@ def event_command(
 
 def _event_lines(words: AnswerWords, answer: EventWhole) -> Iterator[str]:
     """Yield an event in words, then as it is stored, and how far it is proven."""
-    shown = answer.event
-    yield from (*words.event(shown), "")
+    view = answer.event
+    yield from (*words.event(view), "")
     yield tr(
         "Chuỗi {stream}, phiên bản {version}, {topic}",
-        stream=shown.stream, version=shown.version, topic=shown.topic,
+        stream=view.stream, version=view.version, topic=view.topic,
     )  # fmt: skip
     for field, value in answer.facts.items():
         yield f"    {field}: {dumps(value, ensure_ascii=False)}"
     yield ""
-    yield tr("Chứng thực: {proof}", proof=proof_words(words.ledger, shown.position))
+    yield tr("Chứng thực: {proof}", proof=proof_words(words.ledger, view.position))
     yield from words.objections()

@@ -91,12 +91,14 @@ def explanation_lines(
     """Yield one `line` with every step, or the unit's result and what changed its total."""
     papers: Sequence[ReprimandTold] = ()
     with suppress(Unknown, Damaged):  # a void opening or a damaged batch; the card can be read
-        at, on = card.as_of.position, card.valid_on
-        papers = reprimands(words.ledger, card.season, unit=card.unit, as_of=at, valid_on=on).papers
+        position, on = card.as_of.position, card.valid_on
+        papers = reprimands(
+            words.ledger, card.season, unit=card.unit, as_of=position, valid_on=on
+        ).papers
     changes = _Changes(words, card, papers)
     if line:
         yield _criterion(line)
-    parents = {own.criterion: own.parent for own in card.lines}
+    parents = {row.criterion: row.parent for row in card.lines}
     codes = [line.stated_as, *codes_under(parents, line.stated_as)] if line else []
     total = card.figure is not None and tr(
         "tổng {total}", total=words.total(card.figure, card.layer)
@@ -173,14 +175,14 @@ class _Changes:
 
     def of_total(self) -> Iterator[str]:
         """Yield the postings that add up to the total, then the steps that do not count."""
-        card, whole, events, unchanged = self.card, self.words.whole, self.card.events(), 0
+        card, show_all, events, hidden_count = self.card, self.words.whole, self.card.events(), 0
         steps = {(s.position, s.criterion): s for line in card.lines for s in line.steps}
         for posting in card.postings:
             step = steps.get((posting.position, posting.criterion or ""))
             if step and step.overruled_by and not posting.amount:
                 continue
-            if not (whole or posting.amount or posting.kind == "FIRST"):
-                unchanged += 1
+            if not (show_all or posting.amount or posting.kind == "FIRST"):
+                hidden_count += 1
             elif posting.kind == "REMAINDER":
                 yield from self._posting(posting, None)
             else:
@@ -190,10 +192,10 @@ class _Changes:
             if step.overruled_by:
                 yield from self._step(step, f"{line_named(step.criterion)} {_step_figures(step)}")
         for step in events.values():
-            if whole and step.voided_by:
+            if show_all and step.voided_by:
                 yield from self._step(step, "")  # it may have set many criteria
-        if unchanged:
-            yield tr("Số bước không làm đổi điểm: {count}. Để xem, thêm --all.", count=unchanged)
+        if hidden_count:
+            yield tr("Số bước không làm đổi điểm: {count}. Để xem, thêm --all.", count=hidden_count)
 
     def _posting(self, posting: PostingView, step: FigureStep | None) -> Iterator[str]:
         """Yield one change of the total; a remainder has no `step`."""
@@ -219,8 +221,8 @@ class _Changes:
             return
         yield from self._step(step, figures, posting)
         for later in (*posting.withdrawals, *posting.amendments):
-            what = called(later) + cited(None, [later.position])
-            yield "    " + tr("Sau đó, ngày {day}: {event}", day=later.on, event=what)
+            description = called(later) + cited(None, [later.position])
+            yield "    " + tr("Sau đó, ngày {day}: {event}", day=later.on, event=description)
 
     def _step(
         self, step: FigureStep, figures: str, posting: PostingView | None = None
@@ -237,9 +239,9 @@ class _Changes:
         # A step names a reprimand as it is printed, or only by its number.
         documents = [paper.document for paper in self.papers]
         subjects = {key: document_named(d) for d in documents for key in (d.number, d.printed)}
-        printed = dict.fromkeys(paper for cause in step.causes for paper in cause.reprimands)
-        if deducted := [subjects.get(key, key) for key in printed or step.cited_numbers]:
-            yield "    " + tr("Vì văn bản phê bình: {papers}", papers=listed(*deducted))
+        references = dict.fromkeys(paper for cause in step.causes for paper in cause.reprimands)
+        if reprimand_names := [subjects.get(key, key) for key in references or step.cited_numbers]:
+            yield "    " + tr("Vì văn bản phê bình: {papers}", papers=listed(*reprimand_names))
         if step.causes:
             causes = (tr("sự kiện {numbers}", numbers=cause.position) for cause in step.causes)
             yield "    " + tr("Phát sinh từ: {events}", events=listed(*causes))

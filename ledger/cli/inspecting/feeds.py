@@ -67,24 +67,24 @@ def feed_command(  # noqa: PLR0913 — each is an option
         raise typer.BadParameter("không dùng cùng --csv, --decimal comma", param_hint="--json")
     if resume is None and resume_file and resume_file.exists():
         resume = content_of(resume_file).decode(errors="replace").strip()
-    asked = FeedRequest(
+    request = FeedRequest(
         name, season, cluster, moment(as_of), day(valid_on), after or None, resume, cursor, limit,
         live, unverified,
     )  # fmt: skip
-    if resume_file and asked.is_snapshot:
+    if resume_file and request.is_snapshot:
         raise typer.BadParameter("bảng này chỉ đọc được cả lượt", param_hint="--resume-file")
     with opened() as ledger:
         if limit is None and cursor is None and not json:
-            with read_whole(ledger, asked) as whole:
-                _say_rows(asked, whole.rows, form)
-            token = resume_after(ledger, asked, whole.at.position)
+            with read_whole(ledger, request) as snapshot:
+                _say_rows(request, snapshot.rows, form)
+            token = resume_after(ledger, request, snapshot.at.position)
         else:
-            page = read_page(ledger, asked)
+            page = read_page(ledger, request)
             token = page.resume
             if json:
                 say_json(page)
             else:
-                _say_rows(asked, page.rows, form)
+                _say_rows(request, page.rows, form)
             if page.next is not None and limit is None and not json:
                 say(f"còn dòng nữa; xem tiếp bằng --cursor {page.next}", err=True)
         if token and resume_file:  # after the rows: a crash repeats them, and loses none

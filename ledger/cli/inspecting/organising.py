@@ -34,14 +34,14 @@ def lineage_command(
 
 
 def _lineage_lines(answer: Lineage) -> Iterator[str]:
-    asked = answer.organisations[0]
+    subject = answer.organisations[0]
     yield listed(
-        f"{asked.names[-1].name} ({answer.code})",
-        tr("từ ngày {day}", day=asked.from_day),
-        asked.to_day and tr("kết thúc hoạt động sau ngày {day}", day=asked.to_day),
+        f"{subject.names[-1].name} ({answer.code})",
+        tr("từ ngày {day}", day=subject.from_day),
+        subject.to_day and tr("kết thúc hoạt động sau ngày {day}", day=subject.to_day),
         between=", ",
     )
-    for name in asked.names[1:]:
+    for name in subject.names[1:]:
         yield "    " + tr("mang tên {name} từ ngày {day}", name=name.name, day=name.from_day)
     sides = (tr("Tiền thân"), answer.predecessors), (tr("Kế thừa"), answer.successors)
     for title, steps in sides:
@@ -55,10 +55,14 @@ def _lineage_lines(answer: Lineage) -> Iterator[str]:
                 tr("theo {document}", document=step.document.printed) + cited(None, step.positions),
                 between=", ",
             )
-    for ended in answer.organisations:
-        if ended.open:
-            yield tr("Còn để mở ở {name} ({code}):", name=ended.names[-1].name, code=ended.code)
-        yield from (f"    {in_chosen_language(matter.says)}" for matter in ended.open)
+    for organisation in answer.organisations:
+        if organisation.open:
+            yield tr(
+                "Còn để mở ở {name} ({code}):",
+                name=organisation.names[-1].name,
+                code=organisation.code,
+            )
+        yield from (f"    {in_chosen_language(matter.says)}" for matter in organisation.open)
 
 
 @app.command("leadership")

@@ -50,47 +50,54 @@ def outcomes_command(
     whole: All = False,
 ) -> None:
     """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
-    at = moment(as_of)
+    point = moment(as_of)
     on = day(valid_on)
     with opened() as ledger:
         if json:
-            say_json(outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster))
+            say_json(outcome_changes(ledger, season, as_of=point, valid_on=on, cluster=cluster))
             return
-        asked = SeasonOutcomes(ledger, season, at, on, cluster)
-        _layout(ledger, asked, cluster, since or "FIRST_SCORE", whole=whole).print(whole=whole)
+        outcomes = SeasonOutcomes(ledger, season, point, on, cluster)
+        _layout(ledger, outcomes, cluster, since or "FIRST_SCORE", show_all=whole).print(
+            whole=whole
+        )
 
 
 def _layout(
-    ledger: Ledger, asked: SeasonOutcomes, cluster: str | None, since: BaselineKind, *, whole: bool
+    ledger: Ledger,
+    outcomes: SeasonOutcomes,
+    cluster: str | None,
+    since: BaselineKind,
+    *,
+    show_all: bool,
 ) -> ShortAnswer:
-    """Return who gained and who lost, with every cause; `whole`: then every baseline and act."""
-    moved, rows = asked.rows(asked.moved(since)), []
-    at, on = asked.answer.as_of.position, asked.answer.valid_on
-    changed = (
-        outcome_changes(ledger, asked.season, as_of=at, valid_on=on, cluster=cluster).units
-        if whole
+    """Return who gained and who lost, with every cause; `show_all`: then every baseline and act."""
+    moved_units, rows = outcomes.rows(outcomes.moved(since)), []
+    position, on = outcomes.answer.as_of.position, outcomes.answer.valid_on
+    changed_units = (
+        outcome_changes(ledger, outcomes.season, as_of=position, valid_on=on, cluster=cluster).units
+        if show_all
         else ()
     )
-    shown = {*positions_in(([row.deciding for row in moved], changed))}
-    objections = concerning(objections_at(ledger, Cut(at, on)), shown)
+    positions = {*positions_in(([row.deciding for row in moved_units], changed_units))}
+    objections = concerning(objections_at(ledger, Cut(position, on)), positions)
     words = AnswerWords(
-        ledger, asked.answer.model_copy(update={"contested": objections}), asked.season
+        ledger, outcomes.answer.model_copy(update={"contested": objections}), outcomes.season
     )
-    effects = asked.table(moved).lines(words.names)
-    for rank, (row, effect) in enumerate(zip(moved, effects, strict=True), start=1):
+    effects = outcomes.table(moved_units).lines(words.names)
+    for rank, (row, effect) in enumerate(zip(moved_units, effects, strict=True), start=1):
         causes = (line for act in row.deciding for line in _act_lines(words, act, act.claim.says))
         rows.append("\n   ".join([f"{rank}. {in_chosen_language(effect)}", *causes]))
-    if whole:
+    if show_all:
         rows.append(
             "\n" * bool(rows)
             + tr(
                 "Năm {season}, so với mọi mốc: {count} đơn vị có kết quả khác trước",
-                season=asked.season,
-                count=len(changed),
+                season=outcomes.season,
+                count=len(changed_units),
             )
         )
-        rows += ("\n  ".join(_unit_lines(words, unit)) for unit in changed)
-    head = [moved_said(len(moved), since), winners_and_losers(moved, words.names)]
+        rows += ("\n  ".join(_unit_lines(words, unit)) for unit in changed_units)
+    head = [moved_said(len(moved_units), since), winners_and_losers(moved_units, words.names)]
     return ShortAnswer(head, rows, [*words.foot()], noun=both("đơn vị", "on the list"))
 
 
@@ -110,10 +117,10 @@ def _unit_lines(words: AnswerWords, unit: UnitOutcomeChange) -> Iterator[str]:
                 claim=cause.claim.says,
             )
     # A cause may be a paper that changed no outcome when it was entered.
-    shown = {event.position for act in unit.acts for event in act.telling}
+    shown_positions = {event.position for act in unit.acts for event in act.telling}
     for cause in (cause for comparison in unit.comparisons for cause in comparison.causes):
-        if not shown.issuperset(cause.decisive):
-            shown.update(cause.decisive)
+        if not shown_positions.issuperset(cause.decisive):
+            shown_positions.update(cause.decisive)
             yield from _act_lines(words, cause, cause.claim.says)
     for act in unit.acts:
         yield from _act_lines(words, act, tr("Hệ quả: {effect}", effect=act.effect))

@@ -71,8 +71,8 @@ def reprimands_command(
 
 def _paper_lines(words: AnswerWords, paper: ReprimandTold, season: str) -> Iterator[str]:
     """Yield a reprimand's state for one unit, and its details below that."""
-    issued = day_named(paper.document.date) if paper.document.date else "—"
-    yield f"· {issued}  {words.name(paper.unit)} ({paper.unit}), " + listed(
+    issue_day = day_named(paper.document.date) if paper.document.date else "—"
+    yield f"· {issue_day}  {words.name(paper.unit)} ({paper.unit}), " + listed(
         f"{document_named(paper.document)}: {named(paper.state, STATES)}",
         paper.turn and tr("{body} xử lý", body=named(paper.turn, TURNS)),
     )
@@ -93,19 +93,24 @@ def _details(paper: ReprimandTold, season: str) -> Iterator[str]:
         yield tr("trùng với {place}", place=_place(paper.duplicate_of, season))
     if paper.lines:
         yield in_chosen_language(paper.cost)
-    if applied := paper.application:
+    if application := paper.application:
         author = listed(
-            named(applied.by, DEDUCTED_BY), applied.by_note and tr("theo ghi chú"), between=", "
+            named(application.by, DEDUCTED_BY),
+            application.by_note and tr("theo ghi chú"),
+            between=", ",
         )
-        for line in applied.lines:
+        for line in application.lines:
             # A self-score sets a criterion's first points, so none were recorded before it.
-            before = "" if applied.by == "UNIT" else f"{points(line.before)} → "
+            before = "" if application.by == "UNIT" else f"{points(line.before)} → "
             code = line_named(group_of_rest(line.criterion) or line.criterion)
-            yield f"{code}: {before}{points(line.after)}; {author}{cited(None, [applied.position])}"
-    for again in paper.repeated:
+            yield (
+                f"{code}: {before}{points(line.after)}; "
+                f"{author}{cited(None, [application.position])}"
+            )
+    for repeat in paper.repeated:
         yield listed(
-            tr("trừ điểm thêm lần nữa") + cited(None, [again.position]),
-            again.given_back and tr("đã trả lại điểm") + cited(None, [again.given_back]),
+            tr("trừ điểm thêm lần nữa") + cited(None, [repeat.position]),
+            repeat.given_back and tr("đã trả lại điểm") + cited(None, [repeat.given_back]),
         )
     if paper.withdrawal:
         yield listed(
@@ -161,11 +166,11 @@ def _double_effect_lines(words: AnswerWords, answer: DoubleEffect) -> Iterator[s
     if answer.findings:
         yield tr("Đã có kết luận dẫn văn bản này") + cited(None, answer.findings)
     yield ""
-    for now, supposed in zip(answer.before.verdicts, answer.after.verdicts, strict=True):
+    for now, with_finding in zip(answer.before.verdicts, answer.after.verdicts, strict=True):
         yield tr(
             "Nếu đề nghị {award}, được xét: {before} → {after}",
             award=words.rung(now.requested),
             before=words.rung(now.award),
-            after=words.rung(supposed.award),
+            after=words.rung(with_finding.award),
         )
     yield from words.foot()

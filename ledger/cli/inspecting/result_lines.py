@@ -1,4 +1,4 @@
-"""What `explain` says of a unit's result: what it gets, and what keeps it from more."""
+"""The lines of `explain` on a unit's result: its award, and why it gets no higher one."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -43,8 +43,8 @@ def result_lines(words: AnswerWords, card: Explanation) -> list[str]:
     except Damaged:
         lines = [tr("Chưa nêu được thứ hạng và kết quả, vì có dữ liệu liên quan đã bị sửa.")]
     with suppress(Unknown, Damaged):
-        at, on = card.as_of.position, card.valid_on
-        case = eligibility(words.ledger, card.season, card.unit, as_of=at, valid_on=on)
+        position, on = card.as_of.position, card.valid_on
+        case = eligibility(words.ledger, card.season, card.unit, as_of=position, valid_on=on)
         lines += [party_rating_said(case.party_rating)] if case.party_rating else []
     return lines
 
@@ -52,7 +52,7 @@ def result_lines(words: AnswerWords, card: Explanation) -> list[str]:
 def _result(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     has_awards = words.rules.awards or result.granted  # else the result is the grade
     gets = _award(words, result) if result.award else tr("không có khen thưởng")
-    wanted = words.rung(result.wanted)
+    target_award = words.rung(result.wanted)
     yield listed(
         tr("Đứng thứ {rank}" if result.rank else "Không được xếp hạng", rank=result.rank),
         has_awards and gets + provisional_mark(is_provisional=result.provisional),
@@ -65,13 +65,13 @@ def _result(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     for obstacle in result.misses:
         if shortfall := _shortfall(words, obstacle, result.total):
             clause = next(iter(obstacle.clauses), None)
-            yield f"{wanted}: {shortfall}{cited(clause, rules=words.rules)}"
+            yield f"{target_award}: {shortfall}{cited(clause, rules=words.rules)}"
     with suppress(Unknown):  # the season's opening is void, but the card can still be read
         yield from _case(words, result)
     if result.stopped_at and not result.obstacles:
-        yield f"{wanted}: {named(result.stopped_at, _STOPS)}"
+        yield f"{target_award}: {named(result.stopped_at, _STOPS)}"
     if rivals := [_rival(words, rival) for rival in result.rivals]:
-        yield tr("Cùng xét {award}: {rivals}", award=wanted, rivals=listed(*rivals))
+        yield tr("Cùng xét {award}: {rivals}", award=target_award, rivals=listed(*rivals))
     yield from _causes(words, result)
     if result.open:
         yield tr(
@@ -131,8 +131,8 @@ def _causes(words: AnswerWords, result: UnitResult) -> Iterator[str]:
 def _case(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     """Yield a unit's grade, the grounds against it, its ties, and how far its awards have come."""
     ledger, season, unit = words.ledger, result.season, result.unit
-    at, on = result.as_of.position, result.valid_on
-    case = eligibility(ledger, season, unit, as_of=at, valid_on=on)
+    position, on = result.as_of.position, result.valid_on
+    case = eligibility(ledger, season, unit, as_of=position, valid_on=on)
     yield from grade_lines(words, case)
     lowest = case.verdicts[-1].requested if case.verdicts else None
     for verdict in case.verdicts:
@@ -143,9 +143,9 @@ def _case(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     if not result.award and result.wanted in {verdict.requested for verdict in case.verdicts}:
         yield from discretion_lines(words, case)
     if result.cluster:
-        for places in standings(ledger, season, result.cluster, as_of=at, valid_on=on).places:
+        for places in standings(ledger, season, result.cluster, as_of=position, valid_on=on).places:
             if unit in places.tied:
                 yield f"{words.rung(places.level)}: {tie_text(places)}"
-    for award in award_register(ledger, season, as_of=at, valid_on=on).awards:
+    for award in award_register(ledger, season, as_of=position, valid_on=on).awards:
         if award.unit == unit:
             yield from award_lines(words, award)

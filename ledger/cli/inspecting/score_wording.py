@@ -76,11 +76,11 @@ def stated_figure(group: str) -> str:
 
 def open_review(words: AnswerWords, card: Explanation) -> Iterator[str]:
     """Yield a line if a scorecard is under review or lacks points."""
-    own, lacking = card.totals.own, len(card.lacking)
+    self_score, lacking = card.totals.own, len(card.lacking)
     if card.stage == "REVIEW" or lacking:
         yield listed(
             tr("Việc rà soát chưa xong" if card.stage == "REVIEW" else "Việc chấm điểm chưa xong"),
-            own is not None and tr("ban đầu {total}", total=words.total(own, "SELF")),
+            self_score is not None and tr("ban đầu {total}", total=words.total(self_score, "SELF")),
             lacking and tr("điểm tạm tính, còn {count} tiêu chí chưa chấm", count=lacking),
         )
 
@@ -154,18 +154,18 @@ def headline_named(words: AnswerWords, headline: str) -> str:
 
 
 def verdict_line(
-    words: AnswerWords, verdict: VerdictTold, lowered: Lowered | None = None, *, settled: bool
+    words: AnswerWords, verdict: VerdictTold, lowering: Lowered | None = None, *, settled: bool
 ) -> str:
     """Return the verdict on one award; `settled`: the points count as final."""
     headline = headline_named(words, verdict.headline)
     unmet = named("NOT_ELIGIBLE", HEADLINES)
-    if fits_lowered(verdict, lowered):
+    if fits_lowered(verdict, lowering):
         headline = tr("được xét mức này, không hạ thêm")
     elif not verdict.requested_met and verdict.headline == "ELIGIBLE":
         headline = unmet
     elif verdict.headline == "DOWNGRADED" and any(f.effect == "UNMET" for f in verdict.findings):
         headline = tr("{unmet}, và {lowered}", unmet=unmet, lowered=headline)
-    if verdict.award not in {None, verdict.requested} and not fits_lowered(verdict, lowered):
+    if verdict.award not in {None, verdict.requested} and not fits_lowered(verdict, lowering):
         headline += tr("; cao nhất là {award}", award=words.rung(verdict.award))
     if verdict.provisional and not settled:
         headline += tr(" (tạm tính: điểm chưa chốt)")
@@ -176,20 +176,25 @@ def ground_lines(
     words: AnswerWords,
     findings: Iterable[EligibilityFinding],
     award: str = "",
-    missed: Decimal | None = None,
+    missed_threshold: Decimal | None = None,
 ) -> Iterator[str]:
-    """Yield the grounds of a verdict on an award; `missed` is a threshold above its points."""
+    """Yield the grounds of a verdict on an award.
+
+    `missed_threshold` is the award's threshold, if the unit's points are below it.
+    """
     least = (rule := words.rules.award(award)) and rule.party_least
     for finding in findings:
         effect = named(finding.effect, effects_under(words.rules))
-        about = "shortcoming" if finding.ground == "LIMITATION" else named(finding.ground)
+        english = "shortcoming" if finding.ground == "LIMITATION" else named(finding.ground)
         if least and finding.ground == "PARTY_RATING" and finding.effect in {"UNMET", "EXCLUDES"}:
-            about += f" (this award needs at least «{named(least, names_of(PartyLevel))}»)"
+            english += f" (this award needs at least «{named(least, names_of(PartyLevel))}»)"
         # The rules describe a ground in the regulation's own words, which have no English.
-        ground = in_chosen_language(both(finding.says, about))
+        ground = in_chosen_language(both(finding.says, english))
         ground += f": {effect}"
-        if missed and (finding.ground, finding.effect) == ("SCORE", "UNMET"):
-            ground = tr("Điểm: {effect}; mức này cần {points} điểm", effect=effect, points=missed)
+        if missed_threshold and (finding.ground, finding.effect) == ("SCORE", "UNMET"):
+            ground = tr(
+                "Điểm: {effect}; mức này cần {points} điểm", effect=effect, points=missed_threshold
+            )
         yield "    " + listed(
             ground + cited(finding.clause, finding.positions, words.rules),
             finding.double_effect
@@ -208,8 +213,8 @@ def discretion_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
 
 def conflict_line(conflict: GroundConflict) -> str:
     """Return what is unsettled about a ground."""
-    about = both(conflict.says, named(conflict.code) + cited(None, conflict.positions))
-    return tr("Căn cứ cần đối chiếu: {conflict}", conflict=about)
+    description = both(conflict.says, named(conflict.code) + cited(None, conflict.positions))
+    return tr("Căn cứ cần đối chiếu: {conflict}", conflict=description)
 
 
 def tie_text(row: PlacesOfAward | QuotaTold) -> str:

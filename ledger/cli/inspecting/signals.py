@@ -27,12 +27,12 @@ def signals_command(
     whole: All = False,
 ) -> None:
     """Những dấu hiệu nên kiểm tra trong năm, quan trọng nhất xếp trước."""
-    at = moment(as_of)
+    point = moment(as_of)
     on = day(valid_on)
     with opened() as ledger:
-        answer = signals(ledger, season, as_of=at, valid_on=on, cluster=cluster)
+        answer = signals(ledger, season, as_of=point, valid_on=on, cluster=cluster)
         end_with_json(answer, wanted=json)
-        matters = season_matters(ledger, season, at, on).listed(cluster)
+        matters = season_matters(ledger, season, point, on).listed(cluster)
         _layout(AnswerWords(ledger, answer, season), answer, matters, whole=whole).print(
             whole=whole
         )
@@ -43,7 +43,7 @@ def _layout(
 ) -> ShortAnswer:
     """Return the inspectors' list; `whole`: with every signal, and its innocent explanation."""
     rows = [
-        f"{rank}. " + "\n   ".join(_matter_lines(words, matter, whole=whole))
+        f"{rank}. " + "\n   ".join(_matter_lines(words, matter, show_all=whole))
         for rank, matter in enumerate(matters, start=1)
     ]
     keys = {signal.key for matter in matters for signal in matter.of("signal")}
@@ -70,16 +70,16 @@ def _layout(
     return ShortAnswer(head, rows, foot, noun=tr("việc cần xem"), abridged=bool(answer.signals))
 
 
-def _matter_lines(words: AnswerWords, matter: SeasonMatter, *, whole: bool) -> Iterator[str]:
+def _matter_lines(words: AnswerWords, matter: SeasonMatter, *, show_all: bool) -> Iterator[str]:
     lead = matter.lead
     positions = [lead.item.position] if lead.source == "cancellation" else lead.item.positions
     says = words.sentence(matter.says, matter.cluster)
     yield f"{in_chosen_language(lead.title)}: {says}{_where(lead.units, positions)}"
     if effect := matter.effect_line(words.names):
         yield words.sentence(effect, matter.cluster)
-    if whole and lead.source == "signal":
+    if show_all and lead.source == "signal":
         yield from _assessment(words, lead.item, with_stake=not lead.item.table)
-    for signal in matter.of("signal") if whole else ():
+    for signal in matter.of("signal") if show_all else ():
         if signal is not lead.item:
             yield from _signal_lines(words, signal)
 

@@ -81,8 +81,8 @@ def _scorecard_lines(words: AnswerWords, card: ScorecardTold) -> Iterator[str]:
         "AGREED": tr("Thống nhất"),
         "COUNCIL": tr("Hội đồng" if rules.is_shipped else "Điểm sau cùng"),
     }
-    reviewed = any(line.review not in {None, line.own} for line in card.lines)
-    widths = {n: max(len(titles[n]) + 2, 10) for n in layers_under(scoring, reviewed=reviewed)}
+    is_reviewed = any(line.review not in {None, line.own} for line in card.lines)
+    widths = {n: max(len(titles[n]) + 2, 10) for n in layers_under(scoring, reviewed=is_reviewed)}
 
     def row(label: str, layers: LayerPoints) -> str:
         figures = (f"{_cell(getattr(layers, LAYER_FIELDS[n])):>{widths[n]}}" for n in widths)
@@ -131,22 +131,27 @@ def standings_command(
 
 
 def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:
-    ledger, season, at, on = words.ledger, answer.season, words.cut.position, words.cut.valid_on
+    ledger, season, position, on = (
+        words.ledger,
+        answer.season,
+        words.cut.position,
+        words.cut.valid_on,
+    )
     yield tr("{name} ({code}), năm {season}", name=answer.name, code=answer.cluster, season=season)
     yield from (words.regulation(), "")
-    awards = award_register(ledger, season, as_of=at, valid_on=on).awards
-    flagged = [(award.unit, award.level) for award in awards if award.review_flagged]
-    ranked = {row.unit: row for row in answer.rows if row.rank}
-    cases = eligibilities_at(ledger, season, [*ranked], at, valid_on=on)
-    bars = {case.unit: _bar(words, case) or _open_to(words, case, ranked) for case in cases}
-    yield from ranking_lines(words, answer.rows, answer.places, bars, flagged)
+    awards = award_register(ledger, season, as_of=position, valid_on=on).awards
+    flagged_awards = [(award.unit, award.level) for award in awards if award.review_flagged]
+    ranked_rows = {row.unit: row for row in answer.rows if row.rank}
+    cases = eligibilities_at(ledger, season, [*ranked_rows], position, valid_on=on)
+    bars = {case.unit: _bar(words, case) or _open_to(words, case, ranked_rows) for case in cases}
+    yield from ranking_lines(words, answer.rows, answer.places, bars, flagged_awards)
     if answer.scale:
         yield tr(
             "Xếp hạng theo tổng đã giới hạn{clause}." if words.rules.scale.ranked == "CAPPED"
             else "Xếp hạng theo tổng trước khi giới hạn{clause}.",
             clause=cited(answer.scale.clause, rules=words.rules),
         )  # fmt: skip
-    for row, case in ((ranked[case.unit], case) for case in cases if words.whole):
+    for row, case in ((ranked_rows[case.unit], case) for case in cases if words.whole):
         yield f"{row.name}: " + listed(
             row.own is not None and row.figure is not None and tr(
                 "{change} so với điểm ban đầu {points}",
@@ -163,16 +168,16 @@ def ranking_lines(
     rows: Sequence[Standing],
     places: Sequence[PlacesOfAward],
     bars: Mapping[str, str] | None = None,
-    flagged: Sequence[tuple[str, str]] = (),
+    flagged_awards: Sequence[tuple[str, str]] = (),
 ) -> Iterator[str]:
     """Yield a cluster's units by rank, then to whom the rules give each award.
 
-    `bars` says by unit what keeps it from awards. `flagged` has the unit and level of each award
-    that is flagged for review.
+    `bars` says by unit what keeps it from awards. `flagged_awards` has the unit and level of each
+    award that is flagged for review.
     """
     for row in rows:
-        granted = [
-            words.rung(level) + tr(" (cần xem xét lại)") * ((row.unit, level) in flagged)
+        award_names = [
+            words.rung(level) + tr(" (cần xem xét lại)") * ((row.unit, level) in flagged_awards)
             for level in row.granted
         ]
         yield f"{row.rank or '–':>4}  " + listed(
@@ -185,7 +190,7 @@ def ranking_lines(
             row.left_on and tr("rời ngày {day}", day=row.left_on),
             row.grade and tr("xếp loại: {grade}", grade=grade_text(words, row.grade)),
             bars and bars.get(row.unit),
-            granted and tr("đã tặng: {awards}", awards=granted),
+            award_names and tr("đã tặng: {awards}", awards=award_names),
         )
     yield ""
     is_open = any(row.place and row.place.provisional for row in rows)
@@ -218,9 +223,9 @@ def _open_to(words: AnswerWords, case: Eligibility, rows: Mapping[str, Standing]
     return tr("đủ điều kiện đến: {award}", award=words.rung(met[0])) if is_wanting else ""
 
 
-def _lowering(words: AnswerWords, lowered: Lowered) -> str:
-    nominated, award = words.rung(lowered.nominated), words.rung(lowered.award)
-    return tr("được suy tôn {nominated}, hạ còn {award}", nominated=nominated, award=award)
+def _lowering(words: AnswerWords, lowering: Lowered) -> str:
+    nomination, award = words.rung(lowering.nominated), words.rung(lowering.award)
+    return tr("được suy tôn {nominated}, hạ còn {award}", nominated=nomination, award=award)
 
 
 @app.command("eligibility")
@@ -238,16 +243,18 @@ def eligibility_command(
 def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
     """Yield what the verdicts on a unit rest on, then the verdicts."""
     ledger, season, unit = words.ledger, case.season, case.unit
-    at, on = words.cut.position, words.cut.valid_on
+    position, on = words.cut.position, words.cut.valid_on
     total = "" if case.points is None else words.total(case.points, case.layer)
     yield total_line(words, season, unit, total)
     if case.points is None or case.lacking or case.layer == "REVIEW":
         with suppress(Unknown):  # it has no scorecard
-            yield from open_review(words, explanation(ledger, season, unit, as_of=at, valid_on=on))
+            yield from open_review(
+                words, explanation(ledger, season, unit, as_of=position, valid_on=on)
+            )
     if case.left_on:
         yield tr("Đơn vị đã rời cụm, khối nên không được xếp hạng, bình xét.")
         return
-    if settled := is_unverified(ledger, case):
+    if is_final := is_unverified(ledger, case):
         yield tr("Điểm này chưa ghi nhận thẩm định.")
     if words.rules.party_levels:
         yield party_rating_said(case.party_rating)
@@ -255,12 +262,12 @@ def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
         yield "    " + in_chosen_language(
             PartyBases(ledger, season, words.cut).of(unit, words.rules)
         )
-    for paper in unapplied_reprimands(ledger, season, unit, as_of=at, valid_on=on):
+    for paper in unapplied_reprimands(ledger, season, unit, as_of=position, valid_on=on):
         yield tr(
             "Văn bản phê bình chưa tính vào điểm: {paper}", paper=document_named(paper.document)
         )
     yield from (words.regulation(), "", *grade_lines(words, case))
-    yield from _verdict_lines(words, case, settled=settled)
+    yield from _verdict_lines(words, case, is_final=is_final)
     for referral in case.referred:
         yield tr(
             "Ở {dispute}, Hội đồng đề nghị {body} xem lại sự kiện {event}; hiện vẫn tính.",
@@ -269,7 +276,7 @@ def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
     yield from (*map(conflict_line, case.conflicts), "")
 
 
-def _verdict_lines(words: AnswerWords, case: Eligibility, *, settled: bool) -> Iterator[str]:
+def _verdict_lines(words: AnswerWords, case: Eligibility, *, is_final: bool) -> Iterator[str]:
     if words.rules.awards and (place := case.place):
         yield (
             tr(
@@ -288,9 +295,9 @@ def _verdict_lines(words: AnswerWords, case: Eligibility, *, settled: bool) -> I
             lowering=_lowering(words, case.lowered) + cited(case.lowered.clause, rules=words.rules),
         )
     for verdict in case.verdicts:
-        yield verdict_line(words, verdict, case.lowered, settled=settled)
-        missed = _missed_threshold(words, case, verdict)
-        yield from ground_lines(words, verdict.findings, verdict.requested, missed)
+        yield verdict_line(words, verdict, case.lowered, settled=is_final)
+        threshold = _missed_threshold(words, case, verdict)
+        yield from ground_lines(words, verdict.findings, verdict.requested, threshold)
     yield from discretion_lines(words, case)
     for condition in case.confirmations:
         states = {None: tr("chưa được xác nhận"), True: tr("có"), False: tr("không")}
@@ -307,7 +314,9 @@ def _verdict_lines(words: AnswerWords, case: Eligibility, *, settled: bool) -> I
         )
         if before.grade:
             yield "    " + tr("Xếp loại: {grade}", grade=grade_text(words, before.grade))
-        yield from (f"    {verdict_line(words, was, settled=settled)}" for was in before.verdicts)
+        yield from (
+            f"    {verdict_line(words, verdict, settled=is_final)}" for verdict in before.verdicts
+        )
 
 
 def _missed_threshold(

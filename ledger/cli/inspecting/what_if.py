@@ -44,19 +44,21 @@ def what_if_command(
     with opened() as ledger:
         answer = what_if(ledger, scenario)
         end_with_json(answer, wanted=json)
-        _layout(AnswerWords(ledger, answer, answer.season), answer, whole=whole).print(whole=whole)
+        _layout(AnswerWords(ledger, answer, answer.season), answer, show_all=whole).print(
+            whole=whole
+        )
 
 
 def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
     """Return a scenario with the options' point in time; BadParameter if it names one itself."""
-    given = {name: value for name, value in cut.items() if value is not None}
-    if twice := [name for name in given if getattr(scenario, name) is not None]:
+    options = {name: value for name, value in cut.items() if value is not None}
+    if twice := [name for name in options if getattr(scenario, name) is not None]:
         raise typer.BadParameter(tr("tệp giả định đã nêu {fields}", fields=twice))
-    return scenario.model_copy(update=given)
+    return scenario.model_copy(update=options)
 
 
-def _layout(words: AnswerWords, answer: Supposition, *, whole: bool) -> ShortAnswer:
-    """Return each unit that would differ; `whole`: then the affected events and the standings."""
+def _layout(words: AnswerWords, answer: Supposition, *, show_all: bool) -> ShortAnswer:
+    """Return each unit that would differ; `show_all` adds affected events and standings."""
     table = supposed_table(answer, words.ledger.regulations)
     rows = [f"· {words.sentence(line)}" for line in table.lines(words.names)]
     counts = []
@@ -64,14 +66,14 @@ def _layout(words: AnswerWords, answer: Supposition, *, whole: bool) -> ShortAns
         (answer.consequences, tr("Bỏ theo, vì tiếp theo những gì đã bỏ")),
         (answer.resting, tr("Vẫn giữ, nhưng dựa trên điều theo giả định không có")),
     ):
-        if events and whole:
+        if events and show_all:
             rows += [
                 "\n" * bool(rows) + f"{heading}: {len(events)}",
                 *_affected_lines(words, events),
             ]
         elif events:
             counts.append(f"{heading}: {len(events)}")
-    for cluster in answer.clusters if whole else ():
+    for cluster in answer.clusters if show_all else ():
         rows.append(
             "\n" * bool(rows) + tr("Xếp hạng {cluster} sau giả định", cluster=cluster.cluster)
         )
@@ -96,12 +98,12 @@ def _other_regulations(words: AnswerWords, answer: Supposition) -> Iterator[str]
         return f"{title} ({in_chosen_language(both(status, remarks))})"
 
     for unit in {unit.after.regulation: unit for unit in answer.units}.values():
-        was, would = unit.before, unit.after
-        if was.regulation != would.regulation:
+        actual, scenario = unit.before, unit.after
+        if actual.regulation != scenario.regulation:
             yield tr(
                 "Xét theo quy định {supposed} thay cho {actual}",
-                supposed=name(would.regulation, would.regulation_status),
-                actual=name(was.regulation, was.regulation_status),
+                supposed=name(scenario.regulation, scenario.regulation_status),
+                actual=name(actual.regulation, actual.regulation_status),
             )
 
 

@@ -1,4 +1,7 @@
-"""The words that all answers share, in the chosen language: figures, codes, names and events."""
+"""Formatting that the inspecting commands share: points, codes, names and events.
+
+All text is returned in the chosen language, Vietnamese or English.
+"""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import date
@@ -140,7 +143,7 @@ def recorded_up_to(answer: Answer) -> str:
 
 
 class AnswerWords:
-    """Words an answer with the names and the regulation of its season and its point in time."""
+    """Formats a query result with the names and regulation of its season and point in time."""
 
     def __init__(
         self, ledger: Ledger, answer: Answer, season: str | None = None, *, whole: bool = False
@@ -193,24 +196,24 @@ class AnswerWords:
         total = tr("{points} điểm", points=points(figure))
         if figure is None or layer is None:
             return total
-        own = {
+        special_names = {
             "SELF": not self.rules.scoring.self and tr("điểm ban đầu"),
             "REVIEW": not self.rules.scoring.review and tr("Thường trực chấm"),
             "COUNCIL": not self.rules.is_shipped and tr("điểm sau cùng"),
         }
-        return f"{total} ({own.get(layer) or named(layer, LAYERS)})"
+        return f"{total} ({special_names.get(layer) or named(layer, LAYERS)})"
 
     def regulation(self) -> str:
         """Return which regulation applies, and whatever keeps it from being the law."""
         rules, regulations = self.rules, self.ledger.regulations
         successor = regulations.successor(rules, self._season.council, self.cut)
-        ended = out_of_date(rules, self._day, successor)
+        expiry = out_of_date(rules, self._day, successor)
         return listed(
             tr("Quy định: {name}", name=rules.id if rules.is_shipped else f"«{rules.title}»"),
             rules.paper and rules.paper.example and tr("chỉ là ví dụ, không phải văn bản thật"),
             rules.paper and rules.paper.unwritten and tr("bản mẫu, vì cơ quan chưa có văn bản"),
             rules.construction and tr("soạn cho sổ này, không phải văn bản chính thức"),
-            ended and tr("hết hiệu lực từ {day}", day=ended.since),
+            expiry and tr("hết hiệu lực từ {day}", day=expiry.since),
         )
 
     def objections(self) -> Iterator[str]:
@@ -238,8 +241,8 @@ class AnswerWords:
         rules = rules_of_clause(self.ledger, event)
         source = cited(event.clause if rules else None, [event.position], rules)
         void = tr("VÔ HIỆU: ") if event.voided_by else ""
-        what = listed(figures, called(event), between=": ")
-        yield f"· {day_named(event.on)}  {void}{what}{source}"
+        description = listed(figures, called(event), between=": ")
+        yield f"· {day_named(event.on)}  {void}{description}{source}"
         if self.whole or not figures:
             facts = self.facts(self.ledger.journal.at(event.position).facts)
             if details := listed(self._about(event.stream), *facts):
@@ -272,22 +275,22 @@ class AnswerWords:
             yield tr("Lý do: {reason}", reason=event.reason or _why_erased(event))
         if event.documents:
             yield tr("Văn bản: {documents}", documents=documents_named(event))
-        yield from self._fate(event)
+        yield from self._later_history(event)
 
     def _authorship(self, event: EventTold) -> Iterator[str]:
         author, behalf = event.author, event.on_behalf_of
-        who = self.role(author.role, author.body, event.on)
-        who += f" ({self.names.on(author.body, event.on)})"
+        byline = self.role(author.role, author.body, event.on)
+        byline += f" ({self.names.on(author.body, event.on)})"
         if behalf and author.body == event.by.body and author.role == event.by.role:
             body = named(behalf, bodies) if behalf in (bodies := names_of(Authority)) else None
-            who += tr(", thay mặt {body}", body=body or self.names.on(behalf, event.on))
+            byline += tr(", thay mặt {body}", body=body or self.names.on(behalf, event.on))
         elif behalf:
-            who += tr("; {body} ghi thay", body=self.names.on(event.by.body, event.on))
+            byline += tr("; {body} ghi thay", body=self.names.on(event.by.body, event.on))
         if TOPICS[event.topic].nature == "DERIVED":
-            who = tr("sổ tự ghi, trong một việc của {author}", author=who)
+            byline = tr("sổ tự ghi, trong một việc của {author}", author=byline)
         if event.by_meeting:
-            who = tr("cuộc họp, chủ trì là {author}", author=who)
-        yield tr("Do: {author}", author=who)
+            byline = tr("cuộc họp, chủ trì là {author}", author=byline)
+        yield tr("Do: {author}", author=byline)
         if self.whole:
             yield tr(
                 "Ghi lúc {time}, người ghi: {person} ({role}, {body})",
@@ -297,35 +300,43 @@ class AnswerWords:
         if (origin := event.correlation or "").startswith("pass/"):
             yield tr("Chương trình ghi, bằng khóa ghi sổ số {number}.", number=origin.split("/")[1])
 
-    def _fate(self, event: EventTold) -> Iterator[str]:
+    def _later_history(self, event: EventTold) -> Iterator[str]:
         journal = self.ledger.journal
         if event.inserted_at:
             yield tr(
                 "Ghi muộn, ngày {day}.", day=event.first_recorded_at.astimezone(VIETNAM).date()
             )
-        copied = event.corrects and event.topic != EnteredInError.topic and event.corrects.replaced
-        if copied and all(revision.position != event.position for revision in event.revisions):
-            yield tr("Ghi lại thay sự kiện {event}, vì một việc trước đó đã đổi.", event=copied[-1])
+        originals = (
+            event.corrects and event.topic != EnteredInError.topic and event.corrects.replaced
+        )
+        if originals and all(revision.position != event.position for revision in event.revisions):
+            yield tr(
+                "Ghi lại thay sự kiện {event}, vì một việc trước đó đã đổi.", event=originals[-1]
+            )
         for revision in event.revisions:
             copy = journal.at(revision.position)
             first = journal.at(copy.act_from or copy.position).facts
-            why = isinstance(first, EnteredInError) and reason_of(first)
-            replaced = copy.corrects.replaced if copy.corrects else ()
+            reason = isinstance(first, EnteredInError) and reason_of(first)
+            replaced_positions = copy.corrects.replaced if copy.corrects else ()
             now = self._entry(copy)
-            was = [fact for at in replaced[-1:] for fact in self._entry(journal.at(at))]
-            was = [fact for fact in was if fact not in now]
+            old_facts = [
+                fact
+                for position in replaced_positions[-1:]
+                for fact in self._entry(journal.at(position))
+            ]
+            old_facts = [fact for fact in old_facts if fact not in now]
             moment = revision.recorded_at.astimezone(VIETNAM)
-            revised = tr(
+            heading = tr(
                 "Đã tính lại ngày {day}, do {body}" if revision.is_late
                 else "Đã sửa ngày {day}, do {body}",
                 day=moment.date(),
                 body=self.name(revision.by.body),
             )  # fmt: skip
             yield listed(
-                revised + cited(None, [revision.position]),
+                heading + cited(None, [revision.position]),
                 self.whole and f"{moment:%H:%M:%S}, {revision.by.person}",
-                was and tr("trước đó ghi {facts}", facts=was),
-                why and tr("lý do: {reason}", reason=why),
+                old_facts and tr("trước đó ghi {facts}", facts=old_facts),
+                reason and tr("lý do: {reason}", reason=reason),
             )
         if event.voided_by:
             yield tr(
@@ -363,13 +374,13 @@ class AnswerWords:
         model = type(facts)
         values = dict(facts)
         if wording := values.get("wording"):
-            awards = {own.code: own.name for own in (*wording.awards, *wording.bodies)}
-        assumed = values.get("assumed") or ()
+            awards = {entry.code: entry.name for entry in (*wording.awards, *wording.bodies)}
+        assumed_fields = values.get("assumed") or ()
         lines: list[str] = []
         for field, info in model.model_fields.items():
             value = values[field]
             repeats_award = field == "merit" and value == values["award"]
-            if field in assumed or repeats_award or not self._is_shown(model, field, value):
+            if field in assumed_fields or repeats_award or not self._is_shown(model, field, value):
                 continue
             parts = value if isinstance(value, tuple) else (value,)
             texts = [self._value(field, info, part, awards or {}) for part in parts]
@@ -386,11 +397,13 @@ class AnswerWords:
                 name = tr("điểm") if field == "after" and isinstance(value, Decimal) else name
                 between = "/" if field in {"quorum_of", "short_of"} else ", "
                 lines.append(f"{name}: {between.join(texts)}")
-        unstated = [
+        unstated_labels = [
             label(model, field) if field in values else named(field, _unstated_names(model))
-            for field in assumed
+            for field in assumed_fields
         ]
-        return lines + [tr("văn bản không ghi: {fields}", fields=unstated)] * bool(unstated)
+        return lines + [tr("văn bản không ghi: {fields}", fields=unstated_labels)] * bool(
+            unstated_labels
+        )
 
     def _is_shown(self, model: type[Value], field: str, value: object) -> bool:
         info = model.model_fields[field]

@@ -124,15 +124,17 @@ def findings_command(
     whole: All = False,
 ) -> None:
     """Những việc chưa đúng quy định trong năm, của một cụm, khối, hoặc của một đơn vị."""
-    at = moment(as_of)
+    point = moment(as_of)
     on = day(valid_on)
     with opened() as ledger:
         if cluster is not None:
-            answer = calendars.findings_of_cluster(ledger, season, cluster, as_of=at, valid_on=on)
+            answer = calendars.findings_of_cluster(
+                ledger, season, cluster, as_of=point, valid_on=on
+            )
         elif unit is not None:
-            answer = calendars.findings_of_unit(ledger, season, unit, as_of=at, valid_on=on)
+            answer = calendars.findings_of_unit(ledger, season, unit, as_of=point, valid_on=on)
         else:
-            answer = calendars.findings_of_season(ledger, season, as_of=at, valid_on=on)
+            answer = calendars.findings_of_season(ledger, season, as_of=point, valid_on=on)
         end_with_json(answer, wanted=json)
         findings_layout(AnswerWords(ledger, answer, season), answer, whole=whole).print(whole=whole)
 
@@ -149,11 +151,11 @@ def findings_layout(words: AnswerWords, answer: Findings, *, whole: bool) -> Sho
         topics.setdefault(topic_of(finding), []).append(finding)
     one_by_one = whole or sum(map(len, topics.values())) <= _FEW_FINDINGS
     rows = []
-    for code, alike in topics.items():
-        places = _places(words, (finding.unit or finding.cluster for finding in alike))
+    for code, group in topics.items():
+        places = _places(words, (finding.unit or finding.cluster for finding in group))
         topic = listed(in_chosen_language(topic_name(code) or code), places, between=": ")
-        lines = [f"{in_chosen_language(in_figures(len(alike))):>3}×  {topic}"]
-        lines += (_finding_row(words, finding, rules) for finding in alike if one_by_one)
+        lines = [f"{in_chosen_language(in_figures(len(group))):>3}×  {topic}"]
+        lines += (_finding_row(words, finding, rules) for finding in group if one_by_one)
         rows.append("\n".join(lines))
     counts = Counter(kind_of(finding).code for finding in findings)
     kinds = (
@@ -167,17 +169,17 @@ def findings_layout(words: AnswerWords, answer: Findings, *, whole: bool) -> Sho
         cured=in_figures(sum(finding.cured_on is not None for finding in findings)),
     )  # fmt: skip
     steps = calendars.unrecorded_steps(answer.findings)
-    unrecorded = [
+    unrecorded_lines = [
         tr("{cluster}. {steps}.", cluster=words.name(code) or tr("Các cụm, khối"), steps=says)
         for code, says in steps.items()
     ]
     if duties := calendars.unrecorded_duties_said(answer.unrecorded_duties):
-        unrecorded.append(f"{in_chosen_language(duties)}.")
+        unrecorded_lines.append(f"{in_chosen_language(duties)}.")
     heading = findings_said(findings)
-    if unrecorded and not findings:
+    if unrecorded_lines and not findings:
         heading = tr("{heading}, ngoài những việc chưa ghi", heading=heading)
     scope = _scope(words, answer, _places(words, [answer.cluster or answer.unit]))
-    foot = [summary if findings else "", *unrecorded, *words.foot()]
+    foot = [summary if findings else "", *unrecorded_lines, *words.foot()]
     return ShortAnswer(
         [heading, scope, words.regulation()], rows, foot, noun=tr("nhóm phát hiện"),
         abridged=bool(rows),
@@ -192,8 +194,8 @@ def _finding_row(words: AnswerWords, finding: DutyFinding, rules: Regulation) ->
         finding.cured_on
         and tr("đã khắc phục ngày {day}", day=finding.cured_on) + cited(None, finding.cured_by),
     )
-    about = unit if unit and unit not in facts else ""
-    place = listed(finding.cluster or tr("các cụm, khối"), about, between=", ")
+    unit_label = unit if unit and unit not in facts else ""
+    place = listed(finding.cluster or tr("các cụm, khối"), unit_label, between=", ")
     return f"      · {day_named(finding.arose_on)}  {place}: {facts}"
 
 

@@ -45,12 +45,12 @@ def invite_command(
     settings = Settings()
     with recording() as ledger:
         admin = actor(by, ledger)
-        for one in who:
-            invitation = invite(ledger, one, by=admin, phone_lost=phone_lost)
+        for invitee in who:
+            invitation = invite(ledger, invitee, by=admin, phone_lost=phone_lost)
             say(
                 tr(
                     "{person}, đến {until}: {address}{path}",
-                    person=one,
+                    person=invitee,
                     until=invitation.until,
                     address=settings.address,
                     path=invitation.path,
@@ -102,16 +102,16 @@ def list_command(by: As, json: Json = False) -> None:
     with opened() as ledger:
         says, on = "Xem tài khoản đăng nhập của người", ledger.today()
         require(ledger, says, None, (ADMIN,), actor(by, ledger), on, Scope())
-        linked = linked_accounts(ledger)
-    for one in linked:
-        account = {"person": one.person, "account": one.subject, "identity_issuer": one.issuer}
+        links = linked_accounts(ledger)
+    for link in links:
+        account = {"person": link.person, "account": link.subject, "identity_issuer": link.issuer}
         say(dumps(account, ensure_ascii=False) if json else "\t".join(account.values()))
-    if not linked and not json:
+    if not links and not json:
         say("chưa gắn tài khoản nào")
 
 
-def _issuer(given: str | None) -> str:
-    issuer = given or Settings().issuer
+def _issuer(option: str | None) -> str:
+    issuer = option or Settings().issuer
     if not issuer:
         raise typer.BadParameter("chưa đặt THIDUA_ISSUER: hãy nêu nơi cấp danh tính bằng --issuer")
     return issuer

@@ -78,23 +78,23 @@ def migrate_command(
 @erasure.command("reapply")
 def erasure_reapply() -> None:
     """Thi hành lại mọi lệnh xóa, khóa và viết lại các bảng (theo địa chỉ của chủ sở hữu)."""
-    with addresses(Settings(), there=True) as where:
+    with addresses(Settings(), there=True) as urls:
         say("viết lại các bảng có thể có tên người; bảng đang viết bị khóa cả đọc và ghi", err=True)
-        unfinished = list[str]()
-        again = reapply(where.owner, unfinished.append)
-        with closing(open_ledger(where.owner, None, pool=1)) as ledger:
+        warnings = list[str]()
+        counts = reapply(urls.owner, warnings.append)
+        with closing(open_ledger(urls.owner, None, pool=1)) as ledger:
             for says in missed_copies(ledger):
                 say(says)
-    say(f"đã xóa lại {again.parts} phần nội dung của sự kiện và {again.names} tên người")
-    if again.accounts:
-        say(f"đã xóa lại {again.accounts} tài khoản đăng nhập")
+    say(f"đã xóa lại {counts.parts} phần nội dung của sự kiện và {counts.names} tên người")
+    if counts.accounts:
+        say(f"đã xóa lại {counts.accounts} tài khoản đăng nhập")
     say(
         "nhật ký WAL còn giữ phần đã xóa đến khi bị ghi đè, thường là trước khi ghi thêm đủ "
         "max_wal_size (mặc định 1 GB); sổ ít việc thì có thể mất nhiều năm",
         err=True,
     )
-    if unfinished:
-        raise CannotRun(unfinished[0])
+    if warnings:
+        raise CannotRun(warnings[0])
 
 
 @app.command("init")
@@ -147,10 +147,10 @@ def init_command(  # noqa: PLR0913, PLR0917 — its options
             kept_from=day(kept_from),
         )
         signing_in = how_to_sign_in(ledger, Settings())
-    done = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
-    says = f"{done}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}"
-    founded = "was founded before" if receipt.again else "is founded"
-    say(both(says, f"The ledger {founded}; {person} is the administrator of {body}."))
+    vietnamese = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
+    says = f"{vietnamese}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}"
+    english = "was founded before" if receipt.again else "is founded"
+    say(both(says, f"The ledger {english}; {person} is the administrator of {body}."))
     for line in signing_in:
         say(line)
 
@@ -165,10 +165,10 @@ def appoint_command(
     person, body = _person_of_body(who)
     paper = DocumentRef(printed=document) if document else None
     with recording(as_owner=True) as ledger:
-        done = appoint_administrator(
+        receipt = appoint_administrator(
             ledger, person=person, body=body, reason=reason, document=paper
         )
-    event = done.events[0].position
+    event = receipt.events[0].position
     say(
         phrase(
             "sự kiện số {event}: từ hôm nay {person} là quản trị của {body}",
@@ -178,11 +178,11 @@ def appoint_command(
     _say_how_to_enter(person, body)
 
 
-def _person_of_body(who: str) -> tuple[str, str]:
-    person, sign, body = who.partition(":")
+def _person_of_body(argument: str) -> tuple[str, str]:
+    person, sign, body = argument.partition(":")
     if not sign or not person or not body:
         raise typer.BadParameter(
-            both(f"«{who}» phải có dạng NGƯỜI:CƠ_QUAN", f"«{who}» must be PERSON:BODY.")
+            both(f"«{argument}» phải có dạng NGƯỜI:CƠ_QUAN", f"«{argument}» must be PERSON:BODY.")
         )
     return person, body
 
@@ -202,34 +202,37 @@ def start_command() -> None:
     """Chạy sổ riêng của cơ quan, tách khỏi mùa mẫu; lần đầu in một địa chỉ để mở sổ."""
     from api.main import serve  # noqa: PLC0415 — only this command needs the web
 
-    given = Settings()
-    named = given.database_url is not None or "data" in given.model_fields_set
-    data = given.data if named else office_data_directory()
-    settings = given.model_copy(
-        update={"data": data, "demo": False, "issuer": given.issuer or LOCAL}
+    configured_settings = Settings()
+    has_own_data = (
+        configured_settings.database_url is not None
+        or "data" in configured_settings.model_fields_set
+    )
+    data = configured_settings.data if has_own_data else office_data_directory()
+    settings = configured_settings.model_copy(
+        update={"data": data, "demo": False, "issuer": configured_settings.issuer or LOCAL}
     )
     # With an issuer or a public address no other command creates an embedded database.
     creating = settings.model_copy(update={"issuer": None, "public_url": None})
     with configured(creating, as_owner=True) as ledger:
-        found = demo.seed_state(ledger)
-    if found in {"BEGUN", "TOLD"}:
+        seed_state = demo.seed_state(ledger)
+    if seed_state in {"BEGUN", "TOLD"}:
         raise CannotRun(
             "sổ này có mùa mẫu nên không dùng cho dữ liệu thật được: hãy bỏ THIDUA_DATA và "
             "DATABASE_URL, hoặc cho chúng trỏ tới một nơi còn trống"
         )
-    if found == "EMPTY":
+    if seed_state == "EMPTY":
         (data / FIRST_START).touch(0o600)
 
     def greeting(ledger: Ledger) -> str:
-        how = f"THIDUA_DATA={quote(str(data))} thidua" if named else "thidua --office"
-        kept = f"Dữ liệu nằm trong {data}; lệnh khác cho sổ này bắt đầu bằng «{how}»."
+        command = f"THIDUA_DATA={quote(str(data))} thidua" if has_own_data else "thidua --office"
+        data_hint = f"Dữ liệu nằm trong {data}; lệnh khác cho sổ này bắt đầu bằng «{command}»."
         if ledger.journal.head()[0]:
             forget_used(ledger, data)
             usual = [f"Mở {settings.address} trong trình duyệt để đăng nhập."]
-            return joined("\n", [*(address_lines(ledger, settings) or usual), kept])
+            return joined("\n", [*(address_lines(ledger, settings) or usual), data_hint])
         return (
             "Sổ còn trống. Mở địa chỉ sau trong trình duyệt để lập sổ. Địa chỉ dùng một lần; đừng "
-            f"đưa cho ai:\n\n    {settings.address}{new_address(data)}\n\n{kept}"
+            f"đưa cho ai:\n\n    {settings.address}{new_address(data)}\n\n{data_hint}"
         )
 
     raise typer.Exit(serve(settings, greet=greeting, worker=_WORKER))
@@ -246,11 +249,13 @@ def serve_command() -> None:
         forget_used(ledger, settings.data)
         if settings.database_url is not None and not settings.demo:
             return
-        ready = demo.seed_state(ledger)
+        seed_state = demo.seed_state(ledger)
         origins = {origin_of(app) for app in keyring(settings).known_apps()}
-        if ready not in {"EMPTY", "BEGUN"} or (ready == "EMPTY" and is_office(settings, origins)):
+        if seed_state not in {"EMPTY", "BEGUN"} or (
+            seed_state == "EMPTY" and is_office(settings, origins)
+        ):
             return
-        if ready == "EMPTY" and has_brought_keys(settings):
+        if seed_state == "EMPTY" and has_brought_keys(settings):
             say(
                 both(
                     "Không nạp mùa mẫu vì ở đây có sẵn khóa ký, có thể là của cơ quan. Muốn xem "
@@ -274,8 +279,8 @@ def serve_command() -> None:
 
 def _greeting(ledger: Ledger) -> str:
     """Return how to come in; a ledger that nobody can administer gets a one-time address."""
-    found = demo.seed_state(ledger)
-    if found == "EMPTY":
+    seed_state = demo.seed_state(ledger)
+    if seed_state == "EMPTY":
         return both(
             "Sổ trống: chưa có sự kiện nào. Mở sổ mới bằng «thidua init»; phục hồi một sổ đã có "
             "thì dừng dịch vụ rồi chạy «thidua restore».",
@@ -284,11 +289,11 @@ def _greeting(ledger: Ledger) -> str:
         )
     settings = Settings()
     first_sign_in = address_lines(ledger, settings)
-    if first_sign_in or found != "TOLD":
-        where = settings.public_url or both("địa chỉ trên", "the address above")
+    if first_sign_in or seed_state != "TOLD":
+        address = settings.public_url or both("địa chỉ trên", "the address above")
         usual = both(
-            f"Mở {where} trong trình duyệt để đăng nhập.",
-            f"Open {prefer_english(where)} in a browser to sign in.",
+            f"Mở {address} trong trình duyệt để đăng nhập.",
+            f"Open {prefer_english(address)} in a browser to sign in.",
         )
         programs = both(
             "Chương trình gọi API với khóa ghi sổ hoặc thẻ truy cập (Authorization: Bearer …) và "
@@ -318,14 +323,14 @@ def token_command(
     settings = Settings()
     refuse_many(settings)
     tokens = [demo_token(settings, holder) for holder in (person, *(others or ()))]
-    started = is_own = False
+    is_office_ledger = is_own = False
     if not settings.demo:
-        started = (settings.data / FIRST_START).exists()
+        is_office_ledger = (settings.data / FIRST_START).exists()
         # A token can be made before there is a ledger.
         with suppress(CannotRun, *DATABASE_AWAY), configured(settings) as ledger:
-            started = started or started_by_page(ledger)
+            is_office_ledger = is_office_ledger or started_by_page(ledger)
             is_own = demo.seed_state(ledger) not in {"EMPTY", "BEGUN", "TOLD"}
-    if started or (is_own and settings.public_url):
+    if is_office_ledger or (is_own and settings.public_url):
         raise CannotRun(DEMO_ONLY)
     if is_own:  # `thidua serve` on this machine takes the token, `thidua start` does not
         say(DEMO_ONLY, err=True)

@@ -78,19 +78,19 @@ class ReportsProjection(BatchProjection):
         """The tables that were missing, or lacked a column, when last looked at."""
 
     def wanted(self) -> bool:
-        """Say whether the rows need no consent, or have it."""
+        """Return whether the rows need no consent, or have it."""
         if self._at_first is None:
             return True
         with self._ledger.glancing() as connection:
             return self._agreed(connection)
 
     def outdated(self, cursor: Cursor[DictRow], log: str) -> bool:
-        """Say whether the log's rows were filled by other code, or into other columns."""
+        """Return whether the log's rows were filled by other code, or into other columns."""
         tables = self._tables(cursor)
         if self.lacking:
             self._extend()
-        asked = "select definition from reports.sources where log = %s"
-        source = cursor.execute(asked, (log,)).fetchone()
+        query = "select definition from reports.sources where log = %s"
+        source = cursor.execute(query, (log,)).fetchone()
         if source is None:
             return self.view.bookmark(cursor, log).position > 0
         with self._ledger.glancing() as connection:
@@ -111,9 +111,9 @@ class ReportsProjection(BatchProjection):
             if not self._agreed(connection):  # withdrawn since `wanted`
                 self.clear(cursor, batch.log)
                 return Bookmark(batch.upto)
-            touched = _touched(connection, batch)
+            seasons_by_feed = _affected_seasons(connection, batch)
             for table in tables:
-                for season in touched.get(table.name, ()):
+                for season in seasons_by_feed.get(table.name, ()):
                     feed = FEEDS[table.name]
                     rows = moved_rows(self._ledger, connection, feed, batch.after, season)
                     with closing(rows):  # before the connection goes back, also after an error
@@ -130,16 +130,18 @@ class ReportsProjection(BatchProjection):
 
     def _tables(self, cursor: Cursor[DictRow]) -> list[ReportTable]:
         """Return the tables of feeds that the schema has, with the columns that it has."""
-        there = standing(cursor.connection)
-        self.lacking = lacking(there)
+        existing = standing(cursor.connection)
+        self.lacking = lacking(existing)
         return [
-            table._replace(columns=tuple(c for c in table.columns if c.name in there[table.name]))
+            table._replace(
+                columns=tuple(c for c in table.columns if c.name in existing[table.name])
+            )
             for table in OF_FEEDS
-            if table.name in there
+            if table.name in existing
         ]
 
 
-def _touched(connection: Connection[Any], batch: Batch) -> dict[str, set[str | None]]:
+def _affected_seasons(connection: Connection[Any], batch: Batch) -> dict[str, set[str | None]]:
     """Return the seasons in which rows may have moved, by feed; None stands for all seasons."""
     streams = {recorded.stream for recorded in batch.events}
     if batch.after:
@@ -150,15 +152,15 @@ def _touched(connection: Connection[Any], batch: Batch) -> dict[str, set[str | N
     if is_much or connection.execute(_VOIDED, (batch.after,)).fetchone():
         return {name: {None} for name in FEEDS}
     seasons = {season for (season,) in connection.execute("select season from reading.season")}
-    touched: dict[str, set[str | None]] = {}
+    seasons_by_feed: dict[str, set[str | None]] = {}
     for stream in streams:
         kind, *path = stream.split("/")
         season = path[0] if len(path) > 1 and path[0] in seasons else None
         for name in _feeds_of(kind):
-            touched.setdefault(name, set()).add(
+            seasons_by_feed.setdefault(name, set()).add(
                 None if kind in FEEDS[name].across_seasons else season
             )
-    return {name: {None} if None in some else some for name, some in touched.items()}
+    return {name: {None} if None in codes else codes for name, codes in seasons_by_feed.items()}
 
 
 @cache
@@ -172,12 +174,12 @@ def _write(cursor: Cursor[DictRow], log: str, table: ReportTable, rows: Iterable
     feed = FEEDS[table.name]
     values = itemgetter(*table.names[1:])
     unread = iter(rows)
-    while some := [*islice(unread, _ROWS_AT_ONCE)]:
-        present = [values(row) for row in some if not feed.is_deleted(row)]
-        gone = [values(row)[: feed.key] for row in some if feed.is_deleted(row)]
-        for statement, given in zip(_statements(table), (present, gone), strict=True):
-            if given:
-                cursor.execute(statement, {"log": log, "rows": to_json(given).decode()})
+    while chunk := [*islice(unread, _ROWS_AT_ONCE)]:
+        present = [values(row) for row in chunk if not feed.is_deleted(row)]
+        deleted_keys = [values(row)[: feed.key] for row in chunk if feed.is_deleted(row)]
+        for statement, arguments in zip(_statements(table), (present, deleted_keys), strict=True):
+            if arguments:
+                cursor.execute(statement, {"log": log, "rows": to_json(arguments).decode()})
 
 
 @cache
@@ -187,21 +189,21 @@ def _statements(table: ReportTable) -> tuple[bytes, bytes]:
     Rows are given as JSON arrays, which the server reads faster than objects.
     """
 
-    def listed(names: Iterable[str], *of: str) -> Composed:
-        return SQL(", ").join(Identifier(*of, name) for name in names)
+    def identifiers(names: Iterable[str], *qualifier: str) -> Composed:
+        return SQL(", ").join(Identifier(*qualifier, name) for name in names)
 
     key, rest = table.names[1 : table.key], table.names[table.key :]
-    typed = SQL(", ").join(
-        SQL("(r ->> {})::{} as {}").format(n, SQL(column.type), Identifier(column.name))
-        for n, column in enumerate(table.columns[1:])
+    casts = SQL(", ").join(
+        SQL("(r ->> {})::{} as {}").format(index, SQL(column.type), Identifier(column.name))
+        for index, column in enumerate(table.columns[1:])
     )
     parts = {
         "table": table.identifier,
-        "given": SQL("(select {} from jsonb_array_elements(%(rows)s) r) given").format(typed),
-        "key": listed(key),
-        "rest": listed(rest),
-        "old": listed(rest, "t"),
-        "new": listed(rest, "excluded"),
+        "given": SQL("(select {} from jsonb_array_elements(%(rows)s) r) given").format(casts),
+        "key": identifiers(key),
+        "rest": identifiers(rest),
+        "old": identifiers(rest, "t"),
+        "new": identifiers(rest, "excluded"),
     }
     upsert = SQL(
         "insert into {table} as t (log, {key}, {rest}) select %(log)s, {key}, {rest} from {given}"
@@ -216,15 +218,17 @@ def _statements(table: ReportTable) -> tuple[bytes, bytes]:
 
 def _definition(connection: Connection[Any], tables: Iterable[ReportTable]) -> str:
     """Return a fingerprint of all that the rows depend on, apart from the events."""
-    read = sorted({name for feed in FEEDS.values() for name in feed.tables})
-    ((read_models,),) = connection.execute(_READ_MODELS, (read,)).fetchall()
+    table_names = sorted({name for feed in FEEDS.values() for name in feed.tables})
+    ((read_models,),) = connection.execute(_READ_MODELS, (table_names,)).fetchall()
     shape = [(table.name, table.names) for table in tables]
-    return sha256(f"{_code()} {read_models} {shape}".encode()).hexdigest()[:16]
+    return sha256(f"{_code_fingerprint()} {read_models} {shape}".encode()).hexdigest()[:16]
 
 
 @cache
-def _code() -> str:
+def _code_fingerprint() -> str:
     files = (
-        f for part in ("questions", "exports/reporting") for f in (PACKAGE / part).rglob("*.py")
+        file
+        for part in ("questions", "exports/reporting")
+        for file in (PACKAGE / part).rglob("*.py")
     )
-    return definition() + sha256(b"".join(f.read_bytes() for f in sorted(files))).hexdigest()
+    return definition() + sha256(b"".join(file.read_bytes() for file in sorted(files))).hexdigest()

@@ -39,12 +39,14 @@ def losses(
     that got another name or maximum in a later version of its set has a row for each. So has the
     difference of a figure that a document states for a whole group, or for the total.
     """
-    issued = {
+    names_by_set = {
         (stream, version): {row.code: row.name for row in of_version.criteria}
         for stream, history in reckoning.below(CriteriaSet.stream_prefix(season, cluster)).items()
         for version, of_version in CriteriaSet.folded(stream, history).sets.items()
     }
-    found: dict[tuple[str, str, str, Decimal, Decimal], list[UnitLoss]] = defaultdict(list)
+    losses_by_criterion: dict[tuple[str, str, str, Decimal, Decimal], list[UnitLoss]] = defaultdict(
+        list
+    )
     cards = defaultdict[tuple[str, Decimal], dict[str, dict[str, Decimal]]](dict)
     rests = set[tuple[str, str, Decimal]]()
     (of_cluster,) = reckoning.histories([Cluster.stream_id(cluster)], undated=True).values()
@@ -52,11 +54,15 @@ def losses(
     for stream, history in reckoning.histories(
         [Scorecard.stream_id(season, u) for u in units]
     ).items():
-        sent = [r.facts for r in standing(history) if isinstance(r.facts, SelfScoreSubmitted)]
-        if not sent or CriteriaSet.part(sent[-1].criteria, "cluster") != cluster:
+        submissions = [
+            event.facts
+            for event in standing(history)
+            if isinstance(event.facts, SelfScoreSubmitted)
+        ]
+        if not submissions or CriteriaSet.part(submissions[-1].criteria, "cluster") != cluster:
             continue
-        card = sent[-1]
-        called = issued.get((card.criteria, card.criteria_version), {})
+        card = submissions[-1]
+        names = names_by_set.get((card.criteria, card.criteria_version), {})
         scale = (card.scale or SHIPPED_SCALE).total
         draft = cast("CardDraft", drafted(CardDraft, stream, history))
         latest, unit = draft.latest(), draft.unit
@@ -64,20 +70,22 @@ def losses(
             code, points = line.criterion, latest.get(line.criterion)
             if points is None or line.full_marks or card.is_total_only:
                 continue
-            if (lost := lost_on(line.type, line.max, points)) is not None:
-                key = card.criteria, code, called.get(code, ""), line.max, scale
-                found[key].append(UnitLoss(unit=unit, points=points, lost=lost))
+            if (loss := lost_on(line.type, line.max, points)) is not None:
+                key = card.criteria, code, names.get(code, ""), line.max, scale
+                losses_by_criterion[key].append(UnitLoss(unit=unit, points=points, lost=loss))
         for code in filter(group_of_rest, latest):
             rests.add((card.criteria, code, scale))
         cards[card.criteria, scale][unit] = latest
     for criteria, code, scale in rests:
-        found[criteria, code, rest_name(group_of_rest(code) or ""), NOTHING, scale] = [
+        losses_by_criterion[
+            criteria, code, rest_name(group_of_rest(code) or ""), NOTHING, scale
+        ] = [
             UnitLoss(unit=unit, points=points, lost=max(NOTHING, -points))
             for unit, latest in cards[criteria, scale].items()
             for points in [latest.get(code, NOTHING)]
         ]
     rows = []
-    for (criteria, code, name, most, scale), lines in found.items():
+    for (criteria, code, name, most, scale), lines in losses_by_criterion.items():
         total = sum((line.lost for line in lines), NOTHING)
         rows.append(
             CriterionLoss(
@@ -95,4 +103,4 @@ def losses(
                 lines=tuple(sorted(lines, key=lambda line: (-line.lost, line.unit))),
             )
         )
-    return tuple(sorted(rows, key=lambda r: (r.criteria_set, -r.average_lost, r.criterion)))
+    return tuple(sorted(rows, key=lambda row: (row.criteria_set, -row.average_lost, row.criterion)))

@@ -45,13 +45,13 @@ class ReportBasis:
 
     def __init__(self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None) -> None:
         """Fix the point in time. Unknown: there was no such season by then."""
-        cut, at = ledger.cut(as_of, valid_on)
+        cut, point = ledger.cut(as_of, valid_on)
         self._read = ledger.reckoning(cut)
         seasons = self._read.states(Season, undated=True)
         if season not in seasons or seasons[season].starts_on is None:
             raise unknown_season(ledger, season)
         self.season, self.previous = season, season_before(seasons, season)
-        self.answer, self.valid_on = Answer(as_of=cut_view(at), valid_on=valid_on), valid_on
+        self.answer, self.valid_on = Answer(as_of=cut_view(point), valid_on=valid_on), valid_on
         self.names = names_in_season(ledger, season, as_of, valid_on)
         self._ledger, self._cut = ledger, cut
         self._asked = as_of
@@ -63,25 +63,25 @@ class ReportBasis:
     @cached_property
     def _years(self) -> list[tuple[ClusterYears, list[UnitYears]]]:
         """Each cluster's means and units; they are made again when its standings have changed."""
-        cached, earlier = self._ledger.kept.cached, list[UnitYears]()
+        memoize, earlier = self._ledger.kept.cached, list[UnitYears]()
         if self.previous:
             names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
             before = self._overview(self.previous), names
-            earlier = cached(
+            earlier = memoize(
                 ("ranked", self.previous), lambda: ranked_units(*before), source=before
             )
 
-        def years(of: ClusterOverview) -> tuple[ClusterYears, list[UnitYears]]:
-            units = compared(ranked_units([of], self.names), earlier)
-            return means(units, of.cluster, self._name(of.cluster)), units
+        def years(overview: ClusterOverview) -> tuple[ClusterYears, list[UnitYears]]:
+            units = compared(ranked_units([overview], self.names), earlier)
+            return means(units, overview.cluster, self._name(overview.cluster)), units
 
         return [
-            cached(
-                ("years", self.season, of.cluster),
-                partial(years, of),
-                source=(of, self.names, earlier),
+            memoize(
+                ("years", self.season, overview.cluster),
+                partial(years, overview),
+                source=(overview, self.names, earlier),
             )
-            for of in self._overview(self.season)
+            for overview in self._overview(self.season)
         ]
 
     def units(self) -> list[UnitYears]:
@@ -91,7 +91,7 @@ class ReportBasis:
     def unranked(self) -> int:
         """Return how many members have no complete figures, and so are in no comparison."""
         clusters = self._overview(self.season)
-        return sum(not (row.rank or row.left_on) for of in clusters for row in of.rows)
+        return sum(not (row.rank or row.left_on) for cluster in clusters for row in cluster.rows)
 
     def clusters(self) -> list[ClusterYears]:
         """Return the means of each cluster, also of one without points."""
@@ -99,11 +99,11 @@ class ReportBasis:
 
     def awards(self) -> list[ClusterAwards]:
         """Return the awards by cluster and level, in the regulation's order of levels."""
-        ledger, at = self._ledger, self._cut.position
-        register = award_register(ledger, self.season, as_of=at, valid_on=self.valid_on)
+        ledger, position = self._ledger, self._cut.position
+        register = award_register(ledger, self.season, as_of=position, valid_on=self.valid_on)
         counts: dict[tuple[str | None, str, str], Counter[str]] = defaultdict(Counter)
         for award in (
-            one for one in register.awards if one.status != "PREPARED" and not one.dropped
+            award for award in register.awards if award.status != "PREPARED" and not award.dropped
         ):
             counts[award.cluster, award.level, award.level_name][award.status] += 1
         order = [rule.code for rule in ledger.regulations.by_id(register.regulation).awards]
@@ -114,11 +114,11 @@ class ReportBasis:
                 cluster_name=self._name(cluster),
                 level=level,
                 level_name=name,
-                granted=of["GRANTED"],
-                waiting=of.total() - of["GRANTED"] - of["REFUSED"] - of["CANCELLED"],
-                not_granted=of["REFUSED"] + of["CANCELLED"],
+                granted=tally["GRANTED"],
+                waiting=tally.total() - tally["GRANTED"] - tally["REFUSED"] - tally["CANCELLED"],
+                not_granted=tally["REFUSED"] + tally["CANCELLED"],
             )
-            for (cluster, level, name), of in counts.items()
+            for (cluster, level, name), tally in counts.items()
         ]
         return sorted(rows, key=lambda row: (row.cluster or "", order.index(row.level)))
 

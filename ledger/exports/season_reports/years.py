@@ -47,19 +47,19 @@ def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) 
 def compared(units: Iterable[UnitYears], earlier: Iterable[UnitYears]) -> list[UnitYears]:
     """Return each unit with its own figures of the season before, in whichever cluster it was."""
     before = {row.unit: row for row in earlier}
-    return [_beside(row, before[row.unit]) if row.unit in before else row for row in units]
+    return [_with_previous(row, before[row.unit]) if row.unit in before else row for row in units]
 
 
-def _beside(now: UnitYears, then: UnitYears) -> UnitYears:
-    change = now.points / now.out_of - then.points / then.out_of
+def _with_previous(now: UnitYears, previous: UnitYears) -> UnitYears:
+    change = now.points / now.out_of - previous.points / previous.out_of
     return replace(
         now,
-        previous_cluster=then.cluster,
-        previous_cluster_name=then.cluster_name,
-        previous_points=then.points,
-        previous_out_of=then.out_of,
-        previous_percent=then.percent,
-        previous_provisional=then.provisional,
+        previous_cluster=previous.cluster,
+        previous_cluster_name=previous.cluster_name,
+        previous_points=previous.points,
+        previous_out_of=previous.out_of,
+        previous_percent=previous.percent,
+        previous_provisional=previous.provisional,
         change=rounded(change * 100),
         change_points=rounded(change * now.out_of),
     )
@@ -73,7 +73,7 @@ def means(units: Sequence[UnitYears], cluster: str | None, name: str | None) -> 
         for row in units
         if row.previous_points is not None and row.previous_out_of
     ]
-    changes = [now - then for now, then in pairs]
+    changes = [now - before for now, before in pairs]
     scales = {row.out_of for row in units}
     scale = scales.pop() if len(scales) == 1 else None
     return ClusterYears(
@@ -85,9 +85,9 @@ def means(units: Sequence[UnitYears], cluster: str | None, name: str | None) -> 
         percent=_mean(shares),
         compared=len(pairs),
         compared_points=_mean([now for now, _ in pairs], scale),
-        previous_points=_mean([then for _, then in pairs], scale),
+        previous_points=_mean([before for _, before in pairs], scale),
         compared_percent=_mean([now for now, _ in pairs]),
-        previous_percent=_mean([then for _, then in pairs]),
+        previous_percent=_mean([before for _, before in pairs]),
         change=_mean(changes),
         change_points=_mean(changes, scale),
         rose=sum(change > 0 for change in changes),

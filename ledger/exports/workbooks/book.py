@@ -81,19 +81,19 @@ class Book:
         self._names: set[str] = set()
         self._foot = foot
         if as_of is not None:
-            at = viet_moment(as_of.recorded_at)
-            of = f"Lập từ sổ cái thi đua đến hết sự kiện số {as_of.position}, lúc {at}"
-            self._foot = foot or of
-            made = as_of.recorded_at.astimezone(VIETNAM).replace(tzinfo=None, microsecond=0)
-            self._book.set_properties({"author": "Sổ cái thi đua", "created": made})
+            moment = viet_moment(as_of.recorded_at)
+            source_line = f"Lập từ sổ cái thi đua đến hết sự kiện số {as_of.position}, lúc {moment}"
+            self._foot = foot or source_line
+            created_at = as_of.recorded_at.astimezone(VIETNAM).replace(tzinfo=None, microsecond=0)
+            self._book.set_properties({"author": "Sổ cái thi đua", "created": created_at})
 
     def look(self, **properties: object) -> Format:
         """Return the format of a cell in a table: framed, with wrapped text, and what is given."""
         key = tuple(sorted(properties.items()))
         if key not in self._looks:
-            whole = {"border": 1, "valign": "vcenter", "text_wrap": True, **properties}
+            style = {"border": 1, "valign": "vcenter", "text_wrap": True, **properties}
             self._looks[key] = self._book.add_format(
-                {"font_name": FONT, "font_size": SIZE, **whole}
+                {"font_name": FONT, "font_size": SIZE, **style}
             )
         return self._looks[key]
 
@@ -119,21 +119,24 @@ class Book:
         page.set_footer(left + foot + right)
         return page
 
-    def title(self, page: Worksheet, title: str, about: str, within: Sequence[float] = ()) -> float:
-        """Write a title and what a table is about in the first `TOP` rows; return their height.
+    def title(
+        self, page: Worksheet, title: str, subtitle: str, repeated_widths: Sequence[float] = ()
+    ) -> float:
+        """Write a title and a subtitle in the first `TOP` rows; return their height.
 
-        `within`: the widths of the columns that are repeated on every page, to which it must keep.
+        `repeated_widths` are the widths of the columns that are repeated on every page; the subtitle
+        wraps within them.
         """
         plain = {"border": 0, "text_wrap": False}
         page.write_string(0, 0, title, self.look(**plain, bold=True, font_size=14))
         page.set_row(0, 22)
         page.set_row(2, 6)
-        if not within:
-            page.write_string(1, 0, about, self.look(**plain, italic=True))
+        if not repeated_widths:
+            page.write_string(1, 0, subtitle, self.look(**plain, italic=True))
             return 22 + 16 + 6
-        page.merge_range(1, 0, 1, len(within) - 1, "", self.look(border=0, italic=True))
-        page.write_string(1, 0, about, self.look(border=0, italic=True))
-        return 22 + set_height(page, 1, [Wrapped(about, sum(within))]) + 6
+        page.merge_range(1, 0, 1, len(repeated_widths) - 1, "", self.look(border=0, italic=True))
+        page.write_string(1, 0, subtitle, self.look(border=0, italic=True))
+        return 22 + set_height(page, 1, [Wrapped(subtitle, sum(repeated_widths))]) + 6
 
     def write(
         self, page: Worksheet, row: int, column: int, cell: Cell, **properties: object
@@ -223,14 +226,14 @@ def print_on_a4(
         page.fit_to_pages(1, 1 if upright >= _SMALLEST_PRINT else 0)
         return
     head = sum(points[:kept])
-    parts = [sum(points[n : n + blocks]) for n in range(kept, len(points), blocks)]
-    breaks, used, widest = [], head, 0.0
-    for n, part in enumerate(parts):
-        if used > head and (used + part) * smallest > room:
-            breaks.append(kept + n * blocks)
-            used = head
-        used += part
-        widest = max(widest, used)
+    parts = [sum(points[index : index + blocks]) for index in range(kept, len(points), blocks)]
+    breaks, page_width, widest = [], head, 0.0
+    for index, part in enumerate(parts):
+        if page_width > head and (page_width + part) * smallest > room:
+            breaks.append(kept + index * blocks)
+            page_width = head
+        page_width += part
+        widest = max(widest, page_width)
     scale = min(room / widest, 1.0)
     if _SMALLEST_PRINT <= upright < scale:
         scale = upright

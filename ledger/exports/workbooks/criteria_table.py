@@ -58,35 +58,38 @@ class CriteriaTable(NamedTuple):
         """Add the table to a workbook."""
         page = book.sheet(self.name)
         height = book.title(page, self.title, self.about, [width for _, width in KEPT])
-        lines = _all_lines([of.card.lines for _, of in self.cards])
+        lines = _all_lines([result.card.lines for _, result in self.cards])
         widths = [width for _, width in KEPT] + [_FIGURE] * len(self.layers) * len(self.cards)
-        for n, width in enumerate(widths):
-            page.set_column(n, n, width)
-        scales = {of.summing.scale.total for _, of in self.cards}
+        for index, width in enumerate(widths):
+            page.set_column(index, index, width)
+        scales = {result.summing.scale.total for _, result in self.cards}
         height += self._head(book, page) + _criteria(book, page, lines, max(scales))
-        rescaled = any(of.rescaling for _, of in self.cards)
-        cut = any(of.card.uncut or (of.card.parts and of.card.parts.limits) for _, of in self.cards)
+        is_rescaled = any(result.rescaling for _, result in self.cards)
+        is_capped = any(
+            result.card.uncut or (result.card.parts and result.card.parts.limits)
+            for _, result in self.cards
+        )
         last = _FIRST + len(lines)
         scale = scales.pop() if len(scales) == 1 else None
-        under = _labels(book, page, last, scale, scaled=rescaled or cut)
-        for n, (_, of) in enumerate(self.cards):
-            _Unit(book, page, lines, of, len(KEPT) + n * len(self.layers), tuple(self.layers)).draw(
-                under
-            )
-        notes = [f"{ABSENT}: tiêu chí không áp dụng cho đơn vị."] * rescaled
+        footer_rows = _labels(book, page, last, scale, is_scaled=is_rescaled or is_capped)
+        for index, (_, result) in enumerate(self.cards):
+            _Unit(
+                book, page, lines, result, len(KEPT) + index * len(self.layers), tuple(self.layers)
+            ).draw(footer_rows)
+        notes = [f"{ABSENT}: tiêu chí không áp dụng cho đơn vị."] * is_rescaled
         notes += [
-            f"{unit}: {'; '.join(of.card.parts.limits)}."
-            for unit, of in self.cards
-            if of.card.parts and of.card.parts.limits
+            f"{unit}: {'; '.join(result.card.parts.limits)}."
+            for unit, result in self.cards
+            if result.card.parts and result.card.parts.limits
         ]
         notes.append("Số in đậm khác với bước chấm trước nó.")
-        for n, says in enumerate(notes, start=under["recorded"] + 1):
+        for index, says in enumerate(notes, start=footer_rows["recorded"] + 1):
             look = book.look(border=0, text_wrap=False, italic=True)
-            page.write_string(n, 0, says, look)
+            page.write_string(index, 0, says, look)
         page.freeze_panes(_FIRST, len(KEPT))
         page.autofilter(_FIRST - 1, 0, last - 1, len(widths) - 1)
         page.repeat_rows(TOP, _FIRST - 1)
-        height += _UNDER * (len(under) + len(notes))
+        height += _UNDER * (len(footer_rows) + len(notes))
         print_on_a4(
             page, widths, kept=len(KEPT), blocks=len(self.layers), smallest=0.7, height=height
         )
@@ -94,18 +97,18 @@ class CriteriaTable(NamedTuple):
     def _head(self, book: Book, page: Worksheet) -> float:
         """Write the headings, and return their height."""
         head = {"bold": True, "align": "center", "bg_color": HEAD_GREY}
-        for n, (name, _) in enumerate(KEPT):
-            page.merge_range(TOP, n, TOP + 1, n, name, book.look(**head))
+        for index, (name, _) in enumerate(KEPT):
+            page.merge_range(TOP, index, TOP + 1, index, name, book.look(**head))
         layers = self.layers.values()
-        for n, (unit, _) in enumerate(self.cards):
-            at = len(KEPT) + n * len(self.layers)
-            page.merge_range(TOP, at, TOP, at + len(self.layers) - 1, "", book.look(**head))
-            page.write_string(TOP, at, unit, book.look(**head))
-            for k, layer in enumerate(layers):
-                page.write_string(TOP + 1, at + k, layer, book.look(**head))
+        for index, (unit, _) in enumerate(self.cards):
+            column = len(KEPT) + index * len(self.layers)
+            page.merge_range(TOP, column, TOP, column + len(self.layers) - 1, "", book.look(**head))
+            page.write_string(TOP, column, unit, book.look(**head))
+            for offset, layer in enumerate(layers):
+                page.write_string(TOP + 1, column + offset, layer, book.look(**head))
         units = [Wrapped(unit, _FIGURE * len(self.layers), bold=True) for unit, _ in self.cards]
-        named = [Wrapped(layer, _FIGURE, bold=True) for layer in layers]
-        return set_height(page, TOP, units) + set_height(page, TOP + 1, named)
+        layer_texts = [Wrapped(layer, _FIGURE, bold=True) for layer in layers]
+        return set_height(page, TOP, units) + set_height(page, TOP + 1, layer_texts)
 
 
 def _all_lines(cards: Sequence[Sequence[LineTold]]) -> dict[str, LineTold]:
@@ -114,22 +117,22 @@ def _all_lines(cards: Sequence[Sequence[LineTold]]) -> dict[str, LineTold]:
     A card lacks the criteria that do not apply to its unit; each is put where another card has it.
     """
     fullest = sorted(cards, key=len, reverse=True)
-    found: dict[str, LineTold] = {}
+    all_lines: dict[str, LineTold] = {}
     for lines in fullest:
-        if all(line.criterion in found for line in lines):
+        if all(line.criterion in all_lines for line in lines):
             continue
-        merged: dict[str, LineTold] = {}
-        rest = dict(found)
+        merged_lines: dict[str, LineTold] = {}
+        rest = dict(all_lines)
         for line in lines:
             if line.criterion in rest:
                 for code in list(rest):
-                    merged[code] = rest.pop(code)
+                    merged_lines[code] = rest.pop(code)
                     if code == line.criterion:
                         break
-            merged.setdefault(line.criterion, line)
-        found = merged | rest
+            merged_lines.setdefault(line.criterion, line)
+        all_lines = merged_lines | rest
     last = rest_of(TOTAL_LINE)
-    return dict(sorted(found.items(), key=lambda item: item[0] == last))
+    return dict(sorted(all_lines.items(), key=lambda item: item[0] == last))
 
 
 def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineTold], scale: Decimal) -> float:
@@ -151,19 +154,19 @@ def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineTold], scale:
 
 
 def _labels(
-    book: Book, page: Worksheet, last: int, scale: Decimal | None, *, scaled: bool
+    book: Book, page: Worksheet, last: int, scale: Decimal | None, *, is_scaled: bool
 ) -> dict[str, int]:
     """Write what the rows under the table are, and return where each is."""
-    says = {"sum": "Cộng các mục"} if scaled else {}
+    says = {"sum": "Cộng các mục"} if is_scaled else {}
     says |= {"total": "TỔNG CỘNG", "recorded": "Tổng ghi trong sổ cái"}
-    under = {}
-    for row, (what, name) in enumerate(says.items(), start=last):
-        look = {"bold": what == "total", "italic": what == "recorded", "align": "center"}
+    footer_rows = {}
+    for row, (key, name) in enumerate(says.items(), start=last):
+        look = {"bold": key == "total", "italic": key == "recorded", "align": "center"}
         page.merge_range(row, 0, row, 1, name, book.look(**look))
-        book.write(page, row, 2, short_points(scale) if what == "total" else None, **look)
+        book.write(page, row, 2, short_points(scale) if key == "total" else None, **look)
         page.set_row(row, _UNDER)
-        under[what] = row
-    return under
+        footer_rows[key] = row
+    return footer_rows
 
 
 class _Unit(NamedTuple):
@@ -176,27 +179,27 @@ class _Unit(NamedTuple):
     first: int
     layers: Sequence[str]
 
-    def draw(self, under: Mapping[str, int]) -> None:
+    def draw(self, footer_rows: Mapping[str, int]) -> None:
         """Write the unit's figures, the sums of headings, and the totals under them."""
         rows = {code: _FIRST + n for n, code in enumerate(self.lines)}
-        mine = {line.criterion: line for line in self.of.card.lines}
+        unit_lines = {line.criterion: line for line in self.of.card.lines}
         before: dict[str, Decimal | None] = {}
-        for k, layer in enumerate(LAYER_FIELDS[code] for code in self.layers):
-            figures = {code: getattr(line, layer) for code, line in mine.items()}
-            column = self.first + k
+        for offset, layer in enumerate(LAYER_FIELDS[code] for code in self.layers):
+            figures = {code: getattr(line, layer) for code, line in unit_lines.items()}
+            column = self.first + offset
             for code, line in self.lines.items():
                 if line.heading:
                     self._sum(rows, code, column, figures)
                     continue
-                if code not in mine:
+                if code not in unit_lines:
                     absent = None if line.rest_of else ABSENT
                     self.book.write(self.page, rows[code], column, absent, align="center")
                     continue
                 points, last = figures[code], before.get(code)
-                moved = None not in {points, last} and points != last
-                self.book.write(self.page, rows[code], column, points, bold=moved)
+                is_changed = None not in {points, last} and points != last
+                self.book.write(self.page, rows[code], column, points, bold=is_changed)
                 before[code] = last if points is None else points
-            self._totals(rows, under, column, layer, figures)
+            self._totals(rows, footer_rows, column, layer, figures)
 
     def _sum(
         self, rows: Mapping[str, int], code: str, column: int, figures: Mapping[str, Decimal | None]
@@ -208,42 +211,44 @@ class _Unit(NamedTuple):
             self.book.write(self.page, rows[code], column, None, **look)
             return
         below = [rows[line.criterion] for line in self.lines.values() if line.parent == code]
-        known = sum((figure for figure in leaves if figure is not None), Decimal(0))
-        self._formula(rows[code], column, f"=SUM({cells_in(column, below)})", known, **look)
+        total = sum((figure for figure in leaves if figure is not None), Decimal(0))
+        self._formula(rows[code], column, f"=SUM({cells_in(column, below)})", total, **look)
 
     def _totals(
-        self, rows: Mapping[str, int], under: Mapping[str, int], column: int, layer: str,
+        self, rows: Mapping[str, int], footer_rows: Mapping[str, int], column: int, layer: str,
         figures: Mapping[str, Decimal | None],
     ) -> None:  # fmt: skip
         """Write the total as a formula, and the ledger's own; neither where points are missing."""
         recorded = getattr(self.of.card.totals, layer)
         if recorded is None:
-            for row in under.values():
+            for row in footer_rows.values():
                 self.book.write(self.page, row, column, None)
             return
-        counted = {code: figure for code, figure in figures.items() if figure is not None}
+        points = {code: figure for code, figure in figures.items() if figure is not None}
         top = [rows[line.criterion] for line in self.lines.values() if line.parent is None]
-        whole = f"SUM({cells_in(column, top)})"
-        summed = sum(counted.values(), Decimal(0))
-        if "sum" in under:
-            self._formula(under["sum"], column, f"={whole}", summed)
-            whole = xl_rowcol_to_cell(under["sum"], column)
+        formula = f"SUM({cells_in(column, top)})"
+        plain_sum = sum(points.values(), Decimal(0))
+        if "sum" in footer_rows:
+            self._formula(footer_rows["sum"], column, f"={formula}", plain_sum)
+            formula = xl_rowcol_to_cell(footer_rows["sum"], column)
         summing = self.of.summing._replace(rescaling=self.of.rescaling)
-        total = summing.total(counted)
-        if total != summed or not summing.is_plain:
-            whole = total_formula(summing, {code: rows[code] for code in counted}, column)
-        self._formula(under["total"], column, f"={whole}", total, bold=True)
-        self.book.write(self.page, under["recorded"], column, recorded, italic=True)
-        both = [xl_rowcol_to_cell(under[row], column) for row in ("total", "recorded")]
+        total = summing.total(points)
+        if total != plain_sum or not summing.is_plain:
+            formula = total_formula(summing, {code: rows[code] for code in points}, column)
+        self._formula(footer_rows["total"], column, f"={formula}", total, bold=True)
+        self.book.write(self.page, footer_rows["recorded"], column, recorded, italic=True)
+        both = [xl_rowcol_to_cell(footer_rows[row], column) for row in ("total", "recorded")]
         self.page.conditional_format(
-            under["recorded"], column, under["recorded"], column,
+            footer_rows["recorded"], column, footer_rows["recorded"], column,
             {"type": "formula", "criteria": f"=ABS({both[0]}-{both[1]})>={_CENT / 2}",
              "format": self.book.look(bg_color="#FFC7CE", bold=True)},
         )  # fmt: skip
 
-    def _formula(self, row: int, column: int, formula: str, known: Decimal, **look: object) -> None:
-        written = self.book.look(num_format=POINTS, **look)
-        self.page.write_formula(row, column, formula, written, float(known))
+    def _formula(
+        self, row: int, column: int, formula: str, cached_value: Decimal, **look: object
+    ) -> None:
+        cell_format = self.book.look(num_format=POINTS, **look)
+        self.page.write_formula(row, column, formula, cell_format, float(cached_value))
 
     def _leaves(self, code: str) -> list[str]:
         """Return the criteria with points of their own below a heading."""

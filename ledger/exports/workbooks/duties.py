@@ -26,13 +26,13 @@ def sheet_of_duties(
 def _rows(
     answer: SeasonDuties, names: Mapping[str, str], rules: Regulation
 ) -> Iterator[tuple[Cell, ...]]:
-    said = rules.cite if rules.is_shipped else rules.cited
+    cite = rules.cite if rules.is_shipped else rules.cited
     for duty in answer.duties:
         for unit in duty.units or (None,):
             yield (
                 LATENESS[duty.lateness], duty.name, duty.due, duty.days, duty.owed_by.role_name,
                 names.get(duty.cluster, duty.cluster) if duty.cluster else "tất cả",
-                names.get(unit, unit) if unit else None, unit, said(duty.clause),
+                names.get(unit, unit) if unit else None, unit, cite(duty.clause),
                 ", ".join(map(str, duty.done_by)),
             )  # fmt: skip
     for row in answer.disputes:
@@ -41,5 +41,5 @@ def _rows(
             f"ý kiến khác nhau {row.dispute} chưa giải quyết xong", row.next_step, row.due,
             None, row.turn.role_name if row.turn else None,
             names.get(row.cluster, row.cluster) if row.cluster else None,
-            names.get(unit, unit), unit, said(COLLECTIVE), None,
+            names.get(unit, unit), unit, cite(COLLECTIVE), None,
         )  # fmt: skip

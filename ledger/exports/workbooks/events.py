@@ -45,8 +45,8 @@ def _rows(
             "; ".join(names.on(unit, event.on) for unit in event.units),
             "; ".join(event.units),
         )
-        mends = [one.says.removeprefix("đã sửa: ") for one in event.revisions]
-        mends += [f"Khi xét, {event.corrected.says}"] if event.corrected else []
+        corrections = [revision.says.removeprefix("đã sửa: ") for revision in event.revisions]
+        corrections += [f"Khi xét, {event.corrected.says}"] if event.corrected else []
         last = (
             event.by.role_name,
             names.on(event.by.body, event.on),
@@ -59,13 +59,19 @@ def _rows(
             event.voided_by,
             event.on_behalf_of and names.on(event.on_behalf_of, event.on),
             event.represented_name,
-            names.within("; ".join(mends)) or None,
+            names.within("; ".join(corrections)) or None,
             " ".join(o.words(names) for o in answer.contested if event.position in o.events)
             or None,
         )
-        for one in event.changes:
-            change = one.after - one.before if one.before is not None else None
-            figures = (code_shown(one.criterion), one.name, one.before, one.after, change)
+        for change in event.changes:
+            difference = change.after - change.before if change.before is not None else None
+            figures = (
+                code_shown(change.criterion),
+                change.name,
+                change.before,
+                change.after,
+                difference,
+            )
             yield (*first, *units, *figures, *last)
         if not event.changes:
             yield (*first, *units, None, None, None, None, None, *last)

@@ -95,58 +95,64 @@ def _results(
     ledger.expect_verified()
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
     ledger.kept.expect_complete(recount_for=register.as_of)
-    at = register.as_of.position
-    clusters = [cluster] if cluster is not None else _clusters(ledger, season, at)
-    ranked = [standings(ledger, season, c, as_of=at, valid_on=valid_on) for c in clusters]
-    units = list(dict.fromkeys(row.unit for of in ranked for row in of.rows))
-    found = _Found(
+    position = register.as_of.position
+    clusters = [cluster] if cluster is not None else _clusters(ledger, season, position)
+    rankings = [standings(ledger, season, c, as_of=position, valid_on=valid_on) for c in clusters]
+    units = list(dict.fromkeys(row.unit for ranking in rankings for row in ranking.rows))
+    cluster_data = _ClusterData(
         season_called(ledger, season),
-        tuple(ranked),
-        card_results(ledger, season, units, as_of=at, valid_on=valid_on),
-        names_in_season(ledger, season, at, valid_on),
-        _shown(register, valid_on),
+        tuple(rankings),
+        card_results(ledger, season, units, as_of=position, valid_on=valid_on),
+        names_in_season(ledger, season, position, valid_on),
+        _as_of_sentence(register, valid_on),
         ledger.regulations.by_id(register.regulation),
         whole=cluster is None,
     )
-    staying = [row.unit for of in ranked for row in of.rows if not row.left_on]
+    staying = [row.unit for ranking in rankings for row in ranking.rows if not row.left_on]
     verdicts = {
-        (of.unit, verdict.requested): verdict_words(verdict, of.lowered)
-        for of in eligibilities(ledger, season, staying, as_of=at, valid_on=valid_on)
-        for verdict in of.verdicts
+        (case.unit, verdict.requested): verdict_words(verdict, case.lowered)
+        for case in eligibilities(ledger, season, staying, as_of=position, valid_on=valid_on)
+        for verdict in case.verdicts
     }
-    corrected = defaultdict(list)
-    for step, note in corrected_figures(ledger, season, Cut(at, valid_on), found.names):
+    correction_notes = defaultdict(list)
+    for step, note in corrected_figures(
+        ledger, season, Cut(position, valid_on), cluster_data.names
+    ):
         for unit in units_of(step):
-            corrected[unit, Award.owns(step.stream)].append(note)
-    found = found._replace(corrected=corrected)
+            correction_notes[unit, Award.owns(step.stream)].append(note)
+    cluster_data = cluster_data._replace(corrected=correction_notes)
     sheets: list[Drawn] = [
-        found.standings(verdicts, found.rules),
-        *found.tables(),
-        found.changes(ledger, objections_at(ledger, Cut(at, valid_on))),
-        found.awards(register),
+        cluster_data.standings(verdicts, cluster_data.rules),
+        *cluster_data.tables(),
+        cluster_data.changes(ledger, objections_at(ledger, Cut(position, valid_on))),
+        cluster_data.awards(register),
     ]
-    if found.whole:
-        seen = signals(ledger, season, as_of=at, valid_on=valid_on)
-        sheets.append(sheet_of_signals(seen, found.names, found.year, found.shown))
-    proof = made_from(ledger, at, register.as_of.recorded_at, valid_on, found.rules)
+    if cluster_data.whole:
+        season_signals = signals(ledger, season, as_of=position, valid_on=valid_on)
+        sheets.append(
+            sheet_of_signals(
+                season_signals, cluster_data.names, cluster_data.year, cluster_data.shown
+            )
+        )
+    proof = made_from(ledger, position, register.as_of.recorded_at, valid_on, cluster_data.rules)
     return Results(tuple(sheets), register.as_of, proof)
 
 
-def _clusters(ledger: Ledger, season: str, at: int) -> list[str]:
+def _clusters(ledger: Ledger, season: str, position: int) -> list[str]:
     """Return the clusters of a season that were known at a position."""
-    return [*rosters(ledger.reckoning(Cut(at)), season)]
+    return [*rosters(ledger.reckoning(Cut(position)), season)]
 
 
-def _shown(register: AwardRegister, valid_on: date | None) -> str:
+def _as_of_sentence(register: AwardRegister, valid_on: date | None) -> str:
     """Return as of when the figures are."""
     until = f"các việc đến hết ngày {viet_day(valid_on)}, " if valid_on else ""
-    at = register.as_of
-    recorded = viet_moment(at.recorded_at)
-    return f"Số liệu {until}theo sổ cái đến hết sự kiện số {at.position}, lúc {recorded}."
+    point = register.as_of
+    recorded = viet_moment(point.recorded_at)
+    return f"Số liệu {until}theo sổ cái đến hết sự kiện số {point.position}, lúc {recorded}."
 
 
-class _Found(NamedTuple):
-    """What was found of some clusters, from which each sheet is made."""
+class _ClusterData(NamedTuple):
+    """The query results for some clusters, from which each sheet is made."""
 
     year: str
     ranked: tuple[Standings, ...]
@@ -170,20 +176,22 @@ class _Found(NamedTuple):
 
         The columns up to the unit's name stay in view.
         """
-        kept = [column.name for column in columns].index("Đơn vị") + 1
+        frozen_count = [column.name for column in columns].index("Đơn vị") + 1
         title = f"{title} {self.year.upper()}"
         if self.whole:
-            return Tab(name, (CLUSTER, *columns), list(rows), title, self.shown, kept + 1)
-        about = f"{self.ranked[0].name}. {self.shown}"
-        return Tab(name, columns, [row[1:] for row in rows], title, about, kept)
+            return Tab(name, (CLUSTER, *columns), list(rows), title, self.shown, frozen_count + 1)
+        subtitle = f"{self.ranked[0].name}. {self.shown}"
+        return Tab(name, columns, [row[1:] for row in rows], title, subtitle, frozen_count)
 
     def standings(self, verdicts: Mapping[tuple[str, str], str], rules: Regulation) -> Tab:
         """Return the units of each cluster in order, with what they could be proposed for."""
-        asked = (TabColumn(f"Nếu đề nghị {rules.award_label(c)}", 19) for c in rules.requestable)
+        award_columns = (
+            TabColumn(f"Nếu đề nghị {rules.award_label(level)}", 19) for level in rules.requestable
+        )
         layers = self._layers()
         columns = (
             *STANDINGS[:3], *(TabColumn(name, 9) for name in layers.values()), *STANDINGS[3:],
-            *([TabColumn("Xếp loại", 24)] if rules.grades else []), *asked,
+            *([TabColumn("Xếp loại", 24)] if rules.grades else []), *award_columns,
             TabColumn("Sự kiện số", 8),
         )  # fmt: skip
         return self._sheet("Xếp hạng", "XẾP HẠNG THI ĐUA", columns, self._places(verdicts, rules))
@@ -199,11 +207,11 @@ class _Found(NamedTuple):
         layers = layer_names(rules.scoring)
         stages = stages_under(rules)
         figures = [LAYER_FIELDS[layer] for layer in self._layers()]
-        for of in self.ranked:
-            for row in of.rows:
+        for cluster in self.ranked:
+            for row in cluster.rows:
                 notes = _capital(_note(row)), *self.corrected.get((row.unit, False), ())
                 yield (
-                    of.name, row.rank, self.names.get(row.unit, row.unit), row.unit,
+                    cluster.name, row.rank, self.names.get(row.unit, row.unit), row.unit,
                     *(getattr(row, figure) for figure in figures), row.figure,
                     layers.get(row.layer or "", ""),
                     _capital(stages.get(row.stage, row.stage)), "\n".join(filter(None, notes)),
@@ -214,64 +222,66 @@ class _Found(NamedTuple):
 
     def tables(self) -> Iterator[CriteriaTable]:
         """Yield the points by criterion: a table for each set of criteria, as units are scored."""
-        for of in self.ranked:
-            units = sorted(row.unit for row in of.rows if row.unit in self.cards)
+        for cluster in self.ranked:
+            units = sorted(row.unit for row in cluster.rows if row.unit in self.cards)
             cards = [(self.names.get(unit, unit), self.cards[unit]) for unit in units]
             tables = _by_criteria([(name, card) for name, card in cards if card.card.lines])
-            for alike in tables:
-                first = alike[0][1].card
-                name = _on_a_tab(of.name) if self.whole else "Điểm theo tiêu chí"
-                about = of.name
+            for table_cards in tables:
+                first = table_cards[0][1].card
+                name = _on_a_tab(cluster.name) if self.whole else "Điểm theo tiêu chí"
+                subtitle = cluster.name
                 if len(tables) > 1:
                     group = str(first.criteria).rpartition("/")[2]
                     name += f" {group}"
-                    about += f", nhóm {group}, tiêu chí ban hành lần {first.criteria_version}"
+                    subtitle += f", nhóm {group}, tiêu chí ban hành lần {first.criteria_version}"
                 title = f"ĐIỂM THEO TIÊU CHÍ {self.year.upper()}"
-                yield CriteriaTable(name, title, f"{about}. {self.shown}", alike, self._layers())
+                yield CriteriaTable(
+                    name, title, f"{subtitle}. {self.shown}", table_cards, self._layers()
+                )
 
     def changes(self, ledger: Ledger, objections: Sequence[ObjectionView]) -> Tab:
         """Return every change of points after the self-scores, in the order of the days."""
-        found: list[tuple[PointsChange, str, str]] = []
+        entries: list[tuple[PointsChange, str, str]] = []
         for cluster in self.ranked:
             for row in cluster.rows:
                 if row.unit in self.cards:
                     changes = self.cards[row.unit].changes
-                    found += ((change, cluster.name, row.unit) for change in changes)
-        found.sort(key=lambda one: (one[0].event.on, one[0].event.order))
-        clauses = event_clauses(ledger, [change.event for change, _, _ in found])
-        rows = (self._change(*one, clauses, objections) for one in found)
+                    entries += ((change, cluster.name, row.unit) for change in changes)
+        entries.sort(key=lambda entry: (entry[0].event.on, entry[0].event.order))
+        clauses = event_clauses(ledger, [change.event for change, _, _ in entries])
+        rows = (self._change(*entry, clauses, objections) for entry in entries)
         return self._sheet("Điều chỉnh", "ĐIỂM THAY ĐỔI SAU KHI TỰ CHẤM", CHANGES, rows)
 
     def _change(
         self,
-        of: PointsChange,
+        change: PointsChange,
         cluster: str,
         unit: str,
         clauses: Mapping[int, str],
         objections: Sequence[ObjectionView],
     ) -> tuple[Cell, ...]:
-        event = of.event
+        event = change.event
         criteria = names_of_lines(self.cards[unit].card.lines)
-        name = criteria.get(of.criterion)
-        name = f"{name}: giữ nguyên" if of.restates else name
-        who = self.names.on(event.author.body, event.on)
-        who += str(attribution(event, self.names.get(event.on_behalf_of or ""), objections))
+        name = criteria.get(change.criterion)
+        name = f"{name}: giữ nguyên" if change.restates else name
+        author = self.names.on(event.author.body, event.on)
+        author += str(attribution(event, self.names.get(event.on_behalf_of or ""), objections))
         return (
-            cluster, event.on, self.names.get(unit, unit), code_shown(of.criterion),
-            name, layer_names(self.rules.scoring)[of.layer],
-            of.before, of.after,
-            None if of.before is None else of.after - of.before,
-            who, event.reason,
+            cluster, event.on, self.names.get(unit, unit), code_shown(change.criterion),
+            name, layer_names(self.rules.scoring)[change.layer],
+            change.before, change.after,
+            None if change.before is None else change.after - change.before,
+            author, event.reason,
             "; ".join(document.printed for document in event.documents),
             clauses.get(event.position), event.position,
         )  # fmt: skip
 
     def awards(self, register: AwardRegister) -> Tab:
         """Return the awards, with the decision on each, and what contradicts the rules."""
-        names = {of.cluster: of.name for of in self.ranked}
-        found = [one for one in register.awards if self.whole or one.cluster in names]
-        found.sort(key=lambda one: (one.cluster or "", self.names.get(one.unit, one.unit)))
-        rows = (self._award_row(award, names.get(award.cluster or "")) for award in found)
+        names = {cluster.cluster: cluster.name for cluster in self.ranked}
+        awards = [award for award in register.awards if self.whole or award.cluster in names]
+        awards.sort(key=lambda award: (award.cluster or "", self.names.get(award.unit, award.unit)))
+        rows = (self._award_row(award, names.get(award.cluster or "")) for award in awards)
         return self._sheet("Khen thưởng", "KHEN THƯỞNG", REGISTER, rows)
 
     def _award_row(self, award: AwardTold, cluster_name: str | None) -> tuple[Cell, ...]:
@@ -300,20 +310,23 @@ def _by_criteria(cards: Sequence[tuple[str, CardResult]]) -> list[list[tuple[str
     after some units had sent their self-scores. Cards with only a total stand apart.
     """
     tables: list[tuple[dict[str, object], list[tuple[str, CardResult]]]] = []
-    for name, of in cards:
-        own: dict[str, object] = {
-            line.criterion: (of.card.criteria, line.name, line.parent, line.max)
-            for line in of.card.lines
+    for name, result in cards:
+        card_criteria: dict[str, object] = {
+            line.criterion: (result.card.criteria, line.name, line.parent, line.max)
+            for line in result.card.lines
         }
-        for known, alike in tables:
-            fits = all(known.get(code, criterion) == criterion for code, criterion in own.items())
-            if fits and is_total_only(known) == is_total_only(own):
-                known.update(own)
-                alike.append((name, of))
+        for table_criteria, table_cards in tables:
+            fits = all(
+                table_criteria.get(code, criterion) == criterion
+                for code, criterion in card_criteria.items()
+            )
+            if fits and is_total_only(table_criteria) == is_total_only(card_criteria):
+                table_criteria.update(card_criteria)
+                table_cards.append((name, result))
                 break
         else:
-            tables.append((own, [(name, of)]))
-    return [alike for _, alike in tables]
+            tables.append((card_criteria, [(name, result)]))
+    return [table_cards for _, table_cards in tables]
 
 
 def _on_a_tab(cluster: str) -> str:

@@ -53,45 +53,47 @@ def total_formula(summing: Summing, rows: Mapping[str, int], column: int) -> str
     A rescaled sum is rounded to six places first, which removes the errors of floating point.
     """
     scale = summing.scale
-    counted: dict[str, str | None] = dict.fromkeys(rows)  # None: the cell as it is
+    terms: dict[str, str | None] = dict.fromkeys(rows)  # None: the cell as it is
     surpluses = []
     for code, leaf in summing.leaves.items():
         if code in rows and leaf.span()[1] > leaf.max:
             cell = f"SUM({xl_rowcol_to_cell(rows[code], column)})"  # a blank result gives text
-            counted[code] = f"MIN({cell},{leaf.max})"
+            terms[code] = f"MIN({cell},{leaf.max})"
             surpluses.append(f"MAX({cell}-{leaf.max},0)")
 
-    def summed(codes: Sequence[str]) -> str:
-        cells = cells_in(column, sorted(rows[code] for code in codes if counted[code] is None))
-        terms = ",".join(filter(None, (cells, *(counted[code] for code in codes))))
-        return f"SUM({terms})" if terms else "0"
+    def sum_of(codes: Sequence[str]) -> str:
+        cells = cells_in(column, sorted(rows[code] for code in codes if terms[code] is None))
+        arguments = ",".join(filter(None, (cells, *(terms[code] for code in codes))))
+        return f"SUM({arguments})" if arguments else "0"
 
     last = [code for code, covers in summing.rests.items() if code in rows and not covers]
-    added_last = f"+{summed(last)}" if last else ""
-    counted = {code: term for code, term in counted.items() if code not in last}
+    added_last = f"+{sum_of(last)}" if last else ""
+    terms = {code: term for code, term in terms.items() if code not in last}
     for cap in scale.caps:
         rests = (code for code, covers in summing.rests.items() if {*covers} <= {*cap.criteria})
-        if below := [code for code in (*cap.criteria, *rests) if code in counted]:
-            capped = _at_most(summed(below), cap.cap, taken=summing.part(below[0]) == "penalty")
+        if below := [code for code in (*cap.criteria, *rests) if code in terms]:
+            cap_formula = _at_most(
+                sum_of(below), cap.cap, is_deduction=summing.part(below[0]) == "penalty"
+            )
             for code in below:
-                del counted[code]
-            counted[below[0]] = capped
+                del terms[code]
+            terms[below[0]] = cap_formula
     base, bonus, penalty = (
-        summed([code for code in counted if summing.part(code) == part])
+        sum_of([code for code in terms if summing.part(code) == part])
         for part in ("base", "bonus", "penalty")
     )
-    over = f"+{_at_most('+'.join(surpluses), scale.surplus_highest)}" if surpluses else ""
-    added = _at_most(bonus + over, scale.bonus_highest)
-    whole = f"{base}+{added}+{_at_most(penalty, scale.penalty_highest, taken=True)}"
+    surplus = f"+{_at_most('+'.join(surpluses), scale.surplus_highest)}" if surpluses else ""
+    bonus_term = _at_most(bonus + surplus, scale.bonus_highest)
+    total = f"{base}+{bonus_term}+{_at_most(penalty, scale.penalty_highest, is_deduction=True)}"
     if summing.rescaling is not None:
         inside = f"+{_at_most(bonus, scale.bonus_highest)}" if summing.rescales_bonus else ""
         reach = summing.rescaling.reach
-        whole = f"ROUNDDOWN(ROUND({whole}+({base}{inside})*{scale.total - reach}/{reach},6),2)"
-    return f"MAX(0,MIN({scale.top},{whole}{added_last}))"
+        total = f"ROUNDDOWN(ROUND({total}+({base}{inside})*{scale.total - reach}/{reach},6),2)"
+    return f"MAX(0,MIN({scale.top},{total}{added_last}))"
 
 
-def _at_most(formula: str, limit: Decimal | None, *, taken: bool = False) -> str:
+def _at_most(formula: str, limit: Decimal | None, *, is_deduction: bool = False) -> str:
     """Return a formula for points, or for a deduction, that does not exceed a limit."""
     if limit is None:
         return formula
-    return f"MAX({formula},-{limit})" if taken else f"MIN({formula},{limit})"
+    return f"MAX({formula},-{limit})" if is_deduction else f"MIN({formula},{limit})"

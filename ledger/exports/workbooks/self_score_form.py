@@ -95,14 +95,14 @@ def self_score_form(
     ledger: Ledger, season: str, unit: str, entries: Mapping[str, TypedLine] | None = None
 ) -> SelfScoreForm:
     """Return the form of a unit. Unknown: it has no criteria in this season yet."""
-    of = unit_criteria(ledger, season, unit)
+    criteria = unit_criteria(ledger, season, unit)
     names = names_in_season(ledger, season, None, None)
-    duties = calendar(ledger, season, of.cluster).duties
+    duties = calendar(ledger, season, criteria.cluster).duties
     due = [d.due for d in duties if d.unit == unit and d.duty.startswith("SELF_SCORE")]
     return SelfScoreForm(
-        criteria=of,
+        criteria=criteria,
         unit_name=names.get(unit, unit),
-        cluster_name=names.get(of.cluster, of.cluster),
+        cluster_name=names.get(criteria.cluster, criteria.cluster),
         due=due[0] if due else None,
         entries=entries or {},
         year=season_called(ledger, season),
@@ -114,13 +114,13 @@ class _Drawing:
 
     def __init__(self, form: SelfScoreForm, book: Book) -> None:
         self.form, self.book = form, book
-        issued = form.criteria.issued
-        self.summing = issued.summing(form.criteria.unit)
+        criteria_set = form.criteria.issued
+        self.summing = criteria_set.summing(form.criteria.unit)
         self.leaves = self.summing.leaves
-        self.criteria = [*_applying(issued.sets[issued.latest].criteria, self.leaves)]
+        self.criteria = [*_applying(criteria_set.sets[criteria_set.latest].criteria, self.leaves)]
         self.rows = {c.code: HEAD + 1 + n for n, c in enumerate(self.criteria)}
-        computed = any(leaf.rule for leaf in self.leaves.values())
-        self.widths = _WIDTHS if computed else _WITHOUT_RESULT
+        has_formulas = any(leaf.rule for leaf in self.leaves.values())
+        self.widths = _WIDTHS if has_formulas else _WITHOUT_RESULT
         self.page = book.sheet("Tự chấm")
         self.marks = book.sheet(MARKS)
         self.marked = 0
@@ -128,8 +128,10 @@ class _Drawing:
 
     def draw(self) -> None:
         """Write everything, and open only the cells to be filled in."""
-        for n, width in enumerate(self.widths):
-            self.page.set_column(n, n, width or None, None, {} if width else {"hidden": True})
+        for column, width in enumerate(self.widths):
+            self.page.set_column(
+                column, column, width or None, None, {} if width else {"hidden": True}
+            )
         self._mark()
         self._top()
         for criterion in self.criteria:
@@ -160,34 +162,40 @@ class _Drawing:
         self.height += 60 + set_height(page, 2, [Wrapped(_HELP, sum(self.widths))])
         self._missing(3)
         page.set_row(4, 6)
-        for n, heading in enumerate(_HEADINGS):
-            self.book.write(page, HEAD, n, heading, bold=True, align="center", bg_color=HEAD_GREY)
+        for column, heading in enumerate(_HEADINGS):
+            self.book.write(
+                page, HEAD, column, heading, bold=True, align="center", bg_color=HEAD_GREY
+            )
         texts = zip(_HEADINGS, self.widths, strict=True)
         self.height += set_height(page, HEAD, [Wrapped(h, w, bold=True) for h, w in texts if w])
 
     def _across(self, row: int, text: str, **look: object) -> None:
-        written = self.book.look(border=0, align="center", **look)
-        self.page.merge_range(row, 0, row, _NOTE, "", written)
-        self.page.write_string(row, 0, text, written)
+        cell_format = self.book.look(border=0, align="center", **look)
+        self.page.merge_range(row, 0, row, _NOTE, "", cell_format)
+        self.page.write_string(row, 0, text, cell_format)
 
     def _missing(self, row: int) -> None:
         """Count the criteria that must have something, and have nothing yet."""
-        must = {
+        required_columns = {
             code: _RESULT if leaf.rule else _POINTS
             for code, leaf in self.leaves.items()
             if leaf.rule or leaf.type not in {"bonus", "penalty"}
         }
         cells: list[str] = []
         for column in (_POINTS, _RESULT):
-            if rows := [self.rows[code] for code, at in must.items() if at == column]:
+            if rows := [
+                self.rows[code]
+                for code, entry_column in required_columns.items()
+                if entry_column == column
+            ]:
                 cells += cells_in(column, rows).split(",")
         blank = "+".join(f"COUNTBLANK({area})" for area in cells)
-        whole = "Đã chấm đủ mọi tiêu chí"
-        formula = f'=IF({blank}=0,"{whole}","Còn "&({blank})&" tiêu chí chưa chấm")'
-        known = sum(not self._typed(code) for code in must)
+        all_scored = "Đã chấm đủ mọi tiêu chí"
+        formula = f'=IF({blank}=0,"{all_scored}","Còn "&({blank})&" tiêu chí chưa chấm")'
+        missing_count = sum(not self._typed(code) for code in required_columns)
         self._across(row, "", bold=True)
         look = self.book.look(border=0, align="center", bold=True)
-        says = f"Còn {known} tiêu chí chưa chấm" if known else whole
+        says = f"Còn {missing_count} tiêu chí chưa chấm" if missing_count else all_scored
         self.page.write_formula(row, 0, formula, look, says)
         red = self.book.look(border=0, font_color="#B00020")
         rule = {"type": "text", "criteria": "begins with", "value": "Còn", "format": red}
@@ -204,12 +212,12 @@ class _Drawing:
         self.page.set_row(row, 20)
         bold = self.book.look(border=0, **center)
         plain = self.book.look(border=0, italic=True, align="center")
-        for first, last, title, how in (
+        for first, last, title, instruction in (
             (_CODE, _NAME, "NGƯỜI LẬP PHIẾU", "(Ký, họ tên)"),
             (_POINTS, _NOTE, "THỦ TRƯỞNG ĐƠN VỊ", "(Ký, họ tên, đóng dấu)"),
         ):
             self.page.merge_range(row + 2, first, row + 2, last, title, bold)
-            self.page.merge_range(row + 3, first, row + 3, last, how, plain)
+            self.page.merge_range(row + 3, first, row + 3, last, instruction, plain)
         self.page.set_row(row + 4, 60)
         self.height += 130
         return row + 4
@@ -220,16 +228,16 @@ class _Drawing:
             self._sum(row, None, {"bold": True})
             return
         formula = total_formula(self.summing, {c: self.rows[c] for c in self.leaves}, _POINTS)
-        known = self.summing.total({c: self._counted(c) or Decimal(0) for c in self.leaves})
+        total = self.summing.total({c: self._counted(c) or Decimal(0) for c in self.leaves})
         look = self.book.look(num_format=POINTS, bold=True)
-        self.page.write_formula(row, _POINTS, f"={formula}", look, float(known))
+        self.page.write_formula(row, _POINTS, f"={formula}", look, float(total))
 
     def _sum(self, row: int, above: str | None, look: Mapping[str, object]) -> None:
         """Write the sum of what stands directly below a heading, or at the top."""
         below = [self.rows[c.code] for c in self.criteria if c.parent == above]
-        written = self.book.look(num_format=POINTS, **look)
+        cell_format = self.book.look(num_format=POINTS, **look)
         formula = f"=SUM({cells_in(_POINTS, below)})"
-        self.page.write_formula(row, _POINTS, formula, written, float(self._known(above)))
+        self.page.write_formula(row, _POINTS, formula, cell_format, float(self._known(above)))
 
     # The criteria
 
@@ -274,10 +282,10 @@ class _Drawing:
             return str(leaf.max)
         return entry.entered if leaf.rule else entry.points
 
-    def _enter(self, row: int, column: int, typed: str, **look: object) -> None:
+    def _enter(self, row: int, column: int, text: str, **look: object) -> None:
         """Write an open cell with what is filled in already, as a number where it is one."""
-        number = typed_number(typed)
-        cell = typed if number is None else number
+        number = typed_number(text)
+        cell = text if number is None else number
         self.book.write(self.page, row, column, cell, locked=False, bg_color=_OPEN, **look)
 
     def _expect_points(self, row: int, code: str, leaf: Leaf) -> None:
@@ -297,18 +305,18 @@ class _Drawing:
     def _result(self, row: int, code: str, leaf: Leaf, rule: Rule) -> None:
         """Write the cell for a result, and the formula that gives its points."""
         cell = xl_rowcol_to_cell(row, _RESULT)
-        typed = self._typed(code)
+        text = self._typed(code)
         if isinstance(rule, Lookup | PassFail):
             first = self.marked + 1
             words = self._levels(code, leaf, rule)
-            chosen = words.get(typed, typed)
-            self.book.write(self.page, row, _RESULT, chosen, locked=False, bg_color=_OPEN)
+            level_name = words.get(text, text)
+            self.book.write(self.page, row, _RESULT, level_name, locked=False, bg_color=_OPEN)
             levels = {"validate": "list", "source": f"={MARKS}!$C${first}:$C${self.marked}"}
             self._expect(row, _RESULT, code, "Chọn một mức trong danh sách.", levels)
             table = f"{MARKS}!$C${first}:$E${self.marked}"
             formula: str | None = f'=IF({cell}="","",VLOOKUP({cell},{table},3,FALSE))'
         else:
-            self._enter(row, _RESULT, typed, num_format="General", align="center")
+            self._enter(row, _RESULT, text, num_format="General", align="center")
             places = 0 if isinstance(rule, Counted) else 6
             number = f"=AND(ISNUMBER({cell}),{cell}>=0,ROUND({cell},{places})={cell})"
             says = self._asked(rule, leaf)
@@ -318,9 +326,9 @@ class _Drawing:
         if formula is None:
             self.page.write_blank(row, _POINTS, None, look)
         else:
-            counted = self._counted(code)
-            known = "" if counted is None else float(counted)
-            self.page.write_formula(row, _POINTS, formula, look, known)
+            points = self._counted(code)
+            cached_value = "" if points is None else float(points)
+            self.page.write_formula(row, _POINTS, formula, look, cached_value)
 
     def _asked(self, rule: Rule, leaf: Leaf) -> str:
         """Return what is to be typed as the result."""
@@ -340,32 +348,32 @@ class _Drawing:
 
     def _counted(self, code: str) -> Decimal | None:
         """Return the points of a criterion as the form is filled in; None if there are none yet."""
-        leaf, typed = self.leaves[code], self._typed(code)
+        leaf, text = self.leaves[code], self._typed(code)
         if leaf.rule is None:
-            return typed_number(typed)
-        if leaf.compares or not typed:
+            return typed_number(text)
+        if leaf.compares or not text:
             return None
         try:
-            of = Measured(self.form.criteria.unit, with_point(typed))
-            return leaf.settled(code, None, of)[0]
+            measurement = Measured(self.form.criteria.unit, with_point(text))
+            return leaf.settled(code, None, measurement)[0]
         except Refused:
             return None
 
     def _known(self, above: str | None) -> Decimal:
         """Return the sum below a heading, or of all criteria, as the form is filled in."""
         below = codes_under({c.code: c.parent for c in self.criteria}, above)
-        found = (self._counted(code) for code in below if code in self.leaves)
-        return sum((points for points in found if points is not None), Decimal(0))
+        figures = (self._counted(code) for code in below if code in self.leaves)
+        return sum((points for points in figures if points is not None), Decimal(0))
 
     # The hidden sheet
 
     def _mark(self) -> None:
         """Write what the form is for."""
-        of = self.form.criteria
+        criteria = self.form.criteria
         for name, value in (
-            ("season", of.season), ("cluster", of.cluster), ("unit", of.unit),
-            ("criteria", of.issued.stream), ("version", str(of.issued.latest)),
-            ("position", str(of.as_of.position)),
+            ("season", criteria.season), ("cluster", criteria.cluster), ("unit", criteria.unit),
+            ("criteria", criteria.issued.stream), ("version", str(criteria.issued.latest)),
+            ("position", str(criteria.as_of.position)),
         ):  # fmt: skip
             self.marks.write_string(self.marked, 0, name)
             self.marks.write_string(self.marked, 1, value)
@@ -391,10 +399,10 @@ class _Drawing:
 def _applying(criteria: Sequence[Criterion], leaves: Mapping[str, Leaf]) -> Iterator[Criterion]:
     """Yield the criteria on which a unit is scored, with the headings above them."""
     parents = {criterion.code: criterion.parent for criterion in criteria}
-    used: set[str | None] = set()
+    codes: set[str | None] = set()
     for code in leaves:
-        at: str | None = code
-        while at is not None and at not in used:
-            used.add(at)
-            at = parents.get(at)
-    return (criterion for criterion in criteria if criterion.code in used)
+        ancestor: str | None = code
+        while ancestor is not None and ancestor not in codes:
+            codes.add(ancestor)
+            ancestor = parents.get(ancestor)
+    return (criterion for criterion in criteria if criterion.code in codes)

@@ -1,4 +1,4 @@
-"""Write tables as a workbook (XLSX) or as CSV: one row a thing, one column a fact about it."""
+"""Write plain tables as a workbook (XLSX) or as CSV."""
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
@@ -50,17 +50,19 @@ class Tab(NamedTuple):
         head = TOP if self.title else 0
         if self.title:
             book.title(page, self.title, self.about)
-        for n, column in enumerate(self.columns):
-            page.set_column(n, n, column.width)
-            book.write(page, head, n, column.name, bold=True, align="center", bg_color=HEAD_GREY)
+        for index, column in enumerate(self.columns):
+            page.set_column(index, index, column.width)
+            book.write(
+                page, head, index, column.name, bold=True, align="center", bg_color=HEAD_GREY
+            )
         set_height(page, head, [Wrapped(c.name, c.width - 2, bold=True) for c in self.columns])
         last = head
         for last, row in enumerate(self.rows, start=head + 1):
-            for n, (column, cell) in enumerate(zip(self.columns, row, strict=True)):
+            for index, (column, cell) in enumerate(zip(self.columns, row, strict=True)):
                 if column.bold:
-                    book.write(page, last, n, cell, bold=True)
+                    book.write(page, last, index, cell, bold=True)
                 else:
-                    book.write(page, last, n, cell)
+                    book.write(page, last, index, cell)
             texts = zip(self.columns, row, strict=True)
             set_height(
                 page, last, [Wrapped(t, c.width, c.bold) for c, t in texts if isinstance(t, str)]

@@ -13,8 +13,10 @@ COLUMNS = (
 )  # fmt: skip
 
 
-def sheet_of_signals(answer: SignalsView, names: Mapping[str, str], year: str, shown: str) -> Tab:
-    """Return what the page of signals shows; `shown` says as of when."""
+def sheet_of_signals(
+    answer: SignalsView, names: Mapping[str, str], year: str, as_of_text: str
+) -> Tab:
+    """Return what the page of signals shows; `as_of_text` says as of when."""
     rows = [
         (
             rank, ", ".join(names.get(unit, unit) for unit in signal.units),
@@ -24,5 +26,5 @@ def sheet_of_signals(answer: SignalsView, names: Mapping[str, str], year: str, s
         )
         for rank, signal in enumerate(answer.signals, start=1)
     ]  # fmt: skip
-    about = f"Dấu hiệu chưa phải là kết luận vi phạm. {shown}"
-    return Tab("Dấu hiệu", COLUMNS, rows, f"DẤU HIỆU CẦN KIỂM TRA {year.upper()}", about, kept=2)
+    subtitle = f"Dấu hiệu chưa phải là kết luận vi phạm. {as_of_text}"
+    return Tab("Dấu hiệu", COLUMNS, rows, f"DẤU HIỆU CẦN KIỂM TRA {year.upper()}", subtitle, kept=2)

@@ -18,10 +18,10 @@ _COLUMNS = (
 def years_workbook(answer: YearsOfUnit) -> bytes:
     """Return the workbook: a sheet for the unit, and one for each predecessor."""
     tabs = [Tab("Thành tích", _COLUMNS, _rows(answer.years), "Thành tích các năm", answer.name)]
-    for n, one in enumerate(answer.predecessors, start=1):
-        about = f"{one.name}, đến hết ngày {viet_day(one.to_day)}"
+    for number, predecessor in enumerate(answer.predecessors, start=1):
+        subtitle = f"{predecessor.name}, đến hết ngày {viet_day(predecessor.to_day)}"
         title = "Thành tích của đơn vị tiền thân"
-        tabs.append(Tab(f"Tiền thân {n}", _COLUMNS, _rows(one.years), title, about))
+        tabs.append(Tab(f"Tiền thân {number}", _COLUMNS, _rows(predecessor.years), title, subtitle))
     return workbook(tabs, answer.as_of)
 
 
@@ -29,14 +29,18 @@ def _rows(years: Sequence[YearOfUnit]) -> Iterator[tuple[Cell, ...]]:
     for year in reversed(years):
         if not year.results:
             yield year.year, "Chưa có quyết định nào" if year.season else "Sổ chưa có số liệu", None
-        is_awarded = any(one.kind == "AWARD" and not one.cancelled for one in year.results)
+        is_awarded = any(result.kind == "AWARD" and not result.cancelled for result in year.results)
         for result in year.results:
             if result.kind == "NOTHING" and is_awarded:
                 continue
-            yield year.year, _called(result), _cited(result.document) if result.document else None
+            yield (
+                year.year,
+                _result_label(result),
+                _citation(result.document) if result.document else None,
+            )
 
 
-def _called(result: YearResult) -> str:
+def _result_label(result: YearResult) -> str:
     kind = RESULT_KINDS[result.kind].capitalize()
     name = result.name if result.kind == "AWARD" else ": ".join(filter(None, (kind, result.name)))
     marks = {
@@ -44,11 +48,11 @@ def _called(result: YearResult) -> str:
         "cần xem xét lại": result.flagged,
         FROM_PAPERS: result.from_paper,
     }
-    said = "; ".join(says for says, applies in marks.items() if applies)
-    return f"{name} ({said})" if said else str(name)
+    remarks = "; ".join(says for says, applies in marks.items() if applies)
+    return f"{name} ({remarks})" if remarks else str(name)
 
 
-def _cited(document: DocumentRef) -> str:
+def _citation(document: DocumentRef) -> str:
     day = viet_day(document.date) if document.date else ""
-    dated = f" ngày {day}" if day and "ngày" not in document.printed.lower() else ""
-    return f"{document.printed}{dated}" + (f"; {document.issuer}" if document.issuer else "")
+    date_suffix = f" ngày {day}" if day and "ngày" not in document.printed.lower() else ""
+    return f"{document.printed}{date_suffix}" + (f"; {document.issuer}" if document.issuer else "")

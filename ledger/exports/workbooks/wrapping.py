@@ -40,21 +40,22 @@ def lines_of(text: str, characters: float, size: float, *, bold: bool = False) -
 def _lines(text: str, room: float, scale: float) -> int:
     if len(text) * scale * _WIDTHS["W"] <= room:
         return 1
-    lines, used, blank = 1, 0.0, _WIDTHS[" "] * scale
+    lines, line_width, blank = 1, 0.0, _WIDTHS[" "] * scale
     for word in text.split(" "):
         width = _width(word) * scale
-        if used and used + width > room:
-            lines, used = lines + 1, 0.0
+        if line_width and line_width + width > room:
+            lines, line_width = lines + 1, 0.0
         if width > room:  # a word is broken where it does not fit
-            more = int(width // room)
-            lines, width = lines + more, width - more * room
-        used += width + blank
+            extra_lines = int(width // room)
+            lines, width = lines + extra_lines, width - extra_lines * room
+        line_width += width + blank
     return lines
 
 
 @lru_cache(maxsize=8_192)
 def _width(word: str) -> int:
     bare = (
-        _WIDTHS.get(c) or _WIDTHS.get(unicodedata.normalize("NFD", c)[0], _OTHERS) for c in word
+        _WIDTHS.get(letter) or _WIDTHS.get(unicodedata.normalize("NFD", letter)[0], _OTHERS)
+        for letter in word
     )
     return sum(bare)
