@@ -165,7 +165,8 @@ class SummarySeason:
     def _paper(self, name: str, label: str, example: str, proposed: str = "") -> DocumentRef:
         """Ask for a paper with its day; until it is named, one of today stands in."""
         line = self._ask(name, label, f"Ghi cả ngày, như: {example}/{self._year}.", proposed)
-        day, today = printed_day(line), self._ledger.today()
+        day = printed_day(line)
+        today = self._ledger.today()
         if day is None or not _EARLIEST <= day <= today:
             self._wrong(name, "cần có «ngày» và một ngày từ năm 2000 đến hôm nay")
             return DocumentRef(printed=example, date=today)
@@ -210,7 +211,8 @@ class SummarySeason:
             adopted = [one.regulation for season in ours.values() for one in season.regulations]
             if not (regulation := self._regulation(council, first, chosen, typed, adopted)):
                 return False
-            new, code = first_year(first), str(first.year)
+            new = first_year(first)
+            code = str(first.year)
             new["name"] += f" (bảng {len(same) + 1})" if same else ""
             self._offers_apart = True
             self.season = code if code not in seasons else code_from_name(new["name"], seasons)
@@ -396,7 +398,8 @@ class SummarySeason:
 
     def _correct(self, card: _Card, reason: str) -> None:
         """Put right the entries that gave a card's wrong figures, the latest first."""
-        (sent, *events), was = self._entries(card), self._card(card)
+        sent, *events = self._entries(card)
+        was = self._card(card)
         first = card.own or was.figures(Layer.SELF)
         steps = [e for e in events if isinstance(e.facts, CriterionAdjusted)]
         last = {e.facts.criterion: e for e in steps}
@@ -437,7 +440,8 @@ class SummarySeason:
 
     def _tell_corrected(self, card: _Card, was: Scorecard) -> None:
         for layer, name in ((Layer.SELF, "tự chấm"), (Layer.REVIEW, "đã chấm")):
-            old, new = was.figures(layer), self._card(card).figures(layer)
+            old = was.figures(layer)
+            new = self._card(card).figures(layer)
             if old != new and (card.differs or layer is Layer.SELF):
                 self._tell(card, f"Sửa sai điểm {name}: {_total(old)} thành {_total(new)}")
 

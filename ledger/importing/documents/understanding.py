@@ -252,14 +252,15 @@ class UnderstoodTable:
             found.append(self.keeping)
         # Only the clerk is asked for the day: others mostly record an act on the day they do it.
         asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
-        return [
-            replace(one, hint=f"{NO_DAY}.", required=True)
-            if one.name == DAY and asks
-            else replace(one, hint="Theo phần đầu của tệp.")
-            if one.value and read.get(one.name) == one.value
-            else one
-            for one in with_day_explained(found, act, self.missed_day())
-        ]
+        fields = []
+        for one in with_day_explained(found, act, self.missed_day()):
+            if one.name == DAY and asks:
+                fields.append(replace(one, hint=f"{NO_DAY}.", required=True))
+            elif one.value and read.get(one.name) == one.value:
+                fields.append(replace(one, hint="Theo phần đầu của tệp."))
+            else:
+                fields.append(one)
+        return fields
 
     def doubted(self) -> dict[str, str]:
         """Return the fields whose likely value the file speaks against, each with the reason."""

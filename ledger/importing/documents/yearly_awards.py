@@ -50,7 +50,8 @@ def of_the_year(
         cause = f"Tệp ghi «{words}». " if words else ""
         cause = cause or (f"Văn bản đề ngày {viet_day(early)}, khi chưa hết năm. " if early else "")
         groups.setdefault((cause, bool(cause) or not names_year), []).append(one)
-    names, kept = choices.named_in_season(*choices.names("unit")), list[Proposal]()
+    names = choices.named_in_season(*choices.names("unit"))
+    kept: list[Proposal] = []
     for n, ((cause, is_open), rows) in enumerate(groups.items(), 1):
         units = ", ".join(dict.fromkeys(names[one.unit] for one in rows))
         key, asks = f"{_KEY}-{n}" if n > 1 else _KEY, f"{cause}Đây là khen thưởng nào?"
@@ -75,7 +76,8 @@ def ask_which_stands(
     held: dict[PaperEntry, Collection[Key]],
 ) -> None:
     """Ask about each other decision by which the ledger has awards of the file; plan its end."""
-    names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
+    names = choices.named_in_season(*choices.names("unit"))
+    awards = choices.names("award")
     for entry, keys in held.items():
         paper, position = paper_of(entry.lead), entry.events[0].position
         cited = f"«{paper.printed}»" if paper else f"sự kiện số {position}"

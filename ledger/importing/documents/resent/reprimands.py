@@ -95,11 +95,10 @@ def compare(
     }
     others = [c for c in standing if (c.batch.position, c.paper.code) not in matched_rows]
     omitted_keys = [(c.paper.document.printed,) for c in others if c.batch.position in batches]
-    is_again = len({*map(first_acts(events), batches.values())}) == 1
-    is_again &= len(copies) == len(listed) or all(
-        batch.facts.month == month for batch in batches.values()
-    )
     number = number_of(plan.paper) if plan.paper else ""
+    is_again = len({*map(first_acts(events), batches.values())}) == 1
+    is_same_month = all(batch.facts.month == month for batch in batches.values())
+    is_again &= len(copies) == len(listed) or is_same_month
     is_again &= not any(_is_other_list(batch, number, plan.day) for batch in batches.values())
     heads = {
         (HEAD, str(position)): batch
@@ -139,25 +138,54 @@ def compare(
         ),
         has_grown=len(voids) < len(listed),
     )
-    by_batch = defaultdict[int, list[_CorrectedPart]](list)
-    for title in (title for title in copies if plan.corrects and (title,) in plan.changed):
-        for index, (position, group) in enumerate(_by_batch(copies[title]).items()):
-            units = [*_kinds([c.paper for c in group]), *(() if index else added_units[title])]
-            by_batch[position] += _assign_parts(plan, group, targets[title], units)
+    by_batch = _corrected_parts(plan, copies, targets, added_units)
     for position, batch in sorted(batches.items()) if plan.corrects else ():
-        is_changed = (HEAD, str(position)) in plan.changed
-        if is_changed or by_batch[position]:
-            head = (plan.paper, plan.day, month) if is_changed else (None, None, None)
-            patch = partial(_patch, by_batch[position], *head)
-            find_papers = partial(_rows_of_letter, by_batch[position]) if is_letter else None
-            entry = PaperEntry([batch])
-            plan.acts.append(correction(plan, entry, _ACT, patch, whole=False, cited=find_papers))
+        _plan_correction(plan, batch, by_batch[position], month, is_letter=is_letter)
     new_units: dict[str, Collection[str]] = {
         title: _kinds(group)
         for title, group in listed.items()
         if plan.takes((title,)) and (title,) not in plan.same
     }
     return new_units | {title: units for title, units in added_units.items() if units and is_part}
+
+
+def _corrected_parts(
+    plan: FilePlan,
+    copies: Mapping[str, Sequence[_Copy]],
+    targets: Mapping[str, Sequence[ListedReprimand]],
+    added_units: Mapping[str, Sequence[str]],
+) -> defaultdict[int, list[_CorrectedPart]]:
+    """Return the changed documents as they are to be, by the position of their batch.
+
+    Units that a document gains go into its first batch.
+    """
+    by_batch = defaultdict[int, list[_CorrectedPart]](list)
+    for title in (title for title in copies if plan.corrects and (title,) in plan.changed):
+        for index, (position, group) in enumerate(_by_batch(copies[title]).items()):
+            units = [
+                *_kinds([copy.paper for copy in group]),
+                *(() if index else added_units[title]),
+            ]
+            by_batch[position] += _assign_parts(plan, group, targets[title], units)
+    return by_batch
+
+
+def _plan_correction(
+    plan: FilePlan,
+    batch: AnyRecorded,
+    parts: Sequence[_CorrectedPart],
+    month: str | None,
+    *,
+    is_letter: bool,
+) -> None:
+    """Plan the correction of a batch, if its heading or one of its documents has changed."""
+    is_changed = (HEAD, str(batch.position)) in plan.changed
+    if is_changed or parts:
+        head = (plan.paper, plan.day, month) if is_changed else (None, None, None)
+        patch = partial(_patch, parts, *head)
+        find_papers = partial(_rows_of_letter, parts) if is_letter else None
+        entry = PaperEntry([batch])
+        plan.acts.append(correction(plan, entry, _ACT, patch, whole=False, cited=find_papers))
 
 
 def _valid_and_void_copies(
