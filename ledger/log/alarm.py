@@ -33,9 +33,9 @@ class Alarm(Exception):  # noqa: N818 — a finding about the ledger, not an err
         return Alarm, (self.code, self.words, self.position)
 
 
-def raise_alarm(directory: Path, alarm: Alarm, at: str) -> None:
+def raise_alarm(directory: Path, alarm: Alarm, timestamp: str) -> None:
     """Write an alarm to `alarm.json`, where everyone looks, and to the list (`alarms.jsonl`)."""
-    record = {"at": at, "code": alarm.code, "position": alarm.position, "words": alarm.words}
+    record = {"at": timestamp, "code": alarm.code, "position": alarm.position, "words": alarm.words}
     line = json.dumps(record, ensure_ascii=False)
     durable.append_lines(directory / "alarms.jsonl", f"{line}\n".encode())
     durable.replace(directory / "alarm.json", f"{line}\n".encode())

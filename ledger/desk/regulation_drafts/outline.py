@@ -65,19 +65,31 @@ class Step(NamedTuple):
     topics: tuple[FormTopic, ...]
 
 
-def _rule(table: str, title: str, *entries: RuleEntry, about: Any = "", **more: Any) -> FormTopic:  # noqa: ANN401
+def _rule(
+    table: str,
+    title: str,
+    *entries: RuleEntry,
+    about: Any = "",  # noqa: ANN401
+    **options: Any,  # noqa: ANN401
+) -> FormTopic:
     by_code = about if isinstance(about, dict) else {"": about}
-    name = more.pop("name", table)
-    return FormTopic(name=name, table=table, title=title, entries=entries, about=by_code, **more)
+    name = options.pop("name", table)
+    return FormTopic(name=name, table=table, title=title, entries=entries, about=by_code, **options)
 
 
-def _plain(name: str, title: str, *entries: RuleEntry, table: str = "", **more: Any) -> FormTopic:  # noqa: ANN401
+def _plain(
+    name: str,
+    title: str,
+    *entries: RuleEntry,
+    table: str = "",
+    **options: Any,  # noqa: ANN401
+) -> FormTopic:
     """Return a topic that is always there, and has no clause."""
-    return _rule(table, title, *entries, name=name, optional=False, cited=False, **more)
+    return _rule(table, title, *entries, name=name, optional=False, cited=False, **options)
 
 
-def _one_of(at: str, label: str, choices: Any, **more: Any) -> RuleEntry:  # noqa: ANN401
-    return RuleEntry(at, label, "select", choices=choices, **more)
+def _one_of(path: str, label: str, choices: Any, **options: Any) -> RuleEntry:  # noqa: ANN401
+    return RuleEntry(path, label, "select", choices=choices, **options)
 
 
 def _citing(topic: str, label: str, hint: str = "") -> RuleEntry:

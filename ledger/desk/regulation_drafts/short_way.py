@@ -43,24 +43,24 @@ def examples_for_office(ledger: Ledger) -> list[tuple[str, Regulation]]:
     likeliest = _WARD if council.level == "COMMUNE" else _DEPARTMENTS
     if council.from_day and council.from_day.month != 1:
         likeliest = _SCHOOLS
-    ids = sorted(_FOR_WHOM, key=lambda one: one != likeliest)
-    return [(_FOR_WHOM[one], from_text(examples()[one])) for one in ids]
+    ids = sorted(_FOR_WHOM, key=lambda example: example != likeliest)
+    return [(_FOR_WHOM[example], from_text(examples()[example])) for example in ids]
 
 
-def ready_draft(ledger: Ledger, example: str, known: Mapping[str, str]) -> Draft:
+def ready_draft(ledger: Ledger, example: str, regulations: Mapping[str, str]) -> Draft:
     """Return the draft of an example with everything filled in that the ledger knows."""
-    draft = Draft.of(examples()[example], known, borrowed=True)
+    draft = Draft.of(examples()[example], regulations, borrowed=True)
     _name_office(draft, ledger, first_council(ledger))
     draft.set(SHORT, "1")
     return draft
 
 
-def unwritten_draft(ledger: Ledger, example: str, known: Mapping[str, str]) -> Draft:
+def unwritten_draft(ledger: Ledger, example: str, regulations: Mapping[str, str]) -> Draft:
     """Return an example's draft for an office that has no regulation: it names no paper.
 
     Nobody has set its due days and required steps, so nobody may be found to have missed them.
     """
-    draft = ready_draft(ledger, example, known)
+    draft = ready_draft(ledger, example, regulations)
     draft.set("paper.0.title", f"{_WHOLE} mẫu")
     draft.set("paper.0.paper.symbol", "không có")
     draft.set("paper.0.paper.unwritten", "1")
@@ -75,9 +75,9 @@ def unwritten_draft(ledger: Ledger, example: str, known: Mapping[str, str]) -> D
     return draft
 
 
-def blank_draft(ledger: Ledger, known: Mapping[str, str]) -> Draft:
+def blank_draft(ledger: Ledger, regulations: Mapping[str, str]) -> Draft:
     """Return a draft without rules, with empty rows for awards and grades."""
-    draft = Draft.blank(known)
+    draft = Draft.blank(regulations)
     councils = [*ledger.states(Council).values()]
     _name_office(draft, ledger, councils[0] if len(councils) == 1 else None)
     for name, rows in _EMPTY_ROWS.items():

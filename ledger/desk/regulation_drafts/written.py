@@ -72,8 +72,8 @@ class WrittenDraft:
         tables = {**self.tables}
         comment = tables.pop(COMMENT, "")
         text = to_toml(tables, comment)
-        as_written, uploaded = self._draft.values(UPLOADED) or ("", "")
-        return uploaded if text == as_written else text
+        as_written, uploaded_text = self._draft.values(UPLOADED) or ("", "")
+        return uploaded_text if text == as_written else text
 
     @cached_property
     def checked(self) -> CheckedRegulation:
@@ -101,12 +101,20 @@ class WrittenDraft:
         return self._clauses.get(clause_id(citation).lower(), {}).get("text") or ""
 
     def _in_words(self, says: str) -> str:
+        """Reword a fault of the file check for a clerk: without keys, and with names for codes."""
         for pattern, instead in _FOR_FILES:
             says = re.sub(pattern, instead, says)
-        names = (e.choices for t in TOPICS.values() for e in t.entries if e.kind == "select")
-        known = {c: n for of in names if not isinstance(of, str) for c, n in of.items()}
-        known |= {code: self._draft.value(f"{row}.name") for row, code in self._codes.items()}
-        return re.sub(r"«([A-Z][A-Z0-9_-]+)»", lambda m: f"«{known.get(m[1], m[1])}»", says)
+        choice_lists = (e.choices for t in TOPICS.values() for e in t.entries if e.kind == "select")
+        names_by_code = {
+            code: name
+            for choices in choice_lists
+            if not isinstance(choices, str)
+            for code, name in choices.items()
+        }
+        names_by_code |= {
+            code: self._draft.value(f"{row}.name") for row, code in self._codes.items()
+        }
+        return re.sub(r"«([A-Z][A-Z0-9_-]+)»", lambda m: f"«{names_by_code.get(m[1], m[1])}»", says)
 
     def _fault(self, name: str, says: str) -> None:
         self._unread.setdefault(name, [says])
@@ -117,8 +125,8 @@ class WrittenDraft:
         if topic.optional and self._draft.is_on(topic) and not rows:
             self._fault(topic.name, f"chưa ghi {topic.row} nào; không có thì bỏ đánh dấu")
         for row in rows:
-            borrowed = self._draft.value(f"{row}.borrowed")
-            if borrowed and not (self._all_cases or self._draft.value(f"{row}.{KEEP.name}")):
+            is_borrowed = self._draft.value(f"{row}.borrowed")
+            if is_borrowed and not (self._all_cases or self._draft.value(f"{row}.{KEEP.name}")):
                 continue
             if not topic.table:
                 self._write_row(topic, row, self.tables, ())
@@ -126,10 +134,10 @@ class WrittenDraft:
                 self.tables[topic.table] = table = self._draft.rest(row)
                 self._write_row(topic, row, table, (topic.table,))
             else:
-                listed = self.tables.setdefault(topic.table, [])
-                listed.append(table := self._draft.rest(row))
-                self._fields[topic.table, len(listed) - 1] = row
-                self._write_row(topic, row, table, (topic.table, len(listed) - 1))
+                row_tables = self.tables.setdefault(topic.table, [])
+                row_tables.append(table := self._draft.rest(row))
+                self._fields[topic.table, len(row_tables) - 1] = row
+                self._write_row(topic, row, table, (topic.table, len(row_tables) - 1))
                 if topic.marked_by:
                     self.cases[row] = table.get("says", "")
         if topic is LETTER:
@@ -139,7 +147,7 @@ class WrittenDraft:
                 verbatim = f"{clause.get('label', '')} {clause.get('text', '')}"
                 self._wording.setdefault(key, verbatim.strip())
 
-    def _write_row(self, topic: FormTopic, row: str, table: Table, at: Path) -> None:
+    def _write_row(self, topic: FormTopic, row: str, table: Table, row_path: Path) -> None:
         draft = self._draft
         if topic.coded:
             table["code"] = self._codes.get(row, "X")
@@ -148,9 +156,9 @@ class WrittenDraft:
                 continue
             name = f"{row}.{entry.name}"
             for path in entry.paths:
-                self._fields[(*at, *path)] = name
+                self._fields[(*row_path, *path)] = name
             try:
-                entry.put_into(table, self._chosen(entry, draft.values(name)))
+                entry.put_into(table, self._with_codes(entry, draft.values(name)))
             except Invalid as invalid:
                 self._fault(name, invalid.says)
         self._complete(topic, row, table)
@@ -172,13 +180,13 @@ class WrittenDraft:
                 self._fault(f"{topic.name}.clause", "còn để trống")
             table["clause"] = self._clause(draft.citation(topic, row))["id"]
 
-    def _chosen(self, entry: RuleEntry, typed: list[str]) -> list[str]:
+    def _with_codes(self, entry: RuleEntry, texts: list[str]) -> list[str]:
         """Return what was typed, with codes for the rows that it names."""
         if not entry.choices or not isinstance(entry.choices, str):
-            return typed
-        if any(one not in self._draft.choices(entry.choices) for one in typed):
+            return texts
+        if any(text not in self._draft.choices(entry.choices) for text in texts):
             raise Invalid("mục đã chọn không còn trong quy định; hãy chọn lại")
-        return [self._codes.get(one, one) for one in typed]
+        return [self._codes.get(text, text) for text in texts]
 
     def _identify(self) -> None:
         """Give it an id that the ledger does not have, and complete what is said of its paper."""
@@ -190,9 +198,9 @@ class WrittenDraft:
             paper.pop("unwritten", None)  # the office has a paper by now
         paper.setdefault("subject", tables.get("title", "?"))
         issuer = re.sub("uy ban nhan dan|ubnd", "", fold_marks(paper.get("issuer", "")))
-        taken = [*draft.known, *draft.values(TAKEN)]
-        made = free_code(f"{paper['year']} {paper.get('number', '')} {issuer}", taken)
-        tables["id"] = made if draft.value("id") in {"", *taken} else draft.value("id")
+        used_ids = [*draft.known, *draft.values(TAKEN)]
+        new_id = free_code(f"{paper['year']} {paper.get('number', '')} {issuer}", used_ids)
+        tables["id"] = new_id if draft.value("id") in {"", *used_ids} else draft.value("id")
         self._fields["paper",] = PAPER.name
 
     def _clause(self, citation: str) -> Table:
@@ -212,10 +220,10 @@ class WrittenDraft:
         return clause
 
     def _give_id(self, clause: Table) -> None:
-        wanted = clause_id(clause.get("cited", ""))[:_ID_LENGTH]
-        clause["id"], n = wanted, 1
+        base_id = clause_id(clause.get("cited", ""))[:_ID_LENGTH]
+        clause["id"], suffix = base_id, 1
         while clause["id"] in self._ids:
-            clause["id"] = f"{wanted}_{(n := n + 1)}"
+            clause["id"] = f"{base_id}_{(suffix := suffix + 1)}"
         self._ids.add(clause["id"])
 
     @cached_property
@@ -225,11 +233,17 @@ class WrittenDraft:
     def _write_clauses(self) -> None:
         """Put topics and rules by hand on their clauses, and give each clause an id."""
         draft, tables = self._draft, self.tables
-        unnamed = draft.values("unnamed")
-        cited = {about: c for about, c in draft.implied_topics().items() if about not in unnamed}
-        cited |= {about.replace(":", "."): c for about, c in tables.pop(ABOUT, {}).items()}
-        for about, citation in cited.items():
-            self._clause(citation).setdefault("about", []).append(about)
+        omitted_topics = draft.values("unnamed")
+        citations = {
+            topic: source
+            for topic, source in draft.implied_topics().items()
+            if topic not in omitted_topics
+        }
+        citations |= {
+            topic.replace(":", "."): source for topic, source in tables.pop(ABOUT, {}).items()
+        }
+        for topic, citation in citations.items():
+            self._clause(citation).setdefault("about", []).append(topic)
         rows = tables.pop(BY_HAND.table, ())
         for row, rule in zip(draft.filled_rows(BY_HAND), rows, strict=True):
             clause = self._clause(rule.get("clause", ""))

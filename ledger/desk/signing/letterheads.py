@@ -48,8 +48,8 @@ def save(ledger: Ledger, office: str, settings: OfficeSettings, by: Actor) -> St
     """
     expect_own(ledger, office, by)
     while (last := letterhead(ledger, office)).settings != settings:
-        given = (office, settings.model_dump_json(), by.person, office)
-        if ledger.execute(_SAVE, given):
+        parameters = (office, settings.model_dump_json(), by.person, office)
+        if ledger.execute(_SAVE, parameters):
             return letterhead(ledger, office)
     ledger.journal.wait_replicated()
     return last
@@ -69,7 +69,9 @@ def offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
         seasons = [s.season for s in present_scopes(ledger, actor) if not s.rules.scoring.review]
         headless = [cluster for s in seasons if s for cluster in clusters_of(ledger, s)]
         councils = [council for council, body in serves if body == actor.body]
-        above = [code for one in councils for code in districts(ledger, one, ledger.today())]
+        above = [
+            code for council in councils for code in districts(ledger, council, ledger.today())
+        ]
         return (*councils, *headless, *above)
     return ()
 

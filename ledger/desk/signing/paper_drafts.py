@@ -82,8 +82,8 @@ def drafted(
     ledger: Ledger, act: str, place: Mapping[str, str], body: BaseModel, actor: Actor
 ) -> Drafted:
     """Rehearse an act without its paper. It is refused as it would be with the signed one."""
-    unsigned = body.model_copy(update={str(paper_field(act)): STAND_IN})
-    events = rehearse(ledger.expecting([_NO_FILE]), act, place, unsigned, by=actor).events
+    unsigned_body = body.model_copy(update={str(paper_field(act)): STAND_IN})
+    events = rehearse(ledger.expecting([_NO_FILE]), act, place, unsigned_body, by=actor).events
     return _cited_by(ledger, act, place, body, events)
 
 
@@ -93,8 +93,8 @@ def drafted_as(
     """Return the events to draw a paper with. Refused: the act's body gives another paper."""
     trait = paper_request.kind.trait
     action = ACTIONS[str(trait.act)]
-    known = {"season": season, trait.about: paper_request.about}
-    draft = drafted(ledger, action.name, {n: known[n] for n in action.parameters}, body, actor)
+    codes = {"season": season, trait.about: paper_request.about}
+    draft = drafted(ledger, action.name, {n: codes[n] for n in action.parameters}, body, actor)
     if draft.wanted != paper_request:
         other = f"{draft.wanted.kind.trait.viet} ({draft.wanted.about})"
         raise Refused(f"nội dung này là của văn bản khác: {other}", field="act")
@@ -111,12 +111,14 @@ def _cited_by(
     if not events:
         raise Refused("điều này đã có trong sổ, nên không còn gì để soạn dự thảo")
     season = ledger.state(Season, place["season"])
-    given = {"council": season.council, **dict(body), **place}
+    values = {"council": season.council, **dict(body), **place}
     kind = next(
-        k for k in PaperKind if act in k.trait.acts and k.trait.period == given.get("period")
+        candidate
+        for candidate in PaperKind
+        if act in candidate.trait.acts and candidate.trait.period == values.get("period")
     )
-    if kind.trait.about not in given:  # an act on one unit cites a paper about its cluster
-        given["cluster"] = cluster_of(ledger, place["unit"], events[0].on, season)
+    if kind.trait.about not in values:  # an act on one unit cites a paper about its cluster
+        values["cluster"] = cluster_of(ledger, place["unit"], events[0].on, season)
     if isinstance(first := events[0].facts, AwardProposed):
         kind = _OF_PROPOSER[first.proposed_by]
     if isinstance(first, AwardDecided) and first.authority != "DISTRICT":
@@ -126,7 +128,7 @@ def _cited_by(
         if all(event.facts.level not in above for event in events):
             raise Refused("không có mức nào do cấp trên tặng, nên không có tờ trình gửi cấp trên")
     coming = () if kind.trait.symbol == _REPORT else events
-    return Drafted(WantedPaper(kind, given[kind.trait.about]), coming)
+    return Drafted(WantedPaper(kind, values[kind.trait.about]), coming)
 
 
 def remember(ledger: Ledger, form: Form, draft: Drafted) -> None:
@@ -149,8 +151,8 @@ def changed_since(
         draft = _cited_by(ledger, form.act, form.place, body, events)
     except Refused:  # it gives no paper, though it may have when it was drafted
         draft = None
-    given = {"id": form.id, "paper": _key(form, draft) if draft else None}
-    row = ledger.row(_LAST, given)
+    parameters = {"id": form.id, "paper": _key(form, draft) if draft else None}
+    row = ledger.row(_LAST, parameters)
     if row is None:
         return None
     digest, day, noted_on = row
@@ -162,8 +164,8 @@ def changed_since(
 
 def _note(ledger: Ledger, form: Form, draft: Drafted, digest: str, day: date) -> None:
     """Note a paper's last draft on a form, and on no other that waits."""
-    given = {"id": form.id, "paper": _key(form, draft), "digest": digest, "day": day}
-    ledger.execute(_NOTE, given)
+    parameters = {"id": form.id, "paper": _key(form, draft), "digest": digest, "day": day}
+    ledger.execute(_NOTE, parameters)
 
 
 def _key(form: Form, draft: Drafted) -> str:

@@ -50,7 +50,7 @@ _OF_OFFICES = (
     " where signed is not null and office = any(%s) order by at desc, id"
 )
 _SIGNED_IN = f"select {_COLUMNS} from desk.papers where signed = any(%s) order by at, id"  # noqa: S608 — constants
-_ONE = f"select {_COLUMNS} from desk.papers where id = %s"  # noqa: S608 — constants
+_PAPER_BY_ID = f"select {_COLUMNS} from desk.papers where id = %s"  # noqa: S608 — constants
 _NUMBERED = (
     "select from desk.papers where id <> %s and office = %s and document ->> 'symbol' = %s"
     " and ltrim(document ->> 'number', '0') = ltrim(%s, '0') and left(document ->> 'date', 4) = %s"
@@ -60,7 +60,7 @@ _SAVE = (
     " document, sha256, person, drafted) values (%s, %s, %s, %s, %s, %s, %s::jsonb, %s, %s,"
     " %s::jsonb, %s, %s, %s)"
 )
-_SIGNED = (
+_SET_SIGNED = (
     "update desk.papers set replaced = array_remove(replaced || signed, null), signed = %s,"
     " document = %s::jsonb where id = %s"
 )
@@ -97,11 +97,11 @@ class IssuedPaper(Value):
     @classmethod
     def of(cls, row: Sequence[Any]) -> IssuedPaper:
         """Return the paper in a row."""
-        given = dict(zip(cls.model_fields, row, strict=True))
-        given["typed"] = Particulars.model_validate_json(given["typed"])
-        given["document"] = DocumentRef.model_validate_json(given["document"])
-        given["kind"] = PaperKind(given["kind"])
-        return cls(**given)
+        columns = dict(zip(cls.model_fields, row, strict=True))
+        columns["typed"] = Particulars.model_validate_json(columns["typed"])
+        columns["document"] = DocumentRef.model_validate_json(columns["document"])
+        columns["kind"] = PaperKind(columns["kind"])
+        return cls(**columns)
 
 
 def drawing(
@@ -121,8 +121,10 @@ def drawing(
     def settings(office: str) -> OfficeSettings:
         return letterhead(ledger, office).settings
 
-    to = seer(ledger, reader, ledger.today()) if reader else NOBODY
-    return Drawing(ledger, season, settings, as_of=as_of, valid_on=valid_on, coming=coming, seer=to)
+    viewer = seer(ledger, reader, ledger.today()) if reader else NOBODY
+    return Drawing(
+        ledger, season, settings, as_of=as_of, valid_on=valid_on, coming=coming, seer=viewer
+    )
 
 
 def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn from
@@ -145,45 +147,45 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
     NotAllowed: another office issues it. Refused: the number, the id or the key is taken.
     """
     digest = digest_of(ledger, season, wanted, coming) if coming else None
-    if known := issued_before(ledger, id, season, wanted, typed):
-        if known.drafted != digest:
+    if existing := issued_before(ledger, id, season, wanted, typed):
+        if existing.drafted != digest:
             raise _used_for_another()
-        return known
-    drawn = drawing(ledger, season, as_of=as_of, valid_on=valid_on, coming=coming)
-    office = drawn.office(wanted)
+        return existing
+    drawer = drawing(ledger, season, as_of=as_of, valid_on=valid_on, coming=coming)
+    office = drawer.office(wanted)
     expect_own(ledger, office, by)
-    own = letterhead(ledger, office)
-    drawn = Drawing(
+    office_letterhead = letterhead(ledger, office)
+    drawer = Drawing(
         ledger,
         season,
-        lambda _: own.settings,
-        as_of=drawn.position,
+        lambda _: office_letterhead.settings,
+        as_of=drawer.position,
         valid_on=valid_on,
         coming=coming,
         seer=_ISSUER,
     )
-    paper = drawn.paper(wanted, typed)
-    letter = drawn.letter(wanted, typed)
-    document = _named(paper, letter)
+    paper = drawer.paper(wanted, typed)
+    letter = drawer.letter(wanted, typed)
+    document = _document_ref(paper, letter)
     id_ = id or new_id()
     _check(document, letter)
     _expect_free(ledger, id_, office, document)
-    file = printed(paper, drawn.at)
-    kept = ledger.keep_file(file, PDF, by=by, command=f"paper-{id_}")
+    file = printed(paper, drawer.at)
+    stored_file = ledger.keep_file(file, PDF, by=by, command=f"paper-{id_}")
     if command:
         ledger.keep_file(file, PDF, by=by, command=command[0], content=command[1])
-    document = document.model_copy(update={"sha256": kept.sha256})
+    document = document.model_copy(update={"sha256": stored_file.sha256})
     values = (
-        id_, season, wanted.kind.value, wanted.about, office, own.version, typed.model_dump_json(),
-        drawn.as_of.position, valid_on, document.model_dump_json(exclude_none=True), kept.sha256,
-        by.person, digest,
+        id_, season, wanted.kind.value, wanted.about, office, office_letterhead.version,
+        typed.model_dump_json(), drawer.as_of.position, valid_on,
+        document.model_dump_json(exclude_none=True), stored_file.sha256, by.person, digest,
     )  # fmt: skip
     try:
         ledger.execute(_SAVE, values)
     except UniqueViolation:
-        if known := issued_before(ledger, id, season, wanted, typed):
-            return known  # the same request was sent twice at once
-        raise _taken(document) from None
+        if existing := issued_before(ledger, id, season, wanted, typed):
+            return existing  # the same request was sent twice at once
+        raise _number_in_use(document) from None
     return issued_paper(ledger, id_)
 
 
@@ -192,27 +194,29 @@ def issued_before(
     id: str | None,  # noqa: A002 — the word that fits
     season: str,
     paper_request: WantedPaper,
-    typed: Particulars,
+    particulars: Particulars,
 ) -> IssuedPaper | None:
     """Return the paper that has an id already. Refused: it is another one."""
     if id is None:
         return None
     try:
-        known = issued_paper(ledger, id)
+        existing = issued_paper(ledger, id)
     except Unknown:
         return None
-    if (known.season, known.wanted, known.typed) != (season, paper_request, typed):
+    if (existing.season, existing.wanted, existing.typed) != (season, paper_request, particulars):
         raise _used_for_another()
     ledger.journal.wait_replicated()
-    return known
+    return existing
 
 
 def issued_papers(
     ledger: Ledger, season: str, paper_request: WantedPaper | None = None
 ) -> tuple[IssuedPaper, ...]:
     """Return the issued papers of a season, or those of one kind on one thing, the last first."""
-    kind, about = (paper_request.kind.value, paper_request.about) if paper_request else (None, None)
-    rows = ledger.rows(_LISTED, (season, kind, kind, about, about))
+    kind, subject = (
+        (paper_request.kind.value, paper_request.about) if paper_request else (None, None)
+    )
+    rows = ledger.rows(_LISTED, (season, kind, kind, subject, subject))
     return tuple(IssuedPaper.of(row) for row in rows)
 
 
@@ -223,18 +227,22 @@ def signed_papers(ledger: Ledger, offices: Sequence[str]) -> tuple[IssuedPaper, 
 
 def issued_paper(ledger: Ledger, id: str) -> IssuedPaper:  # noqa: A002 — the word that fits
     """Return an issued paper. Unknown: there is none of this id."""
-    row = ledger.row(_ONE, (id,))
+    row = ledger.row(_PAPER_BY_ID, (id,))
     if row is None:
         raise Unknown("không có văn bản này: có thể đã được bỏ trước khi ký")
     return IssuedPaper.of(row)
 
 
 def keep_signed(
-    ledger: Ledger, paper: IssuedPaper, file: str, actor: Actor, added: Particulars = NOTHING_TYPED
+    ledger: Ledger,
+    paper: IssuedPaper,
+    file: str,
+    actor: Actor,
+    additions: Particulars = NOTHING_TYPED,
 ) -> IssuedPaper:
     """Remember the signed file of a paper, which must be kept already.
 
-    `added` has the number and the day that were left open until it was signed; what it lacks is
+    `additions` has the number and the day that were left open until it was signed; what it lacks is
     read from the file. NotAllowed: another office issued the paper. Refused: there is no such file,
     it is not signed, it belongs to another paper, or the number is taken.
     """
@@ -246,61 +254,76 @@ def keep_signed(
         raise Refused("tệp này đã gửi cho một văn bản khác", field="file")
     if ledger.unkept([file]):
         raise Refused("tệp đã ký phải được gửi vào sổ trước", field="file")
-    document = _completed(paper, added)
+    document = _with_number_and_day(paper, additions)
     if file != paper.signed:
         with suppress(Refused):  # a number that was only read is no reason to refuse the file
             return _with_file(
-                ledger, paper, _completed(paper, _read(ledger, paper, file, added)), file
+                ledger,
+                paper,
+                _with_number_and_day(
+                    paper, _with_details_from_file(ledger, paper, file, additions)
+                ),
+                file,
             )
     return _with_file(ledger, paper, document, file)
 
 
-def _read(ledger: Ledger, paper: IssuedPaper, file: str, added: Particulars) -> Particulars:
+def _with_details_from_file(
+    ledger: Ledger, paper: IssuedPaper, file: str, additions: Particulars
+) -> Particulars:
     """Return what was added, with the file's number and day where nobody has typed one."""
     reports = ledger.certificates.reports(filter(None, (paper.signed, file)))
     old, new = (reports[f].head if f in reports else PaperHead() for f in (paper.signed, file))
-    was = paper.document
-    read: dict[str, object] = {}
-    if new.symbol != was.symbol:  # the file is another paper
-        return added
-    if not (added.number or paper.typed.number) and was.number in {None, old.number}:
-        read["number"] = new.number
-    if not (added.date or paper.typed.date) and was.date in {None, old.day}:
-        read["date"] = new.day if new.day and new.day <= ledger.latest_day() else None
-    return added.model_copy(update=read)
+    document = paper.document
+    from_file: dict[str, object] = {}
+    if new.symbol != document.symbol:  # the file is another paper
+        return additions
+    if not (additions.number or paper.typed.number) and document.number in {None, old.number}:
+        from_file["number"] = new.number
+    if not (additions.date or paper.typed.date) and document.date in {None, old.day}:
+        from_file["date"] = new.day if new.day and new.day <= ledger.latest_day() else None
+    return additions.model_copy(update=from_file)
 
 
 def _with_file(ledger: Ledger, paper: IssuedPaper, document: DocumentRef, file: str) -> IssuedPaper:
     if document.key() != paper.document.key():
         _expect_free(ledger, paper.id, paper.office, document)
-    named = document.model_copy(update={"file": file}).model_dump_json(exclude_none=True)
+    document_json = document.model_copy(update={"file": file}).model_dump_json(exclude_none=True)
     try:
-        ledger.execute(_SIGNED, (file, named, paper.id))
+        ledger.execute(_SET_SIGNED, (file, document_json, paper.id))
     except UniqueViolation:
-        raise _taken(document) from None
+        raise _number_in_use(document) from None
     return issued_paper(ledger, paper.id)
 
 
-def _completed(paper: IssuedPaper, added: Particulars) -> DocumentRef:
+def _with_number_and_day(paper: IssuedPaper, additions: Particulars) -> DocumentRef:
     """Return a paper's name with the number and the day that it lacked. Refused: it has others.
 
     What was added after signing can be added again, since it may have been mistyped.
     """
-    was, faults = paper.document, Faults()
-    if added.number and was.symbol:  # people copy the whole line from the signed paper
-        added = added.model_copy(update={"number": added.number.removesuffix(f"/{was.symbol}")})
-    for name, given, known in (
-        ("number", added.number, was.symbol and paper.typed.number),
-        ("date", added.date, paper.typed.date),
+    document, faults = paper.document, Faults()
+    if additions.number and document.symbol:  # people copy the whole line from the signed paper
+        additions = additions.model_copy(
+            update={"number": additions.number.removesuffix(f"/{document.symbol}")}
+        )
+    for name, new_value, issued_value in (
+        ("number", additions.number, document.symbol and paper.typed.number),
+        ("date", additions.date, paper.typed.date),
     ):
-        faults.check(not known or given in {None, known}, "khác với bản đã lập để ký", field=name)
-    faults.check(was.symbol or not added.number, "văn bản này không có số", field="number")
-    faults.check("/" not in (added.number or ""), _BARE_NUMBER, field="number")
+        faults.check(
+            not issued_value or new_value in {None, issued_value},
+            "khác với bản đã lập để ký",
+            field=name,
+        )
+    faults.check(document.symbol or not additions.number, "văn bản này không có số", field="number")
+    faults.check("/" not in (additions.number or ""), _BARE_NUMBER, field="number")
     faults.refuse()
-    number, day = added.number or was.number, added.date or was.date
-    title = was.printed.removesuffix(_after_title(was.number, was.symbol, was.date, was.subject))
-    printed_as = title + _after_title(number, was.symbol, day, was.subject)
-    return was.model_copy(update={"printed": printed_as, "number": number, "date": day})
+    number, day = additions.number or document.number, additions.date or document.date
+    title = document.printed.removesuffix(
+        _after_title(document.number, document.symbol, document.date, document.subject)
+    )
+    printed_as = title + _after_title(number, document.symbol, day, document.subject)
+    return document.model_copy(update={"printed": printed_as, "number": number, "date": day})
 
 
 def withdraw(ledger: Ledger, paper: IssuedPaper, by: Actor) -> None:
@@ -322,12 +345,13 @@ def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
     files = files_named(body)
     before = receipt.events[0].position - 1 if receipt.events else None
     try:
-        found = outdated_among(ledger, files, as_of=before) if files else []
+        outdated_papers = outdated_among(ledger, files, as_of=before) if files else []
         departing = departures(ledger, body, receipt.events)
     except Damaged as damage:  # the act is recorded already
-        found, departing = [], [f"chưa so được văn bản với sổ, vì {damage}"]
+        outdated_papers, departing = [], [f"chưa so được văn bản với sổ, vì {damage}"]
     notices = (
-        f"sau khi lập «{paper}», sổ đã có thay đổi làm nội dung văn bản khác đi" for paper in found
+        f"sau khi lập «{paper}», sổ đã có thay đổi làm nội dung văn bản khác đi"
+        for paper in outdated_papers
     )
     return receipt._replace(notices=(*receipt.notices, *notices, *departing))
 
@@ -361,9 +385,9 @@ def digest_of(
 
     `on` is the day up to which a periodic report counts.
     """
-    drawn = Drawing(ledger, season, lambda _: OfficeSettings(), coming=coming)
+    drawer = Drawing(ledger, season, lambda _: OfficeSettings(), coming=coming)
     try:
-        paper = drawn.content(
+        paper = drawer.content(
             paper_request, Particulars(date=on if paper_request.kind.trait.period else None)
         )
     except LedgerError:
@@ -389,12 +413,12 @@ def is_outdated(ledger: Ledger, paper: IssuedPaper, *, as_of: Moment = None) -> 
     """
     if paper.drafted:
         return False
-    then = _as_issued(ledger, paper, paper.position).content(paper.wanted, paper.typed)
+    original = _as_issued(ledger, paper, paper.position).content(paper.wanted, paper.typed)
     try:
         later = _as_issued(ledger, paper, as_of).content(paper.wanted, paper.typed)
     except LedgerError:  # there is nothing left that it could say
         return True
-    return then.parts != later.parts
+    return original.parts != later.parts
 
 
 def _as_issued(ledger: Ledger, paper: IssuedPaper, as_of: Moment) -> Drawing:
@@ -408,25 +432,26 @@ def _as_issued(ledger: Ledger, paper: IssuedPaper, as_of: Moment) -> Drawing:
     )
 
 
-def _named(paper: PrintedPaper, letter: Letterhead) -> DocumentRef:
+def _document_ref(paper: PrintedPaper, letter: Letterhead) -> DocumentRef:
     """Return how acts name a paper; by its subject while number and day are not typed."""
-    typed = letter.typed
-    number = typed.number if letter.kind else None
+    particulars = letter.typed
+    number = particulars.number if letter.kind else None
     return DocumentRef(
-        printed=paper.title + _after_title(number, letter.symbol, typed.date, paper.about),
+        printed=paper.title + _after_title(number, letter.symbol, particulars.date, paper.about),
         number=number,
         symbol=letter.symbol if letter.kind else None,
         issuer=letter.issuer,
-        date=typed.date,
+        date=particulars.date,
         subject=paper.about or None,
     )
 
 
 def _after_title(
-    number: str | None, symbol: str | None, day: date | None, about: str | None
+    number: str | None, symbol: str | None, day: date | None, subject: str | None
 ) -> str:
-    if about and not number and not day:
-        return f" {about[0].lower()}{about[1:]}"
+    """Return what follows a paper's title in its name: number and day, or else its subject."""
+    if subject and not number and not day:
+        return f" {subject[0].lower()}{subject[1:]}"
     return (f" số {number}/{symbol}" if number else "") + (f" ngày {viet_day(day)}" if day else "")
 
 
@@ -444,14 +469,14 @@ def _expect_free(ledger: Ledger, id_: str, office: str, document: DocumentRef) -
     if document.number and document.date:
         key = (id_, office, document.symbol, document.number, str(document.date.year))
         if ledger.rows(_NUMBERED, key):
-            raise _taken(document)
+            raise _number_in_use(document)
 
 
 def _used_for_another() -> Refused:
     return KeyReused("lần gửi này đã lập một văn bản có nội dung khác; hãy lập lại")
 
 
-def _taken(document: DocumentRef) -> Refused:
+def _number_in_use(document: DocumentRef) -> Refused:
     year = document.date.year if document.date else ""
     return Refused(
         f"số {document.number}/{document.symbol} năm {year} đã dùng cho văn bản khác",

@@ -42,10 +42,12 @@ def trust_lines(ledger: Ledger) -> list[TrustLine]:
     return [line._replace(lacks_issuer=line.issuer not in names) for line in lines]
 
 
-def confirm_root(ledger: Ledger, fingerprint: str, typed: str, person: str) -> None:
+def confirm_root(ledger: Ledger, fingerprint: str, typed_fingerprint: str, person: str) -> None:
     """Trust a stored root. Refused: what was typed is not its fingerprint."""
     for item, _, _ in ledger.certificates.stored():
-        if (item.kind, item.fingerprint) == ("ROOT", fingerprint) and item.has_fingerprint(typed):
+        if (item.kind, item.fingerprint) == ("ROOT", fingerprint) and item.has_fingerprint(
+            typed_fingerprint
+        ):
             ledger.certificates.add([item._replace(confirmed=True)], person)
             return
     raise Refused(
@@ -57,22 +59,25 @@ def confirm_root(ledger: Ledger, fingerprint: str, typed: str, person: str) -> N
 def remove_item(ledger: Ledger, fingerprint: str) -> None:
     """Remove a certificate or a list. Refused: the folder would bring it back."""
     if any(
-        one.fingerprint == fingerprint for one in items_of_folder(ledger.certificates.folder)[0]
+        trust_item.fingerprint == fingerprint
+        for trust_item in items_of_folder(ledger.certificates.folder)[0]
     ):
         raise Refused("tệp này còn trong thư mục chứng thư của máy chủ; hãy xóa ở đó trước")
     ledger.certificates.remove(fingerprint)
 
 
-def _line(stored: StoredTrustItem) -> TrustLine:
-    if stored.item.kind == "LIST":
-        listed = x509.load_der_x509_crl(stored.item.der)
-        name = _called(listed.issuer)
-        return TrustLine(stored, name, name, listed.last_update_utc)
-    own = x509.load_der_x509_certificate(stored.item.der)
-    until = min(own.not_valid_after_utc, _LAST_DAY)
-    return TrustLine(stored, _called(own.subject), _called(own.issuer), until)
+def _line(stored_item: StoredTrustItem) -> TrustLine:
+    if stored_item.item.kind == "LIST":
+        crl = x509.load_der_x509_crl(stored_item.item.der)
+        name = _common_name(crl.issuer)
+        return TrustLine(stored_item, name, name, crl.last_update_utc)
+    certificate = x509.load_der_x509_certificate(stored_item.item.der)
+    until = min(certificate.not_valid_after_utc, _LAST_DAY)
+    return TrustLine(
+        stored_item, _common_name(certificate.subject), _common_name(certificate.issuer), until
+    )
 
 
-def _called(name: x509.Name) -> str:
+def _common_name(name: x509.Name) -> str:
     common = name.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
     return ", ".join(str(part.value) for part in common or name)
