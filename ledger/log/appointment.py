@@ -103,7 +103,8 @@ class Appointment:
         It takes the place of an earlier appointed one. PolicyUnusable; MerkleError: the policy
         would not be valid.
         """
-        policy, before = policy_of(view), view.policy_text() or b""
+        policy = policy_of(view)
+        before = view.policy_text() or b""
         logs = [key for key in policy.logs if key.name == origin]
         if not logs:
             raise MerkleError(f"chính sách không có nhật ký {origin}")
@@ -139,7 +140,8 @@ def appointed_at(view: LogView) -> str | None:
 
 def release(view: LogView) -> None:
     """Undo `Appointment.enter`. CannotRun: the policy was changed by hand to rest on it."""
-    policy, file = policy_of(view), policy_file(view.directory)
+    policy = policy_of(view)
+    file = policy_file(view.directory)
     replaced = {f"witness {APPOINTED}": "", f"{ABOUT_LINE}{APPOINTED}": ""}
     replaced[f"quorum {APPOINTED}"] = f"quorum {NONE}\n"
     if (group := policy.groups.get(_GROUP)) and group.members[1:] == (APPOINTED,):

@@ -155,7 +155,8 @@ def _as_made(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> Checked
 
     None if anything differs: parsing the entry to name the difference takes three times as long.
     """
-    leaf, (oid, written) = leaf_hash(data), _oid_of(key, row.stream)
+    leaf = leaf_hash(data)
+    oid, written = _oid_of(key, row.stream)
     previous = None if row.version == 1 else leaf_linked(data)
     c = committed(row.salt, row.state)
     made = signature_if_made(data, row.recorded_at, c, written, row.version, previous)

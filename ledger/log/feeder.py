@@ -170,7 +170,9 @@ class Feeder:
     def _compare_time(self, door: _Door, line: SignatureLine) -> None:
         if not door.elsewhere:
             return
-        door.other_time, theirs, ours = "", line.cosigned_at(), self._clock()
+        theirs = line.cosigned_at()
+        ours = self._clock()
+        door.other_time = ""
         if abs(theirs - ours) > LEEWAY.total_seconds():
             there, here = (_moment(at) for at in (theirs, ours))
             door.other_time = (

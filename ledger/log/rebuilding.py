@@ -44,7 +44,8 @@ def rebuild(
         if signed.size > size:
             raise Alarm("BEHIND", f"đã ký cây {signed.size} mục, ở đây mới tích hợp {size}")
         with closing(Growing(growing_file(draft))) as made:
-            publisher, published = Publisher(draft / "public"), LogView(draft, verify).tile
+            publisher = Publisher(draft / "public")
+            published = LogView(draft, verify).tile
             for entries in _runs(conninfo, size):
                 grown = made.extended(entries, leaf_hashes(entries))
                 publisher.write(grown.tiles, grown.bundles)
