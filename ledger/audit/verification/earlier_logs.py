@@ -61,7 +61,7 @@ def recovered_keys(connection: Connection[TupleRow]) -> list[str]:
 
 def add_earlier_logs(
     checkpoints: KeptCheckpoints,
-    begun: Sequence[SuccessorBegun],
+    successions: Sequence[SuccessorBegun],
     view: LogView,
     policy: Policy | None,
     verify: Verify,
@@ -70,46 +70,51 @@ def add_earlier_logs(
 
     Remarks say what was lost, and who has seen it.
     """
-    if not begun:
+    if not successions:
         return checkpoints
     everything = [*checkpoints.kept]
     findings = [*checkpoints.findings]
     missing: list[KeptTree] = []
     for directory in earlier(view.directory):
         old = LogView(directory, verify)
-        found = read_earlier_log(old, policy, verify)
-        everything += found.kept
-        findings += [*found.findings, *_tiles(old, found.kept)]
-    shared: list[KeptTree] = []
-    for one in everything:
-        counts = one.size <= _shared(one.log, begun, one.size)
-        (shared if counts else missing).append(one)
-    for event in begun:
+        old_checkpoints = read_earlier_log(old, policy, verify)
+        everything += old_checkpoints.kept
+        findings += [*old_checkpoints.findings, *_check_tiles(old, old_checkpoints.kept)]
+    shared_trees: list[KeptTree] = []
+    for tree in everything:
+        counts = tree.size <= _shared_size(tree.log, successions, tree.size)
+        (shared_trees if counts else missing).append(tree)
+    for event in successions:
         with suppress(MerkleError):
-            shared.append(KeptTree(BEGAN, event.position, bytes_of(event.root, BEGAN, HASH_BYTES)))
-    accepted = [one for one in checkpoints.accepted if one in shared]
+            shared_trees.append(
+                KeptTree(BEGAN, event.position, bytes_of(event.root, BEGAN, HASH_BYTES))
+            )
+    accepted_trees = [tree for tree in checkpoints.accepted if tree in shared_trees]
     return replace(
         checkpoints,
-        kept=shared,
-        accepted=accepted,
-        trusted=max(accepted, key=lambda one: one.size, default=None),
+        kept=shared_trees,
+        accepted=accepted_trees,
+        trusted=max(accepted_trees, key=lambda tree: tree.size, default=None),
         bounds=[
-            b
-            for b in checkpoints.bounds
-            if b.size <= _shared(checkpoints.bound_by[b], begun, b.size)
+            bound
+            for bound in checkpoints.bounds
+            if bound.size <= _shared_size(checkpoints.bound_by[bound], successions, bound.size)
         ],
         findings=findings,
-        remarks=[*checkpoints.remarks, *(_said(event, missing) for event in begun)],
+        remarks=[
+            *checkpoints.remarks,
+            *(_successor_remark(event, missing) for event in successions),
+        ],
     )
 
 
-def _shared(log: str, begun: Sequence[SuccessorBegun], size: int) -> int:
+def _shared_size(log: str, successions: Sequence[SuccessorBegun], size: int) -> int:
     """Return how many events of a log of this size the ledger must have."""
-    part = common_part(log, begun)
+    part = common_part(log, successions)
     return size if part is None else min(part, size)
 
 
-def _said(event: SuccessorBegun, missing: Sequence[KeptTree]) -> str:
+def _successor_remark(event: SuccessorBegun, missing: Sequence[KeptTree]) -> str:
     """Return a remark on a successor log, the lost events, and newly discovered ones."""
     says = phrase(
         "nhật ký {origin} nối tiếp nhật ký {before} từ sau sự kiện số {position}: {lacks}",
@@ -118,40 +123,42 @@ def _said(event: SuccessorBegun, missing: Sequence[KeptTree]) -> str:
         position=event.position,
         lacks=event.lacks,
     )
-    known = max((one.size for one in event.seen), default=event.position)
-    later = [one for one in missing if one.log == event.before and one.size > known]
+    known_size = max((tree.size for tree in event.seen), default=event.position)
+    later = [tree for tree in missing if tree.log == event.before and tree.size > known_size]
     if later:
-        most = max(later, key=lambda one: one.size)
-        more = phrase(
+        largest = max(later, key=lambda tree: tree.size)
+        addition = phrase(
             "; nay {who} có {size} sự kiện: một bản khác của sổ đã ghi nhiều hơn, hoặc vẫn đang "
             "ghi tiếp nhật ký cũ",
-            who=most.who,
-            size=most.size,
+            who=largest.who,
+            size=largest.size,
         )
-        says = joined("", [says, more])
+        says = joined("", [says, addition])
     return says
 
 
-def _tiles(old: LogView, kept: Sequence[KeptTree]) -> Iterator[Discrepancy]:
+def _check_tiles(old: LogView, trees: Sequence[KeptTree]) -> Iterator[Discrepancy]:
     """Find published tiles of an earlier log that differ from the trees that it signed."""
-    for one in {one.size: one for one in kept if one.who.startswith(phrase("điểm kiểm"))}.values():
+    for tree in {
+        tree.size: tree for tree in trees if tree.who.startswith(phrase("điểm kiểm"))
+    }.values():
         with suppress(MerkleError):  # missing tiles prove nothing
-            if root_from_tiles(one.size, old.tile) != one.root:
+            if root_from_tiles(tree.size, old.tile) != tree.root:
                 says = phrase(
-                    "mảnh đã công bố không còn là của cây {size} sự kiện đã ký", size=one.size
+                    "mảnh đã công bố không còn là của cây {size} sự kiện đã ký", size=tree.size
                 )
-                yield Discrepancy("tiles", phrase("nhật ký {log}", log=one.log), says)
+                yield Discrepancy("tiles", phrase("nhật ký {log}", log=tree.log), says)
                 return
 
 
 def check_earlier_promises(
-    marks: Marks, view: LogView, begun: Sequence[SuccessorBegun]
+    marks: Marks, view: LogView, successions: Sequence[SuccessorBegun]
 ) -> Iterator[Discrepancy]:
     """Find broken promises of an earlier log, for the events that both logs have."""
-    for directory in earlier(view.directory) if begun else ():
+    for directory in earlier(view.directory) if successions else ():
         file = promise_file_of(directory)
         with suppress(FileNotFoundError):
-            part = min(event.position for event in begun)
+            part = min(event.position for event in successions)
             try:
                 for position, leaf in every_promise(file, file.stat().st_size):
                     if marks.after < position <= part and marks.leaf(position) != leaf:

@@ -45,14 +45,14 @@ class SignedRow(NamedTuple):
 def trusted(connection: Connection[TupleRow], apps: Sequence[VerifierKey]) -> Trust:
     """Return which keys may sign where: the given ones, and those that they announced."""
     origin = origin_of(apps[0]) if apps else ""
-    given = {key.key_id.hex(): key.public for key in apps}
-    return with_announced(connection, Trust(origin, given))
+    configured_keys = {key.key_id.hex(): key.public for key in apps}
+    return with_announced(connection, Trust(origin, configured_keys))
 
 
 def known_keys(trust: Trust, apps: Sequence[VerifierKey]) -> dict[str, tuple[bytes, str]]:
     """Return each key by its id: the public key, and the origin of its log."""
-    given = {key.key_id.hex(): (key.public, origin_of(key)) for key in apps}
-    return {**{k: (public, trust.origin) for k, public in trust.apps.items()}, **given}
+    configured_keys = {key.key_id.hex(): (key.public, origin_of(key)) for key in apps}
+    return {**{k: (public, trust.origin) for k, public in trust.apps.items()}, **configured_keys}
 
 
 NOT_BEGUN = (
@@ -104,10 +104,10 @@ def wrong_with(
             "mục ký không nối về mục trước của chuỗi",
             "The entry does not link to the stream's previous one.",
         )
-    yield from _unbound(row, entry)
+    yield from _entry_mismatches(row, entry)
 
 
-def _unbound(row: SignedRow, entry: Entry) -> Iterator[str]:
+def _entry_mismatches(row: SignedRow, entry: Entry) -> Iterator[str]:
     """Yield in what an entry differs from its event."""
     if entry.c != committed(row.salt, row.state):
         yield both(

@@ -59,9 +59,9 @@ def check_parts(
     """
     positions = sorted({*marks.unopened(), *doubtful, *(p for p in orders if p > marks.after)})
     for begin in range(0, len(positions), _FETCH):
-        some = positions[begin : begin + _FETCH]
+        batch = positions[begin : begin + _FETCH]
         for position, topic, state, body, salt in connection.execute(
-            _WITH_EVENTS, (some,)
+            _WITH_EVENTS, (batch,)
         ).fetchall():
             with suppress(ValueError, LookupError, RecursionError):
                 bound = decode(topic, state).commitment

@@ -46,11 +46,11 @@ def check_named_files(connection: Connection[TupleRow], after: int = 0) -> Itera
     if not missing:
         return
     since = connection.execute(_FILES_KEPT_AFTER).fetchone()
-    known = connection.execute(
+    older_rows = connection.execute(
         f"select distinct {_NAMED} and notification_id <= %s and named[1] = any(%s)",
         (since and since[0], [address for _, address in missing]),
     )
-    older = {address for _, address in known}
+    older = {address for _, address in older_rows}
     for position, address in missing:
         if address in older:
             says = phrase(

@@ -35,13 +35,13 @@ class Worker[T]:
         database, of the system, or of what it read.
         """
         try:
-            result, failed = self.pipe.recv()
+            result, error = self.pipe.recv()
         except EOFError:
             raise ChildProcessError(_GONE) from None
-        if failed is not None:
-            raise failed
-        returned: T = result
-        return returned
+        if error is not None:
+            raise error
+        typed_result: T = result
+        return typed_result
 
     def __enter__(self) -> Self:
         """Let the process run."""

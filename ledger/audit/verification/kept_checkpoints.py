@@ -1,6 +1,7 @@
-"""What others keep of the log: checkpoints, the states of signer and witnesses, pins, promises.
+"""Copies of the log's state outside the database, which the ledger must agree with.
 
-All of it that can be read is compared with the ledger. An unreachable witness is only a remark.
+These are checkpoints, the states of signer and witnesses, pins and promises. All of it that can be
+read is compared with the ledger. An unreachable witness is only a remark.
 """
 
 import json
@@ -46,20 +47,20 @@ class KeptCheckpoints:
     findings: list[Discrepancy] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
 
-    def trust(self, who: str, note: Note, opened: Opened) -> None:
+    def trust(self, holder: str, note: Note, opened_note: Opened) -> None:
         """Add a checkpoint that the policy accepts."""
-        checkpoint = opened.checkpoint
-        one = KeptTree(who, checkpoint.size, checkpoint.root, note.written(), checkpoint.origin)
-        self.kept.append(one)
-        self.accepted.append(one)
-        if self.trusted is None or one.size > self.trusted.size:
-            self.trusted = one
-        if opened.witnessed:
-            self.bound(checkpoint, opened)
+        checkpoint = opened_note.checkpoint
+        tree = KeptTree(holder, checkpoint.size, checkpoint.root, note.written(), checkpoint.origin)
+        self.kept.append(tree)
+        self.accepted.append(tree)
+        if self.trusted is None or tree.size > self.trusted.size:
+            self.trusted = tree
+        if opened_note.witnessed:
+            self.bound(checkpoint, opened_note)
 
-    def bound(self, checkpoint: Checkpoint, opened: Opened) -> None:
+    def bound(self, checkpoint: Checkpoint, opened_note: Opened) -> None:
         """Add the time by which the log had this size."""
-        bound = Bound(checkpoint.size, median_low(opened.witnessed.values()))
+        bound = Bound(checkpoint.size, median_low(opened_note.witnessed.values()))
         self.bounds.append(bound)
         self.bound_by[bound] = checkpoint.origin
 
@@ -68,58 +69,63 @@ def read_kept_checkpoints(
     view: LogView, policy: Policy | None, pins: Sequence[Path], verify: Verify
 ) -> KeptCheckpoints:
     """Return everything that is kept of a log; the policy says whom to trust."""
-    known = KeptCheckpoints()
-    published = _note(known, view.public / "checkpoint", phrase("điểm kiểm đã công bố"))
+    checkpoints = KeptCheckpoints()
+    published_note = _read_note(
+        checkpoints, view.public / "checkpoint", phrase("điểm kiểm đã công bố")
+    )
     if policy is None:
-        if published is not None or view.integrated():
+        if published_note is not None or view.integrated():
             says = phrase("không có chính sách nhân chứng, nên không điểm kiểm nào đáng tin")
-            known.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
+            checkpoints.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
         else:
-            known.remarks.append(
+            checkpoints.remarks.append(
                 both(
                     "nhật ký minh bạch chưa chạy ở đây: chỉ kiểm tra được sổ",
                     "The transparency log has not run here yet, so only the ledger was checked.",
                 )
             )
-    elif published is None:
-        _nothing_published(known, view)
+    elif published_note is None:
+        _report_nothing_published(checkpoints, view)
     for pin in pins:
         if policy is None or not is_there(pin):
             says = both(
                 "chưa đối chiếu được: không có tệp này, hoặc ở đây không có nhật ký",
                 "Not compared: there is no such file, or this host has no log.",
             )
-            known.findings.append(Discrepancy(GONE, phrase("điểm kiểm {name}", name=pin), says))
-    pinned = [
-        (phrase("điểm kiểm {name}", name=pin), _note(known, pin, str(pin), GONE)) for pin in pins
+            checkpoints.findings.append(
+                Discrepancy(GONE, phrase("điểm kiểm {name}", name=pin), says)
+            )
+    pinned_notes = [
+        (phrase("điểm kiểm {name}", name=pin), _read_note(checkpoints, pin, str(pin), GONE))
+        for pin in pins
     ]
-    for who, note in [(phrase("điểm kiểm đã công bố"), published), *pinned]:
+    for holder, note in [(phrase("điểm kiểm đã công bố"), published_note), *pinned_notes]:
         if note is None or policy is None:
             continue
         try:
-            known.trust(who, note, policy.open(note, verify))
+            checkpoints.trust(holder, note, policy.open(note, verify))
         except MerkleError as error:
-            known.findings.append(Discrepancy(TRUST, who, str(error)))
+            checkpoints.findings.append(Discrepancy(TRUST, holder, str(error)))
     if policy is not None:
-        known.remarks.extend(policy.warnings())
-        _earlier(known, view, policy, verify)
-        _witnesses(known, view.directory, policy, published)
-    _signer(known, view.directory / "signer" / "signed.json")
-    return known
+        checkpoints.remarks.extend(policy.warnings())
+        _add_earlier_checkpoints(checkpoints, view, policy, verify)
+        _ask_witnesses(checkpoints, view.directory, policy, published_note)
+    _add_signer_state(checkpoints, view.directory / "signer" / "signed.json")
+    return checkpoints
 
 
 def read_earlier_log(view: LogView, policy: Policy | None, verify: Verify) -> KeptCheckpoints:
     """Return what the files of an earlier log keep of it, without asking other servers."""
-    known = KeptCheckpoints()
+    checkpoints = KeptCheckpoints()
     if policy is not None:
-        _earlier(known, view, policy, verify)
+        _add_earlier_checkpoints(checkpoints, view, policy, verify)
         for log in policy.logs if is_there(witness_file(view.directory)) else ():
-            _witness_here(known, witness_file(view.directory), log.name)
-    _signer(known, view.directory / "signer" / "signed.json")
-    return known
+            _add_local_witness(checkpoints, witness_file(view.directory), log.name)
+    _add_signer_state(checkpoints, view.directory / "signer" / "signed.json")
+    return checkpoints
 
 
-def _nothing_published(checkpoints: KeptCheckpoints, view: LogView) -> None:
+def _report_nothing_published(checkpoints: KeptCheckpoints, view: LogView) -> None:
     if view.integrated():
         says = phrase("chưa có điểm kiểm nào được công bố với đủ nhân chứng theo chính sách")
         checkpoints.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
@@ -132,78 +138,86 @@ def _nothing_published(checkpoints: KeptCheckpoints, view: LogView) -> None:
         )
 
 
-def _note(checkpoints: KeptCheckpoints, file: Path, who: str, check: str = TRUST) -> Note | None:
+def _read_note(
+    checkpoints: KeptCheckpoints, file: Path, holder: str, check: str = TRUST
+) -> Note | None:
     try:
         return Note.parse(file.read_bytes())
     except FileNotFoundError:
         return None
     except MalformedText as malformed:
-        checkpoints.findings.append(Discrepancy(check, who, str(malformed)))
+        checkpoints.findings.append(Discrepancy(check, holder, str(malformed)))
         return None
 
 
-def _earlier(checkpoints: KeptCheckpoints, view: LogView, policy: Policy, verify: Verify) -> None:
+def _add_earlier_checkpoints(
+    checkpoints: KeptCheckpoints, view: LogView, policy: Policy, verify: Verify
+) -> None:
     """Add every earlier checkpoint; those of replaced witnesses give no bound."""
     newest = checkpoints.trusted.size if checkpoints.trusted else 0
     for size in view.sizes():
         text = view.checkpoint_text(size)
         if size == newest or text is None:
             continue
-        who = phrase("điểm kiểm {name}", name=size)
+        holder = phrase("điểm kiểm {name}", name=size)
         try:
             note = Note.parse(text)
             checkpoint = Checkpoint.parse(note.text)
             checkpoints.kept.append(
-                KeptTree(who, checkpoint.size, checkpoint.root, note.written(), checkpoint.origin)
+                KeptTree(
+                    holder, checkpoint.size, checkpoint.root, note.written(), checkpoint.origin
+                )
             )
             with suppress(MerkleError):
-                opened = policy.open(note, verify)
-                if opened.witnessed:
-                    checkpoints.bound(checkpoint, opened)
+                opened_note = policy.open(note, verify)
+                if opened_note.witnessed:
+                    checkpoints.bound(checkpoint, opened_note)
         except MalformedText as malformed:
-            checkpoints.findings.append(Discrepancy(TRUST, who, str(malformed)))
+            checkpoints.findings.append(Discrepancy(TRUST, holder, str(malformed)))
 
 
-def _witnesses(
-    checkpoints: KeptCheckpoints, directory: Path, policy: Policy, published: Note | None
+def _ask_witnesses(
+    checkpoints: KeptCheckpoints, directory: Path, policy: Policy, published_note: Note | None
 ) -> None:
     """Ask every reachable witness for the last checkpoint that it cosigned."""
     feeder = Feeder(policy, None, lambda: 0)
     for log in policy.logs:
-        for name, checkpoint in feeder.kept(log.name, published).items():
-            kept = KeptTree(
+        for name, checkpoint in feeder.kept(log.name, published_note).items():
+            tree = KeptTree(
                 phrase("nhân chứng {name}", name=name),
                 checkpoint.size,
                 checkpoint.root,
                 log=log.name,
             )
-            checkpoints.kept.append(kept)
+            checkpoints.kept.append(tree)
         file = witness_file(directory)
         if is_there(file):
-            _witness_here(checkpoints, file, log.name)
+            _add_local_witness(checkpoints, file, log.name)
     for name, trouble in feeder.troubles.items():
         if name in policy.urls:
             checkpoints.remarks.append(f"nhân chứng {name}: {trouble.words}")
 
 
-def _witness_here(checkpoints: KeptCheckpoints, file: Path, origin: str) -> None:
-    who = phrase("nhân chứng tại chỗ")
+def _add_local_witness(checkpoints: KeptCheckpoints, file: Path, origin: str) -> None:
+    holder = phrase("nhân chứng tại chỗ")
     try:
         with closing(sqlite3.connect(f"file:{file}?mode=ro", uri=True)) as connection:
             for (note,) in connection.execute(
                 "select cast(note as blob) from cosigned where origin = ?", (origin,)
             ):
                 last = Checkpoint.parse(Note.parse(note or b"").text)
-                checkpoints.kept.append(KeptTree(who, last.size, last.root, note.decode(), origin))
+                checkpoints.kept.append(
+                    KeptTree(holder, last.size, last.root, note.decode(), origin)
+                )
     except (sqlite3.Error, MerkleError) as error:
         checkpoints.findings.append(
             Discrepancy(
-                TRUST, who, phrase("không đọc được {file}: {error}", file=file, error=error)
+                TRUST, holder, phrase("không đọc được {file}: {error}", file=file, error=error)
             )
         )
 
 
-def _signer(checkpoints: KeptCheckpoints, file: Path) -> None:
+def _add_signer_state(checkpoints: KeptCheckpoints, file: Path) -> None:
     with suppress(FileNotFoundError):
         try:
             state = json.loads(file.read_bytes())
@@ -221,14 +235,15 @@ def _signer(checkpoints: KeptCheckpoints, file: Path) -> None:
 
 
 def check_times(
-    marks: Marks, checkpoints: KeptCheckpoints, begun: int, steps: ClockSteps = _NO_STEPS
+    marks: Marks, checkpoints: KeptCheckpoints, last_backfilled: int, steps: ClockSteps = _NO_STEPS
 ) -> Iterator[Discrepancy]:
     """Find events recorded at a time that the checkpoints around them rule out.
 
-    The events up to `begun` were given entries later, which prove nothing about their times.
+    The events up to `last_backfilled` were given entries later, which prove nothing about their
+    times.
     """
     for window in steps.windows(checkpoints.bounds, marks.recorded, WRONG):
-        first = max(window.after, begun, marks.after)
+        first = max(window.after, last_backfilled, marks.after)
         last = marks.upto if window.upto is None else min(window.upto, marks.upto)
         if first >= last:
             continue
@@ -237,12 +252,12 @@ def check_times(
         late = _END if window.latest is None else window.latest
         if early <= min(times) and max(times) <= late:
             continue
-        for n, at in enumerate(times):
-            position = first + n + 1
-            if at and not early <= at <= late and not steps.doubts(position):
+        for index, time in enumerate(times):
+            position = first + index + 1
+            if time and not early <= time <= late and not steps.doubts(position):
                 side = (
                     phrase("sớm hơn lúc cây trước nó")
-                    if at < early
+                    if time < early
                     else phrase("muộn hơn lúc cây có nó")
                 )
                 says = phrase("mang giờ {side} được đồng ký", side=side)
@@ -253,23 +268,26 @@ _BEGINNING, _END = -(2**62), 2**62
 """Earlier and later than every time, in microseconds."""
 
 
-def check_promises(marks: Marks, known: int, file: Path, end: int) -> Iterator[Discrepancy]:
+def check_promises(marks: Marks, trusted_size: int, file: Path, end: int) -> Iterator[Discrepancy]:
     """Find events that callers were promised and that are missing or have another entry.
 
-    The first `known` events are left out, because the trusted tree covers them. `end` is the length
-    of the file of promises before the ledger was read: the ledger must have all events up to there.
+    The first `trusted_size` events are left out, because the trusted tree covers them. `end` is the
+    length of the file of promises before the ledger was read: the ledger must have all events up to
+    there.
     """
     try:
         for position, leaf in every_promise(file, end):
-            if position <= known or (position <= marks.upto and marks.leaf(position) == leaf):
+            if position <= trusted_size or (
+                position <= marks.upto and marks.leaf(position) == leaf
+            ):
                 continue
-            gone = position > marks.upto
+            is_missing = position > marks.upto
             says = (
                 phrase("đã hứa là đã ghi mà không còn trong sổ")
-                if gone
+                if is_missing
                 else phrase("không phải mục đã hứa")
             )
-            other = gone or marks.state(position) == SOUND
-            yield Discrepancy(FORK if other else "promises", at_event(position), says)
+            is_fork = is_missing or marks.state(position) == SOUND
+            yield Discrepancy(FORK if is_fork else "promises", at_event(position), says)
     except MalformedText as malformed:
         yield Discrepancy("promises", phrase("sổ hứa"), str(malformed))

@@ -71,44 +71,44 @@ class Marks:
 
     def put(self, position: int, leaf: bytes, at: datetime, command: int, *, sound: bool) -> None:
         """Mark an event; a position outside the range is ignored."""
-        n = position - self.after - 1
-        if not 0 <= n < self._many:
+        index = position - self.after - 1
+        if not 0 <= index < self._many:
             return
-        self._leaves[n * HASH_BYTES : (n + 1) * HASH_BYTES] = leaf
-        self._times[n] = (at - _EPOCH) // _MICROSECOND
-        self._commands[n] = command
-        self._states[n] = SOUND if sound else WRONG
+        self._leaves[index * HASH_BYTES : (index + 1) * HASH_BYTES] = leaf
+        self._times[index] = (at - _EPOCH) // _MICROSECOND
+        self._commands[index] = command
+        self._states[index] = SOUND if sound else WRONG
 
     def bind(self, position: int, commitment: str) -> None:
         """Mark the commitment of an event to its erasable part, given in base64."""
-        n = position - self.after - 1
-        if not 0 <= n < self._many:
+        index = position - self.after - 1
+        if not 0 <= index < self._many:
             return
         try:
             digest = a2b_base64(commitment)
-            same = b2a_base64(digest, newline=False) == commitment.encode()
+            is_canonical = b2a_base64(digest, newline=False) == commitment.encode()
         except ValueError:
-            digest, same = b"", False
-        if not same or len(digest) != HASH_BYTES or digest == _NOTHING:
+            digest, is_canonical = b"", False
+        if not is_canonical or len(digest) != HASH_BYTES or digest == _NOTHING:
             digest = _NO_HASH
-        self._bound[n * HASH_BYTES : (n + 1) * HASH_BYTES] = digest
+        self._bound[index * HASH_BYTES : (index + 1) * HASH_BYTES] = digest
 
     def opens(self, position: int, commitment: bytes) -> None:
         """Mark the commitment that the stored erasable part has."""
-        n = position - self.after - 1
-        if 0 <= n < self._many:
-            self._opened[n * HASH_BYTES : (n + 1) * HASH_BYTES] = commitment
+        index = position - self.after - 1
+        if 0 <= index < self._many:
+            self._opened[index * HASH_BYTES : (index + 1) * HASH_BYTES] = commitment
 
     def unopened(self) -> Iterator[int]:
         """Yield the positions where the event's commitment and the stored part's differ."""
-        for n in _differing(self._bound, self._opened, HASH_BYTES):
-            yield self.after + 1 + n
+        for index in _differing(self._bound, self._opened, HASH_BYTES):
+            yield self.after + 1 + index
 
     def wrong(self, position: int) -> None:
         """Mark an event as wrong after it was read."""
-        n = position - self.after - 1
-        if 0 <= n < self._many and self._states[n] != MISSING:
-            self._states[n] = WRONG
+        index = position - self.after - 1
+        if 0 <= index < self._many and self._states[index] != MISSING:
+            self._states[index] = WRONG
 
     def leaves(self, after: int, upto: int) -> bytes:
         """Return the joined leaves of positions `after` + 1 to `upto`; a missing one is zeros."""
@@ -121,8 +121,8 @@ class Marks:
 
     def state(self, position: int) -> int:
         """Return the state of the event at a position."""
-        n = position - self.after - 1
-        return self._states[n] if 0 <= n < self._many else MISSING
+        index = position - self.after - 1
+        return self._states[index] if 0 <= index < self._many else MISSING
 
     def microseconds(self, after: int, upto: int) -> memoryview:
         """Return the times when events were recorded, in microseconds since 1970."""
@@ -139,17 +139,19 @@ class Marks:
 
         Return whether every command claims positions in range, and no two the same one.
         """
-        claimed, after, many, clear = self._claimed, self.after, self._many, True
+        claims, after, many, is_disjoint = self._claimed, self.after, self._many, True
         for person, name, first, last in commands:
-            mark, n = command_mark(person, name), last - after - 1
-            if first == last and 0 <= n < many and not claimed[n]:  # the most frequent case
-                claimed[n] = mark
+            mark, index = command_mark(person, name), last - after - 1
+            if first == last and 0 <= index < many and not claims[index]:  # the most frequent case
+                claims[index] = mark
                 continue
-            begun = max(first - after - 1, 0)
-            clear = clear and begun <= n < many and not any(claimed[begun : n + 1])
-            for one in range(begun, n + 1) if clear else ():
-                claimed[one] = mark
-        return clear
+            start = max(first - after - 1, 0)
+            is_disjoint = (
+                is_disjoint and start <= index < many and not any(claims[start : index + 1])
+            )
+            for slot in range(start, index + 1) if is_disjoint else ():
+                claims[slot] = mark
+        return is_disjoint
 
     def as_claimed(self) -> bool:
         """Return whether every event has the command that claims its position."""
@@ -157,32 +159,34 @@ class Marks:
 
     def take_events(self, first: int, last: int, command: int) -> bool:
         """Return whether all events in a range belong to a command, and unmark those that do."""
-        n, end = first - self.after - 1, last - self.after
-        if n + 1 == end <= self._many and self._commands[n] == command:  # the most frequent case
-            self._commands[n] = NO_COMMAND
+        index, end = first - self.after - 1, last - self.after
+        if (
+            index + 1 == end <= self._many and self._commands[index] == command
+        ):  # the most frequent case
+            self._commands[index] = NO_COMMAND
             return True
-        its = self._commands[n:end]
-        mine = [i for i, mark in enumerate(its) if mark == command]
-        for i in mine:
-            its[i] = NO_COMMAND
-        return len(mine) == end - n
+        range_marks = self._commands[index:end]
+        own_offsets = [offset for offset, mark in enumerate(range_marks) if mark == command]
+        for offset in own_offsets:
+            range_marks[offset] = NO_COMMAND
+        return len(own_offsets) == end - index
 
     def unclaimed(self) -> Iterator[int]:
         """Yield the positions of events whose command is still marked."""
         if not any(self._commands):
             return
-        for n, mark in enumerate(self._commands):
+        for index, mark in enumerate(self._commands):
             if mark:
-                yield self.after + 1 + n
+                yield self.after + 1 + index
 
 
-def _differing(some: memoryview, others: memoryview, width: int) -> Iterator[int]:
+def _differing(left: memoryview, right: memoryview, width: int) -> Iterator[int]:
     """Yield the index of each item, `width` bytes long, in which two views differ."""
-    some = some.cast("B")
-    others = others.cast("B")
-    for begin in range(0, len(some), _AT_ONCE * width):
+    left = left.cast("B")
+    right = right.cast("B")
+    for begin in range(0, len(left), _AT_ONCE * width):
         end = begin + _AT_ONCE * width
-        if bytes(some[begin:end]) != bytes(others[begin:end]):
-            for at in range(begin, min(end, len(some)), width):
-                if some[at : at + width] != others[at : at + width]:
-                    yield at // width
+        if bytes(left[begin:end]) != bytes(right[begin:end]):
+            for offset in range(begin, min(end, len(left)), width):
+                if left[offset : offset + width] != right[offset : offset + width]:
+                    yield offset // width

@@ -81,7 +81,8 @@ def check_order(
         return
     steps = (step for step in _confirmations(connection) if step.facts.set_back_from)
     doubtful = [
-        range(s.facts.doubtful.start, min(s.facts.doubtful.stop, s.position)) for s in steps
+        range(step.facts.doubtful.start, min(step.facts.doubtful.stop, step.position))
+        for step in steps
     ]
     for position, stream in connection.execute(
         "select notification_id, originator_id from (select notification_id, originator_id,"
@@ -89,7 +90,7 @@ def check_order(
         " from ledger.events where not exists (select from unnest(%s::bigint[], %s::bigint[])"
         " d (first, stop) where notification_id >= first and notification_id < stop))"
         " e where recorded_at < earlier and notification_id > %s",
-        ([n.start for n in doubtful], [n.stop for n in doubtful], after),
+        ([span.start for span in doubtful], [span.stop for span in doubtful], after),
     ):
         yield Discrepancy(
             "order",

@@ -29,21 +29,21 @@ def check_names(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
         with suppress(ValueError, TypeError, AttributeError, RecursionError):  # found in its row
             if person := json.loads(bytes(body)).get("person"):
                 recorded[stream.partition("/")[2], person] = topic == NameErased.topic
-    stored = {
-        (council, person): erased
-        for council, person, erased in connection.execute(
+    stored_names = {
+        (council, person): is_erased
+        for council, person, is_erased in connection.execute(
             "select council, person, name is null from ledger.names"
         )
     }
-    for council, person in sorted({*recorded, *stored}, key=str):
+    for council, person in sorted({*recorded, *stored_names}, key=str):
         says, key = "", (council, person)
-        if key not in stored:
+        if key not in stored_names:
             says = phrase("sự kiện nói đã có trong kho tên, mà kho không có")
         elif key not in recorded:
             says = phrase("có trong kho tên mà không có sự kiện nào ghi")
-        elif recorded[key] and not stored[key]:
+        elif recorded[key] and not stored_names[key]:
             says = phrase("tên đã xóa theo quy định mà vẫn còn trong kho tên")
-        elif stored[key] and not recorded[key]:
+        elif stored_names[key] and not recorded[key]:
             says = phrase("tên không còn trong kho tên mà không có sự kiện xóa")
         if says:
             yield Discrepancy(
@@ -61,16 +61,16 @@ def check_accounts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
     Nobody can sign in with them. A linked account that is not stored is no error: it can be linked
     again.
     """
-    linked: set[str] = set()
+    marks: set[str] = set()
     for topic, state in connection.execute(
         "select topic, state from ledger.events where starts_with(originator_id, 'account/')"
         " order by notification_id"
     ):
         with suppress(ValueError, KeyError, TypeError, RecursionError):  # found in its row
             mark = str(json.loads(bytes(state))["facts"]["mark"])
-            linked = linked | {mark} if topic == AccountLinked.topic else linked - {mark}
+            marks = marks | {mark} if topic == AccountLinked.topic else marks - {mark}
     for account in all_accounts(connection):
-        if account.mark not in linked:
+        if account.mark not in marks:
             says = phrase(
                 "bảng tài khoản có một dòng mà sổ cái không gắn hoặc đã gỡ; nếu vừa phục hồi bản "
                 "sao lưu thì chạy «thidua erasure reapply»"

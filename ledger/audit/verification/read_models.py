@@ -25,13 +25,13 @@ def count_rows(
 ) -> dict[str, int]:
     """Return how many rows of each table, but those named, were written last after a position."""
     tables = [table for table in all_tables(PROJECTIONS) if table.name not in without]
-    counted = SQL(" union all ").join(
+    query = SQL(" union all ").join(
         SQL("select {}::text, count(*) from {} where position > {}").format(
             table.name, LIVE.of(table), after
         )
         for table in tables
     )
-    return dict(connection.execute(counted).fetchall()) if tables else {}
+    return dict(connection.execute(query).fetchall()) if tables else {}
 
 
 def compare_rows(
@@ -43,8 +43,8 @@ def compare_rows(
     it has more, no event gives the surplus.
     """
 
-    def columns(of: str, names: Sequence[str]) -> Composed:
-        return SQL(", ").join(Identifier(of, name) for name in names)
+    def columns(alias: str, names: Sequence[str]) -> Composed:
+        return SQL(", ").join(Identifier(alias, name) for name in names)
 
     differing = SQL(  # column by column: PostgreSQL compares whole rows half as fast
         "select l.position is null,"
@@ -60,7 +60,7 @@ def compare_rows(
         fresh=FRESH.of(table),
         live=LIVE.of(table),
     )
-    found = connection.execute(differing).fetchall()
+    differences = connection.execute(differing).fetchall()
     findings = [
         Discrepancy(
             "read models",
@@ -70,12 +70,12 @@ def compare_rows(
                 "This differs from what a rebuild gives.",
             ),
         )
-        for missing, _, *key in found
+        for missing, _, *key in differences
     ]
     row = connection.execute(
         SQL("select count(*) from {} where position > {}").format(FRESH.of(table), after)
     ).fetchone()
-    return findings, (row[0] if row else 0) - (found[0][1] if found else 0)
+    return findings, (row[0] if row else 0) - (differences[0][1] if differences else 0)
 
 
 def can_compare(connection: Connection[TupleRow]) -> bool:
@@ -84,16 +84,16 @@ def can_compare(connection: Connection[TupleRow]) -> bool:
 
 
 def as_stored(
-    lost: Collection[str], _connection: Connection[TupleRow], rows: Iterable[TupleRow]
+    lost_streams: Collection[str], _connection: Connection[TupleRow], rows: Iterable[TupleRow]
 ) -> Histories:
     """Yield the histories of streams unchecked: the verifier reports forgeries, and goes on."""
     for stream, stream_rows in groupby(rows, itemgetter(2)):
-        if stream not in lost:
+        if stream not in lost_streams:
             yield stream, [decode(*row[:2]) for row in stream_rows]
 
 
 def check_read_models(
-    connection: Connection[TupleRow], head: int, lost: Collection[str] = ()
+    connection: Connection[TupleRow], head: int, lost_streams: Collection[str] = ()
 ) -> Iterator[Discrepancy]:
     """Fold all events and find every kind of difference, also rows that no event gives.
 
@@ -105,7 +105,13 @@ def check_read_models(
     no_progress: Callable[[int], None] = lambda _: None  # noqa: E731 — typed
     copies = Copies(connection, tables, FRESH)
     fold_spans(
-        connection, copies, PROJECTIONS, head, [EVERYTHING], no_progress, partial(as_stored, lost)
+        connection,
+        copies,
+        PROJECTIONS,
+        head,
+        [EVERYTHING],
+        no_progress,
+        partial(as_stored, lost_streams),
     )
     for table in tables:
         keys = SQL(", ").join(map(Identifier, table.keys))
@@ -113,7 +119,7 @@ def check_read_models(
             "select {keys} from (select * from {a} except all select * from {b}) d"
             " order by {keys} limit 10"
         )
-        for says, a, b in (
+        for says, source, other in (
             (
                 both(
                     "khác với, hoặc thừa so với, dựng lại từ đầu",
@@ -128,6 +134,6 @@ def check_read_models(
                 LIVE.of(table),
             ),
         ):
-            for key in connection.execute(difference.format(keys=keys, a=a, b=b)):
+            for key in connection.execute(difference.format(keys=keys, a=source, b=other)):
                 yield Discrepancy("read models", f"{table.name} {key}", says)
     connection.rollback()

@@ -37,21 +37,21 @@ def check_regulations(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
             continue
         if not stream.startswith(REGULATIONS):
             seasons.append(Season.folded(stream, history))
-        elif isinstance(issued := history[0].facts, RegulationIssued):
-            digest = sha256(issued.text.encode()).hexdigest()
+        elif isinstance(issue := history[0].facts, RegulationIssued):
+            digest = sha256(issue.text.encode()).hexdigest()
             digests[stream.removeprefix(REGULATIONS)] = digest
-            if digest != issued.digest:
+            if digest != issue.digest:
                 says = phrase(
                     "«{title}» được ban hành với mã SHA-256 {issued}, nhưng tệp lưu trong sổ có mã "
                     "SHA-256 {digest}",
-                    title=issued.title,
-                    issued=issued.digest,
+                    title=issue.title,
+                    issued=issue.digest,
                     digest=digest,
                 )
                 yield Discrepancy(REGULATION, stream, says)
     for season in seasons:
-        for adopted in season.regulations:
-            if says := _difference(adopted, digests):
+        for adoption in season.regulations:
+            if says := _difference(adoption, digests):
                 name = season.name or season.code(1)
                 yield Discrepancy(
                     REGULATION,
@@ -69,40 +69,40 @@ def taken_over(connection: Connection[TupleRow]) -> Iterator[str]:
     )
     for topic, state in rows.fetchall():
         with suppress(ValueError, LookupError, RecursionError):  # reported where all are read
-            issued = decode(topic, bytes(state)).facts
-            if isinstance(issued, RegulationIssued) and issued.taken_from:
-                digest = sha256(issued.text.encode()).hexdigest()
+            issue = decode(topic, bytes(state)).facts
+            if isinstance(issue, RegulationIssued) and issue.taken_from:
+                digest = sha256(issue.text.encode()).hexdigest()
                 yield phrase(
                     "«{title}» tiếp nhận từ {taken_from}, mã SHA-256 {digest}",
-                    title=issued.title,
-                    taken_from=issued.taken_from,
+                    title=issue.title,
+                    taken_from=issue.taken_from,
                     digest=digest,
                 )
 
 
-def _difference(adopted: Adopted, issued: Mapping[str, str]) -> str:
+def _difference(adoption: Adopted, digests: Mapping[str, str]) -> str:
     """Return how the shipped or issued text differs from the adopted one; empty if it does not."""
     since = phrase(
         "{regulation} từ ngày {from_day} với văn bản có mã SHA-256 {digest}",
-        regulation=adopted.regulation,
-        from_day=adopted.from_day,
-        digest=adopted.digest,
+        regulation=adoption.regulation,
+        from_day=adoption.from_day,
+        digest=adoption.digest,
     )
-    if adopted.regulation in SHIPPED:
-        digest, which = regulation(adopted.regulation).digest, phrase("kèm chương trình này")
-    elif adopted.regulation in issued:
-        digest, which = issued[adopted.regulation], phrase("ban hành trong sổ")
+    if adoption.regulation in SHIPPED:
+        digest, source = regulation(adoption.regulation).digest, phrase("kèm chương trình này")
+    elif adoption.regulation in digests:
+        digest, source = digests[adoption.regulation], phrase("ban hành trong sổ")
     else:
         return phrase(
             "{since}, nhưng chương trình này không kèm quy định đó, và sổ không ghi việc ban hành",
             since=since,
         )
-    if digest == adopted.digest:
+    if digest == adoption.digest:
         return ""
     return phrase(
         "{since}, nhưng văn bản {which} đã khác, mã SHA-256 {digest}; mọi kết quả tính bây giờ là "
         "theo văn bản đó, không theo văn bản năm thi đua đã áp dụng",
         since=since,
-        which=which,
+        which=source,
         digest=digest,
     )

@@ -33,8 +33,8 @@ def read_sound_rows(
 
     Each check runs over all rows before the next one begins, which is much faster.
     """
-    joined = b"".join(states)
-    if b"\\" in joined and _NUL in joined:  # one byte is found much faster, and is rare
+    all_bytes = b"".join(states)
+    if b"\\" in all_bytes and _NUL in all_bytes:  # one byte is found much faster, and is rare
         return None
     if not signed and not all_canonical(states):
         return None
@@ -60,48 +60,52 @@ def read_row(
     wrong: list[str] = []
     try:
         if not signed and read_canonical(state) is None:
-            wrong += _form(state)
+            wrong += _form_faults(state)
         if _NUL in state and _ESCAPED_NUL.search(state):
             wrong.append(phrase("PostgreSQL không đọc được JSON của sự kiện: có ký tự U+0000"))
         recorded = decode(topic, state)
-        copied = (
-            recorded.position, recorded.stream, recorded.version, _written(recorded, topic, state),
-            recorded.recorded_at, recorded.on,
+        event_fields = (
+            recorded.position, recorded.stream, recorded.version,
+            _recorded_topic(recorded, topic, state), recorded.recorded_at, recorded.on,
         )  # fmt: skip
         columns = (position, stream, version, topic, recorded_at, on)
-        if copied != columns:
-            wrong += _differing(copied, columns)
+        if event_fields != columns:
+            wrong += _differing(event_fields, columns)
     except (ValueError, LookupError, RecursionError) as error:
-        if (written := _topic(state)) not in {topic, None}:
+        if (stored_topic := _topic(state)) not in {topic, None}:
             wrong.append(
-                phrase("cột topic là {topic}, bản ghi là {written}", topic=topic, written=written)
+                phrase(
+                    "cột topic là {topic}, bản ghi là {written}", topic=topic, written=stored_topic
+                )
             )
         return [
-            *_at(position, wrong),
+            *_discrepancies_at(position, wrong),
             Discrepancy(
                 UNREADABLE,
                 at_event(position),
                 both(f"bản ghi không đọc được: {error}", "The event cannot be read."),
             ),
         ], None
-    return _at(position, wrong) if wrong else [], recorded
+    return _discrepancies_at(position, wrong) if wrong else [], recorded
 
 
 def check_part(
-    position: int, bound: str | None, body: bytes | None, salt: bytes | None, ordered: int | None,
+    position: int, bound: str | None, body: bytes | None, salt: bytes | None, order_position: int | None,
     *, signed: bool = False,
 ) -> list[Discrepancy]:  # fmt: skip
     """Return what is wrong with the erasable part of an event; `body` is None if it is missing.
 
-    `bound` is the event's commitment to it, `ordered` the position of the order to erase it.
+    `bound` is the event's commitment to it, `order_position` the position of the order to erase it.
     `signed` is as for `read_row`.
     """
     if bound is None and body is None:
         return []
-    return _at(position, [*_part(bound, body, salt, ordered, signed=signed)])
+    return _discrepancies_at(
+        position, [*_part_faults(bound, body, salt, order_position, is_signed=signed)]
+    )
 
 
-def _at(position: int, wrong: Sequence[str]) -> list[Discrepancy]:
+def _discrepancies_at(position: int, wrong: Sequence[str]) -> list[Discrepancy]:
     return [Discrepancy("entries", at_event(position), says) for says in wrong]
 
 
@@ -114,8 +118,8 @@ _NAMES = ("position", "stream", "version", "topic", "recorded_at", "on")
 """The fields of an event that the columns repeat."""
 
 
-def _form(state: bytes) -> Iterator[str]:
-    """Say whether JSON is not canonical. ValueError: it is no JSON of an event."""
+def _form_faults(state: bytes) -> Iterator[str]:
+    """Yield a message if the JSON is not canonical. ValueError: it is no JSON of an event."""
     entry = _STRICT.decode(state.decode())
     if not isinstance(entry, dict):
         raise ValueError("không phải một đối tượng JSON")  # noqa: TRY004 — as any other bytes
@@ -130,41 +134,46 @@ def _topic(state: bytes) -> object:
     return None
 
 
-def _written(recorded: AnyRecorded, topic: str, state: bytes) -> str:
+def _recorded_topic(recorded: AnyRecorded, topic: str, state: bytes) -> str:
     """Return the topic that an event was recorded with; upcasting may have changed it."""
     return json.loads(state)["topic"] if topic in UPCASTERS else recorded.topic
 
 
-def _differing(copied: Columns, columns: Columns) -> Iterator[str]:
-    for name, value, column in zip(_NAMES, copied, columns, strict=True):
+def _differing(event_fields: Columns, columns: Columns) -> Iterator[str]:
+    for name, value, column in zip(_NAMES, event_fields, columns, strict=True):
         if value != column:
             yield phrase(
                 "cột {name} là {column}, bản ghi là {record}",
                 name=name,
-                column=_shown(column),
-                record=_shown(value),
+                column=_as_text(column),
+                record=_as_text(value),
             )
 
 
-def _shown(value: object) -> str:
+def _as_text(value: object) -> str:
     return instant(value) if isinstance(value, datetime) else str(value)
 
 
-def _part(
-    bound: str | None, body: bytes | None, salt: bytes | None, ordered: int | None, *, signed: bool
+def _part_faults(
+    bound: str | None,
+    body: bytes | None,
+    salt: bytes | None,
+    order_position: int | None,
+    *,
+    is_signed: bool,
 ) -> Iterator[str]:
     if body is None or salt is None:
-        if bound is not None and ordered is None:
+        if bound is not None and order_position is None:
             yield both(
                 "phần được xóa không còn, mà không có lệnh xóa theo luật",
                 "Its text is gone, without an erasure order.",
             )
-    elif ordered is not None:
+    elif order_position is not None:
         yield (
             phrase(
                 "lệnh xóa theo luật ở sự kiện số {ordered} chưa được thi hành, phần phải xóa vẫn "
                 "còn; hãy chạy thidua erasure reapply",
-                ordered=ordered,
+                ordered=order_position,
             )
         )
     elif bound is None:
@@ -173,7 +182,7 @@ def _part(
         yield both(
             "phần được xóa không khớp với cam kết trong bản ghi", "Its text is not what was signed."
         )
-    elif not signed and read_canonical(body) is None:
+    elif not is_signed and read_canonical(body) is None:
         yield phrase("phần được xóa không ở dạng chuẩn")
 
 
@@ -203,7 +212,7 @@ def check_kinds(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
         "select table_name, column_name, data_type from information_schema.columns"
         " where table_schema = 'ledger' order by table_name, ordinal_position"
     ):
-        if (made := _KINDS.get(table, {}).get(column, kind)) != kind:
+        if (expected_kind := _KINDS.get(table, {}).get(column, kind)) != kind:
             yield Discrepancy(
                 UNREADABLE,
                 phrase("bảng {table}", table=table),
@@ -211,7 +220,7 @@ def check_kinds(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
                     "cột {column} là {kind}, không còn là {made}",
                     column=column,
                     kind=kind,
-                    made=made,
+                    made=expected_kind,
                 ),
             )
 
@@ -273,7 +282,7 @@ def what_is_erased(connection: Connection[TupleRow]) -> list[Discrepancy]:
 
 def orders_of(connection: Connection[TupleRow]) -> dict[int, int]:
     """Return the position of the first order to erase each erasable part."""
-    found: dict[int, int] = {}
+    orders: dict[int, int] = {}
     for topic, state in connection.execute(
         "select topic, state from ledger.events where starts_with(originator_id, 'erasure/')"
         " and topic = %s order by notification_id",
@@ -286,5 +295,5 @@ def orders_of(connection: Connection[TupleRow]) -> dict[int, int]:
                 continue  # an order needs two persons
             for position in order.facts.positions:
                 if position < order.position:
-                    found.setdefault(position, order.position)
-    return found
+                    orders.setdefault(position, order.position)
+    return orders

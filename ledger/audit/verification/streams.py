@@ -81,7 +81,7 @@ _EARLIER_PART = "select from ledger.erasable having min(position) <= %s"
 """Finds a row if an event up to a position has an erasable part. Only such parts are joined:
 `erasable_parts.py` reads those of later events, in table order."""
 _KEYS = "select stream, key from ledger.stream_keys where stream > %s and stream <= %s"
-_MOVED = (
+_CHANGED_STREAMS = (
     " and e.originator_id in (select originator_id from ledger.events where notification_id > {})"
 )
 _TAIL = " and e.notification_id > {}"
@@ -95,13 +95,15 @@ _LAST_BEFORE = (
 EXCUSED = b"excused"
 """Takes the place of a public key that is missing, if its signatures are to be accepted."""
 _NO_LEAF = bytes(HASH_BYTES)
-_ROOM = "set temp_buffers = '128MB'"  # a million events give some 150 MB of rows
-_IN_PILES = (
+_SET_TEMP_BUFFERS = "set temp_buffers = '128MB'"  # a million events give some 150 MB of rows
+_BULK_PLAN = (
     "set local enable_sort = on; set local enable_hashjoin = on;"
     " set local enable_mergejoin = off; set local enable_nestloop = off"
 )
 """For comparing whole temporary tables, for which the planner has no statistics."""
-_IN_ORDER = "set local enable_sort = off; set local enable_hashjoin = off; set local jit = off"
+_INDEX_ORDER_PLAN = (
+    "set local enable_sort = off; set local enable_hashjoin = off; set local jit = off"
+)
 
 
 @dataclass
@@ -117,12 +119,12 @@ class Found:
     sums: dict[str, int] = field(default_factory=dict)
     """The checksums of the rows that the events give, for tables that were compared by them."""
 
-    def add(self, found: Sequence[Discrepancy]) -> None:
+    def add(self, findings: Sequence[Discrepancy]) -> None:
         """Add findings; beyond the limit only their number."""
-        self.broken = self.broken or any(f.check == UNREADABLE for f in found)
+        self.broken = self.broken or any(f.check == UNREADABLE for f in findings)
         room = max(KEPT - len(self.findings), 0)
-        self.findings += found[:room]
-        self.more += len(found[room:])
+        self.findings += findings[:room]
+        self.more += len(findings[room:])
 
     def join(self, other: Found) -> None:
         """Add what another process found."""
@@ -135,10 +137,10 @@ class Found:
             self.sums[name] = self.sums.get(name, 0) + checksum
 
 
-_Seen = tuple[TupleRow, bytes | None, bytes | None, bytes | None, Signature | None]
+_EntryRow = tuple[TupleRow, bytes | None, bytes | None, bytes | None, Signature | None]
 """A row, the key of its stream, the leaf of the stream's previous entry, the leaf of its own entry,
 and the signature if that entry is exactly the one that this event must have."""
-_Checked = tuple[str, _Seen, bool]
+_Checked = tuple[str, _EntryRow, bool]
 """A stream, a row of it, and whether the row has the entry it must have, with a valid signature."""
 _stream_of, _position_of, _state_of, _salt_of, _entry_of = map(itemgetter, (0, 1, 4, 7, 10))
 _columns_of = itemgetter(1, 0, 2, 3, 5, 6)
@@ -157,14 +159,14 @@ class _Entries:
         self._oid = b""
         self._leaf: bytes | None = None
 
-    def seen(self, rows: Sequence[TupleRow]) -> list[_Seen]:
+    def seen(self, rows: Sequence[TupleRow]) -> list[_EntryRow]:
         """Return the next rows with what their entries show."""
         commitments = [*map(committed, map(_salt_of, rows), map(_state_of, rows), strict=False)]
         leaves = [None if entry is None else leaf_hash(entry) for entry in map(_entry_of, rows)]
         return [*map(self._seen, rows, commitments, leaves, strict=False)]
 
-    def _seen(self, row: TupleRow, commitment: bytes, leaf: bytes | None) -> _Seen:
-        stream, _, version, _, _, at, _, _, _, _, entry, stored_leaf = row
+    def _seen(self, row: TupleRow, commitment: bytes, leaf: bytes | None) -> _EntryRow:
+        stream, _, version, _, _, recorded_at, _, _, _, _, entry, stored_leaf = row
         if stream != self._stream:
             self._stream, self._leaf = stream, self._leaves.get(stream)
             self._key = key = self._keys.get(stream)
@@ -173,8 +175,8 @@ class _Entries:
         self._leaf = leaf
         if leaf is None or leaf != stored_leaf or (previous is None) != (version == 1):
             return row, key, previous, leaf, None
-        made = signature_if_made(entry, at, commitment, self._oid, version, previous)
-        return row, key, previous, leaf, made
+        signature = signature_if_made(entry, recorded_at, commitment, self._oid, version, previous)
+        return row, key, previous, leaf, signature
 
 
 class Uncompared:
@@ -228,64 +230,72 @@ class Pass:
         snapshot = row[0] if row else ""
 
         def beside() -> tuple[T, dict[str, int]]:
-            return meanwhile(), live_checksums(connection) if self._summed(connection) else {}
+            return meanwhile(), live_checksums(connection) if self._checksum_tables(
+                connection
+            ) else {}
 
         with Spans(divided(connection, upto, SPANS) if helpers else [EVERYTHING]) as spans:
             if helpers:
-                found, (known, live) = self._together(snapshot, spans, report, helpers, beside)
+                outcome, (side_result, live) = self._run_workers(
+                    snapshot, spans, report, helpers, beside
+                )
             else:
-                known, live = beside()
-                found = self.work(snapshot, spans, report)
-        differing = {name for name, checksum in found.sums.items() if checksum != live.get(name)}
-        if differing and not found.broken:
-            self._fold_again(connection, differing, found)
-        return found, known
+                side_result, live = beside()
+                outcome = self.work(snapshot, spans, report)
+        differing = {name for name, checksum in outcome.sums.items() if checksum != live.get(name)}
+        if differing and not outcome.broken:
+            self._fold_again(connection, differing, outcome)
+        return outcome, side_result
 
-    def _summed(self, connection: Connection[TupleRow]) -> tuple[Table, ...]:
+    def _checksum_tables(self, connection: Connection[TupleRow]) -> tuple[Table, ...]:
         """Return the tables to compare by checksum, which needs the rows of all streams."""
-        whole = not (self.tail or self.marks.after) and can_compare(connection)
-        return all_tables(SUMMED) if whole else ()
+        is_full_pass = not (self.tail or self.marks.after) and can_compare(connection)
+        return all_tables(SUMMED) if is_full_pass else ()
 
     def _fold_again(
-        self, connection: Connection[TupleRow], differing: set[str], found: Found
+        self, connection: Connection[TupleRow], differing: set[str], outcome: Found
     ) -> None:
         """Compare row by row the read models with a table whose checksum differs."""
         projections = [p for p in SUMMED if any(table.name in differing for table in p.tables)]
         tables = all_tables(projections)
         for table in tables:
-            del found.sums[table.name]
-        with self._comparing(connection, tables, found) as copies:
+            del outcome.sums[table.name]
+        with self._comparing(connection, tables, outcome) as copies:
             upto = self.marks.upto
-            read = partial(as_stored, self.lost)
-            fold_spans(connection, copies, projections, upto, [EVERYTHING], lambda _: None, read)
+            read_histories = partial(as_stored, self.lost)
+            fold_spans(
+                connection, copies, projections, upto, [EVERYTHING], lambda _: None, read_histories
+            )
 
     @contextmanager
     def _comparing(
-        self, connection: Connection[TupleRow], tables: Sequence[Table], found: Found
+        self, connection: Connection[TupleRow], tables: Sequence[Table], outcome: Found
     ) -> Iterator[Copies]:
         """Take rows into temporary tables; at the end compare these with the live ones."""
         with connection.transaction(force_rollback=True):
             for table in tables:
-                made = SQL("create table {} (like {})").format(FRESH.of(table), LIVE.of(table))
-                connection.execute(made)
+                create_table = SQL("create table {} (like {})").format(
+                    FRESH.of(table), LIVE.of(table)
+                )
+                connection.execute(create_table)
             copies = Copies(connection, tables, FRESH)
             try:
                 yield copies
-                if not found.broken:
+                if not outcome.broken:
                     copies.close()
-                    connection.execute(_IN_PILES)
+                    connection.execute(_BULK_PLAN)
                     for table in tables:
                         differing, rows = compare_rows(connection, table, self.marks.after)
-                        found.add(differing)
-                        found.rows[table.name] += rows
+                        outcome.add(differing)
+                        outcome.rows[table.name] += rows
             except psycopg.DataError as error:  # such a value was never recorded
                 says = both(
                     f"sự kiện không ghi được vào bảng đọc: {error}",
                     "An event cannot be applied to the read models.",
                 )
-                found.add([Discrepancy(UNREADABLE, WHOLE_LEDGER, says)])
+                outcome.add([Discrepancy(UNREADABLE, WHOLE_LEDGER, says)])
 
-    def _together[T](
+    def _run_workers[T](
         self,
         snapshot: str,
         spans: Spans,
@@ -294,78 +304,80 @@ class Pass:
         meanwhile: Callable[[], T],
     ) -> tuple[Found, T]:
         counts = [RawValue("q", 0) for _ in range(processes)]
-        found = Found()
+        outcome = Found()
         with ExitStack() as stack:
 
             def share(count: Any) -> Found:  # noqa: ANN401 — ctypes
-                def done(events: int) -> None:
+                def set_count(events: int) -> None:
                     count.value = events
 
-                return self.work(snapshot, spans, done)
+                return self.work(snapshot, spans, set_count)
 
             # A full collection would write to, and so copy, every page shared with the workers.
             gc.disable()
             stack.callback(gc.enable)
             working = [stack.enter_context(Worker(partial(share, count))) for count in counts]
-            known = meanwhile()
+            side_result = meanwhile()
             while working:
-                ready = wait([one.pipe for one in working], EVERY_SECONDS)
-                for one in [one for one in working if one.pipe in ready]:
-                    found.join(one.result())
-                    working.remove(one)
+                ready = wait([worker.pipe for worker in working], EVERY_SECONDS)
+                for worker in [worker for worker in working if worker.pipe in ready]:
+                    outcome.join(worker.result())
+                    working.remove(worker)
                 report(sum(count.value for count in counts))
-        return found, known
+        return outcome, side_result
 
     def work(self, snapshot: str, spans: Spans, report: Callable[[int], None]) -> Found:
         """Read spans until none is left, over a connection of its own."""
-        found = Found()
+        outcome = Found()
         gc.disable()  # a fold makes millions of values and no cycles
         try:
             with connect(self.conninfo) as connection:
                 connection.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
                 connection.execute(SQL("set transaction snapshot {}").format(snapshot))
-                connection.execute(_ROOM)
+                connection.execute(_SET_TEMP_BUFFERS)
                 if self.tail or not can_compare(connection):
-                    self._read(connection, spans, Uncompared(), found, report)
-                    return found
-                found.sums = {table.name: 0 for table in self._summed(connection)}
-                tables = [t for t in all_tables(PROJECTIONS) if t.name not in found.sums]
-                with self._comparing(connection, tables, found) as copies:
-                    self._read(connection, spans, Checksums(found.sums, copies), found, report)
+                    self._read(connection, spans, Uncompared(), outcome, report)
+                    return outcome
+                outcome.sums = {table.name: 0 for table in self._checksum_tables(connection)}
+                tables = [t for t in all_tables(PROJECTIONS) if t.name not in outcome.sums]
+                with self._comparing(connection, tables, outcome) as copies:
+                    self._read(connection, spans, Checksums(outcome.sums, copies), outcome, report)
                 connection.rollback()
         finally:
             gc.enable()
-        return found
+        return outcome
 
     def _read(
         self,
         connection: Connection[TupleRow],
         spans: Spans,
         copies: Checksums | Uncompared,
-        found: Found,
+        outcome: Found,
         report: Callable[[int], None],
     ) -> None:
         drafts: dict[str, list[type[RowBuilder]]] = defaultdict(list)
         for projection in PROJECTIONS:
             for kind, draft in projection.drafts.items():
                 drafts[kind].append(draft)
-        read = 0
+        event_count = 0
         if not self.tail:
-            connection.execute(_IN_ORDER)
+            connection.execute(_INDEX_ORDER_PLAN)
         for span in spans:
             batches = self._rows(connection, span)
             for stream, (*rows,) in groupby(chain.from_iterable(batches), _stream_of):
                 if stream in self.lost:
                     # Its unreadable events must not keep the other streams from being compared.
-                    self._stream(stream, rows, of_lost := Found())
-                    found.add([finding._replace(check=SIGNED) for finding in of_lost.findings])
+                    self._stream(stream, rows, lost_outcome := Found())
+                    outcome.add(
+                        [finding._replace(check=SIGNED) for finding in lost_outcome.findings]
+                    )
                     continue
-                history = self._sound_stream(rows) or self._stream(stream, rows, found)
-                read += len(history or ())
-                report(read)
-                if self.tail or history is None or not self._replayed(stream, history, found):
+                history = self._sound_stream(rows) or self._stream(stream, rows, outcome)
+                event_count += len(history or ())
+                report(event_count)
+                if self.tail or history is None or not self._try_replay(stream, history, outcome):
                     continue
-                self._folded(stream, history, drafts[kind_of(stream)], copies, found)
+                self._folded(stream, history, drafts[kind_of(stream)], copies, outcome)
 
     def _folded(
         self,
@@ -373,26 +385,26 @@ class Pass:
         history: Sequence[AnyRecorded],
         drafts: Sequence[type[RowBuilder]],
         copies: Checksums | Uncompared,
-        found: Found,
+        outcome: Found,
     ) -> None:
         """Fold a stream into rows of the read models."""
         try:
             rows = [(draft, in_memory(draft, stream, history)) for draft in drafts]
         except CONTENT_ERRORS as error:
-            found.add([_unreplayable(stream, error)])
+            outcome.add([_unreplayable(stream, error)])
             return
-        for draft, folded in rows:
+        for draft, rows_by_table in rows:
             for table in draft.tables:
-                copies.add(table, folded[table.name])
+                copies.add(table, rows_by_table[table.name])
 
     def _rows(
         self, connection: Connection[TupleRow], span: StreamSpan
     ) -> Iterator[Iterator[_Checked]]:
         """Yield batches of the rows of a span, with what their entries show."""
         after = int(self.marks.after)
-        some = (_TAIL if self.tail else _MOVED).format(after) if after else ""
-        found = connection.cursor(binary=True).execute(_KEYS, span)
-        keys: dict[str, bytes] = dict(found.fetchall())
+        condition = (_TAIL if self.tail else _CHANGED_STREAMS).format(after) if after else ""
+        key_rows = connection.cursor(binary=True).execute(_KEYS, span)
+        keys: dict[str, bytes] = dict(key_rows.fetchall())
         leaves: dict[str, bytes] = {}
         if self.tail and after:
             last = connection.cursor(binary=True).execute(_LAST_BEFORE, (after,))
@@ -400,27 +412,30 @@ class Pass:
         earlier = connection.execute(_EARLIER_PART, (after,)).rowcount
         parts = f"x.position <= {after}" if earlier else "false"
         entries = _Entries(keys, leaves)
-        holds = self._signatures()
+        is_valid = self._signatures()
         with connection.cursor(name="rows", binary=True) as cursor:
-            cursor.execute(_ROWS.format(parts=parts, some=some), (*span, self.marks.upto))
+            cursor.execute(_ROWS.format(parts=parts, some=condition), (*span, self.marks.upto))
             while rows := cursor.fetchmany(FETCH):
-                seen = entries.seen(rows)
+                entry_rows = entries.seen(rows)
                 # All of a batch at once: a loop that does nothing else keeps the processor's cache.
-                signed = [holds(one[-1]) for one in seen]
-                yield zip(map(_stream_of, rows), seen, signed, strict=True)
+                validity = [is_valid(row[-1]) for row in entry_rows]
+                yield zip(map(_stream_of, rows), entry_rows, validity, strict=True)
 
     def _signatures(self) -> Callable[[Signature | None], bool]:
         """Return a function that says whether a known key made a signature."""
-        known = {k.encode(): (key, message_over(b"", of)) for k, (key, of) in self.keys.items()}
-        verified = self._verify
+        keys_by_id = {
+            key_id.encode(): (key, message_over(b"", origin))
+            for key_id, (key, origin) in self.keys.items()
+        }
+        check_signature = self._verify
 
-        def holds(signature: Signature | None) -> bool:
-            if signature is None or (of := known.get(signature[0])) is None:
+        def is_valid(signature: Signature | None) -> bool:
+            if signature is None or (signer := keys_by_id.get(signature[0])) is None:
                 return False
-            (public, heading), (_, unsigned, sig) = of, signature
-            return verified(public, heading + unsigned, sig)
+            (public, heading), (_, message, sig) = signer, signature
+            return check_signature(public, heading + message, sig)
 
-        return holds
+        return is_valid
 
     @property
     def _verify(self) -> Verify:
@@ -434,36 +449,45 @@ class Pass:
 
         Also None if the stream began before the starting position.
         """
-        _, seen, signed = zip(*rows, strict=True)
-        stored, _, _, leaves, _ = zip(*seen, strict=True)
-        if not all(signed) or min(map(_position_of, stored)) <= self.marks.after:
+        _, entry_rows, validity = zip(*rows, strict=True)
+        raw_rows, _, _, leaves, _ = zip(*entry_rows, strict=True)
+        if not all(validity) or min(map(_position_of, raw_rows)) <= self.marks.after:
             return None
-        columns, states = [*map(_columns_of, stored)], [*map(_state_of, stored)]
+        columns, states = [*map(_columns_of, raw_rows)], [*map(_state_of, raw_rows)]
         history = read_sound_rows(columns, states, signed=self.signed_form)
         if history is not None:
             put, bind = self.marks.put, self.marks.bind
-            for (position, _, _, _, at, _), leaf, recorded in zip(
+            for (position, _, _, _, recorded_at, _), leaf, recorded in zip(
                 columns, leaves, history, strict=True
             ):
-                put(position, leaf, at, _command_of(recorded), sound=True)
+                put(position, leaf, recorded_at, _command_of(recorded), sound=True)
                 if (commitment := recorded.commitment) is not None:
                     bind(position, commitment)
         return history
 
     def _stream(
-        self, stream: str, rows: Sequence[_Checked], found: Found
+        self, stream: str, rows: Sequence[_Checked], outcome: Found
     ) -> list[AnyRecorded] | None:
         """Check the rows of a stream; return its history, or None if a row cannot be read."""
         history: list[AnyRecorded] = []
         readable = True
         marks, signed_form = self.marks, self.signed_form
-        for _, (row, key, previous, leaf, _), signed in rows:
-            _, position, version, topic, state, at, on, _, body, body_salt, _, _ = row
-            unsigned = [] if signed or not self.begun else self._unsigned(row, key, previous)
-            wrong, recorded = read_row(
-                position, stream, version, topic, state, at, on, signed=signed_form and not unsigned
+        for _, (row, key, previous, leaf, _), is_signed in rows:
+            _, position, version, topic, state, recorded_at, on, _, body, body_salt, _, _ = row
+            entry_faults = (
+                [] if is_signed or not self.begun else self._entry_faults(row, key, previous)
             )
-            wrong += unsigned
+            wrong, recorded = read_row(
+                position,
+                stream,
+                version,
+                topic,
+                state,
+                recorded_at,
+                on,
+                signed=signed_form and not entry_faults,
+            )
+            wrong += entry_faults
             command = NO_COMMAND
             if recorded is None:
                 readable = False
@@ -473,31 +497,33 @@ class Pass:
                 if position <= marks.after:
                     wrong += check_part(
                         position, recorded.commitment, body, body_salt, self.orders.get(position),
-                        signed=signed_form and not unsigned,
+                        signed=signed_form and not entry_faults,
                     )  # fmt: skip
                 elif recorded.commitment is not None:
                     marks.bind(position, recorded.commitment)
             sound = leaf is not None and not wrong
-            marks.put(position, leaf or _NO_LEAF, at, command, sound=sound)
+            marks.put(position, leaf or _NO_LEAF, recorded_at, command, sound=sound)
             if wrong:
-                found.add(wrong)
+                outcome.add(wrong)
         return history if readable else None
 
-    def _unsigned(
+    def _entry_faults(
         self, row: TupleRow, key: bytes | None, previous: bytes | None
     ) -> list[Discrepancy]:
         """Return what is wrong with an entry that is not the one it must be, or not signed."""
-        stream, position, version, _, state, at, _, salt, _, _, entry, leaf = row
-        signed = SignedRow(position, stream, version, state, salt, at, entry, leaf, key)
+        stream, position, version, _, state, recorded_at, _, salt, _, _, entry, leaf = row
+        signed_row = SignedRow(
+            position, stream, version, state, salt, recorded_at, entry, leaf, key
+        )
         return [
             Discrepancy(SIGNED, at_event(position), says)
-            for says in wrong_with(signed, previous, self.keys, self._verify)
+            for says in wrong_with(signed_row, previous, self.keys, self._verify)
         ]
 
-    def _replayed(self, stream: str, history: Sequence[AnyRecorded], found: Found) -> bool:
+    def _try_replay(self, stream: str, history: Sequence[AnyRecorded], outcome: Found) -> bool:
         """Replay a stream, and return whether that was possible."""
         try:
-            found.add(
+            outcome.add(
                 [
                     Discrepancy(
                         "streams",
@@ -508,7 +534,7 @@ class Pass:
                 ]
             )
         except CONTENT_ERRORS as error:
-            found.add([_unreplayable(stream, error)])
+            outcome.add([_unreplayable(stream, error)])
             return False
         return True
 
@@ -519,8 +545,8 @@ def _unreplayable(stream: str, error: Exception) -> Discrepancy:
 
 
 def _command_of(recorded: AnyRecorded) -> int:
-    command, by = recorded.command, (recorded.corrects or recorded).by
-    return NO_COMMAND if command is None else command_mark(by.person, command)
+    command, author = recorded.command, (recorded.corrects or recorded).by
+    return NO_COMMAND if command is None else command_mark(author.person, command)
 
 
 def _accept(_public: bytes, _message: bytes, _signature: bytes) -> bool:

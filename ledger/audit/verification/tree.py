@@ -55,82 +55,82 @@ class Published:
 
     def _read(self) -> None:
         tree = self._edge(self.first * WIDTH) if self.first * WIDTH <= self.size else None
-        for n, width in self.tiles():
-            hashes = self.tile(0, n, width)
+        for index, width in self.tiles():
+            hashes = self.tile(0, index, width)
             if hashes is None:
                 tree = None
                 continue
-            self._read_as[n] = sha256(hashes).digest()
-            self._bundle(n, width, hashes)
+            self._read_as[index] = sha256(hashes).digest()
+            self._check_bundle(index, width, hashes)
             if width == WIDTH:
-                self.roots[n] = fold(hashes)
+                self.roots[index] = fold(hashes)
             if tree is not None and width == WIDTH:
-                tree.append_full(self.roots[n], HEIGHT)
+                tree.append_full(self.roots[index], HEIGHT)
             elif tree is not None:
                 tree.append_many(hashes)
         self.root = None if tree is None else tree.root()
         if not self.first:
-            self._higher(b"".join(self.roots.values()))
+            self._check_higher_tiles(b"".join(self.roots.values()))
 
     def tiles(self) -> Iterator[tuple[int, int]]:
         """Yield the index and the width of each tile of leaves."""
-        for n in range(self.first, -(-self.size // WIDTH)):
-            yield n, min(WIDTH, self.size - n * WIDTH)
+        for index in range(self.first, -(-self.size // WIDTH)):
+            yield index, min(WIDTH, self.size - index * WIDTH)
 
-    def leaves(self, n: int, width: int) -> bytes | None:
+    def leaves(self, index: int, width: int) -> bytes | None:
         """Read a tile of leaves again; None if it is missing or has changed."""
         try:
-            hashes = self.view.tile(0, n, width)
+            hashes = self.view.tile(0, index, width)
         except MerkleError, OSError:
             return None
-        return hashes if self.are(n, hashes) else None
+        return hashes if self.are(index, hashes) else None
 
-    def are(self, n: int, leaves: bytes) -> bool:
+    def are(self, index: int, leaves: bytes) -> bool:
         """Return whether a tile had these leaves when it was first read."""
-        return self._read_as.get(n) == sha256(leaves).digest()
+        return self._read_as.get(index) == sha256(leaves).digest()
 
-    def tile(self, level: int, n: int, width: int) -> bytes | None:
+    def tile(self, level: int, index: int, width: int) -> bytes | None:
         """Return a tile; None, with its path noted, if it is missing or malformed."""
         try:
-            hashes = self.view.tile(level, n, width)
+            hashes = self.view.tile(level, index, width)
         except MerkleError, OSError:
-            self.gone.append(tile_path(level, n, width))
+            self.gone.append(tile_path(level, index, width))
             return None
         if len(hashes) != width * HASH_BYTES:
-            self.spoiled.append(tile_path(level, n, width))
+            self.spoiled.append(tile_path(level, index, width))
             return None
         return hashes
 
-    def _edge(self, begun: int) -> Frontier | None:
+    def _edge(self, start: int) -> Frontier | None:
         try:
-            return frontier_from_tiles(begun, self.view.tile)
+            return frontier_from_tiles(start, self.view.tile)
         except MerkleError, OSError:
-            self.gone.append(f"cây {begun}")
+            self.gone.append(f"cây {start}")
             return None
 
-    def _bundle(self, n: int, width: int, hashes: bytes) -> None:
+    def _check_bundle(self, index: int, width: int, hashes: bytes) -> None:
         """Compare a bundle of entries with its tile of leaves."""
-        data = self.view.bundle(n, width)
+        data = self.view.bundle(index, width)
         if data is None:
-            self.gone.append(entries_path(n, width))
+            self.gone.append(entries_path(index, width))
             return
         try:
-            same = leaf_hashes(unpack_entries(data)[:width]) == hashes
+            matches = leaf_hashes(unpack_entries(data)[:width]) == hashes
         except MerkleError:
-            same = False
-        if not same:
-            self.spoiled.append(entries_path(n, width))
+            matches = False
+        if not matches:
+            self.spoiled.append(entries_path(index, width))
 
-    def _higher(self, hashes: bytes) -> None:
+    def _check_higher_tiles(self, hashes: bytes) -> None:
         """Compare the higher tiles with the hashes computed from the tiles below."""
         level = 1
         while hashes:
-            for at in range(0, len(hashes), WIDTH * HASH_BYTES):
-                ours = hashes[at : at + WIDTH * HASH_BYTES]
-                n = at // (WIDTH * HASH_BYTES)
-                theirs = self.tile(level, n, len(ours) // HASH_BYTES)
-                if theirs is not None and theirs != ours:
-                    self.spoiled.append(tile_path(level, n, len(ours) // HASH_BYTES))
+            for offset in range(0, len(hashes), WIDTH * HASH_BYTES):
+                own_hashes = hashes[offset : offset + WIDTH * HASH_BYTES]
+                index = offset // (WIDTH * HASH_BYTES)
+                tile_hashes = self.tile(level, index, len(own_hashes) // HASH_BYTES)
+                if tile_hashes is not None and tile_hashes != own_hashes:
+                    self.spoiled.append(tile_path(level, index, len(own_hashes) // HASH_BYTES))
             full = len(hashes) - len(hashes) % (WIDTH * HASH_BYTES)
             level, hashes = level + 1, raised(hashes[:full], HEIGHT)
 
@@ -138,136 +138,145 @@ class Published:
 def check_tree(
     marks: Marks,
     begin: Frontier,
-    kept: Sequence[KeptTree],
-    trusted: KeptTree | None,
-    published: Published | None,
+    trees: Sequence[KeptTree],
+    trusted_tree: KeptTree | None,
+    tiles: Published | None,
 ) -> Iterator[Discrepancy]:
     """Compare the ledger's leaves with the roots that others keep, and with the published tiles.
 
-    `begin` is the tree before the first marked event. `trusted` is the largest tree that the policy
-    accepts, and `published` has its tiles if the ledger is long enough.
+    `begin` is the tree before the first marked event. `trusted_tree` is the largest tree that the
+    policy accepts, and `tiles` has its tiles if the ledger is long enough.
     """
-    for one in kept:
-        if one.size > marks.upto:
+    for tree in trees:
+        if tree.size > marks.upto:
             says = phrase(
                 "{who} có cây {size} sự kiện, sổ chỉ còn {upto}: sổ đã bị lùi",
-                who=one.who,
-                size=one.size,
+                who=tree.who,
+                size=tree.size,
                 upto=marks.upto,
             )
-            yield Discrepancy(FORK, WHOLE_LEDGER, _shown(says, one))
-    here = [one for one in kept if one.root and marks.after <= one.size <= marks.upto]
-    here.sort(key=lambda one: one.size)
-    compared = _Compared(marks, published) if published is not None else None
-    roots = dict(_roots(marks, begin, [one.size for one in here], compared))
-    differing = [one for one in here if roots[one.size] != one.root]
-    if trusted is not None and published is not None and compared is not None:
-        if roots[trusted.size] == trusted.root:
-            yield from _wrong_tiles(published, compared, trusted.root)
-        elif published.root == trusted.root and compared.many:
-            yield from _wrong_entries(marks, compared, trusted)
-            differing = [one for one in differing if one.size < compared.first]
-    for one in differing:
-        sound = all(marks.state(p) == SOUND for p in range(marks.after + 1, one.size + 1))
+            yield Discrepancy(FORK, WHOLE_LEDGER, _with_note(says, tree))
+    comparable = [tree for tree in trees if tree.root and marks.after <= tree.size <= marks.upto]
+    comparable.sort(key=lambda tree: tree.size)
+    comparison = _LeafComparison(marks, tiles) if tiles is not None else None
+    roots = dict(_roots(marks, begin, [tree.size for tree in comparable], comparison))
+    differing = [tree for tree in comparable if roots[tree.size] != tree.root]
+    if trusted_tree is not None and tiles is not None and comparison is not None:
+        if roots[trusted_tree.size] == trusted_tree.root:
+            yield from _wrong_tiles(tiles, comparison, trusted_tree.root)
+        elif tiles.root == trusted_tree.root and comparison.many:
+            yield from _wrong_entries(marks, comparison, trusted_tree)
+            differing = [tree for tree in differing if tree.size < comparison.first]
+    for tree in differing:
+        sound = all(marks.state(p) == SOUND for p in range(marks.after + 1, tree.size + 1))
         says = phrase(
-            "cây {size} sự kiện của sổ có gốc khác với gốc mà {who} giữ", size=one.size, who=one.who
+            "cây {size} sự kiện của sổ có gốc khác với gốc mà {who} giữ",
+            size=tree.size,
+            who=tree.who,
         )
-        yield Discrepancy(FORK if sound else "tree", WHOLE_LEDGER, _shown(says, one))
+        yield Discrepancy(FORK if sound else "tree", WHOLE_LEDGER, _with_note(says, tree))
 
 
 def _roots(
-    marks: Marks, begin: Frontier, sizes: Sequence[int], compared: _Compared | None
+    marks: Marks, begin: Frontier, sizes: Sequence[int], comparison: _LeafComparison | None
 ) -> Iterator[tuple[int, bytes]]:
     """Yield the roots over the ledger's leaves at ascending sizes."""
     tree = begin
     for size in sizes:
         while tree.size < size:
-            n, within = divmod(tree.size, WIDTH)
-            if not within and size - tree.size >= WIDTH:
-                same = compared.same.get(n) if compared else None
-                tree.append_full(same or fold(marks.leaves(n * WIDTH, (n + 1) * WIDTH)), HEIGHT)
+            index, offset = divmod(tree.size, WIDTH)
+            if not offset and size - tree.size >= WIDTH:
+                known_root = comparison.same.get(index) if comparison else None
+                tree.append_full(
+                    known_root or fold(marks.leaves(index * WIDTH, (index + 1) * WIDTH)), HEIGHT
+                )
             else:
-                tree.append_many(marks.leaves(tree.size, min(size, (n + 1) * WIDTH)))
+                tree.append_many(marks.leaves(tree.size, min(size, (index + 1) * WIDTH)))
         yield size, tree.root()
 
 
-def _wrong_entries(marks: Marks, compared: _Compared, trusted: KeptTree) -> Iterator[Discrepancy]:
+def _wrong_entries(
+    marks: Marks, comparison: _LeafComparison, trusted_tree: KeptTree
+) -> Iterator[Discrepancy]:
     """Find the entries that differ from the trusted tree, whose leaves are in the tiles."""
-    if compared.other_history:
+    if comparison.other_history:
         says = phrase(
             "từ vị trí {first} sổ là một lịch sử khác với cây {size} sự kiện của {who}: sổ đã bị "
             "đưa lùi rồi ghi tiếp",
-            first=compared.first,
-            size=trusted.size,
-            who=trusted.who,
+            first=comparison.first,
+            size=trusted_tree.size,
+            who=trusted_tree.who,
         )
-        yield Discrepancy(FORK, WHOLE_LEDGER, _shown(says, trusted))
+        yield Discrepancy(FORK, WHOLE_LEDGER, _with_note(says, trusted_tree))
         return
-    for position in compared.positions:
-        said = "thiếu, mà là" if marks.state(position) == MISSING else "mục không phải là"
+    for position in comparison.positions:
+        fault = "thiếu, mà là" if marks.state(position) == MISSING else "mục không phải là"
         yield Discrepancy(
             "tree",
             at_event(position),
             both(
-                f"{said} lá {position - 1} của cây đã ký",
+                f"{fault} lá {position - 1} của cây đã ký",
                 "The entry is missing, or is not the one in the signed log.",
             ),
         )
-    if compared.many > SHOWN:
+    if comparison.many > SHOWN:
         says = phrase(
-            "và {count} mục nữa không phải là lá của cây đã ký", count=compared.many - SHOWN
+            "và {count} mục nữa không phải là lá của cây đã ký", count=comparison.many - SHOWN
         )
-        yield Discrepancy("tree", phrase("đến vị trí {last}", last=compared.last), says)
+        yield Discrepancy("tree", phrase("đến vị trí {last}", last=comparison.last), says)
 
 
-def _shown(says: str, one: KeptTree) -> str:
-    return joined("\n", [says, str(one.note)]) if one.note else says
+def _with_note(says: str, tree: KeptTree) -> str:
+    return joined("\n", [says, str(tree.note)]) if tree.note else says
 
 
-def _wrong_tiles(published: Published, compared: _Compared, root: bytes) -> Iterator[Discrepancy]:
+def _wrong_tiles(
+    tiles: Published, comparison: _LeafComparison, root: bytes
+) -> Iterator[Discrepancy]:
     """Find tiles that differ from the ledger, which has the trusted root."""
-    where = phrase("nhật ký")
-    if gone := published.gone:
+    location = phrase("nhật ký")
+    if missing := tiles.gone:
         says = phrase(
             "{count} mảnh không còn ({first}…); chạy «thidua log rebuild»",
-            count=len(gone),
-            first=gone[0],
+            count=len(missing),
+            first=missing[0],
         )
-        yield Discrepancy(GONE, where, says)
-    elif published.root != root or published.spoiled or compared.many:
-        which = (
-            published.spoiled[0]
-            if published.spoiled
-            else phrase("lá {index}", index=compared.first - 1)
+        yield Discrepancy(GONE, location, says)
+    elif tiles.root != root or tiles.spoiled or comparison.many:
+        first_wrong = (
+            tiles.spoiled[0] if tiles.spoiled else phrase("lá {index}", index=comparison.first - 1)
         )
-        says = phrase("mảnh đã công bố không còn là của cây đã ký ({which})", which=which)
-        yield Discrepancy("tiles", where, says)
+        says = phrase("mảnh đã công bố không còn là của cây đã ký ({which})", which=first_wrong)
+        yield Discrepancy("tiles", location, says)
 
 
-class _Compared:
+class _LeafComparison:
     """The positions where the published leaves differ from the ledger's."""
 
-    def __init__(self, marks: Marks, published: Published) -> None:
+    def __init__(self, marks: Marks, tiles: Published) -> None:
         """Compare them tile by tile, from the first marked event."""
-        self.size = published.size
+        self.size = tiles.size
         self.positions: list[int] = []
         """The first positions that differ."""
         self.many = self.first = self.last = 0
         self.same: dict[int, bytes] = {}
         """The root over each full tile that equals the ledger's leaves."""
         self._sound = True
-        for n, width in published.tiles():
-            begun = max(n * WIDTH, marks.after)
-            ours = marks.leaves(begun, n * WIDTH + width)
-            if n in published.roots and published.are(n, ours):
-                self.same[n] = published.roots[n]
-            elif (hashes := published.leaves(n, width)) is not None:
-                self._compare(marks, begun, ours, hashes[len(hashes) - len(ours) :])
+        for index, width in tiles.tiles():
+            start = max(index * WIDTH, marks.after)
+            own_hashes = marks.leaves(start, index * WIDTH + width)
+            if index in tiles.roots and tiles.are(index, own_hashes):
+                self.same[index] = tiles.roots[index]
+            elif (hashes := tiles.leaves(index, width)) is not None:
+                self._compare(marks, start, own_hashes, hashes[len(hashes) - len(own_hashes) :])
 
-    def _compare(self, marks: Marks, begun: int, ours: bytes, theirs: bytes) -> None:
-        for at in range(0, len(ours), HASH_BYTES):
-            if ours[at : at + HASH_BYTES] != theirs[at : at + HASH_BYTES]:
-                position = begun + at // HASH_BYTES + 1
+    def _compare(self, marks: Marks, start: int, own_hashes: bytes, tile_hashes: bytes) -> None:
+        for offset in range(0, len(own_hashes), HASH_BYTES):
+            if (
+                own_hashes[offset : offset + HASH_BYTES]
+                != tile_hashes[offset : offset + HASH_BYTES]
+            ):
+                position = start + offset // HASH_BYTES + 1
                 self._sound = self._sound and marks.state(position) == SOUND
                 self.first = self.first or position
                 self.last, self.many = position, self.many + 1

@@ -170,7 +170,7 @@ class Request:
     """How many worker processes read a long ledger; 0: this process reads it."""
 
     def is_vouched_for(self, position: int) -> bool:
-        """Tell whether a witness that somebody else runs has signed the events up to a position."""
+        """Return whether an independently run witness has signed the events up to a position."""
         try:
             witnesses = self.view.state(position).witnesses if self.view else ()
         except MerkleError:  # the verdict is the verifier's alone
@@ -200,47 +200,48 @@ class VerificationResult:
     @property
     def code(self) -> int:
         """Return the gravest exit code of all findings."""
-        found = {finding.code for finding in (*self.findings, *self.erased)}
-        return next((code for code in GRAVEST_FIRST if code in found), SOUND)
+        codes = {finding.code for finding in (*self.findings, *self.erased)}
+        return next((code for code in GRAVEST_FIRST if code in codes), SOUND)
 
 
 def verify_ledger(request: Request, report: Report = lambda *_: None) -> VerificationResult:
     """Verify a ledger. psycopg.Error: the database cannot be read, so nothing was decided."""
-    kept, promised = KeptCheckpoints(), 0
+    checkpoints, promises_size = KeptCheckpoints(), 0
     if request.view:
-        kept = read_kept_checkpoints(request.view, request.policy, request.pins, verify)
+        checkpoints = read_kept_checkpoints(request.view, request.policy, request.pins, verify)
     if request.promises and is_there(request.promises):
-        promised = request.promises.stat().st_size
-    begin, untrusted = _verified_before(request)
+        promises_size = request.promises.stat().st_size
+    begin, trust_faults = _verified_before(request)
     if begin is None:
-        return VerificationResult(0, untrusted)
+        return VerificationResult(0, trust_faults)
     with connect(request.conninfo) as connection:
         connection.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
         connection.execute(HOLD_TABLES)
         # The worker processes keep all processors busy.
         connection.execute("set local max_parallel_workers_per_gather = 0")
-        if changed := [*check_kinds(connection)]:
-            return VerificationResult(0, [*kept.findings, *changed])
-        return _Snapshot(request, connection, kept, promised, begin).verdict(report)
+        if changed_columns := [*check_kinds(connection)]:
+            return VerificationResult(0, [*checkpoints.findings, *changed_columns])
+        return _Snapshot(request, connection, checkpoints, promises_size, begin).verdict(report)
 
 
 def _verified_before(request: Request) -> tuple[Frontier | None, list[Discrepancy]]:
     """Return the tree that an earlier verification ended at, or why it cannot be trusted."""
     if request.since is None:
         return Frontier(), []
-    where = phrase("điểm kiểm đã kiểm tra lần trước")
+    location = phrase("điểm kiểm đã kiểm tra lần trước")
     if request.policy is None or request.view is None:
-        return None, [Discrepancy(TRUST, where, phrase("không có chính sách nhân chứng"))]
+        return None, [Discrepancy(TRUST, location, phrase("không có chính sách nhân chứng"))]
     try:
-        known = request.policy.open(request.since, verify).checkpoint
-        begin = frontier_from_tiles(known.size, request.view.tile)
+        checkpoint = request.policy.open(request.since, verify).checkpoint
+        begin = frontier_from_tiles(checkpoint.size, request.view.tile)
     except MerkleError as error:
-        return None, [Discrepancy(TRUST, where, str(error))]
-    if begin.root() != known.root:
+        return None, [Discrepancy(TRUST, location, str(error))]
+    if begin.root() != checkpoint.root:
         says = phrase(
-            "mảnh đã công bố không dẫn tới gốc của cây {size} sự kiện đã kiểm tra", size=known.size
+            "mảnh đã công bố không dẫn tới gốc của cây {size} sự kiện đã kiểm tra",
+            size=checkpoint.size,
         )
-        return None, [Discrepancy("tiles", where, says)]
+        return None, [Discrepancy("tiles", location, says)]
     return begin, []
 
 
@@ -272,13 +273,13 @@ class _Snapshot:
         request: Request,
         connection: Connection[TupleRow],
         checkpoints: KeptCheckpoints,
-        promised: int,
+        promises_size: int,
         begin: Frontier,
     ) -> None:
         """Take a connection that has begun its snapshot."""
         self.request = request
         self.connection = connection
-        self.promised = promised
+        self.promised = promises_size
         """The length of the file of promises before the snapshot."""
         self.begin = begin
         """The tree of the events that were verified before."""
@@ -318,16 +319,16 @@ class _Snapshot:
             "select count(*), coalesce(max(notification_id), 0) from ledger.events"
         ).fetchone()
         events, last = row or (0, 0)
-        known = max((one.size for one in self.kept.kept), default=0)
-        return int(min(max(self.head, last), 2 * (events + known) + 1_000))
+        largest_size = max((tree.size for tree in self.kept.kept), default=0)
+        return int(min(max(self.head, last), 2 * (events + largest_size) + 1_000))
 
     def verdict(self, report: Report) -> VerificationResult:
         """Check every invariant."""
         last = self.marks.upto
         try:
-            found, others = self.reading.run(
+            outcome, others = self.reading.run(
                 self.connection,
-                lambda done: report(done, last),
+                lambda count: report(count, last),
                 self.request.processes,
                 self._check_other_tables,
             )
@@ -335,18 +336,18 @@ class _Snapshot:
             return VerificationResult(0, [*self.kept.findings, *unreadable.findings])
         # The workers have ended, so the remaining scans may use all processors.
         self.connection.execute("set local max_parallel_workers_per_gather to default")
-        findings = [*self.kept.findings, *self._check_events(found, others)]
+        findings = [*self.kept.findings, *self._check_events(outcome, others)]
         if self.request.quick:
-            if not found.broken:
+            if not outcome.broken:
                 findings += check_commands_in_database(self.connection)
                 findings += check_regulations(self.connection)
             return VerificationResult(self.head, findings)
         findings += self._check_log(others.published)
-        erased = what_is_erased(self.connection)
+        erasures = what_is_erased(self.connection)
         remarks = self._remarks()
         self.connection.execute("savepoint checked_events")
         try:
-            findings += self._check_references(found, others)
+            findings += self._check_references(outcome, others)
         except CONTENT_ERRORS as error:  # the findings so far stand
             self.connection.execute("rollback to savepoint checked_events")
             says = phrase("điều tựa trên các sự kiện không đọc được: {error}", error=repr(error))
@@ -354,7 +355,7 @@ class _Snapshot:
         return VerificationResult(
             self.head,
             [finding for finding in findings if finding.check != REMARK],
-            erased,
+            erasures,
             remarks,
             self._newest(),
             [finding for finding in findings if finding.check == REMARK],
@@ -365,12 +366,12 @@ class _Snapshot:
         connection, marks, trusted_tree = self.connection, self.marks, self.kept.trusted
         if unreadable := [*check_columns(connection)]:
             raise _Unreadable(unreadable)
-        published = None
+        tiles = None
         if self.request.view and trusted_tree and marks.after <= trusted_tree.size <= marks.upto:
-            published = Published(self.request.view, trusted_tree.size, marks.after)
+            tiles = Published(self.request.view, trusted_tree.size, marks.after)
         # Without all public keys, the announcements that say whose turn it is cannot be followed.
         lacks_keys = not self.trust.apps.keys() >= {*self.request.excused_keys}
-        signed = [
+        entry_faults = [
             *strays(connection),
             *(
                 (at_event(position), says)
@@ -378,19 +379,19 @@ class _Snapshot:
                 if not lacks_keys
             ),
         ]
-        whole = not self.request.quick
+        is_full_run = not self.request.quick
         return _OtherTables(
             order=[*check_order(connection, self.head, self.begin.size)],
             strays=[
-                *(Discrepancy(SIGNED, where, says) for where, says in signed),
+                *(Discrepancy(SIGNED, location, says) for location, says in entry_faults),
                 *check_stray_parts(connection),
             ],
-            published=published,
+            published=tiles,
             doubtful=open_parts(connection, marks, signed=self.reading.signed_form),
-            distinct=whole and mark_commands(connection, marks),
+            distinct=is_full_run and mark_commands(connection, marks),
         )
 
-    def _check_events(self, found: Found, others: _OtherTables) -> Iterator[Discrepancy]:
+    def _check_events(self, outcome: Found, others: _OtherTables) -> Iterator[Discrepancy]:
         """Yield what is wrong with the events, their entries, streams and erasable parts."""
         for wrong in check_parts(
             self.connection,
@@ -399,36 +400,38 @@ class _Snapshot:
             self.orders,
             signed=self.reading.signed_form,
         ):
-            found.add([wrong])
+            outcome.add([wrong])
         yield from others.order
         if self.without_entry and not self.reading.begun:
             # With a log this decides nothing: the events can still be signed (`thidua log begin`).
             check = GONE if self.request.view else SIGNED
             yield Discrepancy(check, WHOLE_LEDGER, NOT_BEGUN.format(self.without_entry[1]))
-        yield from found.findings
-        if found.more:
+        yield from outcome.findings
+        if outcome.more:
             yield Discrepancy(
-                SIGNED, WHOLE_LEDGER, phrase("và {count} sai lệch nữa", count=found.more)
+                SIGNED, WHOLE_LEDGER, phrase("và {count} sai lệch nữa", count=outcome.more)
             )
         yield from others.strays
 
-    def _check_log(self, published: Published | None) -> Iterator[Discrepancy]:
+    def _check_log(self, tiles: Published | None) -> Iterator[Discrepancy]:
         """Compare the entries with the log's tree, and with what others keep of it."""
-        marks, kept = self.marks, self.kept
-        begun = _trees_at_beginning(self.connection)
-        yield from check_tree(marks, self.begin, [*kept.kept, *begun], kept.trusted, published)
-        older = max((one.size for one in begun), default=0)
-        yield from check_times(marks, kept, older, clock_steps(self.connection))
+        marks, checkpoints = self.marks, self.kept
+        first_trees = _trees_at_beginning(self.connection)
+        yield from check_tree(
+            marks, self.begin, [*checkpoints.kept, *first_trees], checkpoints.trusted, tiles
+        )
+        older = max((tree.size for tree in first_trees), default=0)
+        yield from check_times(marks, checkpoints, older, clock_steps(self.connection))
         if self.request.promises:
-            known = max(marks.after, kept.trusted.size if kept.trusted else 0)
-            yield from check_promises(marks, known, self.request.promises, self.promised)
+            trusted_size = max(marks.after, checkpoints.trusted.size if checkpoints.trusted else 0)
+            yield from check_promises(marks, trusted_size, self.request.promises, self.promised)
         if self.request.view:
             yield from check_clock(self.connection, self.head)
             yield from check_earlier_promises(marks, self.request.view, self.followers)
 
-    def _check_references(self, found: Found, others: _OtherTables) -> Iterator[Discrepancy]:
+    def _check_references(self, outcome: Found, others: _OtherTables) -> Iterator[Discrepancy]:
         """Compare with the events everything that refers to them or is made from them."""
-        if found.broken:
+        if outcome.broken:
             return  # the events must be readable for this
         connection, marks = self.connection, self.marks
         if not (others.distinct and marks.as_claimed()):
@@ -442,34 +445,36 @@ class _Snapshot:
         yield from check_names(connection)
         yield from check_accounts(connection)
         if can_compare(connection):
-            yield from self._check_surplus_rows(found)
+            yield from self._check_surplus_rows(outcome)
 
-    def _check_surplus_rows(self, found: Found) -> Iterator[Discrepancy]:
+    def _check_surplus_rows(self, outcome: Found) -> Iterator[Discrepancy]:
         """Find rows of read models that no event gives; the rows that events give are compared."""
-        known = {finding.where for finding in found.findings if finding.check == "read models"}
-        rows = count_rows(self.connection, self.marks.after, without=found.sums)
-        surplus = [name for name, many in rows.items() if many != found.rows[name]]
-        if not surplus or (known and self.marks.after):
+        reported_rows = {
+            finding.where for finding in outcome.findings if finding.check == "read models"
+        }
+        rows = count_rows(self.connection, self.marks.after, without=outcome.sums)
+        surplus = [name for name, many in rows.items() if many != outcome.rows[name]]
+        if not surplus or (reported_rows and self.marks.after):
             return
         if self.marks.after:
             says = both("thừa so với dựng lại từ đầu", "A rebuild does not give these rows.")
             for name in surplus:
-                where = both(
+                location = both(
                     f"{name}, từ vị trí {self.marks.after + 1}",
                     f"{name}, from event {self.marks.after + 1}",
                 )
-                yield Discrepancy("read models", where, says)
+                yield Discrepancy("read models", location, says)
             return
         for finding in check_read_models(self.connection, self.marks.upto, self.request.lost):
-            if finding.where not in known:
+            if finding.where not in reported_rows:
                 yield finding
 
     def _remarks(self) -> list[str]:
         """Return what every verification of this ledger says, sound or not."""
-        why = UNCOMPARED if only_reads(self.connection) else NOT_REBUILT
-        uncompared = [] if can_compare(self.connection) else [why]
+        reason = UNCOMPARED if only_reads(self.connection) else NOT_REBUILT
+        caveats = [] if can_compare(self.connection) else [reason]
         recorded = [*recovered_keys(self.connection), *taken_over(self.connection)]
-        return [*self.kept.remarks, *recorded, *uncompared]
+        return [*self.kept.remarks, *recorded, *caveats]
 
     def _newest(self) -> Note | None:
         """Return the newest trusted checkpoint, if the ledger has all its events."""
