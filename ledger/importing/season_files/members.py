@@ -496,7 +496,8 @@ def _same_membership(check: Check, row: FileRow, last: date | None, term: Bindin
     if row["from"] != term.from_day:
         source = f" (sự kiện số {joining.position})" if joining else ""
         says = both(
-            f"{unit} đã là thành viên từ ngày {viet_day(term.from_day)}{source}; giữ nguyên ngày đó",
+            f"{unit} đã là thành viên từ ngày {viet_day(term.from_day)}{source}; "
+            "giữ nguyên ngày đó",
             f"In the ledger, {unit} has been a member since {term.from_day}.",
         )
         if term.from_day >= check.days[0]:

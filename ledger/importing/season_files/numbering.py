@@ -40,19 +40,19 @@ class Numbering:
         """The sign and the count of each level of rows without numbers below that."""
         self._given: set[str] = set()
 
-    def code(self, written: RowNumber, after: RowNumber) -> str:
+    def code(self, label: RowNumber, after: RowNumber) -> str:
         """Return the code of a numbered row; `after` is the next number in the table."""
-        first, _, rest = self._parted(written.number).partition(".")
+        first, _, rest = self._with_dots(label.number).partition(".")
         styles = {level.style for level in self._open}
         if first in {"ii", "iii", "iv"} and "I" in styles and "i" not in styles:
             first = first.upper()  # no «i» has begun a level, so it goes on from «I»
         style = self._style(first, after.number)
-        depth = self._depth(style, first, written.mark, dotted=bool(rest))
-        same = self._open[depth] if depth < len(self._open) else _Level("", "")
-        if style == "A" and first != "A" and same.style != "A":
+        depth = self._depth(style, first, label.mark, is_dotted=bool(rest))
+        sibling = self._open[depth] if depth < len(self._open) else _Level("", "")
+        if style == "A" and first != "A" and sibling.style != "A":
             style = "I"  # as «P» for deductions after I, II, III
-        keeps_mark = same.style == style and (rest or not written.mark.isalpha())
-        code = self._enter(depth, style, first, same.mark if keeps_mark else written.mark)
+        keeps_mark = sibling.style == style and (rest or not label.mark.isalpha())
+        code = self._enter(depth, style, first, sibling.mark if keeps_mark else label.mark)
         if rest:
             is_repeated = rest in {*"123456789"} and f"{code}.{rest}" in self._given
             if is_repeated and f"{code}.{int(rest) * 10 - 1}" in self._given:
@@ -67,13 +67,13 @@ class Numbering:
     def group(self, name: str, below: RowNumber) -> str:
         """Return the code of a row without a number that was ruled the group of the row `below`."""
         styles = [level.style for level in self._open]
-        first, dot, _ = self._parted(below.number).partition(".")
+        first, dot, _ = self._with_dots(below.number).partition(".")
         if _RULED in styles:
             depth = styles.index(_RULED)
         elif not first:
             depth = len(styles) - (bool(styles) and styles[-1] not in {"A", "I", _OUTSIDE})
         else:
-            depth = self._depth(self._style(first, ""), first, below.mark, dotted=bool(dot))
+            depth = self._depth(self._style(first, ""), first, below.mark, is_dotted=bool(dot))
             if depth < len(styles) and dot:
                 depth += self._open[depth].number == first
             elif 0 < depth < len(styles) and first in _STYLES:
@@ -96,15 +96,17 @@ class Numbering:
         self._given.add(code)
         return code
 
-    def _parted(self, number: str) -> str:
+    def _with_dots(self, number: str) -> str:
         """Return `a.1` for `a1` or `A1` below a row `a`; `1.1a` and `A.A1` below `1` and `A`."""
-        if joined := _JOINED.fullmatch(number):
-            first, rest = filter(None, joined.groups())
+        if match := _JOINED.fullmatch(number):
+            first, rest = filter(None, match.groups())
             numbers = {level.number for level in self._open if level.style != _DOTTED}
             for spelt in (first, first.lower()):
                 if spelt in numbers:
                     return f"{spelt}.{rest if spelt.islower() else number}"
-            if re.fullmatch(_STYLES["a"], first) and any(one.style == "a" for one in self._open):
+            if re.fullmatch(_STYLES["a"], first) and any(
+                level.style == "a" for level in self._open
+            ):
                 return f"{first}.{rest}"
         return number
 
@@ -117,27 +119,29 @@ class Numbering:
                 return letters
         return style
 
-    def _depth(self, style: str, first: str, mark: str, *, dotted: bool) -> int:
+    def _depth(self, style: str, first: str, mark: str, *, is_dotted: bool) -> int:
         """Return how many of the open levels stay above a number."""
         levels, styles = self._open, [level.style for level in self._open]
-        alike = [n for n in reversed(range(len(levels))) if styles[n] == style]
-        if dotted:
-            own = [n for n in alike if levels[n].number == first]
-            begun = [n for n in own or alike if styles[n + 1 : n + 2] == [_DOTTED]]
-            if not style or not (alike or style in {"1", "I"}):
+        depths = [n for n in reversed(range(len(levels))) if styles[n] == style]
+        if is_dotted:
+            same_number = [n for n in depths if levels[n].number == first]
+            with_dots = [n for n in same_number or depths if styles[n + 1 : n + 2] == [_DOTTED]]
+            if not style or not (depths or style in {"1", "I"}):
                 return 0  # written whole
-            alike = begun or own or alike
+            depths = with_dots or same_number or depths
         else:
-            marked = [n for n in alike if levels[n].mark == mark]
-            counted = [n for n in alike if _follows(first, levels[n].number)]
+            same_mark = [n for n in depths if levels[n].mark == mark]
+            in_sequence = [n for n in depths if _follows(first, levels[n].number)]
             if first.lstrip("0") == style:
-                alike = marked
-            elif mark.isalpha() or any(levels[n].mark.isalpha() for n in alike):
-                alike = marked or [n for n in counted if n < len(levels) - 1]
+                depths = same_mark
+            elif mark.isalpha() or any(levels[n].mark.isalpha() for n in depths):
+                depths = same_mark or [n for n in in_sequence if n < len(levels) - 1]
             else:  # signs are typed carelessly, so the count says more
-                alike = [n for n in marked if n in counted] or counted or marked or alike
-        if alike:
-            return alike[0]
+                depths = (
+                    [n for n in same_mark if n in in_sequence] or in_sequence or same_mark or depths
+                )
+        if depths:
+            return depths[0]
         if mark == "phan" or (styles[:1] == [_OUTSIDE] and mark.isalpha() and first != style):
             return 0
         if style in {"A", "I"}:

@@ -64,10 +64,10 @@ class Plan:
         """Plan the events of a decision. Refused: a rule forbids it; nothing was planned."""
         state = self.state(kind, stream)
         event = decision(state)
-        imagined = event if isinstance(event, Event) else event(1)
+        facts = event if isinstance(event, Event) else event(1)
         recorded = AnyRecorded(
-            stream=stream, version=state.version + 1, position=0, topic=imagined.topic,
-            recorded_at=_NEVER, on=on, by=_NOBODY, facts=imagined,
+            stream=stream, version=state.version + 1, position=0, topic=facts.topic,
+            recorded_at=_NEVER, on=on, by=_NOBODY, facts=facts,
         )  # fmt: skip
         self._states[stream] = state.after(recorded)
         self.planned.append(Planned(stream, event, on, behalf))
@@ -84,16 +84,16 @@ class Plan:
 
     def acts(self) -> list[Act[Any]]:
         """Return the acts in order; consecutive events with the same date and body are one act."""
-        together = groupby(self.planned, key=lambda p: (p.stream, p.on, p.behalf))
+        groups = groupby(self.planned, key=lambda p: (p.stream, p.on, p.behalf))
         return [
             Act(
                 KINDS[stream.partition("/")[0]],
                 stream,
-                self._as_planned(stream, [p.event for p in planned]),
+                self._as_planned(stream, [p.event for p in entries]),
                 on=on,
                 on_behalf_of=behalf,
             )
-            for (stream, on, behalf), planned in together
+            for (stream, on, behalf), entries in groups
         ]
 
     def _as_planned(

@@ -117,11 +117,16 @@ class Loaded(NamedTuple):
     @property
     def notices(self) -> tuple[str, ...]:
         """Return remarks for a person to check, such as a regulation that has ended."""
-        adopted = (e.facts for e in self.events if isinstance(e.facts, RegulationAdopted))
+        adoptions = (
+            event.facts for event in self.events if isinstance(event.facts, RegulationAdopted)
+        )
         return tuple(
-            both(e.words(), f"The regulation {e.regulation} applies only until {e.served_until}.")
-            for e in adopted
-            if e.served_until
+            both(
+                facts.words(),
+                f"The regulation {facts.regulation} applies only until {facts.served_until}.",
+            )
+            for facts in adoptions
+            if facts.served_until
         )
 
     def words(self) -> str:
@@ -139,8 +144,8 @@ class Loaded(NamedTuple):
                 f"Năm thi đua {self.season}: sổ cái đã có đủ, không ghi thêm gì.",
                 f"Season {self.season}: the ledger has all of this; nothing was recorded.",
             )
-        what = ", ".join(f"{many} {name}" for name, many in self.counts.items())
-        counts = ", ".join(f"{english_of(name)}: {many}" for name, many in self.counts.items())
+        in_vietnamese = ", ".join(f"{count} {name}" for name, count in self.counts.items())
+        counts = ", ".join(f"{english_of(name)}: {count}" for name, count in self.counts.items())
         first, last = self.events[0].position, self.events[-1].position
         if self.again:
             return both(
@@ -148,7 +153,7 @@ class Loaded(NamedTuple):
                 f"Season {self.season}: these files were loaded before (events {first}–{last}).",
             )
         return both(
-            f"Năm thi đua {self.season}: đã ghi {what} (sự kiện {first}–{last}).",
+            f"Năm thi đua {self.season}: đã ghi {in_vietnamese} (sự kiện {first}–{last}).",
             f"Season {self.season}: recorded events {first}–{last} ({counts}).",
         )
 
@@ -176,24 +181,24 @@ def season_load(
     if says := damage_typed(correcting or ""):
         raise FaultyFiles((FileFault("lý do thay", 0, "", says, correcting),))
     day = on or ledger.today()
-    found = directory if isinstance(directory, FoundFiles) else find_files(directory)
-    of_cells = (answers.decimal, answers.dates, answers.year, answers.unit)
+    files = directory if isinstance(directory, FoundFiles) else find_files(directory)
+    cell_answers = (answers.decimal, answers.dates, answers.year, answers.unit)
     # Without choices, files loaded before keep their digest.
-    digest = found.digest(*of_cells, correcting, *answers.chosen)
-    of_season, _ = found.season()
-    season = of_season["id"]
+    digest = files.digest(*cell_answers, correcting, *answers.chosen)
+    toml, _ = files.season()
+    season = toml["id"]
     mandate = Mandate(
         by=by,
         on=day,
         command=command or load_key(season, digest[:32]),
-        regulation=of_season["regulation"],
+        regulation=toml["regulation"],
     )
     content = canonical({"act": SEASON_LOAD.act, "season": season, "digest": digest})
     while season and (first := ledger.journal.first_answer(mandate, content)):
         if command or not _is_overtaken(ledger, first.events):
-            return Loaded(season, first.events, again=True, remarks=found.left_out)
+            return Loaded(season, first.events, again=True, remarks=files.left_out)
         mandate = replace(mandate, command=load_key(first.events[0].position, digest[:32]))
-    council = of_season["council"]
+    council = toml["council"]
     if council and ledger.journal.history(
         Council.stream_id(council)
     ):  # otherwise the files have errors
@@ -203,22 +208,22 @@ def season_load(
     rules = None
     with suppress(Unknown):  # reported when the files are checked
         rules = ledger.regulations.by_id(mandate.regulation)
-    acts, relies_on, remarks, totals, in_place = _planned(
-        ledger, found.read(answers, rules), day, correcting
+    acts, relies_on, remarks, totals, in_place = _plan_load(
+        ledger, files.read(answers, rules), day, correcting
     )
     if isinstance(ledger.journal, Rehearsing) and len(in_place) + bool(acts) > 1:
         says = "trang này mỗi lần chỉ thay một phiếu đã rà soát; dùng lệnh thidua season load"
         raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),))
-    corrected, said = _correct(ledger, by, in_place, answers)
-    remarks += said
+    corrections, correction_remarks = _correct(ledger, by, in_place, answers)
+    remarks += correction_remarks
     if not acts:
         ledger.journal.wait_replicated()  # «nothing new» vouches for what was read
-        return Loaded(season, corrected, remarks=remarks)
+        return Loaded(season, corrections, remarks=remarks)
     acts += noting_rulings(by, rulings_said(answers.preview) if answers.preview else ())
     desk = Desk(ledger, replace(mandate, rules=rules), Scope(), content)
     receipt = desk.record(acts, relies_on=relies_on)
     remarks += (*notices_on(ledger, receipt.events),)
-    return Loaded(season, corrected + receipt.events, receipt.again, remarks, totals)
+    return Loaded(season, corrections + receipt.events, receipt.again, remarks, totals)
 
 
 def _is_overtaken(ledger: Ledger, events: Sequence[AnyRecorded]) -> bool:
@@ -245,10 +250,10 @@ def _correct(
         (path, model.model_validate(body | {"corrects": body["corrects"] | answer}))
         for path, body in requests
     ]
-    moved = list[str]()
+    doubts = list[str]()
     for path, body in bodies:
         try:
-            moved += doubts_of_correction(
+            doubts += doubts_of_correction(
                 ledger, rehearse(ledger, _SUBMIT, path, body, by=actor).events
             )
         except (Refused, NotAllowed) as refusal:
@@ -261,23 +266,23 @@ def _correct(
                 )
             raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),)) from None
     is_previewed = isinstance(ledger.journal, Rehearsing) or answers.preview
-    if moved and not (is_previewed or _ANYWAY in answers.chosen):
-        way = f"vẫn sửa thì thêm --choose {'='.join(_ANYWAY)}"
+    if doubts and not (is_previewed or _ANYWAY in answers.chosen):
+        remedy = f"vẫn sửa thì thêm --choose {'='.join(_ANYWAY)}"
         raise FaultyFiles(
-            tuple(FileFault(SELF_SCORES.file, 0, "", f"{s}. Nếu {way}") for s in moved)
+            tuple(FileFault(SELF_SCORES.file, 0, "", f"{s}. Nếu {remedy}") for s in doubts)
         )
     receipts = [
         put(ledger, _SUBMIT, path, body, by=actor, command=load_key(path["season"], uuid4().hex))
         for path, body in bodies
     ]
     remarks = (
-        *(f"{says}; {LOOK_AGAIN}" for says in moved),
+        *(f"{says}; {LOOK_AGAIN}" for says in doubts),
         *(n for r in receipts for n in r.notices),
     )
     return tuple(event for receipt in receipts for event in receipt.events), remarks
 
 
-def _planned(
+def _plan_load(
     ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
 ) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals, InPlace]:
     """Return the acts, the versions that they rely on, remarks, totals, and corrections in place.
@@ -302,8 +307,8 @@ def _planned(
 def _totals(check: Check) -> Totals:
     """Return the name and the total of each unit whose self-score is planned."""
     plan, units = check.plan, check.files.units.rows_by("unit")
-    sent = (one for one in plan.planned if isinstance(one.event, SelfScoreSubmitted))
-    cards = (plan.state(Scorecard, one.stream) for one in sent)
+    submissions = (entry for entry in plan.planned if isinstance(entry.event, SelfScoreSubmitted))
+    cards = (plan.state(Scorecard, entry.stream) for entry in submissions)
     return tuple((units[card.code(2)][-1]["name"], card.sum(Layer.SELF)[0]) for card in cards)
 
 
@@ -322,17 +327,17 @@ def checked(ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
         streams += [Season.stream_id(season), *cards_about(ledger, files, units)]
         streams += ledger.journal.streams(CriteriaSet.stream_prefix(season))
     histories = ledger.journal.histories(streams, whole=True)
-    known = _known(ledger, units)
-    if named := files.season["regulation"]:
+    elsewhere = _known_elsewhere(ledger, units)
+    if regulation_id := files.season["regulation"]:
         try:
-            adoptable = ledger.regulations.to_adopt(named, files.season["council"])
-            known = replace(known, adoptable=adoptable)
+            adoptable = ledger.regulations.to_adopt(regulation_id, files.season["council"])
+            elsewhere = replace(elsewhere, adoptable=adoptable)
         except Unknown as unknown:
-            known = replace(known, not_adoptable=unknown.says)
-    check = Check(files, Plan(histories), known, on, correcting)
+            elsewhere = replace(elsewhere, not_adoptable=unknown.says)
+    check = Check(files, Plan(histories), elsewhere, on, correcting)
     councils = [check.council] if check.council else []
     in_use = {k: names_in_use(ledger, k, check.days[0], councils) for k in ("unit", "cluster")}
-    check.known = replace(known, names=in_use)
+    check.known = replace(elsewhere, names=in_use)
     check_season(check)
     check_clusters(check)
     check_leaders(check, check_units(check))
@@ -346,22 +351,22 @@ def _relied_on(plan: Plan) -> dict[str, int]:
     They ensure that no other kind of stream has taken a new code, that no other cluster has
     admitted one of the units, and that no other group's table names one of them.
     """
-    moving = {p.stream for p in plan.planned}
+    changing = {p.stream for p in plan.planned}
     others = {
         stream: len(history)
         for stream, history in plan.histories.items()
         if stream.startswith((Cluster.stream_prefix(), CriteriaSet.stream_prefix()))
-        and stream not in moving
+        and stream not in changing
     }
     new = [p.stream.split("/") for p in plan.planned if not plan.histories.get(p.stream)]
-    unused = {
+    free_codes = {
         f"{other}/{path[1]}": 0 for path in new if path[0] in CODED for other in CODED
         if other != path[0]
     }  # fmt: skip
-    return {**others, **unused}
+    return {**others, **free_codes}
 
 
-def _known(ledger: Ledger, units: Sequence[str]) -> KnownElsewhere:
+def _known_elsewhere(ledger: Ledger, units: Sequence[str]) -> KnownElsewhere:
     with ledger.reading() as connection:
         city = _codes(connection, "select body from reading.body where kind = %s", BodyKind.CITY)
         return KnownElsewhere(

@@ -43,10 +43,10 @@ def a_rule(cell: Cell, _: Answers = NOTHING_ANSWERED) -> Rule:
     'target 2.5 lower surplus:10'
     """
     word, *rest = words(cell).split()
-    read = _READERS.get(word.casefold())
-    if read is None:
+    reader = _READERS.get(word.casefold())
+    if reader is None:
         raise BadCell(both("không phải là cách tính", "This is not a scoring rule."), ACCEPTED)
-    return read(rest)
+    return reader(rest)
 
 
 def _quantitative(formula: str) -> Callable[[Sequence[str]], Rule]:
@@ -62,7 +62,7 @@ def _quantitative(formula: str) -> Callable[[Sequence[str]], Rule]:
         common = [part for part in parts if "=" not in part]
         if len(common) > 1:
             raise BadCell("có hai chỉ tiêu chung", ACCEPTED)
-        own = [_pair(part) for part in parts if "=" in part]
+        unit_targets = [_pair(part) for part in parts if "=" in part]
         return Quantitative.model_validate(
             {
                 "kind": "quantitative",
@@ -71,8 +71,8 @@ def _quantitative(formula: str) -> Callable[[Sequence[str]], Rule]:
                 "lower_is_better": True if lower else None,
                 "surplus_percent": int(percent) if surplus else None,
                 "targets": [
-                    UnitTarget(unit=a_code(unit), target=None if t == "-" else measured(t))
-                    for unit, t in own
+                    UnitTarget(unit=a_code(unit), target=None if text == "-" else measured(text))
+                    for unit, text in unit_targets
                 ],
             }
         )
@@ -85,12 +85,12 @@ def _lookup(parts: Sequence[str]) -> Rule:
     return Lookup(kind="lookup", table=tuple(rows))
 
 
-def _graded(parts: Sequence[str]) -> Rule:
-    bands = [Band(at_least=measured(at), points=points(p)) for at, p in map(_pair, parts)]
+def _read_bands(parts: Sequence[str]) -> Rule:
+    bands = [Band(at_least=measured(least), points=points(p)) for least, p in map(_pair, parts)]
     return Graded(kind="graded", bands=tuple(bands))
 
 
-def _counted(parts: Sequence[str]) -> Rule:
+def _read_count_rule(parts: Sequence[str]) -> Rule:
     if not parts or "=" in parts[0]:
         raise BadCell("chưa ghi điểm mỗi lần", ACCEPTED)
     bounds: dict[str, Any] = {}
@@ -117,8 +117,8 @@ def _pair(part: str) -> tuple[str, str]:
 _READERS: dict[str, Callable[[Sequence[str]], Rule]] = {
     **{word: _quantitative(formula) for word, formula in FORMULAS.items()},
     "lookup": _lookup,
-    "bands": _graded,
-    "each": _counted,
+    "bands": _read_bands,
+    "each": _read_count_rule,
     "pass_fail": _pass_fail,
 }
 
@@ -130,6 +130,6 @@ def of_type(rule: Rule | None, kind: str | None) -> Rule | None:
     return rule
 
 
-def is_measure(achieved: str) -> bool:
+def is_measure(text: str) -> bool:
     """Return whether a result is a measured value and not a key."""
-    return not achieved[:1].isalpha()
+    return not text[:1].isalpha()

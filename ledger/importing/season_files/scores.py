@@ -76,36 +76,36 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
     of_unit = {unit: rows for unit, rows in table.rows_by("unit").items() if unit is not None}
     _ask_about_unlisted(check, of_unit.keys())
     void = set[str]()
-    for done, (unit, rows) in enumerate(of_unit.items()):
+    for index, (unit, rows) in enumerate(of_unit.items()):
         if len(check.faults) >= MOST_FAULTS:
-            check.faults.insert(0, given_up(table.file, sum(map(len, [*of_unit.values()][done:]))))
+            check.faults.insert(0, given_up(table.file, sum(map(len, [*of_unit.values()][index:]))))
             return
-        at = At(table, rows[0], "unit")
+        cell = At(table, rows[0], "unit")
         on = _sent_on(check, rows)
-        if not in_file(check, at, units, codes):
+        if not in_file(check, cell, units, codes):
             continue
-        home = _home(check, unit, on)
-        tabled = tables.get(home) if home else None
-        leaves = _leaves(check, unit, tabled) if tabled else {}
+        home = _scoring_group(check, unit, on)
+        criteria = tables.get(home) if home else None
+        leaves = _leaves(check, unit, criteria) if criteria else {}
         rows = of_unit[unit] = as_meant(check, rows, leaves)  # noqa: PLW2901 — read in full now
         if home is None:
-            where = f"{unit} được chấm theo bảng tiêu chí nào"
+            subject = f"{unit} được chấm theo bảng tiêu chí nào"
             check.waits(
                 table.file,
-                both(f"{where}, vì dòng của đơn vị này còn lỗi", f"the points of {unit}"),
+                both(f"{subject}, vì dòng của đơn vị này còn lỗi", f"the points of {unit}"),
             )
-        elif _repeats_void(check, unit, rows) and not _is_revived(check, at):
+        elif _repeats_void(check, unit, rows) and not _is_revived(check, cell):
             void.add(unit)
-        elif tabled:
-            _card(check, unit, rows, on, tabled)
+        elif criteria:
+            _check_card(check, unit, rows, on, criteria)
         else:
-            _no_table(check, at, home, tables)
+            _no_table(check, cell, home, tables)
     for unit, rows in of_unit.items():
         if unit not in void:
             _computed_points(check, unit, rows)
 
 
-def _standing(check: Check, unit: str) -> AnyRecorded | None:
+def _valid_submission(check: Check, unit: str) -> AnyRecorded | None:
     return check.recorded(Scorecard.stream_id(check.season, unit), SelfScoreSubmitted)
 
 
@@ -119,26 +119,30 @@ def _stated_day(check: Check, rows: Sequence[FileRow]) -> date | None:
 def _repeats_void(check: Check, unit: str, rows: Sequence[FileRow]) -> bool:
     """Return whether rows repeat a self-score that an act, not a load, has voided or corrected."""
     history = check.plan.histories.get(Scorecard.stream_id(check.season, unit), ())
-    valid = _standing(check, unit)
+    valid = _valid_submission(check, unit)
     positions = voided_on_purpose(history)
     taken_back = (
-        e for e in history if e.position in positions and type(e.facts) is SelfScoreSubmitted
+        event
+        for event in history
+        if event.position in positions and type(event.facts) is SelfScoreSubmitted
     )
-    void = [(unit, _recorded_card(sent, rows)) for sent in taken_back]
-    stated: dict[str, object] = {"on": _stated_day(check, rows)}
-    stated["criteria"] = _codes(row["code"] for row in rows)
-    stated |= {f"{r['code']} {name}": cell for r in rows for name, cell in _stated_cells(r).items()}
+    void = [(unit, _recorded_card(event, rows)) for event in taken_back]
+    in_file: dict[str, object] = {"on": _stated_day(check, rows)}
+    in_file["criteria"] = _codes(row["code"] for row in rows)
+    in_file |= {
+        f"{row['code']} {name}": cell for row in rows for name, cell in _stated_cells(row).items()
+    }
     recorded = {unit: _recorded_card(valid, rows)} if valid else {}
-    return bool(void and compare({unit: stated}, recorded, void).former)
+    return bool(void and compare({unit: in_file}, recorded, void).former)
 
 
-def _recorded_card(sent: AnyRecorded, rows: Sequence[FileRow]) -> Values:
+def _recorded_card(submission: AnyRecorded, rows: Sequence[FileRow]) -> Values:
     """Return a self-score's values under the labels that `_repeats_void` gives to the rows."""
-    lines = _lines(sent)
-    return {"on": sent.on, "criteria": _codes(lines)} | {
+    lines = _lines(submission)
+    return {"on": submission.on, "criteria": _codes(lines)} | {
         f"{row['code']} {column}": value
         for row in rows
-        for column, value in _recorded_cells(row, lines.get(row["code"]), sent).items()
+        for column, value in _recorded_cells(row, lines.get(row["code"]), submission).items()
     }
 
 
@@ -146,170 +150,184 @@ def _codes(codes: Iterable[str | None]) -> list[str]:
     return sorted(code for code in codes if code and code != TARIFF_LINE)
 
 
-def _is_revived(check: Check, at: At) -> bool | None:
+def _is_revived(check: Check, cell: At) -> bool | None:
     says = both(
         "điểm tự chấm này từng có trong sổ, sau đó đã được sửa hoặc đã bỏ",
         "The ledger had this self-score, and it was since corrected or voided.",
     )
-    return _goes_by_file(check, at.table.fault(at.row, at.column, says, at.row["unit"]))
+    return _goes_by_file(check, cell.table.fault(cell.row, cell.column, says, cell.row["unit"]))
 
 
-def _goes_by_file(check: Check, at: FileFault) -> bool | None:
+def _goes_by_file(check: Check, fault: FileFault) -> bool | None:
     table = check.files.self_scores
     reading = TableReading(table.layout, table.file, check.files.answers)
-    answer = goes_by_file(reading, at, check.correcting)
+    answer = goes_by_file(reading, fault, check.correcting)
     check.faults += reading.faults
     return answer
 
 
-def _ask_about_unlisted(check: Check, listed: AbstractSet[str]) -> None:
+def _ask_about_unlisted(check: Check, file_units: AbstractSet[str]) -> None:
     """Ask whether to void the self-scores that were loaded with these, and have no rows now."""
     table = check.files.self_scores
     units = (Scorecard.part(s, "unit") for s in check.plan.histories if Scorecard.owns(s))
-    recorded = {unit: sent for unit in units if (sent := _standing(check, unit))}
-    loads = {_first_load(check, sent) for unit, sent in recorded.items() if unit in listed}
-    for unit in sorted(recorded.keys() - listed) if table.knows_all("unit") else ():
-        sent = recorded[unit]
-        if not (was_loaded(sent) and _first_load(check, sent) in loads):
+    recorded = {unit: event for unit in units if (event := _valid_submission(check, unit))}
+    loads = {_first_load(check, event) for unit, event in recorded.items() if unit in file_units}
+    for unit in sorted(recorded.keys() - file_units) if table.knows_all("unit") else ():
+        event = recorded[unit]
+        if not (was_loaded(event) and _first_load(check, event) in loads):
             continue
         says = both(
-            f"không còn điểm tự chấm của {unit} (sự kiện số {sent.position})",
-            f"The self-score of {unit}, event {sent.position}, has no rows any more.",
+            f"không còn điểm tự chấm của {unit} (sự kiện số {event.position})",
+            f"The self-score of {unit}, event {event.position}, has no rows any more.",
         )
-        if not _goes_by_file(check, at := FileFault(table.file, 0, "", says)):
+        if not _goes_by_file(check, fault := FileFault(table.file, 0, "", says)):
             continue
-        if _corrects(check, check.held(Scorecard, sent.stream)):
-            then = both(f", nên đã bỏ khỏi sổ; {LOOK_AGAIN}", "It is voided.")
-            check.remark(table.file, extended(says, after=then))
+        if _try_to_void(check, check.held(Scorecard, event.stream)):
+            outcome = both(f", nên đã bỏ khỏi sổ; {LOOK_AGAIN}", "It is voided.")
+            check.remark(table.file, extended(says, after=outcome))
         else:
-            way = extended(by_declaring(sent), before=both("; ", ""))
-            check.faults.append(at._replace(says=extended(says, after=way)))
+            remedy = extended(by_declaring(event), before=both("; ", ""))
+            check.faults.append(fault._replace(says=extended(says, after=remedy)))
 
 
-def _first_load(check: Check, sent: AnyRecorded) -> object:
+def _first_load(check: Check, submission: AnyRecorded) -> object:
     """Return the transaction that first gave a unit a self-score, though that was corrected."""
-    return check.plan.histories[sent.stream][0].act
+    return check.plan.histories[submission.stream][0].act
 
 
-def _no_table(check: Check, at: At, home: Group, tables: Mapping[Group, Tabled]) -> None:
+def _no_table(check: Check, cell: At, home: Group, tables: Mapping[Group, Tabled]) -> None:
     """Add an error that there is no table, or record that this could not be checked."""
     cluster, group = home
-    criteria, others = check.files.criteria, {g for of, g in tables if of == cluster}
+    criteria, others = check.files.criteria, {g for owner, g in tables if owner == cluster}
     unsure = not criteria.reads("cluster", "group") or not cluster_stands(check, cluster)
     if unsure or (group == WHOLE_CLUSTER and others):
         says = both(
-            f"điểm của {at.row['unit']}, vì chưa rõ đơn vị được chấm theo bảng tiêu chí nào",
-            f"the points of {at.row['unit']}",
+            f"điểm của {cell.row['unit']}, vì chưa rõ đơn vị được chấm theo bảng tiêu chí nào",
+            f"the points of {cell.row['unit']}",
         )
-        check.waits(at.table.file, says)
+        check.waits(cell.table.file, says)
     else:
         says = both(
             f"không có tiêu chí của {cluster}, nhóm {group} trong criteria.csv",
             f"criteria.csv has no criteria for this unit's cluster {cluster}, or for its group.",
         )
-        check.fault(at, says, some(others) or None)
+        check.fault(cell, says, some(others) or None)
 
 
 def _sent_on(check: Check, rows: Sequence[FileRow]) -> date:
     """Return the date on which a unit sent its self-score; add errors for invalid dates."""
-    dated = [row for row in rows if row["on"] is not None]
-    for row in dated[1:]:
-        if row["on"] != dated[0]["on"]:
+    dated_rows = [row for row in rows if row["on"] is not None]
+    for row in dated_rows[1:]:
+        if row["on"] != dated_rows[0]["on"]:
             says = both(
-                f"khác với dòng {dated[0].line}: «{dated[0]['on']}»; một phiếu gửi trong một ngày",
-                f"Row {dated[0].line} has {dated[0]['on']}; a unit's self-score has one day.",
+                f"khác với dòng {dated_rows[0].line}: «{dated_rows[0]['on']}»; "
+                "một phiếu gửi trong một ngày",
+                f"Row {dated_rows[0].line} has {dated_rows[0]['on']}; "
+                "a unit's self-score has one day.",
             )
             check.fault(At(check.files.self_scores, row, "on"), says)
-    if dated and dated[0]["on"] < check.days[0]:
+    if dated_rows and dated_rows[0]["on"] < check.days[0]:
         check.fault(
-            At(check.files.self_scores, dated[0], "on"),
+            At(check.files.self_scores, dated_rows[0], "on"),
             both("trước ngày đầu năm thi đua", "This is before the season."),
         )
     return _stated_day(check, rows) or check.files.assumed_days.get(rows[0]["unit"], check.on)
 
 
-def _home(check: Check, unit: str, on: date) -> Group | None:
+def _scoring_group(check: Check, unit: str, on: date) -> Group | None:
     """Return the cluster that scores a unit: on the day of the self-score, or else the last one."""
     rows = check.files.units.rows_by("unit")[unit]
-    if not all(r.reads("cluster", "group") for r in rows):
+    if not all(row.reads("cluster", "group") for row in rows):
         return None
-    if len(groups := {group_of(r) for r in rows}) == 1:
+    if len(groups := {group_of(row) for row in rows}) == 1:
         return groups.pop()
-    if len(groups) > len({r["cluster"] for r in rows}):
+    if len(groups) > len({row["cluster"] for row in rows}):
         return None  # two groups of one cluster: reported already
     if "self_scored_on" in check.files.season.broken or not all(
-        r.reads("from", "to") for r in rows
+        row.reads("from", "to") for row in rows
     ):
         return None
-    then = [r for r in rows if r["from"] <= on and (r["to"] is None or on <= r["to"])]
-    return group_of(then[-1] if then else max(rows, key=lambda r: r["from"]))
+    current = [row for row in rows if row["from"] <= on and (row["to"] is None or on <= row["to"])]
+    return group_of(current[-1] if current else max(rows, key=lambda row: row["from"]))
 
 
-def _leaves(check: Check, unit: str, tabled: Tabled) -> Mapping[str, Leaf | None]:
+def _leaves(check: Check, unit: str, criteria: Tabled) -> Mapping[str, Leaf | None]:
     """Return the criteria that a unit scores, as issued or else as the files have them."""
-    if tabled.version is None:
-        return tabled.leaves
-    return check.plan.state(CriteriaSet, tabled.stream).leaves(unit, tabled.version)
+    if criteria.version is None:
+        return criteria.leaves
+    return check.plan.state(CriteriaSet, criteria.stream).leaves(unit, criteria.version)
 
 
-def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Tabled) -> None:
+def _check_card(
+    check: Check, unit: str, rows: Sequence[FileRow], on: date, criteria: Tabled
+) -> None:
     """Check a unit's lines against its table, one by one, then plan the whole scorecard."""
     table = check.files.self_scores
-    before = len(check.faults)
-    leaves = _leaves(check, unit, tabled)
-    seen: dict[str, FileRow] = {}
+    fault_count = len(check.faults)
+    leaves = _leaves(check, unit, criteria)
+    first_rows: dict[str, FileRow] = {}
     for row in rows:
         if (code := row["code"]) is None:
             continue
-        if (first := seen.setdefault(code, row)) is not row:
+        if (first := first_rows.setdefault(code, row)) is not row:
             says = both(
                 f"đơn vị {unit} đã chấm tiêu chí này ở dòng {first.line}",
                 f"{unit} has this criterion already in row {first.line}.",
             )
             check.fault(At(table, row, "code"), extended(says, after=dropped_zero(code)))
         else:
-            _line(check, row, leaves, tabled)
-    whole = table.knows_all("unit") and all(row["code"] is not None for row in rows)
-    if missing := [code for code, leaf in leaves.items() if leaf is not None and code not in seen]:
-        _missing(check, At(table, rows[0], "unit"), missing, whole=whole)
-    sound = whole and len(check.faults) == before and all(row.sound for row in rows)
-    _send(check, unit, rows, on, tabled, sound=sound)
+            _check_line(check, row, leaves, criteria)
+    is_complete = table.knows_all("unit") and all(row["code"] is not None for row in rows)
+    if missing := [
+        code for code, leaf in leaves.items() if leaf is not None and code not in first_rows
+    ]:
+        _missing(check, At(table, rows[0], "unit"), missing, is_complete=is_complete)
+    sound = is_complete and len(check.faults) == fault_count and all(row.sound for row in rows)
+    _send(check, unit, rows, on, criteria, sound=sound)
 
 
 def _send(
-    check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Tabled, *, sound: bool
+    check: Check, unit: str, rows: Sequence[FileRow], on: date, group_table: Tabled, *, sound: bool
 ) -> None:
     """Compare a unit's rows with its scorecard; plan them, or a correction, if they are `sound`."""
     card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
-    stated = _stated_day(check, rows)
-    sent = _standing(check, unit)
-    assumed = None if stated else DAY_ASSUMED
-    if sent and card.leaves and card.stage is not CardStage.RETURNED:
-        differ = len(check.faults)
-        _same_card(check, card, rows, on)
-        is_dated_now = stated and sent.facts.assumed and card.stage is CardStage.SUBMITTED
-        if not (check.faults[differ:] or is_dated_now) or not check.correcting or card.compares:
-            return
-        if card.stage is not CardStage.SUBMITTED and (
-            sent.facts.entered_by or not sound or {r["code"] for r in rows} - card.leaves.keys()
+    stated_day = _stated_day(check, rows)
+    submission = _valid_submission(check, unit)
+    assumptions = None if stated_day else DAY_ASSUMED
+    if submission and card.leaves and card.stage is not CardStage.RETURNED:
+        fault_count = len(check.faults)
+        _check_same_card(check, card, rows, on)
+        is_dated_now = stated_day and submission.facts.assumed and card.stage is CardStage.SUBMITTED
+        if (
+            not (check.faults[fault_count:] or is_dated_now)
+            or not check.correcting
+            or card.compares
         ):
             return
-        del check.faults[differ:]
-        if not _corrects(check, card):
-            _in_place(check, card, rows, sent)
+        if card.stage is not CardStage.SUBMITTED and (
+            submission.facts.entered_by
+            or not sound
+            or {r["code"] for r in rows} - card.leaves.keys()
+        ):
             return
-        on, assumed = (on, None) if stated else (sent.on, sent.facts.assumed)
+        del check.faults[fault_count:]
+        if not _try_to_void(check, card):
+            _plan_correction(check, card, rows, submission)
+            return
+        on, assumptions = (on, None) if stated_day else (submission.on, submission.facts.assumed)
     elif _is_sent(check, card, rows):
         return
-    if sound and tabled.version is not None:
-        criteria = check.plan.state(CriteriaSet, tabled.stream)
-        _submit(check, unit, rows, on, criteria, assumed=assumed)
+    if sound and group_table.version is not None:
+        criteria = check.plan.state(CriteriaSet, group_table.stream)
+        _submit(check, unit, rows, on, criteria, assumptions=assumptions)
 
 
-def _line(check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], tabled: Tabled) -> None:
+def _check_line(
+    check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], criteria: Tabled
+) -> None:
     """Check that a line's criterion is in the unit's table, and its points in range (B.I)."""
     table, code, points = check.files.self_scores, row["code"], row["points"]
-    if code not in leaves and not tabled.whole:
+    if code not in leaves and not criteria.whole:
         says = both(
             "các mã tiêu chí có trong bảng tiêu chí hay không, vì bảng còn dòng chưa đọc được",
             "whether the criteria exist",
@@ -322,7 +340,7 @@ def _line(check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], tabled:
         )
         check.fault(At(table, row, "code"), says, some(set(leaves)))
     elif (leaf := leaves[code]) is not None and leaf.rule is not None:
-        _achieved(check, row, leaf)
+        _check_result(check, row, leaf)
     elif leaf is not None:
         if points is None and row.reads("points"):
             check.fault(At(table, row, "points"), both("để trống", "This cell must not be empty."))
@@ -339,7 +357,7 @@ def _line(check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], tabled:
                 check.fault(At(table, row, "points"), with_clause(refused, check.regulation))
 
 
-def _achieved(check: Check, row: FileRow, leaf: Leaf) -> None:
+def _check_result(check: Check, row: FileRow, leaf: Leaf) -> None:
     """Check a result for a criterion with a rule, and its points if no other card matters."""
     if not row.reads("unit", "measured"):
         return
@@ -353,19 +371,21 @@ def _achieved(check: Check, row: FileRow, leaf: Leaf) -> None:
         )
 
 
-def _missing(check: Check, at: At, codes: Sequence[str], *, whole: bool) -> None:
+def _missing(check: Check, cell: At, codes: Sequence[str], *, is_complete: bool) -> None:
     """Add errors for criteria that a unit did not score, if all its lines can be read (B.II.1)."""
-    if whole:
-        under = in_brackets(clause_about("score.self"), check.regulation)
-        named = ", ".join(codes)
-        english = f"The unit {at.row['unit']} has no row for these criteria: {named}."
-        check.fault(at, extended(both(f"đơn vị chưa chấm tiêu chí {named}", english), after=under))
+    if is_complete:
+        clause = in_brackets(clause_about("score.self"), check.regulation)
+        listing = ", ".join(codes)
+        english = f"The unit {cell.row['unit']} has no row for these criteria: {listing}."
+        check.fault(
+            cell, extended(both(f"đơn vị chưa chấm tiêu chí {listing}", english), after=clause)
+        )
     else:
         says = both(
             "các đơn vị đã chấm đủ tiêu chí hay chưa, vì còn dòng chưa đọc được",
             "whether each unit has every criterion",
         )
-        check.waits(at.table.file, says)
+        check.waits(cell.table.file, says)
 
 
 # Sending
@@ -378,7 +398,7 @@ def _submit(
     on: date,
     criteria: CriteriaSet,
     *,
-    assumed: tuple[str, ...] | None,
+    assumptions: tuple[str, ...] | None,
 ) -> None:
     table, stream = check.files.self_scores, Scorecard.stream_id(check.season, unit)
     if not check.regulation.scoring.self:
@@ -390,11 +410,11 @@ def _submit(
         )
         return
     leaves = criteria.leaves(unit)
-    lines = [_scored(row, leaves[row["code"]]) for row in rows]
+    lines = [_self_scored_line(row, leaves[row["code"]]) for row in rows]
     is_compared = any(leaf.compares for leaf in leaves.values())
     others = compared_in(check, criteria.stream).others_of(unit) if is_compared else {}
     notes = [LineNote(criterion=row["code"], note=row["note"]) for row in rows if row["note"]]
-    sent = check.put(
+    is_planned = check.put(
         At(table, rows[0], "unit"),
         Scorecard,
         stream,
@@ -408,23 +428,23 @@ def _submit(
                 scale=criteria.scale(),
                 others=others,
                 notes=notes,
-                assumed=assumed,
+                assumed=assumptions,
             )
         ),
         on=on,
         behalf=unit,
     )
-    if sent and assumed:
+    if is_planned and assumptions:
         says = both(
             f"không tệp nào ghi ngày tự chấm (self_scored_on), nên tạm lấy {viet_day(on)}",
             f"No file has self_scored_on, the day of the self-scores; {on} is assumed.",
         )
         check.remark(table.file, Detail(says))
-    if sent and is_compared:
+    if is_planned and is_compared:
         recompute(check, criteria.stream, unit, on)
 
 
-def _scored(row: FileRow, leaf: Leaf) -> SelfScored:
+def _self_scored_line(row: FileRow, leaf: Leaf) -> SelfScored:
     """Return a line as the unit gives it, without points that other cards may change."""
     by_key = isinstance(leaf.rule, Lookup | PassFail)
     fields = {
@@ -442,13 +462,13 @@ def _computed_points(check: Check, unit: str, rows: Sequence[FileRow]) -> None:
     The points that the unit sent before other scorecards changed them are accepted too.
     """
     card = check.plan.state(Scorecard, Scorecard.stream_id(check.season, unit))
-    sent = check.recorded(card.stream, SelfScoreSubmitted)
-    lines = _lines(sent) if sent else {}
+    submission = check.recorded(card.stream, SelfScoreSubmitted)
+    lines = _lines(submission) if submission else {}
     for row in rows:
         code, points = row["code"], row["points"]
         leaf = card.leaves.get(code)
-        same = _measure(row["measured"]) == _measure(card.entered.get(code))
-        if points is None or leaf is None or not leaf.compares or not same:
+        is_same_measure = _measure(row["measured"]) == _measure(card.entered.get(code))
+        if points is None or leaf is None or not leaf.compares or not is_same_measure:
             continue
         first = lines[code].points if code in lines else None
         if points not in {first, card.own[code]}:
@@ -460,8 +480,8 @@ def _computed_points(check: Check, unit: str, rows: Sequence[FileRow]) -> None:
 
 def _papers(evidence: str | None) -> tuple[DocumentRef, ...]:
     """Return the documents in a cell: one a line, or separated by vertical bars."""
-    printed = (_BULLET.sub("", part).strip() for part in re.split(r"[|\n]", evidence or ""))
-    return tuple(DocumentRef(printed=paper) for paper in printed if paper)
+    citations = (_BULLET.sub("", part).strip() for part in re.split(r"[|\n]", evidence or ""))
+    return tuple(DocumentRef(printed=paper) for paper in citations if paper)
 
 
 # The current state of the ledger
@@ -469,97 +489,101 @@ def _papers(evidence: str | None) -> tuple[DocumentRef, ...]:
 
 def _is_sent(check: Check, card: Scorecard, rows: Sequence[FileRow]) -> bool:
     """Return whether a returned scorecard already has these lines: then nothing new is sent."""
-    sent = check.recorded(card.stream, SelfScoreSubmitted)
-    if sent is None or not card.own:
+    submission = check.recorded(card.stream, SelfScoreSubmitted)
+    if submission is None or not card.own:
         return False
-    lines = _lines(sent)
+    lines = _lines(submission)
     return card.own.keys() == {row["code"] for row in rows} and not any(
-        _other(row, lines.get(row["code"]), sent) for row in rows
+        _differing_cells(row, lines.get(row["code"]), submission) for row in rows
     )
 
 
-def _corrects(check: Check, card: Scorecard) -> bool:
-    """Declare a self-score entered in error, so that the file's replaces it; tell whether it did.
+def _try_to_void(check: Check, card: Scorecard) -> bool:
+    """Plan to void a self-score so that the file's can replace it; return whether it may be.
 
-    Once the review has begun, later steps rest on it. Points that depend on other units
+    Once the review has begun, later events depend on it. Points that depend on other units
     are corrected by the unit itself.
     """
-    sent = check.recorded(card.stream, SelfScoreSubmitted)
-    if not check.correcting or sent is None or card.compares:
+    submission = check.recorded(card.stream, SelfScoreSubmitted)
+    if not check.correcting or submission is None or card.compares:
         return False
     if card.stage is not CardStage.SUBMITTED:
         return False
-    check.plan.declare_error(Scorecard, sent, reason=check.correcting, on=check.on)
+    check.plan.declare_error(Scorecard, submission, reason=check.correcting, on=check.on)
     return True
 
 
-def _in_place(check: Check, card: Scorecard, rows: Sequence[FileRow], sent: AnyRecorded) -> None:
+def _plan_correction(
+    check: Check, card: Scorecard, rows: Sequence[FileRow], submission: AnyRecorded
+) -> None:
     """Plan to correct a reviewed self-score where it stood; without a paper it cites the file."""
     unit, file = card.code(2), rows[0].part.file or check.files.self_scores.file
-    scored = ((row, _scored(row, card.leaves[row["code"]])) for row in rows)
+    row_lines = ((row, _self_scored_line(row, card.leaves[row["code"]])) for row in rows)
     body = {
         "lines": [
             {"unit": unit, "note": row["note"], **line.model_dump(exclude_unset=True)}
-            for row, line in scored
+            for row, line in row_lines
         ],
-        "document": sent.facts.document or {"printed": f"Bảng điểm tự chấm, tệp {file}"},
+        "document": submission.facts.document or {"printed": f"Bảng điểm tự chấm, tệp {file}"},
         "on": _stated_day(check, rows),
-        "corrects": {"position": sent.position, "reason": check.correcting},
+        "corrects": {"position": submission.position, "reason": check.correcting},
     }
-    cluster = CriteriaSet.part(sent.facts.criteria, "cluster")
+    cluster = CriteriaSet.part(submission.facts.criteria, "cluster")
     check.in_place.append(({"season": check.season, "cluster": cluster}, body))
 
 
-def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date) -> None:
+def _check_same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date) -> None:
     """Add errors where the files' scorecard differs from the one that the unit sent."""
     table = check.files.self_scores
-    sent = check.recorded(card.stream, SelfScoreSubmitted)
-    if sent is None:
+    submission = check.recorded(card.stream, SelfScoreSubmitted)
+    if submission is None:
         return
-    lines = _lines(sent)
-    way = by_act("scorecard.submit", " khi phiếu chưa mở rà soát; sau đó đơn vị giải trình")
-    redating = by_declaring(sent)
-    if not (card.compares or sent.facts.entered_by):
+    lines = _lines(submission)
+    remedy = by_act("scorecard.submit", " khi phiếu chưa mở rà soát; sau đó đơn vị giải trình")
+    redating = by_declaring(submission)
+    if not (card.compares or submission.facts.entered_by):
         redating = both(f"sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
         correct = both(f"; sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
-        way = extended(way, after=correct)
+        remedy = extended(remedy, after=correct)
     for row in rows:
-        for column, held in _other(row, lines.get(row["code"]), sent).items():
-            check.differs(At(table, row, column), held, sent, way)
-    dated = next((row for row in rows if row["on"] is not None), None)
-    if sent.on != on and dated is not None:
-        check.differs(At(table, dated, "on"), sent.on, sent, redating)
-    elif sent.on != on and check.files.season["self_scored_on"] is not None:
-        way = both(
+        for column, ledger_value in _differing_cells(
+            row, lines.get(row["code"]), submission
+        ).items():
+            check.differs(At(table, row, column), ledger_value, submission, remedy)
+    dated_row = next((row for row in rows if row["on"] is not None), None)
+    if submission.on != on and dated_row is not None:
+        check.differs(At(table, dated_row, "on"), submission.on, submission, redating)
+    elif submission.on != on and check.files.season["self_scored_on"] is not None:
+        remedy = both(
             f"{redating}, hoặc ghi cột on của {card.code(2)} trong self_scores.csv",
             english_of(redating),
         )
-        check.season_differs("self_scored_on", sent.on, sent, way)
+        check.season_differs("self_scored_on", submission.on, submission, remedy)
 
 
-def _lines(sent: AnyRecorded) -> dict[str, Line]:
-    return {line.criterion: line for line in sent.facts.lines}
+def _lines(submission: AnyRecorded) -> dict[str, Line]:
+    return {line.criterion: line for line in submission.facts.lines}
 
 
-def _other(row: FileRow, line: Line | None, sent: AnyRecorded) -> dict[str, object]:
+def _differing_cells(row: FileRow, line: Line | None, submission: AnyRecorded) -> dict[str, object]:
     """Return the columns in which a row differs from a recorded line, with the recorded values."""
     if line is None:
         return {"points": None} if row["code"] is not None else {}
-    differing = differences(_recorded_cells(row, line, sent), _stated_cells(row))
+    differing = differences(_recorded_cells(row, line, submission), _stated_cells(row))
     return {difference.label: difference.recorded for difference in differing}
 
 
-def _recorded_cells(row: FileRow, line: Line | None, sent: AnyRecorded) -> Values:
+def _recorded_cells(row: FileRow, line: Line | None, submission: AnyRecorded) -> Values:
     """Return a recorded line as cells, without erased notes and points that the ledger computes."""
     if line is None:
         return {}
-    notes = {note.criterion: note.note for note in sent.facts.notes}
+    notes = {note.criterion: note.note for note in submission.facts.notes}
     is_computed = line.rule is not None and (row["points"] is None or compares(line.rule))
     return {
         "points": None if is_computed else line.points,
         "measured": _measure(line.key or line.measured),
         "evidence": " | ".join(paper.printed for paper in line.evidence),
-        "note": None if sent.erased else notes.get(line.criterion, ""),
+        "note": None if submission.erased else notes.get(line.criterion, ""),
     }
 
 

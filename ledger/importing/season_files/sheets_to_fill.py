@@ -130,21 +130,21 @@ class _Filled(NamedTuple):
         page = book.sheet(TITLES[file])
         widths = [float(HELP[file][column.name][0]) for column in columns]
         texts, look_of = [], dict[int, dict[str, object]]()
-        for n, column in enumerate(columns):
+        for index, column in enumerate(columns):
             look = {"bold": True, "align": "center", "bg_color": HEAD_GREY}
-            look_of[n] = {"num_format": _FORMATS.get(column.name, "@")}
-            page.set_column(n, n, widths[n], book.look(border=0, **look_of[n]))
-            book.write(page, 0, n, column.headings[0], **look)
-            texts.append(Wrapped(column.headings[0], widths[n] - 2, bold=True))
+            look_of[index] = {"num_format": _FORMATS.get(column.name, "@")}
+            page.set_column(index, index, widths[index], book.look(border=0, **look_of[index]))
+            book.write(page, 0, index, column.headings[0], **look)
+            texts.append(Wrapped(column.headings[0], widths[index] - 2, bold=True))
         set_height(page, 0, texts)
-        for at, row in enumerate(self.table.rows, start=1):
+        for line, row in enumerate(self.table.rows, start=1):
             cells = [self._cell(row, column.name) for column in columns]
-            for n, cell in enumerate(cells):
-                book.write(page, at, n, cell, **look_of[n])
-            filled = zip(cells, widths, strict=True)
-            set_height(page, at, [Wrapped(c, w) for c, w in filled if isinstance(c, str)])
+            for index, cell in enumerate(cells):
+                book.write(page, line, index, cell, **look_of[index])
+            with_widths = zip(cells, widths, strict=True)
+            set_height(page, line, [Wrapped(c, w) for c, w in with_widths if isinstance(c, str)])
         last = len(self.table.rows)
-        self._advise(page, last + _SPARE_ROWS, _listed(book, file))
+        self._advise(page, last + _SPARE_ROWS, _write_lists(book, file))
         page.freeze_panes(1, 1)
         page.autofilter(0, 0, last, len(columns) - 1)
         page.repeat_rows(0)
@@ -162,35 +162,35 @@ class _Filled(NamedTuple):
     def _advise(self, page: Worksheet, last: int, lists: Mapping[str, str]) -> None:
         """Say beside each cell what to write in it, and offer the lists."""
         file = self.table.layout.file
-        for n, column in enumerate(self.table.layout.columns):
+        for index, column in enumerate(self.table.layout.columns):
             rule: dict[str, object] = {"validate": "any"}
             if column.name in lists:
-                also = column.name == "scored_by"  # a body may be named by its code
+                allows_others = column.name == "scored_by"  # a body may be named by its code
                 rule = {
                     "validate": "list",
                     "source": lists[column.name],
-                    "error_type": "information" if also else "stop",
+                    "error_type": "information" if allows_others else "stop",
                     "error_title": column.headings[0],
                     "error_message": HELP[file][column.name][1],
                 }
             hint = {"input_title": column.headings[0], "input_message": HELP[file][column.name][1]}
-            page.data_validation(1, n, last, n, {**rule, **hint})
+            page.data_validation(1, index, last, index, {**rule, **hint})
 
 
-def _listed(book: Book, file: str) -> dict[str, str]:
-    """Write the lists of a file to a hidden sheet; return where each stands, by column."""
-    lists = {column: names for (of, column), names in _LISTS.items() if of == file}
+def _write_lists(book: Book, file: str) -> dict[str, str]:
+    """Write the choice lists of a file to a hidden sheet; return their ranges by column."""
+    lists = {column: names for (owner, column), names in _LISTS.items() if owner == file}
     if not lists:
         return {}
     page = book.sheet(_LISTED)
     page.hide()
-    found = {}
-    for n, (column, names) in enumerate(lists.items()):
+    ranges = {}
+    for index, (column, names) in enumerate(lists.items()):
         for row, name in enumerate(names.values()):
-            page.write_string(row, n, name)
-        letter = chr(ord("A") + n)
-        found[column] = f"='{_LISTED}'!${letter}$1:${letter}${len(names)}"
-    return found
+            page.write_string(row, index, name)
+        letter = chr(ord("A") + index)
+        ranges[column] = f"='{_LISTED}'!${letter}$1:${letter}${len(names)}"
+    return ranges
 
 
 def _help(table: FileTable) -> Tab:

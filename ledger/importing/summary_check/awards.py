@@ -79,29 +79,35 @@ def check_awards(summary: CheckedSummary) -> None:
     """Find the awards that pass over a better unit, in its cluster or else in the whole table."""
     rows = [*summary.totals]
     clusters = grouped(rows, by_cluster)
-    found = [one for group in clusters for one in _passing_over(summary, group)]
+    findings = [finding for group in clusters for finding in _passing_over(summary, group)]
     if summary.ranked_whole:
-        whole = [one for group in grouped(rows, by_sheet) for one in _passing_over(summary, group)]
+        overall = [
+            finding
+            for group in grouped(rows, by_sheet)
+            for finding in _passing_over(summary, group)
+        ]
         is_shared_out = all(any(row.said("award") for row in group) for group in clusters)
-        if not is_shared_out or _faults(whole) <= _faults(found):
-            found = whole
-    for row, (kind, says) in dict(found[::-1]).items():
-        at, asks = row.words["award"][0], "Có phải ô trống là không được đề nghị không?"
+        if not is_shared_out or _count_faults(overall) <= _count_faults(findings):
+            findings = overall
+    for row, (kind, says) in dict(findings[::-1]).items():
+        column, question = row.words["award"][0], "Có phải ô trống là không được đề nghị không?"
         grounds = RelationGrounds(
             is_stated=kind != "PASSED_OVER" or not row.table.sheet.marks.hides_merges
         )
-        if summary.accepts(grounds, row.table, at, "ô đề nghị để trống có thể là ô gộp", asks):
-            summary.find(kind, row, at, says)
+        if summary.accepts(
+            grounds, row.table, column, "ô đề nghị để trống có thể là ô gộp", question
+        ):
+            summary.find(kind, row, column, says)
 
 
-_Found = tuple[SummaryRow, tuple[CellFindingKind, str]]
+_Finding = tuple[SummaryRow, tuple[CellFindingKind, str]]
 
 
-def _faults(found: Iterable[_Found]) -> int:
-    return len({row for row, (kind, _) in found if kind != "TIE"})
+def _count_faults(findings: Iterable[_Finding]) -> int:
+    return len({row for row, (kind, _) in findings if kind != "TIE"})
 
 
-def _passing_over(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterator[_Found]:
+def _passing_over(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterator[_Finding]:
     """Yield those who hold a form or a higher one, and are not among that many best units."""
     forms = {row: _form(row.said("award")) for row in rows if row.said("award")}
     keys = {row: str(n) for n, row in enumerate(rows)}
@@ -111,23 +117,23 @@ def _passing_over(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterat
         return -merits[row]
 
     for form in sorted({*forms.values(), len(_FORMS)}):
-        holders = [row for row, its in forms.items() if its <= form]
+        holders = [row for row, own_form in forms.items() if own_form <= form]
         others = [row for row in rows if row not in forms or form < forms[row] < len(_FORMS)]
         others.sort(key=order)
         contest = [Candidate(keys[row], merits[row]) for row in (*holders, *others)]
         inside = {*places(contest, len(holders)).inside}
-        unexplained = [row for row in others if _NO_REASON.fullmatch(plain(row.said("reason")))]
+        without_reason = [row for row in others if _NO_REASON.fullmatch(plain(row.said("reason")))]
         for row in (row for row in holders if keys[row] not in inside):
             has = f"được đề nghị {row.said('award')} với {exactly(totals[row])} điểm"
             better = others[: bisect_left(others, order(row), key=order)]
-            if passed := unexplained[: bisect_left(unexplained, order(row), key=order)]:
-                lower = "chỉ được mức thấp hơn" if passed[0] in forms else "không được"
-                yield row, ("PASSED_OVER", f"{has}, trong khi {named(passed, totals)} {lower}")
+            if passed_over := without_reason[: bisect_left(without_reason, order(row), key=order)]:
+                lower = "chỉ được mức thấp hơn" if passed_over[0] in forms else "không được"
+                yield row, ("PASSED_OVER", f"{has}, trong khi {named(passed_over, totals)} {lower}")
             elif better:
                 note = f"ghi chú: «{better[0].said('reason')}»"
                 yield row, ("EXPLAINED", f"{has}, thay cho {named(better, totals)}; {note}")
-            elif alike := others[: bisect_right(others, order(row), key=order)]:
-                yield row, ("TIE", f"{has}, bằng điểm {named(alike)} ở suất cuối")
+            elif equals := others[: bisect_right(others, order(row), key=order)]:
+                yield row, ("TIE", f"{has}, bằng điểm {named(equals)} ở suất cuối")
 
 
 def _form(award: str) -> int:
@@ -138,42 +144,42 @@ def check_rules(summary: CheckedSummary, rules: Regulation) -> None:
     """Find the grades and awards that rules do not give; facts that a table lacks count as good."""
     names = {award.code: award.name for award in rules.awards}
     code_of = cache(lambda text: award_named(text, awards=names))
-    unchecked = dict.fromkeys(_beyond_a_table(rules))
+    gaps = dict.fromkeys(_beyond_a_table(rules))
     summary.scale = _scale(summary, rules)
     for rows in grouped(summary.totals, by_cluster):
         entrants = {
-            row: Entrant(str(n), Facts("", summary.totals[row], scale=summary.scale))
-            for n, row in enumerate(rows)
+            row: Entrant(str(index), Facts("", summary.totals[row], scale=summary.scale))
+            for index, row in enumerate(rows)
         }
         placing = fill_places([*entrants.values()], rules)
-        _tell_allowed(summary, entrants, placing, rules)
-        proposed: dict[str | None, list[SummaryRow]] = {}
+        _set_allowed(summary, entrants, placing, rules)
+        proposals: dict[str | None, list[SummaryRow]] = {}
         for row in rows:
             for text in several(row.said("award"), AWARD_BEGINS):
-                proposed.setdefault(code_of(text), []).append(row)
+                proposals.setdefault(code_of(text), []).append(row)
                 if not code_of(text):
                     says = f"chưa soát được đề nghị «{text}», vì quy định không có mức nào như vậy"
                     summary.find("UNMATCHED", row, row.words["award"][0], says)
         for code, places_ in placing.awards.items():
             if places_.number is None and (
-                code in proposed or places_.inside or places_.unnumbered
+                code in proposals or places_.inside or places_.unnumbered
             ):
-                unchecked[f"số lượng {names[code]}: chưa biết mỗi cụm, khối có mấy suất"] = None
-            holders = {row: entrants[row] for row in proposed.get(code, ())}
+                gaps[f"số lượng {names[code]}: chưa biết mỗi cụm, khối có mấy suất"] = None
+            holders = {row: entrants[row] for row in proposals.get(code, ())}
             _check_award(summary, holders, code, placing, rules)
-    summary.unchecked += unchecked
+    summary.unchecked += gaps
 
 
 def _scale(summary: CheckedSummary, rules: Regulation) -> Decimal | None:
     """Return the regulation's scale, unless the table's is another by far, and not by a bonus."""
-    stated, own = scale_in(summary.summary.rows[0].table), rules.scale.total
-    if not isinstance(own, Decimal):
-        return stated
-    if not stated or own / 2 < stated < own * 2:
-        return own
-    says = f"bảng có thang {exactly(stated)}, quy định có thang {exactly(own)}"
+    table_scale, rule_scale = scale_in(summary.summary.rows[0].table), rules.scale.total
+    if not isinstance(rule_scale, Decimal):
+        return table_scale
+    if not table_scale or rule_scale / 2 < table_scale < rule_scale * 2:
+        return rule_scale
+    says = f"bảng có thang {exactly(table_scale)}, quy định có thang {exactly(rule_scale)}"
     summary.understood.append(f"{says}; các mốc điểm được tính theo tỷ lệ")
-    return stated
+    return table_scale
 
 
 def _check_award(
@@ -187,16 +193,16 @@ def _check_award(
     number = placing.awards[code].number
     inside = {*places_among([*holders.values()], code, number, (), rules).inside}
     for row, entrant in holders.items():
-        at, verdict = row.words["award"][0], placing.grounds[entrant.unit].verdict(code)
-        for unmet in (one for one in verdict.findings if one.effect == "UNMET"):
-            under = "" if rules.id == TYPED else f" ({rules.cited(unmet.clause)})"
-            summary.find("RULES", row, at, f"{unmet.says[0].lower()}{unmet.says[1:]}{under}")
+        column, verdict = row.words["award"][0], placing.grounds[entrant.unit].verdict(code)
+        for unmet in (finding for finding in verdict.findings if finding.effect == "UNMET"):
+            clause = "" if rules.id == TYPED else f" ({rules.cited(unmet.clause)})"
+            summary.find("RULES", row, column, f"{unmet.says[0].lower()}{unmet.says[1:]}{clause}")
         if entrant.unit not in inside:
             says = f"có {len(holders)} đề nghị {rules.award_name(code)}, quá {number} suất"
-            summary.find("RULES", row, at, says)
+            summary.find("RULES", row, column, says)
 
 
-def _tell_allowed(
+def _set_allowed(
     summary: CheckedSummary,
     entrants: Mapping[SummaryRow, Entrant],
     placing: Placing,
@@ -208,22 +214,22 @@ def _tell_allowed(
     grades = {plain(grade.name): n for n, grade in enumerate(rules.grades)}
     for unit, verdict in placing.grades.items():
         row, best = rows[unit], rules.grade_rank.get(verdict.highest or "", len(grades))
-        given = [grade.name for grade in rules.grades[best:][:1]]
-        summary.allowed[row] += given
+        top_grade = [grade.name for grade in rules.grades[best:][:1]]
+        summary.allowed[row] += top_grade
         if grades.get(plain(row.said("grade")), best) < best:
             says = f"xếp loại «{row.said('grade')}», nhưng theo quy định "
-            says += f"chỉ đến «{given[0]}»" if given else "không được xếp loại"
+            says += f"chỉ đến «{top_grade[0]}»" if top_grade else "không được xếp loại"
             summary.find("RULES", row, row.words["grade"][0], says)
-    for code, of in placing.awards.items():
-        for unit in (*of.inside, *of.contending):
-            tie = " (ngang điểm ở suất cuối)" if unit in of.contending and of.tied else ""
+    for code, slots in placing.awards.items():
+        for unit in (*slots.inside, *slots.contending):
+            tie = " (ngang điểm ở suất cuối)" if unit in slots.contending and slots.tied else ""
             summary.allowed[rows[unit]].append(rules.award_name(code) + tie)
 
 
 def _beyond_a_table(rules: Regulation) -> Iterator[str]:
     """Yield what rules ask for that no summary has."""
     conduct = rules.shortcomings, rules.discipline_forms, rules.prosecution
-    asked = {
+    requirements = {
         "xếp loại tổ chức đảng": rules.party_levels,
         "khuyết điểm, kỷ luật": any(conduct),
         "thanh tra, vụ việc chưa kết luận": rules.deferrals or rules.matters,
@@ -231,4 +237,4 @@ def _beyond_a_table(rules: Regulation) -> Iterator[str]:
         "tiêu chí bị 0 điểm": any(grade.no_zero for grade in rules.grades),
         "các điều kiện khác của quy định": rules.conditions,
     }
-    yield from (f"{what}: bảng không có" for what, is_asked in asked.items() if is_asked)
+    yield from (f"{label}: bảng không có" for label, is_asked in requirements.items() if is_asked)

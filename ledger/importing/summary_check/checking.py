@@ -55,20 +55,24 @@ def check_files(
             faults.append(FileFault(name, 0, "", NO_SUMMARY, accepts=_NEEDED))
             continue
         with reading_in_time(name):
-            checked = check_summary(name, summary, rules, answers)
-        own = {bare_name(row.unit) for row in summary.rows}
-        if earlier := [one for one, its in zip(results, units, strict=True) if _alike(own, its)]:
-            check_changes(checked, earlier[-1])
+            report = check_summary(name, summary, rules, answers)
+        unit_names = {bare_name(row.unit) for row in summary.rows}
+        if earlier := [
+            other
+            for other, names in zip(results, units, strict=True)
+            if _share_most_units(unit_names, names)
+        ]:
+            check_changes(report, earlier[-1])
         elif results:
-            checked.understood.append("không so với tệp trước, vì hai tệp có các đơn vị khác nhau")
-        results.append(checked)
-        units.append(own)
+            report.understood.append("không so với tệp trước, vì hai tệp có các đơn vị khác nhau")
+        results.append(report)
+        units.append(unit_names)
     if faults:
         raise FaultyFiles(tuple(faults))
-    compared = {one.earlier for one in results}
-    for one in results:
-        if not (one.covered or one.doubts or one.file in compared):
-            one.doubts.append(FileFault(one.file, 0, "", _NOTHING))
+    earlier_files = {other.earlier for other in results}
+    for result in results:
+        if not (result.covered or result.doubts or result.file in earlier_files):
+            result.doubts.append(FileFault(result.file, 0, "", _NOTHING))
     return results
 
 
@@ -79,107 +83,116 @@ def check_summary(
     answers: Answers = NOTHING_ANSWERED,
 ) -> CheckedSummary:
     """Return what is found in one summary, in the order of its cells."""
-    checked, rows = CheckedSummary(file, summary, answers=answers), summary.rows
+    report, rows = CheckedSummary(file, summary, answers=answers), summary.rows
     clusters = len(grouped(rows, by_cluster))
-    within = f" trong {counted(clusters)} cụm, khối" if clusters > 1 else ""
-    checked.understood += [f"{counted(len(rows))} đơn vị{within}", *summary.remarks]
-    checked.doubts += summary.skipped
-    for own in grouped(rows, by_sheet):
-        check_sums(checked, own[0].table, own)
-    _check_twice(checked)
-    check_ranks(checked)
-    related = {(row.table, at) for row, at in checked.covered}
-    for row, at, fault in ((r, *cell) for r in rows for cell in r.broken.items()):
-        if _needs_figure(row, at, is_related=(row.table, at) in related):
-            checked.unread.append(fault)
+    in_clusters = f" trong {counted(clusters)} cụm, khối" if clusters > 1 else ""
+    report.understood += [f"{counted(len(rows))} đơn vị{in_clusters}", *summary.remarks]
+    report.doubts += summary.skipped
+    for sheet_rows in grouped(rows, by_sheet):
+        check_sums(report, sheet_rows[0].table, sheet_rows)
+    _check_duplicates(report)
+    check_ranks(report)
+    used_columns = {(row.table, column) for row, column in report.covered}
+    for row, column, fault in ((r, *cell) for r in rows for cell in r.broken.items()):
+        if _needs_figure(row, column, is_related=(row.table, column) in used_columns):
+            report.unread.append(fault)
             grounds = RelationGrounds(is_stated=bool(no_value(text := fault.found or "")))
             says = f"{row.unit}: «{shown(text)}» {fault.says}"
-            asks = f"Có phải {row.table.columns.header.label(at)} chỉ được ghi số không?"
-            if checked.accepts(grounds, row.table, at, says, asks):
-                checked.findings.append(CellFinding("UNREADABLE", row.unit, fault))
-    check_awards(checked)
+            asks = f"Có phải {row.table.columns.header.label(column)} chỉ được ghi số không?"
+            if report.accepts(grounds, row.table, column, says, asks):
+                report.findings.append(CellFinding("UNREADABLE", row.unit, fault))
+    check_awards(report)
     if rules or any(row.said("award") for row in rows):
-        checked.covered.update((r, total.at) for r in checked.totals if (total := total_of(r)))
+        report.covered.update((r, total.at) for r in report.totals if (total := total_of(r)))
     if rules:
-        check_rules(checked, rules)
+        check_rules(report, rules)
     else:
-        checked.unchecked.append("mốc điểm, số lượng và điều kiện khen thưởng: chưa có quy định")
+        report.unchecked.append("mốc điểm, số lượng và điều kiện khen thưởng: chưa có quy định")
     if any(row.said("grade") for row in rows) and not (rules and rules.grades):
-        checked.unchecked.append("xếp loại: chưa có quy định về các loại")
-    checked.unchecked += _left_out(checked)
-    checked.understood[:] = dict.fromkeys(checked.understood)
-    checked.unchecked[:] = dict.fromkeys(checked.unchecked)
+        report.unchecked.append("xếp loại: chưa có quy định về các loại")
+    report.unchecked += _left_out(report)
+    report.understood[:] = dict.fromkeys(report.understood)
+    report.unchecked[:] = dict.fromkeys(report.unchecked)
     sheets = [table.sheet.name for table in summary.tables]
-    checked.findings.sort(
+    report.findings.sort(
         key=lambda f: (sheets.index(f.at.sheet), f.at.line, len(f.at.cell), f.at.cell)
     )
-    return checked
+    return report
 
 
-def _needs_figure(row: SummaryRow, at: int, *, is_related: bool) -> bool:
+def _needs_figure(row: SummaryRow, column: int, *, is_related: bool) -> bool:
     """Return whether words in a cell are wrong, and not a way to say that a unit has no score."""
     columns = row.table.columns
     if not columns.sums:
         return (
             is_related
             and len(row.broken) == 1
-            and at in columns.figures
-            and columns.figures[at].kind != "place"
+            and column in columns.figures
+            and columns.figures[column].kind != "place"
         )
     return (
         is_related
-        or at not in columns.figures
-        or columns.figures[at].kind not in {"other", "place"}
+        or column not in columns.figures
+        or columns.figures[column].kind not in {"other", "place"}
     )
 
 
-def _alike(units: set[str], others: set[str]) -> bool:
+def _share_most_units(units: set[str], others: set[str]) -> bool:
     """Return whether two tables have most of their units in common."""
     return len(units & others) * 2 > min(len(units), len(others))
 
 
-def _check_twice(summary: CheckedSummary) -> None:
+def _check_duplicates(summary: CheckedSummary) -> None:
     """Find units with several rows. A sheet that repeats most units of another is no such case."""
     rows = summary.summary.rows
     names = {row: bare_name(row.unit).removeprefix(_SCHOOL) for row in rows}
     for row in rows:  # words before a name, such as a class or a district, tell namesakes apart
         before = (
-            row.texts.get(at, "")
-            for at in range(min(row.table.columns.all_of("unit")))
-            if at not in row.figures
-            and not row.table.columns.header.headings[at].casefold().startswith("mã")
+            row.texts.get(column, "")
+            for column in range(min(row.table.columns.all_of("unit")))
+            if column not in row.figures
+            and not row.table.columns.header.headings[column].casefold().startswith("mã")
         )
         names[row] += "".join(text for text in before if not text.isdigit())
-    for own in grouped(rows, by_sheet):
-        if len({names[row] for row in own}) * 2 <= len(own) - 2 or not own[0].table.columns.sums:
+    for group in grouped(rows, by_sheet):
+        if (
+            len({names[row] for row in group}) * 2 <= len(group) - 2
+            or not group[0].table.columns.sums
+        ):
             # Its rows may be of several years or places, so only a whole row can be there twice.
             # A blank line sets off a copy that is meant.
-            for n, row in enumerate(own):
+            for index, row in enumerate(group):
                 names[row] = repr(
-                    (row.table.sheet.name, row.number - n, row.unit, row.texts, row.figures)
+                    (row.table.sheet.name, row.number - index, row.unit, row.texts, row.figures)
                 )
-    units = {own[0].table: {names[row] for row in own} for own in grouped(rows, by_sheet)}
-    repeating = {frozenset((a, b)) for a, b in combinations(units, 2) if _alike(units[a], units[b])}
+    units = {group[0].table: {names[row] for row in group} for group in grouped(rows, by_sheet)}
+    repeating = {
+        frozenset((table, other))
+        for table, other in combinations(units, 2)
+        if _share_most_units(units[table], units[other])
+    }
     for first, *others in grouped(rows, names.__getitem__):
         for row in (r for r in others if frozenset((r.table, first.table)) not in repeating):
             sheet = "" if row.table is first.table else f" của trang «{first.table.sheet.name}»"
-            at = min(row.table.columns.all_of("unit"))
+            column = min(row.table.columns.all_of("unit"))
             place = (
                 first.table.sheet.marks.in_word.get(first.number) or f"dòng {first.number}{sheet}"
             )
-            summary.find("TWICE", row, at, f"đã có ở {place}")
+            summary.find("TWICE", row, column, f"đã có ở {place}")
 
 
-def _left_out(checked: CheckedSummary) -> Iterable[str]:
+def _left_out(report: CheckedSummary) -> Iterable[str]:
     """Yield the sheets, columns and rows that were not checked."""
-    summary = checked.summary
+    summary = report.summary
     if sheets := summary.unread.get(NO_SUMMARY):
         yield f"{', '.join(sheets)}: {NO_SUMMARY}"
-    related = {(row.table, at) for row, at in checked.covered}
+    used_columns = {(row.table, column) for row, column in report.covered}
     for table in summary.tables:
         columns = table.columns
         alone = (
-            at for at in (*columns.figures, *columns.all_of("rank")) if (table, at) not in related
+            column
+            for column in (*columns.figures, *columns.all_of("rank"))
+            if (table, column) not in used_columns
         )
         if names := ", ".join(map(columns.header.label, alone)):
             yield f"{names}: không thấy liên hệ với cột nào"
@@ -187,40 +200,50 @@ def _left_out(checked: CheckedSummary) -> Iterable[str]:
             yield "thứ hạng: không thấy cột nào"
         if not (columns.all_of("award") or any(row.said("award") for row in summary.rows)):
             yield "đề nghị khen thưởng: không thấy cột nào"
-    lost = {(fault.sheet, fault.line) for fault in summary.lost}
-    feet = (row for row in summary.feet if (row.table.sheet.name, row.number) not in lost)
+    lost_rows = {(fault.sheet, fault.line) for fault in summary.lost}
+    feet = (row for row in summary.feet if (row.table.sheet.name, row.number) not in lost_rows)
     yield from (f"dòng «{row.unit}»: số chung của nhiều đơn vị" for row in feet)
     yield from map(str, summary.lost)
-    blank: Sequence[SummaryRow] = [row for row in summary.rows if row not in checked.totals]
+    blank: Sequence[SummaryRow] = [row for row in summary.rows if row not in report.totals]
     if blank:
         yield f"{named(blank)}: chưa có điểm sau cùng"
 
 
 def extent(results: Sequence[CheckedSummary]) -> str:
     """Return how much was checked, without the earlier versions."""
-    earlier = {checked.earlier for checked in results}
-    rows = [(one, row) for one in results if one.file not in earlier for row in one.summary.rows]
-    cells = [(row, at) in one.covered for one, row in rows for at in row.figures]
-    done, figures = counted(sum(cells)), counted(len(cells))
-    return f"Đã soát {done} trong {figures} ô số của {counted(len(rows))} dòng"
+    earlier = {report.earlier for report in results}
+    rows = [
+        (report, row)
+        for report in results
+        if report.file not in earlier
+        for row in report.summary.rows
+    ]
+    cells = [(row, column) in report.covered for report, row in rows for column in row.figures]
+    covered_cells, figures = counted(sum(cells)), counted(len(cells))
+    return f"Đã soát {covered_cells} trong {figures} ô số của {counted(len(rows))} dòng"
 
 
 def conclusion(results: Sequence[CheckedSummary]) -> str:
     """Return the answer in one sentence; the faults of an earlier version are counted apart."""
-    earlier = {checked.earlier for checked in results} - {""}
-    found = [one for checked in results for one in checked.findings]
-    wrong = {(at.file, at.sheet, at.line, at.cell) for at in (f.at for f in found if f.is_wrong)}
+    earlier = {report.earlier for report in results} - {""}
+    findings = [finding for report in results for finding in report.findings]
+    wrong = {
+        (cell.file, cell.sheet, cell.line, cell.cell)
+        for cell in (f.at for f in findings if f.is_wrong)
+    }
     before = sum(file in earlier for file, *_ in wrong)
     now = len(wrong) - before
-    asked = sum(len(checked.questions) for checked in results)
+    questions = sum(len(report.questions) for report in results)
     if now:
         parts = [f"Có {counted(now)} ô sai"]
     else:
-        parts = ["Chưa kết luận được" if asked else "Không thấy ô nào sai"]
-    parts += [f"{counted(asked)} điều cần hỏi"] if asked else []
-    if open_ := sum(one.kind in OPEN and one.at.file not in earlier for one in found):
+        parts = ["Chưa kết luận được" if questions else "Không thấy ô nào sai"]
+    parts += [f"{counted(questions)} điều cần hỏi"] if questions else []
+    if open_ := sum(
+        finding.kind in OPEN and finding.at.file not in earlier for finding in findings
+    ):
         parts.append(f"{counted(open_)} đề nghị cần xem lại")
     if earlier:
-        changed = sum(one.kind == "CHANGED" for one in found)
-        parts.append(f"{f'{counted(changed)} ô' if changed else 'không ô nào'} khác bản trước")
+        changes = sum(finding.kind == "CHANGED" for finding in findings)
+        parts.append(f"{f'{counted(changes)} ô' if changes else 'không ô nào'} khác bản trước")
     return "; ".join([*parts, *([f"bản trước có {counted(before)} ô sai"] if before else [])])

@@ -37,8 +37,8 @@ class RelationGrounds(NamedTuple):
     @property
     def suffice(self) -> bool:
         """Whether the table states the relation, or nearly all rows bear it out."""
-        needed = self.against * (3 if self.against < NO_CHANCE else 6)
-        return self.is_stated or self.witnesses >= max(needed, 2)
+        minimum = self.against * (3 if self.against < NO_CHANCE else 6)
+        return self.is_stated or self.witnesses >= max(minimum, 2)
 
 
 A_GUESS = RelationGrounds()
@@ -97,27 +97,27 @@ class CheckedSummary:
         return [*self.summary.faults, *self.doubts]
 
     def accepts(
-        self, grounds: RelationGrounds, table: SummaryTable, at: int, says: str, asks: str
+        self, grounds: RelationGrounds, table: SummaryTable, column: int, says: str, asks: str
     ) -> bool:
         """Return whether cells that differ from a relation are wrong; on weak grounds, ask first.
 
         What a person has not confirmed is named as unchecked.
         """
-        if grounds.suffice or self.answer(table, at, says, asks, "không, bỏ qua") == YES:
+        if grounds.suffice or self.answer(table, column, says, asks, "không, bỏ qua") == YES:
             return True
         self.unchecked.append(says)
         return False
 
-    def answer(self, table: SummaryTable, at: int, says: str, asks: str, no: str) -> str | None:
+    def answer(self, table: SummaryTable, column: int, says: str, asks: str, no: str) -> str | None:
         """Return a person's yes or no about a column; ask if there is none yet."""
         asking = TableReading(Layout(self.file, ()), self.file, self.answers)
-        fault = at_header(asking, table.sheet, table.columns.header, at, f"{says}. {asks[:-1]}")
+        fault = at_header(asking, table.sheet, table.columns.header, column, f"{says}. {asks[:-1]}")
         fault = fault._replace(
-            column=letters(at), in_word=table.sheet.marks.in_word.get(fault.line, "")
+            column=letters(column), in_word=table.sheet.marks.in_word.get(fault.line, "")
         )
         answer = choose(asking, fault, asks, {YES: "đúng, nêu các ô lệch", NO: no})
-        asked = {one.question for one in self.doubts}
-        self.doubts += (one for one in asking.faults if one.question not in asked)
+        questions = {doubt.question for doubt in self.doubts}
+        self.doubts += (doubt for doubt in asking.faults if doubt.question not in questions)
         return answer
 
     def find(self, kind: CellFindingKind, row: SummaryRow, at: int, says: str) -> None:
@@ -136,10 +136,16 @@ class CheckedSummary:
 
     def _by_cell(self, *, remarks: bool) -> list[FileFault]:
         cells: dict[tuple[str, str, int, str], FileFault] = {}
-        for _, unit, at in (one for one in self.findings if (one.kind in REMARKS) is remarks):
-            first = cells.setdefault(key := (at.file, at.sheet, at.line, at.cell), at)
-            if first is not at:
-                cells[key] = first._replace(says=f"{first.says};{at.says.removeprefix(f'{unit}:')}")
+        for _, unit, fault in (
+            finding for finding in self.findings if (finding.kind in REMARKS) is remarks
+        ):
+            first = cells.setdefault(
+                key := (fault.file, fault.sheet, fault.line, fault.cell), fault
+            )
+            if first is not fault:
+                cells[key] = first._replace(
+                    says=f"{first.says};{fault.says.removeprefix(f'{unit}:')}"
+                )
         return [*cells.values()]
 
 
@@ -151,7 +157,7 @@ def exactly(figure: Decimal | None) -> str:
 def notes_on(file: str, results: Iterable[CheckedSummary]) -> list[FileFault]:
     """Return what a copy of one of the files gets as notes."""
     notes = (
-        (*one.faults, *(at._replace(says=f"Lưu ý. {at.says}") for at in one.remarks))
-        for one in results
+        (*report.faults, *(note._replace(says=f"Lưu ý. {note.says}") for note in report.remarks))
+        for report in results
     )
-    return [at for of_one in notes for at in of_one if at.file == file]
+    return [note for of_report in notes for note in of_report if note.file == file]

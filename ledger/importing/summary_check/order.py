@@ -1,7 +1,7 @@
-"""Compare the ranks of a summary with its totals, and tell whose place the review changed.
+"""Compare the ranks of a summary with its totals, and report whose rank the review changed.
 
-Offices rank by cluster or as a whole, and number ties as 1, 1, 3 or 1, 1, 2. The way that fits
-most rows is taken, and is told.
+Offices rank by cluster or as a whole, and number ties as 1, 1, 3 or 1, 1, 2. The check assumes the
+way that fits most rows, and reports which that is.
 """
 
 from bisect import bisect_right
@@ -62,21 +62,22 @@ def grouped(rows: Iterable[SummaryRow], scope: Scope) -> list[list[SummaryRow]]:
 
 def ranked(rows: Iterable[SummaryRow], figures: Figures) -> dict[SummaryRow, int]:
     """Return the ranks of those of the rows that have a figure."""
-    keyed = {str(n): row for n, row in enumerate(rows) if row in figures}
-    ranks = ranks_of({key: figures[row] for key, row in keyed.items()})
-    return {keyed[key]: rank for key, rank in ranks.items()}
+    rows_by_key = {str(n): row for n, row in enumerate(rows) if row in figures}
+    ranks = ranks_of({key: figures[row] for key, row in rows_by_key.items()})
+    return {rows_by_key[key]: rank for key, rank in ranks.items()}
 
 
 def named(rows: Sequence[SummaryRow], figures: Figures | None = None) -> str:
     """Return the names of a few rows, with their figures if given."""
     names = (
-        r.unit + (f" ({exactly(figures[r])} điểm)" if figures else "") for r in rows[:_MOST_NAMED]
+        row.unit + (f" ({exactly(figures[row])} điểm)" if figures else "")
+        for row in rows[:_MOST_NAMED]
     )
-    more = len(rows) - _MOST_NAMED
-    return ", ".join(names) + (f" và {more} đơn vị khác" if more > 0 else "")
+    others = len(rows) - _MOST_NAMED
+    return ", ".join(names) + (f" và {others} đơn vị khác" if others > 0 else "")
 
 
-class _Way(NamedTuple):
+class _Ranking(NamedTuple):
     """A way to rank: `by` the total, the notes, the grade first, or the place of a column."""
 
     scope: Scope
@@ -88,22 +89,28 @@ class _Way(NamedTuple):
     def figures(self, rows: Iterable[SummaryRow], totals: Figures) -> dict[SummaryRow, Decimal]:
         """Return what each row is ranked by."""
         if isinstance(self.by, int):
-            return {r: self.sign * r.figures[self.by] for r in rows if self.by in r.figures}
-        own = {row: totals[row] for row in rows if row in totals}
+            return {row: self.sign * row.figures[self.by] for row in rows if self.by in row.figures}
+        row_totals = {row: totals[row] for row in rows if row in totals}
         if self.by == "grade":
-            return {row: _grade(row) * _NO_RANK + total for row, total in own.items()}
-        return {r: (self.by == "note" and _noted(r)) or self.sign * t for r, t in own.items()}
+            return {row: _grade(row) * _NO_RANK + total for row, total in row_totals.items()}
+        return {
+            row: (self.by == "note" and _figure_in_note(row)) or self.sign * total
+            for row, total in row_totals.items()
+        }
 
-    def strays(self, written: Figures, totals: Figures) -> set[SummaryRow]:
+    def strays(self, ranks: Figures, totals: Figures) -> set[SummaryRow]:
         """Return the fewest rows without which ranks and figures are in the same order."""
-        figures = self.figures(written, totals)
+        figures = self.figures(ranks, totals)
         strays = {*figures}
         for group in grouped(figures, self.scope):
             ends: list[SummaryRow] = []  # of the best run of each length
             before: dict[SummaryRow, list[SummaryRow]] = {}
-            for row in sorted(group, key=lambda row: (-figures[row], written[row])):
-                n = bisect_right(ends, written[row], key=written.__getitem__)
-                before[row], ends[n : n + 1] = ends[n - 1 : n] if n else [], [row]
+            for row in sorted(group, key=lambda row: (-figures[row], ranks[row])):
+                length = bisect_right(ends, ranks[row], key=ranks.__getitem__)
+                before[row], ends[length : length + 1] = (
+                    ends[length - 1 : length] if length else [],
+                    [row],
+                )
             last = ends[-1:]
             while last:
                 strays.remove(last[0])
@@ -112,27 +119,32 @@ class _Way(NamedTuple):
 
     def called(self, columns: SummaryColumns) -> str:
         """Return what it ranks by, in words."""
-        by = columns.figures[self.by].name if isinstance(self.by, int) else _CALLED[self.by]
-        return by + (", số nhỏ đứng trước" if self.sign < 0 else "")
+        basis = columns.figures[self.by].name if isinstance(self.by, int) else _CALLED[self.by]
+        return basis + (", số nhỏ đứng trước" if self.sign < 0 else "")
 
-    def misfits(self, written: Figures, totals: Figures) -> dict[SummaryRow, int]:
+    def misfits(self, file_ranks: Figures, totals: Figures) -> dict[SummaryRow, int]:
         """Return the right rank of each row that has another. Ties may have been decided."""
-        figures = self.figures(written, totals)
+        figures = self.figures(file_ranks, totals)
         wrong: dict[SummaryRow, int] = {}
         for group in grouped(figures, self.scope):
             ranks = ranked(group, figures)
-            decided = ranked(group, {r: -ranks[r] - written[r] / _NO_RANK for r in group})
-            fewest = min((self._differing(written, one) for one in (ranks, decided)), key=len)
+            untied_ranks = ranked(group, {r: -ranks[r] - file_ranks[r] / _NO_RANK for r in group})
+            fewest = min(
+                (self._differing(file_ranks, variant) for variant in (ranks, untied_ranks)), key=len
+            )
             wrong |= fewest
         return wrong
 
-    def _differing(self, written: Figures, ranks: dict[SummaryRow, int]) -> dict[SummaryRow, int]:
+    def _differing(
+        self, file_ranks: Figures, ranks: dict[SummaryRow, int]
+    ) -> dict[SummaryRow, int]:
         dense = {rank: n for n, rank in enumerate(dict.fromkeys(ranks.values()), 1)}
         right = {row: dense[rank] for row, rank in ranks.items()} if self.dense else ranks
-        return {row: rank for row, rank in right.items() if written[row] != rank}
+        return {row: rank for row, rank in right.items() if file_ranks[row] != rank}
 
 
-def _noted(row: SummaryRow) -> Decimal | None:
+def _figure_in_note(row: SummaryRow) -> Decimal | None:
+    """Return the figure that a row's note says it is ranked by, if there is one."""
     with suppress(BadCell):
         for figure in _NOTED.findall(row.said("reason")):
             return points(figure, Answers(decimal=","))
@@ -140,8 +152,8 @@ def _noted(row: SummaryRow) -> Decimal | None:
 
 
 def _grade(row: SummaryRow) -> int:
-    said = plain(row.said("grade"))
-    return max((n for n, words in enumerate(_GRADES) if re.search(words, said)), default=1)
+    text = plain(row.said("grade"))
+    return max((n for n, words in enumerate(_GRADES) if re.search(words, text)), default=1)
 
 
 def _rank_columns(row: SummaryRow) -> tuple[int, ...]:
@@ -152,18 +164,18 @@ def _rank_columns(row: SummaryRow) -> tuple[int, ...]:
 def check_ranks(summary: CheckedSummary) -> None:
     """Find the ranks that do not fit the figures, and set the places that the totals give."""
     sheets = {
-        own[0].table: _rank_columns(own[0]) for own in grouped(summary.summary.rows, by_sheet)
+        group[0].table: _rank_columns(group[0]) for group in grouped(summary.summary.rows, by_sheet)
     }
     for rows in grouped(summary.summary.rows, lambda row: sheets[row.table]):
-        ways: dict[int, _Way] = {}
-        for at in sheets[rows[0].table]:
-            if way := _check_column(summary, rows, at, ways.values()):
-                ways[at] = way
-        headed = rows[0].table.columns.all_of("rank") or ([*ways] if len(ways) == 1 else ())
+        ways: dict[int, _Ranking] = {}
+        for column in sheets[rows[0].table]:
+            if way := _check_column(summary, rows, column, ways.values()):
+                ways[column] = way
+        rank_columns = rows[0].table.columns.all_of("rank") or ([*ways] if len(ways) == 1 else ())
         final = [w for w in ways.values() if w.by == "total"] or [
-            ways[at] for at in headed if at in ways
+            ways[column] for column in rank_columns if column in ways
         ]
-        way = final[0] if final else _Way(by_cluster)
+        way = final[0] if final else _Ranking(by_cluster)
         if isinstance(way.by, int) and summary.totals.keys().isdisjoint(rows):
             summary.printed |= (totals := way._replace(sign=1).figures(rows, {}))
             summary.totals |= totals
@@ -172,88 +184,97 @@ def check_ranks(summary: CheckedSummary) -> None:
         summary.ranked_whole |= len(grouped(rows, way.scope)) < len(grouped(rows, by_cluster))
         for group in grouped(rows, way.scope):
             summary.places |= ranked(group, summary.merits)
-            _tell_moves(summary, group)
+            _report_moves(summary, group)
 
 
-def _ways(summary: CheckedSummary, written: Figures, at: int) -> Iterator[_Way]:
+def _ways(summary: CheckedSummary, ranks: Figures, rank_at: int) -> Iterator[_Ranking]:
     """Yield the ways in which a column may rank, the likeliest first.
 
     The only rank of a table with a total follows no part of it, and no self-score.
     """
-    first = next(iter(written))
-    columns, scopes = first.table.columns, _scopes(written)
-    usual = ["note"] * any(map(_noted, written)) + ["total"] + ["grade"] * bool(first.said("grade"))
-    yield from (_Way(scope, by) for by, scope in product(usual, scopes))
-    is_free = _rank_columns(first)[1:] or not columns.sums or at in columns.figures
+    first = next(iter(ranks))
+    columns, scopes = first.table.columns, _scopes(ranks)
+    usual = (
+        ["note"] * any(map(_figure_in_note, ranks))
+        + ["total"]
+        + ["grade"] * bool(first.said("grade"))
+    )
+    yield from (_Ranking(scope, basis) for basis, scope in product(usual, scopes))
+    is_free = _rank_columns(first)[1:] or not columns.sums or rank_at in columns.figures
     last = max(columns.sums, default=0)
     others: list[str | int] = []
-    for column in sorted(columns.figures.values(), key=lambda c: abs(c.at - at)):
+    for column in sorted(columns.figures.values(), key=lambda c: abs(c.at - rank_at)):
         if column.kind != "place" and (is_free or column.kind == "percent" or column.at > last):
-            distinct_figures = {row.figures.get(column.at) for row in written}
-            if len(distinct_figures) > min(len(written) / 3, 5):
+            distinct_figures = {row.figures.get(column.at) for row in ranks}
+            if len(distinct_figures) > min(len(ranks) / 3, 5):
                 others.append(column.at)
     for scope in scopes:
-        largest = max(grouped(written, scope), key=len)
-        sample = sorted(largest, key=written.__getitem__)
+        largest = max(grouped(ranks, scope), key=len)
+        sample = sorted(largest, key=ranks.__getitem__)
         sample = sample[:: len(sample) // _SAMPLE + 1]
         signs = (1, -1) if sum(len(row.figures) > 1 for row in sample) > _FEW else (1,)
-        for way in (_Way(scope, by, sign) for sign in signs for by in ("total", *others)):
+        for way in (_Ranking(scope, basis, sign) for sign in signs for basis in ("total", *others)):
             figures = way.figures(sample, summary.totals).values()
             if sum(a < b for a, b in pairwise(figures)) <= max(len(figures) / 4, 1):
                 yield way
 
 
-def _scopes(written: Figures) -> list[Scope]:
+def _scopes(ranks: Figures) -> list[Scope]:
     """Return the different ways to divide rows; a column of words does if ranks begin anew."""
     scopes: list[Scope] = [by_cluster, by_sheet, lambda _: None]
-    firsts = [row for row, rank in written.items() if rank == 1]
-    if len({*written.values()}) < len(written) * 0.7 and firsts[1:]:
-        scopes += (partial(_by_text, at) for at in firsts[0].texts if at not in firsts[0].figures)
-    parts = {tuple(map(len, grouped(written, scope))): scope for scope in scopes[::-1]}
-    kept = [s for sizes, s in parts.items() if s is by_cluster or len(sizes) * 2 <= len(written)]
-    return sorted(kept, key=scopes.index)
+    firsts = [row for row, rank in ranks.items() if rank == 1]
+    if len({*ranks.values()}) < len(ranks) * 0.7 and firsts[1:]:
+        scopes += (
+            partial(_by_text, column)
+            for column in firsts[0].texts
+            if column not in firsts[0].figures
+        )
+    parts = {tuple(map(len, grouped(ranks, scope))): scope for scope in scopes[::-1]}
+    distinct = [s for sizes, s in parts.items() if s is by_cluster or len(sizes) * 2 <= len(ranks)]
+    return sorted(distinct, key=scopes.index)
 
 
-def _by_text(at: int, row: SummaryRow) -> Hashable:
-    return row.table, row.texts.get(at)
+def _by_text(column: int, row: SummaryRow) -> Hashable:
+    return row.table, row.texts.get(column)
 
 
-def _meant_way(summary: CheckedSummary, written: Figures, at: int) -> _Way | None:
+def _meant_way(summary: CheckedSummary, ranks: Figures, rank_at: int) -> _Ranking | None:
     """Return how a column ranks; ask before the lowest is best, or a part outweighs the total."""
-    first = next(iter(written))
+    first = next(iter(ranks))
     columns, is_only = first.table.columns, first in summary.totals and not _rank_columns(first)[1:]
     parts = {
-        c.at
-        for c in columns.figures.values()
-        if c.kind == "part" or (c.kind == "other" and (first, c.at) not in summary.covered)
+        column.at
+        for column in columns.figures.values()
+        if column.kind == "part"
+        or (column.kind == "other" and (first, column.at) not in summary.covered)
     }
 
-    def is_usual(way: _Way) -> bool:
+    def is_usual(way: _Ranking) -> bool:
         return way.sign > 0 and not (is_only and way.by in parts)
 
-    way = _best_way(summary, written, _ways(summary, written, at))
+    way = _best_way(summary, ranks, _ways(summary, ranks, rank_at))
     if not way or is_usual(way):
         return way
-    says = f"{columns.header.label(at)} không xếp tổng điểm cao lên trước"
-    asks = f"Có phải bảng xếp hạng theo {way.called(columns)} không?"
-    answer = summary.answer(first.table, at, says, asks, "không, điểm cao đứng trước")
+    says = f"{columns.header.label(rank_at)} không xếp tổng điểm cao lên trước"
+    question = f"Có phải bảng xếp hạng theo {way.called(columns)} không?"
+    answer = summary.answer(first.table, rank_at, says, question, "không, điểm cao đứng trước")
     if answer == NO:
-        return _best_way(summary, written, filter(is_usual, _ways(summary, written, at)))
+        return _best_way(summary, ranks, filter(is_usual, _ways(summary, ranks, rank_at)))
     return way if answer else None
 
 
-def _best_way(summary: CheckedSummary, written: Figures, ways: Iterable[_Way]) -> _Way | None:
+def _best_way(summary: CheckedSummary, ranks: Figures, ways: Iterable[_Ranking]) -> _Ranking | None:
     """Return the way that needs the fewest cells to be wrong."""
-    costs: dict[_Way, float] = {}
+    costs: dict[_Ranking, float] = {}
     versions = [summary.printed] + [summary.totals] * (summary.totals != summary.printed)
     for plain_way in ways:
-        if plain_way in costs or len(plain_way.figures(written, summary.totals)) * 2 < len(written):
+        if plain_way in costs or len(plain_way.figures(ranks, summary.totals)) * 2 < len(ranks):
             continue
-        strays = min(len(plain_way.strays(written, totals)) for totals in versions)
-        if plain_way.sign < 0 and strays * 6 > len(written):
+        strays = min(len(plain_way.strays(ranks, totals)) for totals in versions)
+        if plain_way.sign < 0 and strays * 6 > len(ranks):
             continue
         for way in (plain_way, plain_way._replace(dense=True)):
-            misfits = min(len(way.misfits(written, totals)) for totals in versions)
+            misfits = min(len(way.misfits(ranks, totals)) for totals in versions)
             if not misfits:
                 return way
             costs[way] = misfits + strays
@@ -261,84 +282,98 @@ def _best_way(summary: CheckedSummary, written: Figures, ways: Iterable[_Way]) -
 
 
 def _check_column(
-    summary: CheckedSummary, rows: Sequence[SummaryRow], at: int, taken: Container[_Way]
-) -> _Way | None:
-    """Check one column of ranks; return how it ranks, if that can be told."""
-    written = {row: row.figures[at] for row in rows if at in row.figures}
-    if not (written and (way := _meant_way(summary, written, at))):
+    summary: CheckedSummary, rows: Sequence[SummaryRow], column: int, used_ways: Container[_Ranking]
+) -> _Ranking | None:
+    """Check one column of ranks; return how it ranks, or None if that is unclear."""
+    ranks = {row: row.figures[column] for row in rows if column in row.figures}
+    if not (ranks and (way := _meant_way(summary, ranks, column))):
         return None
-    table, figures = next(iter(written)).table, way.figures(rows, summary.printed)
-    columns, clear = table.columns, {row: rank for row, rank in written.items() if row in figures}
-    by = way.called(columns)
-    rows_to_rank = written if columns.sums else rows
+    table, figures = next(iter(ranks)).table, way.figures(rows, summary.printed)
+    columns, clear = table.columns, {row: rank for row, rank in ranks.items() if row in figures}
+    basis = way.called(columns)
+    rows_to_rank = ranks if columns.sums else rows
     without_figure = {row for row in rows_to_rank if row not in figures}
-    unclear = [row for row in rows if at in row.broken or row in without_figure]
+    unclear = [row for row in rows if column in row.broken or row in without_figure]
     leeway = Counter(map(way.scope, unclear))  # each of them may stand before any other row
-    as_printed, as_added = (way.misfits(clear, own) for own in (summary.printed, summary.totals))
-    wrong = {r: n for r, n in as_printed.items() if not 0 < clear[r] - n <= leeway[way.scope(r)]}
-    mended = {row for row in wrong if summary.printed.get(row) != summary.totals.get(row)}
-    # A rank that only follows from another row's sum is not told.
-    wrong = {row: n for row, n in wrong.items() if row in mended or row in as_added}
-    strays = way.strays(clear, summary.printed) if wrong else set()
-    tied = {(way.scope(row), figures[row]) for row in strays}  # a stray shifts those it ties with
+    as_printed, as_added = (
+        way.misfits(clear, totals) for totals in (summary.printed, summary.totals)
+    )
     wrong = {
-        r: n for r, n in wrong.items() if r in strays or (way.scope(r), figures[r]) not in tied
+        row: rank
+        for row, rank in as_printed.items()
+        if not 0 < clear[row] - rank <= leeway[way.scope(row)]
+    }
+    with_bad_sum = {row for row in wrong if summary.printed.get(row) != summary.totals.get(row)}
+    # A rank that only follows from another row's sum is not told.
+    wrong = {row: rank for row, rank in wrong.items() if row in with_bad_sum or row in as_added}
+    strays = way.strays(clear, summary.printed) if wrong else set()
+    stray_ties = {
+        (way.scope(row), figures[row]) for row in strays
+    }  # a stray shifts those it ties with
+    wrong = {
+        row: rank
+        for row, rank in wrong.items()
+        if row in strays or (way.scope(row), figures[row]) not in stray_ties
     }
     sizes = Counter(map(way.scope, rows))
     beyond = [row for row in wrong if clear[row] > sizes[way.scope(row)]]
-    is_slip = len(wrong) == 1 and all(clear[row] - n <= _FEW for row, n in wrong.items())
-    if (strays and len(wrong) > len(strays) * 2 + _FEW) or any("/" in r.texts[at] for r in beyond):
+    is_typo = len(wrong) == 1 and all(clear[row] - rank <= _FEW for row, rank in wrong.items())
+    if (strays and len(wrong) > len(strays) * 2 + _FEW) or any(
+        "/" in row.texts[column] for row in beyond
+    ):
         # One figure out of order has shifted all ranks between, or the table is an extract.
-        wrong = {row: n for row, n in wrong.items() if row in strays}
-    is_stated = way.by == "total" and at not in columns.figures and len(strays) < _FEW
-    witnesses = {(way.scope(r), figures[r], clear[r]) for r in clear.keys() - strays}
-    is_loose = len(strays) * 8 > len(clear) or (wrong and way in taken)
-    if is_loose and at in columns.figures and _rank_columns(rows[0])[1:]:
+        wrong = {row: rank for row, rank in wrong.items() if row in strays}
+    is_stated = way.by == "total" and column not in columns.figures and len(strays) < _FEW
+    witnesses = {(way.scope(row), figures[row], clear[row]) for row in clear.keys() - strays}
+    is_loose = len(strays) * 8 > len(clear) or (wrong and way in used_ways)
+    if is_loose and column in columns.figures and _rank_columns(rows[0])[1:]:
         return None  # one of several ranks may follow figures that the table lacks
     are_prizes = len(wrong) > 1 and len({*clear.values()}) < len({figures[row] for row in clear})
     has_gaps = not strays and (beyond or are_prizes or len(wrong) > _FEW)
-    is_partial = any(lost.sheet == table.sheet.name for lost in summary.summary.lost) or (
+    is_partial = any(fault.sheet == table.sheet.name for fault in summary.summary.lost) or (
         (table.sheet.marks.hides_merges or table.sheet.delimiter) and len(clear) < len(figures)
     )
-    is_open = (has_gaps and not (is_stated and is_slip)) or (is_partial and wrong and not strays)
+    is_open = (has_gaps and not (is_stated and is_typo)) or (is_partial and wrong and not strays)
     grounds = A_GUESS if is_open else RelationGrounds(len(witnesses), len(strays), is_stated)
-    says = f"{columns.header.label(at)} không khớp {by} ở {named([*wrong])}"
-    asks = f"Có phải chỉ các đơn vị này được xếp hạng, theo {by} không?"
-    if wrong and not summary.accepts(grounds, table, at, says, asks):
+    says = f"{columns.header.label(column)} không khớp {basis} ở {named([*wrong])}"
+    asks = f"Có phải chỉ các đơn vị này được xếp hạng, theo {basis} không?"
+    if wrong and not summary.accepts(grounds, table, column, says, asks):
         return None
     if is_partial and strays:
-        wrong = {r: n for r, n in wrong.items() if r in strays or clear[r] <= n}
+        wrong = {row: rank for row, rank in wrong.items() if row in strays or clear[row] <= rank}
     for row, rank in wrong.items():
-        has = f"{exactly(summary.printed[row])} điểm" if way.by == "total" else f"theo {by}"
+        has = f"{exactly(summary.printed[row])} điểm" if way.by == "total" else f"theo {basis}"
         says = f"xếp hạng {clear[row]}, nhưng {has} là hạng {rank}"
         if row not in as_added:
             says += f"; hạng {clear[row]} khớp với số cộng lại, {exactly(summary.totals[row])} điểm"
-        summary.find("RANK", row, at, says)
+        summary.find("RANK", row, column, says)
     if unclear:
         summary.unchecked.append(f"thứ hạng quanh {named(unclear)}: thiếu số để so")
     if way.by == "total":
-        _tell_ties(
+        _report_ties(
             summary,
-            dict.fromkeys(rows, at),
-            {r: n for r, n in clear.items() if r not in as_added},
+            dict.fromkeys(rows, column),
+            {row: rank for row, rank in clear.items() if row not in as_added},
             way.scope,
         )
-    _tell_way(summary, way, [*clear], at)
+    _report_way(summary, way, [*clear], column)
     return way
 
 
-def _tell_way(summary: CheckedSummary, way: _Way, rows: Sequence[SummaryRow], at: int) -> None:
+def _report_way(
+    summary: CheckedSummary, way: _Ranking, rows: Sequence[SummaryRow], column: int
+) -> None:
     """Say how a column ranks, and count its cells as checked."""
     columns = rows[0].table.columns
     for row in rows:
         total = columns.figures[way.by] if isinstance(way.by, int) else total_of(row)
-        summary.covered |= {(row, at), (row, total.at if total else at)}
-    within = "trong từng cụm, khối" if grouped(rows, way.scope)[1:] else "chung cả bảng"
+        summary.covered |= {(row, column), (row, total.at if total else column)}
+    scope_text = "trong từng cụm, khối" if grouped(rows, way.scope)[1:] else "chung cả bảng"
     ties = f"sau hai đơn vị cùng hạng 1 là hạng {2 if way.dense else 3}"
-    summary.understood.append(f"xếp hạng {within}, theo {way.called(columns)}; {ties}")
+    summary.understood.append(f"xếp hạng {scope_text}, theo {way.called(columns)}; {ties}")
 
 
-def _tell_ties(
+def _report_ties(
     summary: CheckedSummary, cells: Mapping[SummaryRow, int], ranks: Figures, scope: Scope
 ) -> None:
     """Remark on equal totals with different ranks, and on a good total without a rank."""
@@ -348,20 +383,26 @@ def _tell_ties(
         for row in (row for row in group if ranks[row] != ranks[first]):
             says = f"cùng {exactly(totals[row])} điểm với {first.unit}, xếp hạng {ranks[row]}"
             summary.find("TIE", row, cells[row], f"{says} so với {ranks[first]}")
-    lowest = {scope(own[0]): min(map(totals.__getitem__, own)) for own in grouped(ranks, scope)}
-    for row, at in cells.items():
-        is_blank = row in totals and at not in row.figures and at not in row.broken
+    lowest = {
+        scope(peers[0]): min(map(totals.__getitem__, peers)) for peers in grouped(ranks, scope)
+    }
+    for row, column in cells.items():
+        is_blank = row in totals and column not in row.figures and column not in row.broken
         if is_blank and totals[row] > lowest.get(scope(row), totals[row]):
-            summary.find("UNRANKED", row, at, "không xếp hạng, dù hơn điểm đơn vị có hạng")
+            summary.find("UNRANKED", row, column, "không xếp hạng, dù hơn điểm đơn vị có hạng")
 
 
-def _tell_moves(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> None:
+def _report_moves(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> None:
     """Remark on each cut or raise that moved its unit."""
-    own = {r: total for r in rows if r in summary.totals and (total := own_total(r)) is not None}
-    before, after = ranked(own, own), ranked(own, summary.totals)
-    for row, claimed in own.items():
-        change, column = summary.totals[row] - claimed, total_of(row)
+    self_scores = {
+        row: total
+        for row in rows
+        if row in summary.totals and (total := own_total(row)) is not None
+    }
+    before, after = ranked(self_scores, self_scores), ranked(self_scores, summary.totals)
+    for row, self_score in self_scores.items():
+        change, column = summary.totals[row] - self_score, total_of(row)
         if column and change * (before[row] - after[row]) > 0:
-            how = f"{'được cộng' if change > 0 else 'bị trừ'} {exactly(abs(change))} điểm"
-            way = f"từ thứ {before[row]} {'lên' if change > 0 else 'xuống'} thứ {after[row]}"
-            summary.find("ORDER", row, column.at, f"{how} so với tự chấm, {way}")
+            cause = f"{'được cộng' if change > 0 else 'bị trừ'} {exactly(abs(change))} điểm"
+            move = f"từ thứ {before[row]} {'lên' if change > 0 else 'xuống'} thứ {after[row]}"
+            summary.find("ORDER", row, column.at, f"{cause} so với tự chấm, {move}")

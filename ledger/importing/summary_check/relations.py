@@ -37,11 +37,12 @@ class Formula(NamedTuple):
     def expected(self, row: SummaryRow) -> Decimal | None:
         """Return its value in a row; None if that cannot be told. Blanks are left out."""
         cells = [(c, w, row.figures[c.at]) for c, w in self.weights if c.at in row.figures]
-        by = self.divisor(row)
-        if not (cells and by) or any(c.at in row.broken for c, _ in self.weights):
+        divisor = self.divisor(row)
+        if not (cells and divisor) or any(c.at in row.broken for c, _ in self.weights):
             return None
         return (
-            sum((w * (abs(f) if c.kind == "penalty" else f) for c, w, f in cells), self.base) / by
+            sum((w * (abs(f) if c.kind == "penalty" else f) for c, w, f in cells), self.base)
+            / divisor
         )
 
     def divisor(self, row: SummaryRow) -> Decimal:
@@ -67,18 +68,18 @@ class Formula(NamedTuple):
         return len({tuple(row.figures.get(c.at, 0) for c in columns) for row in rows})
 
     def looks_rounded(self, row: SummaryRow) -> bool:
-        """Tell whether a row stores more digits than it shows, or has several parts like 33,33."""
+        """Return whether a row stores more digits than it shows, or has several like 33,33."""
         odd = sum(bool(row.figures.get(c.at, 0) * 20 % 1) for c, _ in self.weights)
         return odd > 1 or row.number in row.table.sheet.marks.rounded_rows
 
     def __str__(self) -> str:
         """Return it with the letters of the columns, as in «2 × C + D − E»."""
-        said = f"{self.base or ''}"
+        text = f"{self.base or ''}"
         for column, weight in self.weights:
             times = "" if abs(weight) == 1 else f"{plain_figure(round(abs(weight), 4))} × "
-            said += f" {'−' if weight < 0 else '+'} {times}{letters(column.at)}"
-        said = said.removeprefix(" + ") + (f" / {letters(self.over.at)}" if self.over else "")
-        return f"trung bình của {said.replace(' + ', ', ')}" if self.mean else said
+            text += f" {'−' if weight < 0 else '+'} {times}{letters(column.at)}"
+        text = text.removeprefix(" + ") + (f" / {letters(self.over.at)}" if self.over else "")
+        return f"trung bình của {text.replace(' + ', ', ')}" if self.mean else text
 
 
 class Relation(NamedTuple):
@@ -110,11 +111,11 @@ class FigureTable:
         self.rows = rows
         self.steps: dict[int, Decimal] = {}
         self.decimals: dict[int, int] = {}
-        for at in rows[0].table.columns.figures:
-            own = (row.figures[at].normalize() for row in rows if at in row.figures)
-            if places := sorted(min(int(figure.as_tuple().exponent), 0) for figure in own):
-                self.steps[at] = max(_ONE.scaleb(places[len(places) // 8]), _FINEST)
-                self.decimals[at] = -places[0]
+        for column in rows[0].table.columns.figures:
+            figures = (row.figures[column].normalize() for row in rows if column in row.figures)
+            if places := sorted(min(int(figure.as_tuple().exponent), 0) for figure in figures):
+                self.steps[column] = max(_ONE.scaleb(places[len(places) // 8]), _FINEST)
+                self.decimals[column] = -places[0]
         self.columns = [c for c in rows[0].table.columns.figures.values() if c.at in self.steps]
 
     def judged(
@@ -122,7 +123,11 @@ class FigureTable:
     ) -> Relation:
         """Compare a column with the values that it should have, allowing for rounding."""
         step = self.steps.get(total.at, _ONE)
-        expected = {r: v for r, v in values.items() if v is not None and total.at in r.figures}
+        expected = {
+            row: value
+            for row, value in values.items()
+            if value is not None and total.at in row.figures
+        }
         divides = formula.mean or formula.over or any(w % 1 for _, w in formula.weights)
         divides = divides or total.kind == "percent"
         gaps = {row: abs(row.figures[total.at] - value) for row, value in expected.items()}
@@ -132,19 +137,24 @@ class FigureTable:
         if is_usual and formula.mean and step < 1:  # a mean of means is rounded more than once
             near = {row for row in off if gaps[row] <= self._rounding(total, formula, row) * 3}
         expects_rounding = is_usual or (divides and step < 1)
-        off -= {r for r in near if expects_rounding or formula.looks_rounded(r)}
-        off = {r for r in off if r.figures[total.at] != self._as_shown(r, total.at, expected[r])}
+        off -= {row for row in near if expects_rounding or formula.looks_rounded(row)}
+        off = {
+            row
+            for row in off
+            if row.figures[total.at] != self._as_shown(row, total.at, expected[row])
+        }
         places = max(-step.adjusted(), 2) if divides else 6
         wrong = {row: value for row, value in expected.items() if row in off}
         wrong = {
-            r: v if v == round(v, 2) and not divides else round(v, places) for r, v in wrong.items()
+            row: value if value == round(value, 2) and not divides else round(value, places)
+            for row, value in wrong.items()
         }
         right = formula.witnesses(gaps.keys() - off)
         return Relation(formula, f"{letters(total.at)} = {formula}", right, wrong, [*gaps])
 
-    def _as_shown(self, row: SummaryRow, at: int, value: Decimal) -> Decimal:
+    def _as_shown(self, row: SummaryRow, column: int, value: Decimal) -> Decimal:
         """Round a value to the decimals typed in a cell, or else to the most in its column."""
-        decimals = row.decimals.get(at, self.decimals[at])
+        decimals = row.decimals.get(column, self.decimals[column])
         return value.scaleb(decimals).to_integral_value(ROUND_HALF_UP).scaleb(-decimals)
 
     def doubtful(self, total: FigureColumn, relation: Relation) -> set[SummaryRow]:
@@ -153,11 +163,17 @@ class FigureTable:
         That is a cap, coarser rounding, an unseen cell, or a part that no fitting row shows.
         """
         fitting, parts = [r for r in relation.rows if r not in relation.wrong], relation.parts
-        untried = {c.at for c in self.columns if not any(r.figures.get(c.at) for r in fitting)}
-        untried -= {c.at for c in (total, *parts)}
+        unproven_columns = {
+            column.at
+            for column in self.columns
+            if not any(r.figures.get(column.at) for r in fitting)
+        }
+        unproven_columns -= {column.at for column in (total, *parts)}
         sheet, header = self.rows[0].table.sheet, self.rows[0].table.columns.header
         heads = (one_line(*row.cells or ()) for row in sheet.rows[header.first : header.last + 1])
-        lists_some = "trong đó" in " ".join(heads).lower() and not any(c.most for c in parts)
+        lists_some = "trong đó" in " ".join(heads).lower() and not any(
+            column.most for column in parts
+        )
         above: dict[int, Decimal] = {}
         doubtful: set[SummaryRow] = set()
         for row in self.rows:
@@ -166,15 +182,15 @@ class FigureTable:
                 continue
             figure, value = row.figures[total.at], relation.wrong[row]
             last_digit = min(_ONE.scaleb(int(figure.normalize().as_tuple().exponent)), _ONE)
-            filled = relation.formula.expected(replace(row, figures=above))
-            gap, blank = abs(value - figure), {c.at for c in parts} - row.figures.keys()
+            if_filled_down = relation.formula.expected(replace(row, figures=above))
+            gap, blank = abs(value - figure), {column.at for column in parts} - row.figures.keys()
             if (
                 (figure in USUAL_SCALES if value > figure else lists_some)
                 or (total.at not in row.decimals and gap * 2 < last_digit)
                 or gap <= 1 < figure / 10_000
                 or (blank if sheet.marks.hides_merges else blank & sheet.marks.hidden_columns)
-                or (sheet.delimiter and filled == figure)
-                or (fitting and any(map(row.figures.get, untried)))
+                or (sheet.delimiter and if_filled_down == figure)
+                or (fitting and any(map(row.figures.get, unproven_columns)))
             ):
                 doubtful.add(row)
         return doubtful
@@ -183,42 +199,51 @@ class FigureTable:
         """Return how far rounding can move a result; among decimals, whole numbers are exact."""
         step = self.steps[total.at]
         steps = ((self.steps.get(c.at, _ZERO), abs(w)) for c, w in formula.weights)
-        parts = sum(own * weight for own, weight in steps if own < 1 or step == 1)
+        parts = sum(part_step * weight for part_step, weight in steps if part_step < 1 or step == 1)
         return (step + parts / abs(formula.divisor(row))) / 2
 
-    def add_relations(self, found: dict[FigureColumn, Relation]) -> None:
+    def add_relations(self, relations: dict[FigureColumn, Relation]) -> None:
         """Give each column without a relation that holds the best one that the figures show."""
-        settled = {part for one in found.values() if one.right for part in one.parts}
+        known_parts = {
+            part for relation in relations.values() if relation.right for part in relation.parts
+        }
         scores = [c for c in self.columns if c.kind not in {"place", "percent"}]
         places = [c for c in self.columns if c.kind == "place"]
         for stage in ("runs", "subtotals", "pairs"):
-            held = {c: one for c, one in found.items() if one.holds}
-            used = {part for one in held.values() for part in one.parts}
+            holding = {c: relation for c, relation in relations.items() if relation.holds}
+            used_parts = {part for relation in holding.values() for part in relation.parts}
             lines = [scores, places]
             if stage == "subtotals":
                 lines = (
-                    [[c for c in scores if c not in used], [c for c in scores if c in held]]
-                    if held
+                    [
+                        [c for c in scores if c not in used_parts],
+                        [c for c in scores if c in holding],
+                    ]
+                    if holding
                     else []
                 )
                 lines += [scores[::2], scores[1::2], [c for c in scores if c.weight != 1]]
             for total in self.columns[::-1]:
                 if (
-                    (total in held and not held[total].formula.subtracts)
+                    (total in holding and not holding[total].formula.subtracts)
                     or total.kind in _GIVEN
-                    or (total in settled and total.kind == "part")
+                    or (total in known_parts and total.kind == "part")
                 ):
                     continue
                 rows = [row for row in self.rows if row.figures.get(total.at)]
                 probes = rows[:: max(len(rows) // _PROBES, 1)][:_PROBES]
                 runs = (f for line in lines for f in self._runs(total, line, probes))
                 for formula in dict.fromkeys(self._pairs(total) if stage == "pairs" else runs):
-                    one = self._tried(total, formula, probes)
-                    best = found.get(total)
-                    if one and not _repeats(total, one, found) and _is_better(one, best):
-                        found[total] = one
+                    relation = self._try_formula(total, formula, probes)
+                    best = relations.get(total)
+                    if (
+                        relation
+                        and not _repeats(total, relation, relations)
+                        and _is_better(relation, best)
+                    ):
+                        relations[total] = relation
 
-    def _tried(
+    def _try_formula(
         self, total: FigureColumn, formula: Formula, probes: Sequence[SummaryRow]
     ) -> Relation | None:
         """Return a relation if more rows bear it out than chance would."""
@@ -229,19 +254,25 @@ class FigureTable:
         )
         if hits <= 1:
             return None
-        one = self.judged(total, formula, {row: formula.expected(row) for row in self.rows})
-        fitting = [row for row in one.rows if row not in one.wrong and formula.is_telling(row)]
+        relation = self.judged(total, formula, {row: formula.expected(row) for row in self.rows})
+        fitting = [
+            row for row in relation.rows if row not in relation.wrong and formula.is_telling(row)
+        ]
         telling = [row.figures[total.at] for row in fitting]
-        one = one._replace(right=formula.witnesses(fitting))
+        relation = relation._replace(right=formula.witnesses(fitting))
         if len({*telling}) <= 1:
             return None
         middle = sorted(telling)[len(telling) // 5 : len(telling) - len(telling) // 5]
         spread = (middle[-1] - middle[0]) / self.steps[total.at]
         is_close = total.layer == "own" or spread < (5 if total.kind in _RESULTS else 25)
-        if is_close and (formula.mean or formula.over) and one.wrong:
+        if is_close and (formula.mean or formula.over) and relation.wrong:
             return None  # figures that lie close together are near any mean or share
-        least = len(one.wrong) / 2 if total.kind in _RESULTS else max(len(one.wrong), NO_CHANCE)
-        return one if one.holds or one.right >= least else None
+        least = (
+            len(relation.wrong) / 2
+            if total.kind in _RESULTS
+            else max(len(relation.wrong), NO_CHANCE)
+        )
+        return relation if relation.holds or relation.right >= least else None
 
     def _runs(
         self, total: FigureColumn, line: Sequence[FigureColumn], probes: Sequence[SummaryRow]
@@ -250,8 +281,8 @@ class FigureTable:
         sides = [c for c in line[::-1] if c.at < total.at], [c for c in line if c.at > total.at]
         is_likely = total.kind == "total" or total in (*self.columns[:3], *self.columns[-3:])
         is_dense = len(line) * 2 > len(self.columns) + 1
-        skipped, end = (_NEAR, None) if is_likely else (3 if is_dense else 1, _LONGEST)
-        starts = [side[n:end] for side in sides for n in range(skipped)]
+        offsets, end = (_NEAR, None) if is_likely else (3 if is_dense else 1, _LONGEST)
+        starts = [side[length:end] for side in sides for length in range(offsets)]
         starts += (side[::-1] for side in sides if is_likely)
         for run in starts:
             weights = [(c, -c.weight if c.kind == "penalty" else c.weight) for c in run]
@@ -259,58 +290,69 @@ class FigureTable:
             less = [(c, -w if c.at == total.at - 1 and c.kind == "part" else w) for c, w in plain]
             for terms in dict.fromkeys(map(tuple, (weights, plain, less if is_likely else plain))):
                 hits = Counter(hit for row in probes for hit in self._hits(total, terms, row))
-                for n, mean, base in sorted(hit for hit, times in hits.items() if times > 1):
-                    yield Formula(tuple(sorted(terms[:n])), mean, base=base)
+                for offset, mean, base in sorted(hit for hit, times in hits.items() if times > 1):
+                    yield Formula(tuple(sorted(terms[:offset])), mean, base=base)
 
     def _hits(
         self, total: FigureColumn, terms: Sequence[tuple[FigureColumn, Decimal]], row: SummaryRow
     ) -> Iterator[tuple[int, bool, Decimal]]:
         """Yield length, whether it is a mean, and base, of each start of a run that fits a row."""
-        added = count = _ZERO
+        running = count = _ZERO
         figure, step, is_outside = row.figures[total.at], self.steps[total.at], True
-        for n, (column, weight) in enumerate(terms, 1):
-            if (own := row.figures.get(column.at)) is not None:
-                added, count = added + weight * (abs(own) if weight < 0 else own), count + weight
+        for length, (column, weight) in enumerate(terms, 1):
+            if (part := row.figures.get(column.at)) is not None:
+                running, count = (
+                    running + weight * (abs(part) if weight < 0 else part),
+                    count + weight,
+                )
                 step = max(step, self.steps[column.at] % 1)
             is_outside &= column.kind in {"bonus", "penalty"}
-            if is_outside and figure - added in {100, 1000}:
-                yield n, False, round(figure - added, 0)
-            if n > 1 and abs(added - figure) <= step * n:
-                yield n, False, _ZERO
+            if is_outside and figure - running in {100, 1000}:
+                yield length, False, round(figure - running, 0)
+            if length > 1 and abs(running - figure) <= step * length:
+                yield length, False, _ZERO
             if (
-                n > 1
+                length > 1
                 and count > 0
                 and min(weight, terms[0][1]) > 0
-                and abs(added - figure * count) <= step * count * 2
+                and abs(running - figure * count) <= step * count * 2
             ):
-                yield n, True, _ZERO
+                yield length, True, _ZERO
 
     def _pairs(self, total: FigureColumn) -> Iterator[Formula]:
         """Yield the shares and differences of the columns before one."""
         before = [c for c in self.columns[::-1] if c.at < total.at]
         is_likely = total.kind != "part" or total in self.columns[-_NEAR:]
-        named = [c for c in before if c.kind in {"maximum", "total"}][:_NEAR]
-        near = dict.fromkeys([*before[:_NEAR], *named] if is_likely else before[:2])
-        for one, other in permutations(near, 2):
-            yield from (Formula(((one, times),), over=other) for times in (_HUNDRED, _ONE))
-            yield Formula(((one, _ONE), (other, -_ONE)))
+        landmarks = [c for c in before if c.kind in {"maximum", "total"}][:_NEAR]
+        near = dict.fromkeys([*before[:_NEAR], *landmarks] if is_likely else before[:2])
+        for part, other in permutations(near, 2):
+            yield from (Formula(((part, times),), over=other) for times in (_HUNDRED, _ONE))
+            yield Formula(((part, _ONE), (other, -_ONE)))
         if total.most and total.most != _HUNDRED:
-            yield from (Formula(((one, total.most / _HUNDRED),)) for one in near if not one.most)
-        for one in near if total.kind == "percent" else ():
-            for most in [one.most] if one.most else [_HUNDRED, _HUNDRED * 10]:
-                yield from (Formula(((one, times / most),)) for times in (_HUNDRED, _ONE))
+            yield from (Formula(((part, total.most / _HUNDRED),)) for part in near if not part.most)
+        for part in near if total.kind == "percent" else ():
+            for most in [part.most] if part.most else [_HUNDRED, _HUNDRED * 10]:
+                yield from (Formula(((part, times / most),)) for times in (_HUNDRED, _ONE))
 
 
-def _is_better(one: Relation, other: Relation | None) -> bool:
+def _is_better(new: Relation, old: Relation | None) -> bool:
     """Return whether a relation fits better than another; a sum goes before a mean."""
-    if other is None or (other.right and not one.holds and one.parts < other.parts):
-        return other is None
-    ours, theirs = ((r.holds, not r.formula.mean, r.right - len(r.wrong)) for r in (one, other))
-    return ours > theirs or (ours == theirs and other.formula.subtracts and one.parts < other.parts)
+    if old is None or (old.right and not new.holds and new.parts < old.parts):
+        return old is None
+    new_score, old_score = (
+        (side.holds, not side.formula.mean, side.right - len(side.wrong)) for side in (new, old)
+    )
+    return new_score > old_score or (
+        new_score == old_score and old.formula.subtracts and new.parts < old.parts
+    )
 
 
 def _repeats(
-    total: FigureColumn, relation: Relation, found: Mapping[FigureColumn, Relation]
+    total: FigureColumn, relation: Relation, relations: Mapping[FigureColumn, Relation]
 ) -> bool:
-    """Return whether a relation only turns round one that was found."""
-    return any(total in found[c].parts and found[c].holds for c in relation.parts if c in found)
+    """Return whether a relation is only a rearrangement of one that was found."""
+    return any(
+        total in relations[part].parts and relations[part].holds
+        for part in relation.parts
+        if part in relations
+    )

@@ -27,5 +27,5 @@ def sample() -> bytes:
         for line in _ROWS.splitlines()
     ]
     columns = [TabColumn(name, width) for name, width in _COLUMNS.items()]
-    about = "Số liệu đặt ra để thử, có cài ba chỗ sai."
-    return workbook([Tab("Tổng hợp", columns, rows, "BẢNG TỔNG HỢP ĐIỂM THI ĐUA", about)])
+    subtitle = "Số liệu đặt ra để thử, có cài ba chỗ sai."
+    return workbook([Tab("Tổng hợp", columns, rows, "BẢNG TỔNG HỢP ĐIỂM THI ĐUA", subtitle)])

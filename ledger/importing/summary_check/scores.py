@@ -23,13 +23,15 @@ def unfit_for_cards(rows: Sequence[SummaryRow]) -> Iterator[FileFault]:
         says = "chưa rõ cột nào là tổng điểm; hãy chọn ở đầu cột"
         yield FileFault(table.file, 0, "", says, sheet=table.sheet.name)
     for row in rows:
-        for at in (total.at for total in totals_in(row.table) if total.at in row.figures):
+        for column in (total.at for total in totals_in(row.table) if total.at in row.figures):
             try:
                 points(
-                    f"{row.figures[at]:.2f}%" if at in row.percentages else float(row.figures[at])
+                    f"{row.figures[column]:.2f}%"
+                    if column in row.percentages
+                    else float(row.figures[column])
                 )
             except BadCell as bad:
-                yield row.at(at, bad.says)
+                yield row.at(column, bad.says)
 
 
 class SummaryScores:
@@ -43,9 +45,9 @@ class SummaryScores:
         by_layer = {column.layer or last: column for column in totals}
         self.own = by_layer.get("own") if with_own else None
         self.review = by_layer.get("review") or by_layer.get("agreed")
-        added = {one.total: one.terms for one in additions(table, rows)}
+        terms = {addition.total: addition.terms for addition in additions(table, rows)}
         self._groups = {
-            total: {_MAXIMUM.sub("", term[-1].group): term for term in added.get(total, ())}
+            total: {_MAXIMUM.sub("", term[-1].group): term for term in terms.get(total, ())}
             for total in filter(None, (self.own, self.review))
         }
         first = next(iter(self._groups.values()), {})
@@ -60,10 +62,10 @@ class SummaryScores:
         """Return a criterion for each group, or else one of `scale` points for the total."""
         lines = [
             Criterion(
-                code=str(n), name=name, max=column.most, scored_by="SELF",
+                code=str(number), name=name, max=column.most, scored_by="SELF",
                 type=column.kind if column.kind in ("bonus", "penalty") else "graded",
             )
-            for n, (name, column) in enumerate(self.groups.items(), 1)
+            for number, (name, column) in enumerate(self.groups.items(), 1)
         ]  # fmt: skip
         return lines or [
             Criterion(code="1", name="Tổng điểm", max=scale, type="graded", scored_by="SELF")
@@ -82,8 +84,8 @@ class SummaryScores:
     def left_out(self, *, by_group: bool) -> list[str]:
         """Return the names of the columns with figures that no card takes."""
         terms = (term for groups in self._groups.values() for term in groups.values())
-        taken = {*self._groups, *(column for term in terms for column in term if by_group)}
-        return [c.name for c in self.table.columns.figures.values() if c not in taken]
+        used_columns = {*self._groups, *(column for term in terms for column in term if by_group)}
+        return [c.name for c in self.table.columns.figures.values() if c not in used_columns]
 
     def _has_whole_groups(self, total: FigureColumn, rows: Sequence[SummaryRow]) -> bool:
         """Return whether a total's groups have names and maxima, and add up to it in each row."""

@@ -42,7 +42,7 @@ class Addition(NamedTuple):
     def is_stated(self) -> bool:
         """Whether the headings say that its groups belong to the total's layer, or to its group."""
         groups = [term[-1] for term in self.terms if term[-1].kind not in _OUTSIDE]
-        is_layered = all(one.layer and one.kind != "total" for one in groups)
+        is_layered = all(column.layer and column.kind != "total" for column in groups)
         return self.total.kind == "subtotal" or is_layered
 
     @property
@@ -54,20 +54,22 @@ class Addition(NamedTuple):
 
     def of(self, row: SummaryRow) -> Decimal | None:
         """Return the sum in a row; None if a term is unreadable, or all groups are blank."""
-        filled = [
+        latest = [
             next((c for c in term[::-1] if c.at in row.figures or c.at in row.broken), None)
             for term in self.terms
         ]
-        cells = [column for column in filled if column]
+        cells = [column for column in latest if column]
         if any(c.at in row.broken for c in cells) or all(c.kind in _OUTSIDE for c in cells):
             return None
-        signed = ((c.kind == "penalty", row.figures[c.at]) for c in cells)
-        return sum((-abs(figure) if taken else figure for taken, figure in signed), Decimal(0))
+        terms = ((c.kind == "penalty", row.figures[c.at]) for c in cells)
+        return sum(
+            (-abs(figure) if is_penalty else figure for is_penalty, figure in terms), Decimal(0)
+        )
 
     def expected(self, row: SummaryRow) -> Decimal | None:
         """Return the total that a row should have: its sum, perhaps cut to the scale."""
-        added = self.of(row)
-        return min(added, self.cut) if added and self.cut else added
+        row_sum = self.of(row)
+        return min(row_sum, self.cut) if row_sum and self.cut else row_sum
 
     def fits(self, row: SummaryRow) -> bool | None:
         """Return whether a row has the expected total; None: it cannot be told."""
@@ -85,7 +87,8 @@ class Addition(NamedTuple):
     def __str__(self) -> str:
         """Return it with the letters of the columns, as in «H = C + D − E»."""
         signs = (
-            f"{'−' if t[-1].kind == 'penalty' else '+'} {letters(t[-1].at)}" for t in self.terms
+            f"{'−' if term[-1].kind == 'penalty' else '+'} {letters(term[-1].at)}"
+            for term in self.terms
         )
         cut = f", không quá {exactly(self.cut)}" if self.cut else ""
         return f"{letters(self.total.at)} = {' '.join(signs).removeprefix('+ ')}{cut}"
@@ -99,8 +102,8 @@ def totals_in(table: SummaryTable) -> list[FigureColumn]:
 
 def total_of(row: SummaryRow) -> FigureColumn | None:
     """Return the column of the total that counts for a row: the last one that is not blank."""
-    filled = (c for c in totals_in(row.table)[::-1] if c.at in row.figures or c.at in row.broken)
-    return next(filled, None)
+    columns = (c for c in totals_in(row.table)[::-1] if c.at in row.figures or c.at in row.broken)
+    return next(columns, None)
 
 
 def own_total(row: SummaryRow) -> Decimal | None:
@@ -118,122 +121,148 @@ def additions(table: SummaryTable, rows: Sequence[SummaryRow]) -> list[Addition]
     best: dict[Addition, int] = {}
     for total in (c for c in table.columns.figures.values() if c.kind in {"total", "subtotal"}):
         highest = max(row.figures.get(total.at, Decimal(0)) for row in rows)
-        ways = (way for one in _candidates(table, total) for way in one.with_cuts(highest))
-        fits = {one: [*map(one.fits, rows)] for one in dict.fromkeys(ways)}
-        one = max(fits, key=lambda one: fits[one].count(True), default=None)
-        right, wrong = (fits[one].count(fit) if one else 0 for fit in (True, False))
-        is_plain = one and one.fills_a_scale and (right or totals_in(table) == [total])
-        if one and (one.is_stated or is_plain or right >= max(wrong, 1)):
-            best[one] = right
-    loose = [one for one in best if not one.is_stated and one.terms[0][-1].kind != "total"]
+        ways = (
+            way for addition in _candidates(table, total) for way in addition.with_cuts(highest)
+        )
+        fits = {addition: [*map(addition.fits, rows)] for addition in dict.fromkeys(ways)}
+        addition = max(fits, key=lambda addition: fits[addition].count(True), default=None)
+        right, wrong = (fits[addition].count(fit) if addition else 0 for fit in (True, False))
+        is_plain = addition and addition.fills_a_scale and (right or totals_in(table) == [total])
+        if addition and (addition.is_stated or is_plain or right >= max(wrong, 1)):
+            best[addition] = right
+    loose = [
+        addition
+        for addition in best
+        if not addition.is_stated and addition.terms[0][-1].kind != "total"
+    ]
     owner = max(loose[::-1], key=best.__getitem__, default=None)
     return [
-        one for one in best if one not in loose or (owner and one.total.layer == owner.total.layer)
+        addition
+        for addition in best
+        if addition not in loose or (owner and addition.total.layer == owner.total.layer)
     ]
 
 
 def _candidates(table: SummaryTable, total: FigureColumn) -> Iterator[Addition]:
     """Yield the sums that a column may be, the likeliest first."""
     columns = [
-        c for c in table.columns.figures.values() if c.kind not in {"maximum", "place", "other"}
+        column
+        for column in table.columns.figures.values()
+        if column.kind not in {"maximum", "place", "other"}
     ]
     if total.kind == "subtotal":
-        parts = ((c,) for c in columns if c.block and c.block == total.block and c is not total)
+        parts = (
+            (column,)
+            for column in columns
+            if column.block and column.block == total.block and column is not total
+        )
         yield from (Addition(total, terms) for terms in [tuple(parts)] if terms)
     if total.kind != "total":
         return
-    summed = {c.block for c in columns if c.kind == "subtotal"}
-    parts_ = [c for c in columns if c.kind == "subtotal" or c.block not in summed]
+    subtotal_blocks = {column.block for column in columns if column.kind == "subtotal"}
+    parts_ = [
+        column
+        for column in columns
+        if column.kind == "subtotal" or column.block not in subtotal_blocks
+    ]
     for layer in [total.layer] if total.layer else [*LAYERS][::-1]:
         groups: dict[tuple[str, str], Term] = {}
-        for one in (c for c in parts_ if c.kind not in {"total", "percent"}):
-            if [None, *LAYERS].index(one.layer) <= [None, *LAYERS].index(layer):
-                key = one.group, "" if one.layer else str(one.at)
-                groups[key] = (*groups.get(key, ()), one)
+        for part in (column for column in parts_ if column.kind not in {"total", "percent"}):
+            if [None, *LAYERS].index(part.layer) <= [None, *LAYERS].index(layer):
+                key = part.group, "" if part.layer else str(part.at)
+                groups[key] = (*groups.get(key, ()), part)
         inside = tuple(t for t in groups.values() if t[-1].kind not in _OUTSIDE)
         outside = tuple(t for t in groups.values() if t[-1].kind in _OUTSIDE)
         with_maxima = tuple(term for term in inside if term[-1].most is not None)
         anew = tuple(term[-1:] for term in outside)  # a blank bonus is none, or is as before
-        taken = tuple(t for t in anew if t[-1].kind == "penalty" and t[-1].at < total.at)
+        penalties = tuple(t for t in anew if t[-1].kind == "penalty" and t[-1].at < total.at)
         for terms in filter(None, (inside, with_maxima)):
-            yield from (Addition(total, terms + more) for more in (anew, outside, taken))
-    for before in (c for c in columns[::-1] if c.kind == "total" and c.at < total.at):
-        after = [c for c in columns if c.at > before.at]
-        end = next(c.at for c in after if c.kind == "total")
-        more = tuple((c,) for c in after if c.at < end and c.kind in _OUTSIDE)
-        if more and total.layer in {None, before.layer}:
-            yield Addition(total, ((before,), *more))
+            yield from (Addition(total, terms + extras) for extras in (anew, outside, penalties))
+    for before in (
+        column for column in columns[::-1] if column.kind == "total" and column.at < total.at
+    ):
+        after = [column for column in columns if column.at > before.at]
+        end = next(column.at for column in after if column.kind == "total")
+        extras = tuple((column,) for column in after if column.at < end and column.kind in _OUTSIDE)
+        if extras and total.layer in {None, before.layer}:
+            yield Addition(total, ((before,), *extras))
 
 
 def check_sums(summary: CheckedSummary, table: SummaryTable, rows: Sequence[SummaryRow]) -> None:
     """Find figures that do not follow from the others or exceed their maxima; set each total."""
     figures = FigureTable(rows)
-    found: dict[FigureColumn, Relation] = {}
-    added = {one.total: one for one in additions(table, rows)}
-    for total, one in added.items():
-        formula = Formula(tuple((column, Decimal(1)) for term in one.terms for column in term))
-        values = {row: one.expected(row) for row in rows}
-        found[total] = figures.judged(total, formula, values)._replace(says=str(one))
-    figures.add_relations(found)
-    added = {c: one for c, one in added.items() if str(one) == found[c].says}
-    found = {
-        c: one for c, one in sorted(found.items()) if c in added or not _is_other_layer(c, found)
+    relations: dict[FigureColumn, Relation] = {}
+    sums = {entry.total: entry for entry in additions(table, rows)}
+    for total, entry in sums.items():
+        formula = Formula(tuple((column, Decimal(1)) for term in entry.terms for column in term))
+        values = {row: entry.expected(row) for row in rows}
+        relations[total] = figures.judged(total, formula, values)._replace(says=str(entry))
+    figures.add_relations(relations)
+    sums = {column: entry for column, entry in sums.items() if str(entry) == relations[column].says}
+    relations = {
+        column: entry
+        for column, entry in sorted(relations.items())
+        if column in sums or not _is_other_layer(column, relations)
     }
-    main = _main_column(table, figures, found)
-    found |= dict(_unexplained(figures, found, main))
-    meant = {
-        c: accepted
-        for c, one in found.items()
-        if (accepted := _accepted(summary, figures, c, one, added.get(c)))
+    main = _main_column(table, figures, relations)
+    relations |= dict(_guess_relations(figures, relations, main))
+    confirmed_relations = {
+        column: verdict
+        for column, entry in relations.items()
+        if (verdict := _accept_relation(summary, figures, column, entry, sums.get(column)))
     }
-    for column, relation in meant.items():
-        _tell(summary, table, column, relation)
-    _check_maxima(summary, rows, added, meant)
-    if not found:
+    for column, relation in confirmed_relations.items():
+        _report_relation(summary, table, column, relation)
+    _check_maxima(summary, rows, sums, confirmed_relations)
+    if not relations:
         summary.unchecked.append("phép cộng: không thấy cột nào là tổng của các cột khác")
     if main and main.kind != "total":
         table.columns.figures[main.at] = main._replace(kind="total")
         table.columns.show(table.sheet)
         summary.understood.append(f"coi {main.name} là tổng điểm")
-    if main and main in meant and meant[main].rows:
-        _ask_for_blanks(summary, rows, main, meant[main])
-    _set_totals(summary, rows, {column.at: one.wrong for column, one in meant.items()})
+    if main and main in confirmed_relations and confirmed_relations[main].rows:
+        _ask_for_blanks(summary, rows, main, confirmed_relations[main])
+    _set_totals(
+        summary, rows, {column.at: entry.wrong for column, entry in confirmed_relations.items()}
+    )
 
 
-def _is_other_layer(total: FigureColumn, found: Mapping[FigureColumn, Relation]) -> bool:
+def _is_other_layer(total: FigureColumn, relations: Mapping[FigureColumn, Relation]) -> bool:
     """Return whether the parts of a total fit another better: most self-scores equal the review."""
-    own = found[total]
-    if not own.wrong:
+    relation = relations[total]
+    if not relation.wrong:
         return False
-    for column, one in found.items():
+    for column, other in relations.items():
         if column.kind != total.kind or column.layer == total.layer:
             continue
-        is_rival = one.parts & own.parts and one.formula.mean == own.formula.mean
-        if is_rival and (len(one.wrong), -column.at) < (len(own.wrong), -total.at):
+        is_rival = other.parts & relation.parts and other.formula.mean == relation.formula.mean
+        if is_rival and (len(other.wrong), -column.at) < (len(relation.wrong), -total.at):
             return True
     return False
 
 
-def _unexplained(
-    figures: FigureTable, found: Mapping[FigureColumn, Relation], main: FigureColumn | None
+def _guess_relations(
+    figures: FigureTable, relations: Mapping[FigureColumn, Relation], main: FigureColumn | None
 ) -> Iterator[tuple[FigureColumn, Relation]]:
     """Yield each total without a relation, as the sum of the columns that may be its parts."""
-    used = {part for one in found.values() for part in (*one.parts, one.formula.over)}
-    left = [c for c in figures.columns if not (c in used or c == main or c.is_called_maximum)]
-    others = [c for c in left if c.kind == "other" and c not in found]
+    in_use = {
+        part for relation in relations.values() for part in (*relation.parts, relation.formula.over)
+    }
+    left = [c for c in figures.columns if not (c in in_use or c == main or c.is_called_maximum)]
+    others = [c for c in left if c.kind == "other" and c not in relations]
     left = [c for c in left if c.kind in {"part", "subtotal", *_OUTSIDE}]
     for total in (c for c in figures.columns if c == main or c.is_called_total):
-        is_shared = total.layer and any(c.kind == total.kind for c in found)
+        is_shared = total.layer and any(c.kind == total.kind for c in relations)
         layers = {total.layer} if is_shared else {None, *([total.layer] if total.layer else LAYERS)}
         parts = [c for c in left or others * (len(others) > 1) if c != total and c.layer in layers]
-        if parts and total not in found and not (total.kind == "part" and total in used):
-            signed = ((c, -c.weight if c.kind == "penalty" else c.weight) for c in parts)
-            formula = Formula(tuple(signed))
+        if parts and total not in relations and not (total.kind == "part" and total in in_use):
+            weights = ((c, -c.weight if c.kind == "penalty" else c.weight) for c in parts)
+            formula = Formula(tuple(weights))
             values = {row: formula.expected(row) for row in figures.rows}
             yield total, figures.judged(total, formula, values)
 
 
-def _accepted(
+def _accept_relation(
     summary: CheckedSummary,
     figures: FigureTable,
     total: FigureColumn,
@@ -242,9 +271,9 @@ def _accepted(
 ) -> Relation | None:
     """Return a relation with the rows that it may judge; None if it may judge none."""
 
-    def is_confirmed(rows: Sequence[SummaryRow], where: str = "") -> bool:
-        some = f"{len(rows)}/{len(relation.rows)} dòng, như {rows[0].unit}"
-        says, asks = f"{total.name} không khớp các phần ở {some}", f"{where}{relation.says}"
+    def is_confirmed(rows: Sequence[SummaryRow], prefix: str = "") -> bool:
+        example = f"{len(rows)}/{len(relation.rows)} dòng, như {rows[0].unit}"
+        says, asks = f"{total.name} không khớp các phần ở {example}", f"{prefix}{relation.says}"
         return summary.accepts(A_GUESS, rows[0].table, total.at, says, f"Có phải {asks} không?")
 
     if not relation.wrong:
@@ -269,21 +298,25 @@ def _accepted(
 
 
 def _main_column(
-    table: SummaryTable, figures: FigureTable, found: Mapping[FigureColumn, Relation]
+    table: SummaryTable, figures: FigureTable, relations: Mapping[FigureColumn, Relation]
 ) -> FigureColumn | None:
     """Return the total that counts: by its heading, or as the one that the others lead to."""
-    used = {part for one in found.values() for part in one.parts}
+    in_use = {part for relation in relations.values() for part in relation.parts}
     scores = [
-        c for c in figures.columns if c.kind in {"part", "percent", "subtotal"} and c not in used
+        column
+        for column in figures.columns
+        if column.kind in {"part", "percent", "subtotal"} and column not in in_use
     ]
-    results = [c for c in scores if c in found]
-    called = [c for c in scores if c.is_called_total]
+    results = [column for column in scores if column in relations]
+    by_heading = [column for column in scores if column.is_called_total]
     largest: list[FigureColumn] = []
-    if scores and table.columns.all_of("rank") and not found:
-        highest = max(scores, key=lambda c: sum(row.figures.get(c.at, 0) for row in figures.rows))
+    if scores and table.columns.all_of("rank") and not relations:
+        highest = max(
+            scores, key=lambda column: sum(row.figures.get(column.at, 0) for row in figures.rows)
+        )
         largest = scores[-1:] if scores[-1] == highest else []
-    choices = totals_in(table)[-1:], results, called, scores, largest
-    return next((own[0] for own in choices if len(own) == 1), None)
+    choices = totals_in(table)[-1:], results, by_heading, scores, largest
+    return next((choice[0] for choice in choices if len(choice) == 1), None)
 
 
 def _ask_for_blanks(
@@ -291,59 +324,63 @@ def _ask_for_blanks(
 ) -> None:
     """Ask about the rows that have no total, though they have all parts, or some and a rank."""
     for row in (row for row in rows if not total_of(row)):
-        filled = [part.at in row.figures for part in relation.parts]
-        if all(filled) or (any(filled) and row.figures.keys() & row.table.columns.all_of("rank")):
+        has_parts = [part.at in row.figures for part in relation.parts]
+        if all(has_parts) or (
+            any(has_parts) and row.figures.keys() & row.table.columns.all_of("rank")
+        ):
             says = f"{row.unit}: {total.name} để trống, dù các phần có điểm; có ghi sót không"
             summary.doubts.append(row.at(total.at, says))
 
 
-def _tell(
+def _report_relation(
     summary: CheckedSummary, table: SummaryTable, total: FigureColumn, relation: Relation
 ) -> None:
-    """Say how a column is made, and find the rows that differ."""
+    """Report how a column is computed, and add a finding for each row that differs."""
     formula = relation.formula
     is_sum = not formula.mean and formula.weights[1:]
     places = sorted(c.at for c in (total, *relation.parts, formula.over) if c)
-    hidden = [letters(at) for at in places if at in table.sheet.marks.hidden_columns]
+    hidden = [letters(index) for index in places if index in table.sheet.marks.hidden_columns]
     unseen = f"; cột {', '.join(hidden)} đang bị ẩn" if hidden else ""
-    how = "là tổng các cột" if is_sum else "tính từ các cột"
-    summary.understood.append(f"{total.name} {how}: {relation.says}{unseen}")
-    summary.covered.update((row, at) for row in relation.rows for at in places)
+    verb = "là tổng các cột" if is_sum else "tính từ các cột"
+    summary.understood.append(f"{total.name} {verb}: {relation.says}{unseen}")
+    summary.covered.update((row, index) for row in relation.rows for index in places)
     for row, value in relation.wrong.items():
         figure = row.figures[total.at]
         differs = f"{'thừa' if figure > value else 'thiếu'} {exactly(abs(figure - value))}"
         cut = "".join(relation.says.partition(", không quá")[1:])
-        made = f"các phần cộng lại{cut and f'{cut},'}" if is_sum else formula
-        says = f"{total.name} ghi {exactly(figure)}, nhưng {made} là {exactly(value)} ({differs})"
+        source = f"các phần cộng lại{cut and f'{cut},'}" if is_sum else formula
+        says = f"{total.name} ghi {exactly(figure)}, nhưng {source} là {exactly(value)} ({differs})"
         summary.find("SUM", row, total.at, says + unseen)
 
 
 def _check_maxima(
     summary: CheckedSummary,
     rows: Sequence[SummaryRow],
-    added: Mapping[FigureColumn, Addition],
+    sums: Mapping[FigureColumn, Addition],
     relations: Mapping[FigureColumn, Relation],
 ) -> None:
     """Find figures above the maximum of their heading, of their parts, or of a column before."""
     table = rows[0].table
-    beside = -1
-    compared: set[int] = set()
+    last_limit = -1
+    used_limits: set[int] = set()
     columns = [c for c in table.columns.figures.values() if c.kind not in {"percent", "place"}]
-    maxima = {c: added[c].most if c in added and c.most is None else c.most for c in columns}
+    maxima = {c: sums[c].most if c in sums and c.most is None else c.most for c in columns}
     maxima |= {c: maxima[totals_in(table)[-1]] for c in totals_in(table) if maxima[c] is None}
-    bases = {part for one in relations.values() for part in one.parts if part.kind == "maximum"}
-    starts = {one.formula.base for one in relations.values()}
+    bases = {
+        part for relation in relations.values() for part in relation.parts if part.kind == "maximum"
+    }
+    starts = {relation.formula.base for relation in relations.values()}
     bases |= {c for c in columns if all(row.figures.get(c.at) in starts for row in rows)}
 
-    def compare(column: FigureColumn, stated: Decimal | None, at: int) -> None:
+    def compare(column: FigureColumn, maximum: Decimal | None, limit_at: int) -> None:
         limits = {
-            r: most
-            for r in rows
-            if column.at in r.figures and (most := stated or r.figures.get(at))
+            row: most
+            for row in rows
+            if column.at in row.figures and (most := maximum or row.figures.get(limit_at))
         }
         size = abs if column.kind == "penalty" else Decimal
         over = [row for row, most in limits.items() if size(row.figures[column.at]) > most]
-        compared.update([at] if limits else ())
+        used_limits.update([limit_at] if limits else ())
         says = f"{column.name} quá mức tối đa ở {len(over)}/{len(limits)} dòng"
         asks = f"Mức tối đa có áp dụng cho cột {letters(column.at)} không?"
         grounds = RelationGrounds(
@@ -351,41 +388,47 @@ def _check_maxima(
         )
         if not summary.accepts(grounds, table, column.at, says, asks):
             return
-        summary.covered.update((row, n) for row in limits for n in (column.at, at))
+        summary.covered.update((row, n) for row in limits for n in (column.at, limit_at))
         for row in over:
             says = f"ghi {exactly(row.figures[column.at])}, quá mức tối đa {exactly(limits[row])}"
             summary.find("MAXIMUM", row, column.at, f"{column.name} {says}")
 
     for column in columns:
         if column.kind in {"maximum", "bonus"}:  # a bonus may lift a total above the maximum
-            beside = column.at if column.kind == "maximum" and column not in bases else -1
-        at = beside if column.kind in {"total", "subtotal"} or column.at == beside + 1 else -1
-        compare(column, maxima[column] or most_in(column.block), at)
+            last_limit = column.at if column.kind == "maximum" and column not in bases else -1
+        limit_at = (
+            last_limit
+            if column.kind in {"total", "subtotal"} or column.at == last_limit + 1
+            else -1
+        )
+        compare(column, maxima[column] or most_in(column.block), limit_at)
     scores = [c for c in columns if not c.is_called_maximum]
     for limit in (c for c in columns if scores and c not in {*scores, *bases}):
         score = next((c for c in scores if c.at > limit.at), scores[-1])
         says = f"{limit.name} chưa được so với cột nào"
         asks = f"Có phải cột {letters(limit.at)} là mức tối đa của {score.name} không?"
-        if limit.at not in compared and summary.accepts(A_GUESS, table, limit.at, says, asks):
+        if limit.at not in used_limits and summary.accepts(A_GUESS, table, limit.at, says, asks):
             compare(score, None, limit.at)
-    if not compared:
+    if not used_limits:
         summary.unchecked.append("điểm tối đa: bảng không ghi")
 
 
 def _set_totals(
     summary: CheckedSummary,
     rows: Sequence[SummaryRow],
-    mended: Mapping[int, Mapping[SummaryRow, Decimal]],
+    corrections: Mapping[int, Mapping[SummaryRow, Decimal]],
 ) -> None:
     totals = {row: total for row in rows if (total := total_of(row))}
     is_reviewed = any(total.layer != "own" for total in totals.values())
     for row, total in totals.items():
         if total.at in row.figures and not (total.layer == "own" and is_reviewed):
             summary.printed[row] = row.figures[total.at]
-            summary.totals[row] = mended.get(total.at, {}).get(row, row.figures[total.at])
+            summary.totals[row] = corrections.get(total.at, {}).get(row, row.figures[total.at])
 
 
 def scale_in(table: SummaryTable) -> Decimal | None:
     """Return the points in all that a table's headings state, with the bonus."""
-    parts = (one.most for total in totals_in(table)[-1:] for one in _candidates(table, total))
+    parts = (
+        addition.most for total in totals_in(table)[-1:] for addition in _candidates(table, total)
+    )
     return next(filter(None, (*(c.most for c in totals_in(table)[::-1]), *parts)), None)
