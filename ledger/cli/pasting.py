@@ -37,7 +37,8 @@ def _variables() -> Iterator[tuple[str, str]]:
 
 def program_name() -> str:
     """Return what starts this program in a shell."""
-    called, on_path = Path(sys.argv[0]), shutil.which("thidua")
+    called = Path(sys.argv[0])
+    on_path = shutil.which("thidua")
     is_found = on_path and Path(on_path).resolve() == called.resolve()
     return "thidua" if called.name != "thidua" or is_found else shlex.quote(sys.argv[0])
 

@@ -35,7 +35,8 @@ def signatures_command(
     if missing := [str(path) for path in files if not path.is_file()]:
         raise CannotRun(phrase("không có tệp {missing}", missing=", ".join(missing)))
     items, faults = items_of_folder(certificates or Settings().certificates)
-    trust, verdicts = trust_store(items), set()
+    trust = trust_store(items)
+    verdicts = set()
     faults += (
         phrase("không dùng mục có dấu vân tay {id}: {why}", id=o.fingerprint, why=o.fault)
         for o in items

@@ -33,7 +33,8 @@ def results_command(
         "-".join(["ket-qua-thi-dua", season, *([cluster] if cluster else [])]) + ".xlsx"
     )
     expect_writable(file)
-    at, on = moment(as_of), day(valid_on)
+    at = moment(as_of)
+    on = day(valid_on)
     with opened() as ledger:
         if cluster is None:
             found = season_results(ledger, season, as_of=at, valid_on=on)

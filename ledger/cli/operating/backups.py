@@ -299,7 +299,8 @@ def _go_on(
     settings: Settings, owner: str, made_at: datetime, *, asks: bool, has_keys: bool
 ) -> None:
     """Prepare a restored ledger for work; begin the successor log that it needs, or say how."""
-    left, mark = prepare_restored(owner, settings), restored(first_log(settings))
+    left = prepare_restored(owner, settings)
+    mark = restored(first_log(settings))
     keyless = not has_keys and lost_keys(settings, keyring(settings)) - {APP}
     behind = not left and (mark or keyless or missing_events(settings, owner))
     if behind and asks:

@@ -57,7 +57,8 @@ def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
     except typer.Exit, BrokenPipeError, Hanging:
         raise
     except Exception as error:
-        known, says = names_in(directory), service.without_secrets(trouble_of(error))
+        known = names_in(directory)
+        says = service.without_secrets(trouble_of(error))
         if {*(names or ())} <= {*known}:  # a mistyped name is no failure of the others
             for name in names or known:
                 note_outcome(directory / name, work, says, good=False)

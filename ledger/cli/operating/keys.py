@@ -105,7 +105,8 @@ def replace_command(who: As, reason: Grounds, document: Paper) -> None:
     settings = Settings()
     keys = keyring(settings)
     with recording() as ledger:
-        using, new = ledger.journal.app_key(), keys.prepare()
+        using = ledger.journal.app_key()
+        new = keys.prepare()
         if using != new.vkey:  # otherwise it was announced before a crash
             action = ACTIONS["app-key.replace"]
             body = action.body(app=new.vkey, document=DocumentRef(printed=document), reason=reason)
@@ -135,7 +136,8 @@ def recover_command(who: As, reason: Grounds, document: Paper) -> None:
     keys = keyring(settings)
     paper = DocumentRef(printed=document)
     with addresses(settings, there=True) as where:
-        lost, mark = lost_keys(settings, keys), restored(first_log(settings))
+        lost = lost_keys(settings, keys)
+        mark = restored(first_log(settings))
         if APP not in lost and not mark:
             refuse_behind(settings, where.service, keys)
         if mark or LOG in lost or lost == {WITNESS}:

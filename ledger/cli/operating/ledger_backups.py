@@ -97,7 +97,8 @@ def save_keys_command(
         return True, "đã cất khóa ký và thiết lập"
 
     with existing_register() as opened:
-        place, ledgers = folder.resolve(), opened.directory.resolve()
+        place = folder.resolve()
+        ledgers = opened.directory.resolve()
         if place.is_relative_to(ledgers) or ledgers.is_relative_to(place):
             raise CannotRun(f"nơi cất khóa phải tách khỏi thư mục các sổ, {ledgers}")
         expect_writable(folder / "file", made=False)  # or a disk that is not mounted would pass

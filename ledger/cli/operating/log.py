@@ -294,7 +294,8 @@ def release_witness_command() -> None:
 @log_app.command("run")
 def run_command() -> None:
     """Chạy nhật ký riêng, không phục vụ web, cho đến khi được bảo dừng; mã 1 là báo động."""
-    settings, stop = Settings(), threading.Event()
+    settings = Settings()
+    stop = threading.Event()
     with stopped_by_signals(stop), _service(settings) as service:
         keys = keyring(settings)
         log = open_log(settings, service, keys)

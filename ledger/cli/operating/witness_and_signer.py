@@ -79,7 +79,8 @@ def witness_command(
         ):
             raise CannotRun("nhân chứng cần thư mục riêng: đặt THIDUA_DATA, ngoài THIDUA_LEDGERS")
         settings = settings.model_copy(update={"ledgers": None})
-    file, keys = witness_file(log_directory(settings)), keyring(settings)
+    file = witness_file(log_directory(settings))
+    keys = keyring(settings)
     secret = secret_file(log_directory(settings))
     if logs is None and invite is None and not (is_there(secret) or clock_is_right):
         raise CannotRun("cần --logs, hoặc in lời mời trước bằng «thidua witness --invite ĐỊA_CHỈ»")
