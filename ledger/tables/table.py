@@ -291,10 +291,8 @@ def _no_table(reading: TableReading) -> FileTable:
     """Return a table without its headings: which ones are missing, or why they were not found."""
     layout, sheets, parts = reading.layout, reading.sheets, reading.parts
     sheet = parts[0].sheet if parts else (*sheets.visible, Sheet("", ()))[0]
-    header, accepts = (
-        parts[0].header if parts else None,
-        both(f"các cột {layout.names}", f"the columns {layout.names}"),
-    )
+    header = parts[0].header if parts else None
+    accepts = both(f"các cột {layout.names}", f"the columns {layout.names}")
     at = header.first if header else 0
     row = sheet.rows[at] if sheet.rows else SheetRow(1, ())
     part = TablePart(sheet.name)
@@ -808,12 +806,13 @@ def _unread_as_before(part: SheetLayout, meanings: Mapping[str, str]) -> Iterato
 
 def _has_values(row: RowReading, columns: Iterable[tuple[Column, int]]) -> bool:
     """Return whether a row has points or a day, and so is no heading and no signature."""
-    return any(
-        (column.reader in {points, scored} and (is_figure(text) or no_value(text)))
-        or (column.reader is a_day and _DAY.fullmatch(text))
-        for column, at in columns
-        for text in [words(cell_at(row, at))]
-    )
+    for column, at in columns:
+        text = words(cell_at(row, at))
+        if column.reader in {points, scored} and (is_figure(text) or no_value(text)):
+            return True
+        if column.reader is a_day and _DAY.fullmatch(text):
+            return True
+    return False
 
 
 def split_by_comma(sheet: Sheet, header: Header, row: SheetRow) -> str | None:
@@ -846,8 +845,9 @@ def _misaligned(cells: Sequence[Cell], width: int, delimiter: str, *, uniform: b
 
 def _has_a_split_cell(cells: Sequence[str]) -> bool:
     """Tell whether two cells look like one with a comma: `240,5`, or text with a blank after it."""
-    return any(
-        (before.strip().lstrip("+-").isdigit() and after.isdigit() and len(after) <= _DECIMALS)
-        or (after[:1] == " " and after.strip())
-        for before, after in pairwise(cells)
-    )
+    for before, after in pairwise(cells):
+        if before.strip().lstrip("+-").isdigit() and after.isdigit() and len(after) <= _DECIMALS:
+            return True
+        if after[:1] == " " and after.strip():
+            return True
+    return False

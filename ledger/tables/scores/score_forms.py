@@ -89,17 +89,13 @@ def find_self_scores(
             for sheet, header in forms
             if "name" in header.places and read_summary(Sheets("", (sheet,))) is None
         ]
-    complete_forms = []
-    for sheet, header in forms:
-        may_have_points = "points" in header.places or not has_forms
-        if may_have_points or (answers.preview and "name" in header.places):
-            required_names = _required_name_column(sheet, header, reference) | (
-                {"points"} if is_own else set()
-            )
-            new_header = with_named_columns(reading, sheet, header, required_names)
-            if required_names <= new_header.places.keys():
-                complete_forms.append((sheet, new_header))
-    forms = complete_forms
+    if has_forms:  # on a page, a person may still name the column of points in another sheet
+        forms = [
+            (sheet, header)
+            for sheet, header in forms
+            if "points" in header.places or (answers.preview and "name" in header.places)
+        ]
+    forms = _complete_forms(reading, forms, reference)
     if not forms:
         reading.whole = False
         return reading.table() if reading.faults else _no_scores(sheets, reference.lines, answers)
@@ -115,6 +111,21 @@ def find_self_scores(
     return _finish_table(
         reading, sheets, {MARKS, *(sheet.name for sheet, _ in forms)}, reference.layer
     )
+
+
+def _complete_forms(
+    reading: TableReading, forms: Sequence[tuple[Sheet, Header]], reference: Issued
+) -> list[tuple[Sheet, Header]]:
+    """Ask for the required columns that each form lacks; return the forms that then have all."""
+    complete_forms = []
+    for sheet, header in forms:
+        required_names = _required_name_column(sheet, header, reference)
+        if reference.layer == OWN:
+            required_names |= {"points"}
+        new_header = with_named_columns(reading, sheet, header, required_names)
+        if required_names <= new_header.places.keys():
+            complete_forms.append((sheet, new_header))
+    return complete_forms
 
 
 def _layout(sheets: Sheets, reference: Issued) -> Layout:

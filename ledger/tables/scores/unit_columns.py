@@ -19,7 +19,7 @@ from ledger.tables.candidates import (
 )
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
-from ledger.tables.files.sheets import Sheet, letters, width_of
+from ledger.tables.files.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header, header_of, is_figure, plain, with_numbers
 from ledger.tables.paper_head import paper_head
@@ -62,12 +62,7 @@ def unit_columns(sheet: Sheet, units: Mapping[str, str], layer: str = OWN) -> Un
         return None
     places = {c: at for c, at in header.places.items() if c in {"number", "name", "max"}}
     upper, *lower = sheet.rows[header.first : header.first + 2]
-    lower = [
-        row
-        for row in lower
-        if not any(map(is_figure, row.cells or ()))
-        and all(cell_at(row, at) in {"", cell_at(upper, at)} for at in places.values())
-    ]
+    lower = [row for row in lower if _continues_header(row, upper, places)]
     headings, named, above = [], {}, ""
     for at in range(width_of(sheet.rows[header.first :])):
         under = words(cell_at(lower[0], at)) if lower else ""
@@ -81,6 +76,13 @@ def unit_columns(sheet: Sheet, units: Mapping[str, str], layer: str = OWN) -> Un
     last = header.first + len(lower)
     bare = Header(header.first, last, places, headings, called=header.called)
     return UnitColumns(with_numbers(bare, sheet.rows), named)
+
+
+def _continues_header(row: SheetRow, upper: SheetRow, places: Mapping[str, int]) -> bool:
+    """Return whether a row has no figures, and is blank or repeats `upper` in the known columns."""
+    if any(map(is_figure, row.cells or ())):
+        return False
+    return all(cell_at(row, index) in {"", cell_at(upper, index)} for index in places.values())
 
 
 def scored_columns(

@@ -168,11 +168,12 @@ class SummaryColumns(NamedTuple):
 
     def show(self, sheet: Sheet) -> None:
         """Note for the preview which rows are the header, and what each column was taken for."""
-        grid, header, called = sheet.grid, self.header, _READ_AS
+        grid, header = sheet.grid, self.header
         grid.header_rows = tuple(row.number for row in sheet.rows[header.first : header.last + 1])
-        grid.meanings = {at: says for c, says in called.items() for at in self.all_of(c)}
+        grid.meanings = {at: says for name, says in _READ_AS.items() for at in self.all_of(name)}
         for at, one in self.figures.items():
-            grid.meanings[at] = called[one.layer or "total" if one.kind == "total" else one.kind]
+            meaning = (one.layer or "total") if one.kind == "total" else one.kind
+            grid.meanings[at] = _READ_AS[meaning]
 
 
 def one_line(*cells: Cell) -> str:
@@ -274,7 +275,8 @@ def _with_rows_below(
     unit_at = min(header.rivals.get("unit", (header.places["unit"],)))
     for _ in range(_MOST_ROWS_BELOW):
         cells = next((row.cells for row in sheet.rows[header.last + 1 :][:1]), None) or ()
-        begins, texts = plain(one_line(*cells[: unit_at + 1])), dict(enumerate(map(words, cells)))
+        begins = plain(one_line(*cells[: unit_at + 1]))
+        texts = dict(enumerate(map(words, cells)))
         is_worded = not begins and not all(map(is_figure, filter(None, texts.values())))
         if not (is_worded or _A_MAXIMUM.fullmatch(begins)):
             break
@@ -344,7 +346,8 @@ def _figures(
         elif at in worded or heading == IGNORED or plain(heading) in NUMBERING:
             continue
         else:
-            cells, most = column_of(sheet, header, at), most_in(heading)
+            cells = column_of(sheet, header, at)
+            most = most_in(heading)
             is_before = at < min([header.places["unit"], *sums]) and not (
                 most or _A_PLACE.search(heading)
             )

@@ -432,7 +432,8 @@ def _cluster_named(text: str) -> str:
 def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: Answers) -> None:
     """Take the figures and words of a row, and name each figure that is no sum and no rank."""
     columns, header = row.table.columns, row.table.columns.header
-    unit_at, ranks = min(columns.all_of("unit")), columns.all_of("rank")
+    unit_at = min(columns.all_of("unit"))
+    ranks = columns.all_of("rank")
     passed = {unit_at, *header.declined, *columns.all_of("cluster"), *_read_words(row, written)}
     has_figures = False
     for at, cell in enumerate(written.cells or ()):
@@ -457,7 +458,9 @@ def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: 
 
 def _read_figure(row: SummaryRow, at: int, cell: Cell, answers: Answers) -> str:
     """Take a figure or a rank; return why it cannot be read, if so."""
-    column, mark, text = row.table.columns.figures.get(at), row.table.marks.get(at), one_line(cell)
+    column = row.table.columns.figures.get(at)
+    mark = row.table.marks.get(at)
+    text = one_line(cell)
     is_points = not mark and at in row.table.columns.sums
     figure = text.rstrip("" if is_points else "% ") if isinstance(cell, str) else cell
     if text.endswith("%"):
