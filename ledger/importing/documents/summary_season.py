@@ -1,7 +1,8 @@
-"""Make a season of a checked summary (giữ bảng làm năm thi đua), by a series of today's acts.
+"""Turn a checked summary table into a season (giữ bảng làm năm thi đua).
 
-Each step asks for what table and ledger lack, and goes on without the answer where it can. So one
-pass gives the whole form, and a pass with all answers gives the acts.
+It does so with a series of ordinary commands, recorded today. Each step asks for what the table and
+the ledger lack, and goes on without the answer where it can. So one pass gives the whole form, and
+a pass with all answers gives the commands.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -109,8 +110,10 @@ class SummarySeason:
         self._rows, self._names = summary.summary.rows, {**names_now(ledger)}
         self._head = paper_head(self._rows[0].table.sheet)
         self._table = DocumentRef(printed=f"Bảng tổng hợp điểm (tệp {summary.file})", file=file)
-        held = ledger.state(RoleBinding, actor.person).bindings
-        self._since = min(one.from_day for one in held if one.what == Held(actor.body, actor.role))
+        bindings = ledger.state(RoleBinding, actor.person).bindings
+        self._since = min(
+            binding.from_day for binding in bindings if binding.what == Held(actor.body, actor.role)
+        )
         """The clerk's own acts cannot be dated before this day."""
         self.fields: dict[str, FormField] = {}
         self.faults: list[str] = []
@@ -136,20 +139,20 @@ class SummarySeason:
     @property
     def is_ready(self) -> bool:
         """Whether all is answered, and nothing refused."""
-        return not self.faults and not any(one.faults for one in self.fields.values())
+        return not self.faults and not any(field.faults for field in self.fields.values())
 
     # Asking
 
-    def _ask(self, name: str, label: str, hint: str = "", proposed: str = "") -> str:
+    def _ask(self, name: str, label: str, hint: str = "", default: str = "") -> str:
         """Ask for a line, and return it; empty if it is not there yet."""
-        value = self._said.get(name, proposed)
+        value = self._said.get(name, default)
         self.fields[name] = FormField(name, "line", label, hint, required=True, value=value)
         try:
-            return a_text(value) if value else self._wrong(name, "còn để trống")
+            return a_text(value) if value else self._add_fault(name, "còn để trống")
         except BadCell as bad:
-            return self._wrong(name, bad.says)
+            return self._add_fault(name, bad.says)
 
-    def _wrong(self, name: str, says: str) -> str:
+    def _add_fault(self, name: str, says: str) -> str:
         self.fields[name] = replace(self.fields[name], faults=self.fields[name].faults or (says,))
         return ""
 
@@ -160,7 +163,7 @@ class SummarySeason:
         kind, value = "radio" if len(choices) <= _MOST_BUTTONS else "select", self._said.get(name)
         groups = (ChoiceGroup("", choices),)
         self.fields[name] = FormField(name, kind, label, "", True, value or "", groups=groups)  # noqa: FBT003
-        return value if value in choices and value else self._wrong(name, "chưa chọn")
+        return value if value in choices and value else self._add_fault(name, "chưa chọn")
 
     def _paper(self, name: str, label: str, example: str, proposed: str = "") -> DocumentRef:
         """Ask for a paper with its day; until it is named, one of today stands in."""
@@ -168,7 +171,7 @@ class SummarySeason:
         day = printed_day(line)
         today = self._ledger.today()
         if day is None or not _EARLIEST <= day <= today:
-            self._wrong(name, "cần có «ngày» và một ngày từ năm 2000 đến hôm nay")
+            self._add_fault(name, "cần có «ngày» và một ngày từ năm 2000 đến hôm nay")
             return DocumentRef(printed=example, date=today)
         return DocumentRef(printed=line, date=day, **printed_number(line))
 
@@ -182,38 +185,65 @@ class SummarySeason:
 
     # The season and its regulation
 
-    def _open(self, chosen: Regulation | None, typed: Sequence[TypedAward]) -> bool:
+    def _open(self, chosen_rules: Regulation | None, typed_awards: Sequence[TypedAward]) -> bool:
         """Find or open the season; False while it is not known which."""
         ledger, years = self._ledger, self._head.years
         if not years:
-            said = self._ask("keep-year", "Năm thi đua", "Như 2026, hoặc 2025-2026.")
-            years = [*map(int, re.findall(r"20\d\d", said))]
-            is_year = re.fullmatch(r"20\d\d(?: ?[-–] ?20\d\d)?", said)
+            answer = self._ask("keep-year", "Năm thi đua", "Như 2026, hoặc 2025-2026.")
+            years = [*map(int, re.findall(r"20\d\d", answer))]
+            is_year = re.fullmatch(r"20\d\d(?: ?[-–] ?20\d\d)?", answer)
             if not is_year or years[-1] - years[0] != len(years) - 1:
-                return bool(self._wrong("keep-year", "ghi như 2026, hoặc 2025-2026"))
+                return bool(self._add_fault("keep-year", "ghi như 2026, hoặc 2025-2026"))
         councils = ledger.states(Council)
-        served = (
-            c for c, of in councils.items() if of.standing_body(ledger.today()) == self._by.body
+        own_councils = (
+            code
+            for code, state in councils.items()
+            if state.standing_body(ledger.today()) == self._by.body
         )
-        council = self._choose("keep-council", "Hội đồng", {c: self._names[c] for c in served})
+        council = self._choose(
+            "keep-council", "Hội đồng", {code: self._names[code] for code in own_councils}
+        )
         if not council:
             return False
         self._year, seasons = years[-1], ledger.states(Season)
-        ours = {code: s for code, s in seasons.items() if s.council == council and s.starts_on}
-        days = {c: [d.year for d in (s.starts_on, s.ends_on) if d] for c, s in ours.items()}
-        same = {c: ours[c].name or c for c in ours if days[c] == [years[0], years[-1]]}
-        if same and not self._apart:
-            self.season = self._choose("keep-season", "Năm thi đua", same)
+        own_seasons = {
+            code: season
+            for code, season in seasons.items()
+            if season.council == council and season.starts_on
+        }
+        days = {
+            code: [d.year for d in (season.starts_on, season.ends_on) if d]
+            for code, season in own_seasons.items()
+        }
+        same_years = {
+            code: own_seasons[code].name or code
+            for code in own_seasons
+            if days[code] == [years[0], years[-1]]
+        }
+        if same_years and not self._apart:
+            self.season = self._choose("keep-season", "Năm thi đua", same_years)
         else:
-            begun = councils[council].from_day or date.min
-            month = (begun.month if begun.month > 1 else _SCHOOL_BEGINS) if years[1:] else 1
+            founding_day = councils[council].from_day or date.min
+            month = (
+                (founding_day.month if founding_day.month > 1 else _SCHOOL_BEGINS)
+                if years[1:]
+                else 1
+            )
             first = date(years[0], month, 1)
-            adopted = [one.regulation for season in ours.values() for one in season.regulations]
-            if not (regulation := self._regulation(council, first, chosen, typed, adopted)):
+            adopted_ids = [
+                adoption.regulation
+                for season in own_seasons.values()
+                for adoption in season.regulations
+            ]
+            if not (
+                regulation := self._regulation(
+                    council, first, chosen_rules, typed_awards, adopted_ids
+                )
+            ):
                 return False
             new = first_year(first)
             code = str(first.year)
-            new["name"] += f" (bảng {len(same) + 1})" if same else ""
+            new["name"] += f" (bảng {len(same_years) + 1})" if same_years else ""
             self._offers_apart = True
             self.season = code if code not in seasons else code_from_name(new["name"], seasons)
             self.series.put(
@@ -221,9 +251,9 @@ class SummarySeason:
                 starts_on=first, ends_on=typed_day(new["ends_on"]), council=council,
                 regulation=regulation, on=max(first, self._since),
             )  # fmt: skip
-            under = ledger.regulations.title(regulation)
+            rules_title = ledger.regulations.title(regulation)
             span = f"từ {new['starts_on']} đến {new['ends_on']}"
-            self.records.append(f"Mở {new['name']}, {span}, theo {under}")
+            self.records.append(f"Mở {new['name']}, {span}, theo {rules_title}")
         if not self.season:
             return False
         self._season = season = ledger.state(Season, self.season)
@@ -232,26 +262,32 @@ class SummarySeason:
         self._offers_apart |= self._rules.is_shipped
         if not self._rules.scoring.self and SummaryScores(self._rows[:1], with_own=True).own:
             self.left_out.append(f"Điểm tự chấm: {self._rules.title} không có bước tự chấm")
-        if chosen and chosen.id != self._rules.id and not self.new_rules:
+        if chosen_rules and chosen_rules.id != self._rules.id and not self.new_rules:
             self.left_out.append(f"Mốc đã dùng để soát: {season.name} theo {self._rules.title}")
         return True
 
     def _regulation(
-        self, council: str, first: date, chosen: Regulation | None, typed: Sequence[TypedAward],
-        adopted: Sequence[str],
-    ) -> str:  # fmt: skip
+        self,
+        council: str,
+        first: date,
+        chosen_rules: Regulation | None,
+        typed_awards: Sequence[TypedAward],
+        adopted_ids: Sequence[str],
+    ) -> str:
         """Return the regulation of a new season; if none serves, issue what was typed."""
         regulations = self._ledger.regulations
-        if chosen and chosen.id != TYPED and not self._apart:
-            return chosen.id
-        issued = (one.code(1) for one in regulations.issued() if one.council in {None, council})
-        known = {one: regulations.title(one) for one in (*issued, *adopted)}
-        if known and not self._apart:
-            return self._choose("keep-regulation", "Quy định của năm này", known)
+        if chosen_rules and chosen_rules.id != TYPED and not self._apart:
+            return chosen_rules.id
+        issued_ids = (
+            issue.code(1) for issue in regulations.issued() if issue.council in {None, council}
+        )
+        titles = {code: regulations.title(code) for code in (*issued_ids, *adopted_ids)}
+        if titles and not self._apart:
+            return self._choose("keep-regulation", "Quy định của năm này", titles)
         example = "Quyết định số 1/QĐ-UBND ngày 05/01"
         paper = self._paper("keep-rules", "Văn bản ban hành quy chế thi đua", example)
         if not paper.symbol:
-            self._wrong("keep-rules", "cần có số và ký hiệu, như 1/QĐ-UBND")
+            self._add_fault("keep-rules", "cần có số và ký hiệu, như 1/QĐ-UBND")
         scores = SummaryScores(self._rows[:1], with_own=True)
         headless = self._said.get("keep-headless", "")
         if scores.review:
@@ -259,20 +295,22 @@ class SummarySeason:
             self.fields["keep-headless"] = FormField(
                 "keep-headless", "offer", label, value=headless
             )
-        draft = typed_draft(self._ledger, paper, first, typed)
+        draft = typed_draft(self._ledger, paper, first, typed_awards)
         draft.set("scoring.0.scoring.self", "1" if scores.own else "")
         draft.set("scoring.0.scoring.agreed", "")
         draft.set("scoring.0.scoring.review", "" if headless else "1")
-        written = WrittenDraft(draft)
-        if written.faults or not (rules := written.checked.rules):
-            self.faults += (f"Quy chế: {says}" for of in written.faults.values() for says in of)
+        written_draft = WrittenDraft(draft)
+        if written_draft.faults or not (rules := written_draft.checked.rules):
+            self.faults += (
+                f"Quy chế: {says}" for faults in written_draft.faults.values() for says in faults
+            )
             return ""
         on = max(first, paper.date or first, self._since)
         self.series.put(
-            "regulation.issue", text=written.text, council=council, document=paper, on=on
+            "regulation.issue", text=written_draft.text, council=council, document=paper, on=on
         )
         self.new_rules = rules
-        awards = "các mốc đã gõ" if typed else "chưa có mức khen thưởng nào, vì chưa gõ mốc"
+        awards = "các mốc đã gõ" if typed_awards else "chưa có mức khen thưởng nào, vì chưa gõ mốc"
         self.records.append(f"{rules.title}, theo {paper.printed}: {awards}")
         return rules.id
 
@@ -280,30 +318,38 @@ class SummarySeason:
 
     def _enrol(self) -> list[_Card]:
         """Enrol the table's units as a list of units would; nothing while a name is unclear."""
-        known = {spelling(u): cluster for u, cluster, _ in units_listed(self._ledger, self.season)}
-        listed, tables = [], [*dict.fromkeys(row.table for row in self._rows)]
-        for n, row in enumerate(self._rows):
-            sheet, at = row.table.sheet.name, min(row.table.columns.all_of("unit"))
-            cluster = row.cluster or known.get(spelling(row.unit))
+        cluster_by_unit = {
+            spelling(name): cluster for name, cluster, _ in units_listed(self._ledger, self.season)
+        }
+        file_rows, tables = [], [*dict.fromkeys(row.table for row in self._rows)]
+        for index, row in enumerate(self._rows):
+            sheet, unit_column = row.table.sheet.name, min(row.table.columns.all_of("unit"))
+            cluster = row.cluster or cluster_by_unit.get(spelling(row.unit))
             label = "Tên cụm, khối" + (f" của trang «{sheet}»" if tables[1:] else "")
             cluster = cluster or self._ask(f"keep-cluster-{tables.index(row.table)}", label)
-            cells = {"n": n, "unit": row.unit, "cluster": cluster or f"Cụm, khối {sheet}".strip()}
-            listed.append(FileRow(row.number, cells, part=TablePart(sheet, {"unit": at})))
+            cells = {
+                "n": index,
+                "unit": row.unit,
+                "cluster": cluster or f"Cụm, khối {sheet}".strip(),
+            }
+            file_rows.append(
+                FileRow(row.number, cells, part=TablePart(sheet, {"unit": unit_column}))
+            )
             try:
                 for column in (c for c in UNIT_LIST.columns if c.name in cells):
                     cells[column.name] = column.reader(str(cells[column.name]), Answers())
             except BadCell as bad:
-                self.faults.append(str(row.at(at, bad.says)))
+                self.faults.append(str(row.at(unit_column, bad.says)))
         if self.faults:
             return []
         changes = UnitChanges(
-            self._ledger, FileTable(UNIT_LIST, tuple(listed), named=tables[0].file), self.season,
+            self._ledger, FileTable(UNIT_LIST, tuple(file_rows), named=tables[0].file), self.season,
             by=self._by, answers=answered(self._said, preview := Preview()),
             terms=ListTerms(self._first, self._table.printed, file=self._file),
         )  # fmt: skip
         self.faults += (str(fault) for fault in changes.faults if not fault.asked)
-        for asked in (f.asked for f in (*preview.answered.values(), *changes.faults) if f.asked):
-            self._choose(asked.key, asked.asks, dict(asked.choices))
+        for question in (f.asked for f in (*preview.answered.values(), *changes.faults) if f.asked):
+            self._choose(question.key, question.asks, dict(question.choices))
         if changes.faults:
             return []
         changes.answers = Answers()  # nothing of the list was chosen on a preview
@@ -327,29 +373,33 @@ class SummarySeason:
         scores, criteria = {}, dict[str, list[Any]]()
         for rows in grouped(self._rows, by_sheet):
             scores[rows[0].table] = SummaryScores(rows, with_own=self._rules.scoring.self)
-        if not any(of.own or of.review for of in scores.values()):
+        if not any(table_scores.own or table_scores.review for table_scores in scores.values()):
             raise Refused("bảng không có cột điểm tự chấm hay điểm của cụm, khối")
         sets = [s for s in self._ledger.states(CriteriaSet, self.season).values() if s.latest]
         leaves = {}
         for card in cards:
-            of = scores[card.row.table]
-            ours = (s for s in sets if s.code(2) == card.cluster and s.covers(card.unit))
-            if issued := max(ours, key=lambda s: len(s.sets[s.latest].units), default=None):
-                leaves[card.unit] = issued.leaves(card.unit)
+            table_scores = scores[card.row.table]
+            own_sets = (s for s in sets if s.code(2) == card.cluster and s.covers(card.unit))
+            if criteria_set := max(
+                own_sets, key=lambda s: len(s.sets[s.latest].units), default=None
+            ):
+                leaves[card.unit] = criteria_set.leaves(card.unit)
             else:
-                new = criteria.setdefault(card.cluster, of.criteria(self._scale(of)))
+                new = criteria.setdefault(
+                    card.cluster, table_scores.criteria(self._scale(table_scores))
+                )
                 leaves[card.unit] = {c.code: Leaf(c.type, c.max, "SELF", c.name) for c in new}
-            self._compare(card, of, leaves[card.unit])
-            if columns := of.left_out(by_group=len(leaves[card.unit]) > 1):
+            self._compare(card, table_scores, leaves[card.unit])
+            if columns := table_scores.left_out(by_group=len(leaves[card.unit]) > 1):
                 self.left_out.append(f"Các cột {', '.join(columns)}")
         self.left_out[:] = dict.fromkeys(self.left_out)
-        if changed := [card for card in cards if card.differs]:
-            label = f"Bảng khác sổ ở {named([card.row for card in changed])}. Đó là"
+        if changed_cards := [card for card in cards if card.differs]:
+            label = f"Bảng khác sổ ở {named([card.row for card in changed_cards])}. Đó là"
             if not (later := self._choose("keep-later", label, _LATER)):
                 return
             if later == "correct":
                 reason = self._ask("keep-mistake", "Lý do sửa sai")
-                for card in changed if reason else ():
+                for card in changed_cards if reason else ():
                     with self._refusals():
                         self._correct(card, reason)
                 cards = [card for card in cards if not card.differs]
@@ -359,7 +409,7 @@ class SummarySeason:
         """Return the most points of a total: by the regulation, the table, or else the clerk."""
         if isinstance(total := self._rules.scale.total, Decimal):
             top = scale_in(scores.table) or max(
-                max(r.figures.values(), default=0) for r in self._rows
+                max(row.figures.values(), default=0) for row in self._rows
             )
             if top * 2 <= total:
                 says = f"điểm của bảng chỉ đến {viet_whole(Decimal(top))}, mà quy định của năm này"
@@ -371,7 +421,7 @@ class SummarySeason:
         try:
             return points(self._ask("keep-scale", "Tổng điểm tối đa", "Như 100."), Answers(","))
         except BadCell as bad:
-            self._wrong("keep-scale", bad.says)
+            self._add_fault("keep-scale", bad.says)
             return None
 
     def _compare(self, card: _Card, scores: SummaryScores, leaves: Mapping[str, Leaf]) -> None:
@@ -387,23 +437,25 @@ class SummarySeason:
                     says = "sổ chấm theo các tiêu chí mà bảng này không có; hãy ghi ở phiếu điểm"
                     self.faults.append(str(row.at(column.at, f"{row.unit}: {says}")))
             lacking.append(new or {})
-        own, review = lacking
+        self_score, review = lacking
         card.stated = review
-        card.stage, sent = state.stage, state.figures(Layer.SELF)
+        card.stage, sent_points = state.stage, state.figures(Layer.SELF)
         is_unreviewed = not state.leaves or state.stage in {CardStage.SUBMITTED, CardStage.RETURNED}
-        card.own = own if own != sent or state.stage is CardStage.RETURNED else {}
+        card.own = (
+            self_score if self_score != sent_points or state.stage is CardStage.RETURNED else {}
+        )
         card.before = card.own or state.figures(Layer.REVIEW)
         card.review = review if is_unreviewed or review != card.before else {}
-        card.differs = bool((card.own and sent) or (card.review and not is_unreviewed))
+        card.differs = bool((card.own and sent_points) or (card.review and not is_unreviewed))
 
     def _correct(self, card: _Card, reason: str) -> None:
         """Put right the entries that gave a card's wrong figures, the latest first."""
-        sent, *events = self._entries(card)
-        was = self._card(card)
-        first = card.own or was.figures(Layer.SELF)
+        submission, *events = self._entries(card)
+        old_card = self._card(card)
+        first = card.own or old_card.figures(Layer.SELF)
         steps = [e for e in events if isinstance(e.facts, CriterionAdjusted)]
         last = {e.facts.criterion: e for e in steps}
-        if card.stated and was.stage not in {CardStage.SUBMITTED, CardStage.RETURNED}:
+        if card.stated and old_card.stage not in {CardStage.SUBMITTED, CardStage.RETURNED}:
             for wrong in (e for e in steps[::-1] if e is last[e.facts.criterion]):
                 code, right = wrong.facts.criterion, card.stated[wrong.facts.criterion]
                 is_only = sum(e.facts.criterion == code for e in steps) == 1
@@ -418,45 +470,62 @@ class SummarySeason:
                     self._replace("cluster.adjust", wrong, {code: right}, reason)
         elif card.stated:
             card.differs, card.own = False, {}  # its first review follows, as for any card
-        if sent.facts.entered_by:
-            unmoved = {c: p for c, p in card.stated.items() if c not in last}
-            if any(self._card(card).figures(Layer.REVIEW)[c] != p for c, p in unmoved.items()):
-                self._replace("scorecard.enter", sent, unmoved, reason)
-        elif first != was.figures(Layer.SELF):
-            reviewed = self._card(card).figures(Layer.REVIEW)
-            changed = (c for c in first if first[c] != was.own.get(c) and c not in last)
-            keep = all(card.stated.get(c) in {None, reviewed.get(c)} for c in changed)
-            self._replace("cluster.submit-scores", sent, first, reason, keep_stated=keep)
-        self._add_omitted(card, [sent, *events], reason)
-        self._tell_corrected(card, was)
+        if submission.facts.entered_by:
+            unadjusted_points = {
+                line: figure for line, figure in card.stated.items() if line not in last
+            }
+            if any(
+                self._card(card).figures(Layer.REVIEW)[line] != figure
+                for line, figure in unadjusted_points.items()
+            ):
+                self._replace("scorecard.enter", submission, unadjusted_points, reason)
+        elif first != old_card.figures(Layer.SELF):
+            review_points = self._card(card).figures(Layer.REVIEW)
+            changed_codes = (
+                line for line in first if first[line] != old_card.own.get(line) and line not in last
+            )
+            keep = all(
+                card.stated.get(line) in {None, review_points.get(line)} for line in changed_codes
+            )
+            self._replace("cluster.submit-scores", submission, first, reason, keep_stated=keep)
+        self._add_omitted(card, [submission, *events], reason)
+        self._report_correction(card, old_card)
 
     def _entries(self, card: _Card) -> Sequence[AnyRecorded]:
-        """Return a card's last first points and their review. Refused: more has happened."""
-        events = standing(self._ledger.journal.history(self._card(card).stream))
-        sent = [n for n, e in enumerate(events) if isinstance(e.facts, SelfScoreSubmitted)][-1]
-        if not all(isinstance(event.facts, _OF_A_TABLE) for event in events[sent + 1 :]):
-            raise Refused(f"phiếu của {card.unit} đã có việc khác; hãy sửa sai ở lịch sử của phiếu")
-        return events[sent:]
+        """Return a scorecard's latest submission and the review events after it.
 
-    def _tell_corrected(self, card: _Card, was: Scorecard) -> None:
+        Raises Refused if anything else has happened to the scorecard since.
+        """
+        events = standing(self._ledger.journal.history(self._card(card).stream))
+        start = [n for n, e in enumerate(events) if isinstance(e.facts, SelfScoreSubmitted)][-1]
+        if not all(isinstance(event.facts, _OF_A_TABLE) for event in events[start + 1 :]):
+            raise Refused(f"phiếu của {card.unit} đã có việc khác; hãy sửa sai ở lịch sử của phiếu")
+        return events[start:]
+
+    def _report_correction(self, card: _Card, old_card: Scorecard) -> None:
         for layer, name in ((Layer.SELF, "tự chấm"), (Layer.REVIEW, "đã chấm")):
-            old = was.figures(layer)
+            old = old_card.figures(layer)
             new = self._card(card).figures(layer)
             if old != new and (card.differs or layer is Layer.SELF):
-                self._tell(card, f"Sửa sai điểm {name}: {_total(old)} thành {_total(new)}")
+                self._report(card, f"Sửa sai điểm {name}: {_total(old)} thành {_total(new)}")
 
     def _add_omitted(self, card: _Card, events: Sequence[AnyRecorded], reason: str) -> None:
         """Add to the last review, with its day and paper, the changes that no entry has."""
         now = self._card(card).figures(Layer.REVIEW)
-        omitted = {c: p for c, p in card.stated.items() if card.differs and p != now.get(c)}
-        if omitted:
+        omitted_points = {c: p for c, p in card.stated.items() if card.differs and p != now.get(c)}
+        if omitted_points:
             reviews = (
-                e for e in events if isinstance(e.facts, CriterionAdjusted | ReviewCompleted)
+                event
+                for event in events
+                if isinstance(event.facts, CriterionAdjusted | ReviewCompleted)
             )
             review = [events[0], *reviews][-1]
             paper = review.source or next(iter(getattr(review.facts, "documents", ())), None)
             self.records += [] if paper else [f"Điểm sửa của {card.row.unit}, theo bảng này"]
-            lines = [{"unit": card.unit, "seen": now[x["criterion"]], **x} for x in _lines(omitted)]
+            lines = [
+                {"unit": card.unit, "seen": now[line["criterion"]], **line}
+                for line in _lines(omitted_points)
+            ]
             self.series.put(
                 "cluster.adjust", season=self.season, cluster=card.cluster, lines=lines,
                 reason=f"Sửa sai: {reason}", **_envelope(review),
@@ -476,38 +545,43 @@ class SummarySeason:
         keep_stated: bool | None = None,
     ) -> None:
         """Record an entry in its own place (ADR 51), with other points and all else as it was."""
-        known = request_of(self._ledger, ACTIONS[act], [wrong])
-        typed = known | typed_into(ACTIONS[act].body, known) | _envelope(wrong)
+        request = request_of(self._ledger, ACTIONS[act], [wrong])
+        fields = request | typed_into(ACTIONS[act].body, request) | _envelope(wrong)
         if wrong.represented is Role.MEMBER:  # the act itself names the unit
-            typed |= {"on_behalf_of": None, "represented": None}
-        for line in typed["lines"]:
+            fields |= {"on_behalf_of": None, "represented": None}
+        for line in fields["lines"]:
             line["points"] = right.get(line["criterion"], line.get("points"))
             line.update({"seen": wrong.facts.before} if act == "cluster.adjust" else {})
-        typed["corrects"] = {
+        fields["corrects"] = {
             "position": wrong.position,
             "reason": reason,
             "keep_stated": keep_stated,
         }
-        names = {*ACTIONS[act].parameters, *ACTIONS[act].body.model_fields} & typed.keys()
-        self.series.put(act, **{name: typed[name] for name in names})
+        names = {*ACTIONS[act].parameters, *ACTIONS[act].body.model_fields} & fields.keys()
+        self.series.put(act, **{name: fields[name] for name in names})
 
     def _record(self, cards: Sequence[_Card], criteria: Mapping[str, Sequence[Any]]) -> None:
         """Add criteria, self-scores and reviews, once all that they need is said."""
-        head, own, review = self._head, None, None
+        head, self_paper, review = self._head, None, None
         if any(card.own for card in cards):
-            own = self._paper("keep-own", "Văn bản tự chấm", "Bảng tự chấm điểm ngày 16/11")
-        if reviewed := [card for card in cards if card.review]:
-            dated = head.paper or (f"{head.title} ngày {viet_day(head.day)}" if head.day else "")
+            self_paper = self._paper("keep-own", "Văn bản tự chấm", "Bảng tự chấm điểm ngày 16/11")
+        if reviewed_cards := [card for card in cards if card.review]:
+            default_title = head.paper or (
+                f"{head.title} ngày {viet_day(head.day)}" if head.day else ""
+            )
             label, example = "Văn bản của nơi chấm điểm", "Biên bản số 3/BB-KTĐ ngày 25/11"
-            review = self._paper("keep-review", label, example, dated)
+            review = self._paper("keep-review", label, example, default_title)
             review = review.model_copy(update={"file": self._file})
-        days = [paper.date for paper in (own, review) if paper and paper.date]
+        days = [paper.date for paper in (self_paper, review) if paper and paper.date]
         if self.is_ready and days != sorted(days):
-            self._wrong("keep-review", "ngày chấm ở trước ngày tự chấm")
+            self._add_fault("keep-review", "ngày chấm ở trước ngày tự chấm")
         days = days or [self._first]
         by_head = [*criteria] if self._rules.is_shipped else []  # only a head issues criteria there
-        heads = {c: self._reviewer(c, days[-1]) for c in (*by_head, *(c.cluster for c in reviewed))}
-        reason, missing = self._reasons(reviewed)
+        heads = {
+            code: self._reviewer(code, days[-1])
+            for code in (*by_head, *(card.cluster for card in reviewed_cards))
+        }
+        reason, missing = self._reasons(reviewed_cards)
         issuer = self._issuer() if criteria else None
         if not self.is_ready:
             return
@@ -520,27 +594,31 @@ class SummarySeason:
                 criteria=lines, document=self._table, on=days[0], on_behalf_of=author or issuer,
                 represented=author and "HEAD", source=author and self._table,
             )  # fmt: skip
-            listed = "; ".join(f"{line.name} ({viet_whole(line.max)} điểm)" for line in lines)
-            self.records.append(f"Tiêu chí của {self._names[cluster]}: {listed}")
+            description = "; ".join(f"{line.name} ({viet_whole(line.max)} điểm)" for line in lines)
+            self.records.append(f"Tiêu chí của {self._names[cluster]}: {description}")
         for cluster in dict.fromkeys(card.cluster for card in cards):
-            ours = [card for card in cards if card.cluster == cluster]
+            cluster_cards = [card for card in cards if card.cluster == cluster]
             with self._refusals():
-                if own and (sent := [card for card in ours if card.own]):
-                    self._submit(sent, own)
-                if review and (seen := [card for card in ours if card.review]):
-                    self._review(seen, review, heads[cluster], reason, missing)
-        self.records += [f"Điểm tự chấm, ghi thay từng đơn vị, theo {own.printed}"] if own else []
-        who = "ghi thay trưởng cụm, khối" if self._rules.scoring.review else "của Thường trực"
-        self.records += [f"Điểm đã chấm, {who}, theo {review.printed}"] if review else []
+                if self_paper and (to_submit := [card for card in cluster_cards if card.own]):
+                    self._submit(to_submit, self_paper)
+                if review and (to_review := [card for card in cluster_cards if card.review]):
+                    self._review(to_review, review, heads[cluster], reason, missing)
+        self.records += (
+            [f"Điểm tự chấm, ghi thay từng đơn vị, theo {self_paper.printed}"] if self_paper else []
+        )
+        author_note = (
+            "ghi thay trưởng cụm, khối" if self._rules.scoring.review else "của Thường trực"
+        )
+        self.records += [f"Điểm đã chấm, {author_note}, theo {review.printed}"] if review else []
 
-    def _reasons(self, reviewed: Sequence[_Card]) -> tuple[str, str]:
+    def _reasons(self, cards: Sequence[_Card]) -> tuple[str, str]:
         """Ask why points changed, and why self-scores are missing, where the table does not say."""
         reason = missing = ""
-        moved = (c for c in reviewed if c.before and c.before != c.review)
-        if silent := [card.row for card in moved if not card.row.said(REASON)]:
+        changed_cards = (c for c in cards if c.before and c.before != c.review)
+        if silent := [card.row for card in changed_cards if not card.row.said(REASON)]:
             hint = f"Bảng không ghi lý do cho {named(silent)}."
             reason = self._ask("keep-reason", "Lý do thay đổi điểm", hint)
-        unsent = [c.row for c in reviewed if not c.before and c.stage is CardStage.EMPTY]
+        unsent = [c.row for c in cards if not c.before and c.stage is CardStage.EMPTY]
         if unsent and self._rules.scoring.self:
             hint = f"Sổ sẽ ghi là không gửi điểm tự chấm: {named(unsent)}."
             missing = self._ask("keep-missing", "Vì sao không có điểm tự chấm", hint)
@@ -587,7 +665,7 @@ class SummarySeason:
             document=paper, on=paper.date,
         )  # fmt: skip
         for card in cards:
-            self._tell(card, f"Tự chấm {_total(card.own)}")
+            self._report(card, f"Tự chấm {_total(card.own)}")
 
     def _review(
         self,
@@ -599,7 +677,7 @@ class SummarySeason:
     ) -> None:
         steps, lines = [], list[object]()
         for card in cards:
-            is_first, why = not card.before, card.row.said(REASON) or reason
+            is_first, unit_reason = not card.before, card.row.said(REASON) or reason
             steps.append({
                 "unit": card.unit, "first": _lines(card.review) if is_first else (),
                 "unsent": is_first and self._rules.scoring.self,
@@ -607,25 +685,30 @@ class SummarySeason:
                 "opened": bool(card.own) or card.stage is CardStage.SUBMITTED,
                 "completed": card.stage is not CardStage.REVIEWED,
             })  # fmt: skip
-            moved = {c: p for c, p in card.review.items() if card.before.get(c, p) != p}
-            given = {"unit": card.unit, "reason": why}
+            changes = {c: p for c, p in card.review.items() if card.before.get(c, p) != p}
+            common_fields = {"unit": card.unit, "reason": unit_reason}
             lines += [
-                given | one | {"seen": card.before[one["criterion"]]} for one in _lines(moved)
+                common_fields | line | {"seen": card.before[line["criterion"]]}
+                for line in _lines(changes)
             ]
-            changed = f", trước là {_total(card.before)}; lý do: {why}" if moved else ""
-            self._tell(card, f"{'Chấm' if is_first else 'Chấm lại'} {_total(card.review)}{changed}")
+            change_note = (
+                f", trước là {_total(card.before)}; lý do: {unit_reason}" if changes else ""
+            )
+            self._report(
+                card, f"{'Chấm' if is_first else 'Chấm lại'} {_total(card.review)}{change_note}"
+            )
         self.series.put(
             "cluster.adjust", season=self.season, cluster=cards[0].cluster, table=steps,
             lines=lines, documents=[paper], on=paper.date, on_behalf_of=head,
             represented=head and "HEAD", source=head and paper,
         )  # fmt: skip
 
-    def _tell(self, card: _Card, says: str) -> None:
+    def _report(self, card: _Card, says: str) -> None:
         self.units[self._names[card.unit]].append(says)
 
 
-def _envelope(of: AnyRecorded) -> dict[str, Any]:
-    return {name: getattr(of, name) for name in ("on", "on_behalf_of", "represented", "source")}
+def _envelope(event: AnyRecorded) -> dict[str, Any]:
+    return {name: getattr(event, name) for name in ("on", "on_behalf_of", "represented", "source")}
 
 
 def _lines(figures: LinePoints) -> list[dict[str, Any]]:

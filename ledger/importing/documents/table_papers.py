@@ -1,4 +1,4 @@
-"""The paper of a table: as its head names it, and its file as the copy."""
+"""Identify a table's source document from its heading, and attach the file as its copy."""
 
 from collections.abc import Iterable, Mapping, Sequence
 
@@ -32,19 +32,21 @@ def from_heads(
     """Return the fields that the heads of a file's tables fill, where the heads agree."""
     title, document = _only(h.title for h in heads), _only(h.document for h in heads)
     issuer = issuer_of(heads, names)
-    dated = _only(viet_day(h.day) for h in heads if h.day)
+    dateline = _only(viet_day(h.day) for h in heads if h.day)
     paper = choices.paper_needed or (*recorded_papers(act), "document")[0]
     paper = "document" if paper in choices.needless else paper
-    signed = printed_day(document)
-    if dated and signed and viet_day(signed) != dated:
+    signing_day = printed_day(document)
+    if dateline and signing_day and viet_day(signing_day) != dateline:
         document = ""  # that issued the blank form, which was filled in on another day
-    own = f"{title} ngày {dated}" if title and dated else title if choices.paper_needed else ""
+    own_title = (
+        f"{title} ngày {dateline}" if title and dateline else title if choices.paper_needed else ""
+    )
     document = document or _only(h.paper for h in heads)
-    held = _only(viet_day(day) for day in map(day_held, heads) if day)
+    meeting_day = _only(viet_day(day) for day in map(day_held, heads) if day)
     fields = {
-        f"{paper}.printed": document or own,
+        f"{paper}.printed": document or own_title,
         f"{paper}.issuer": document and issuer,
-        DAY: "" if ACTIONS[act].offer.done_now else held or dated,
+        DAY: "" if ACTIONS[act].offer.done_now else meeting_day or dateline,
         **days_stated(heads, act),
         "rated_by": issuer if party_kind(issuer) else "",
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
@@ -59,20 +61,20 @@ def issuer_of(heads: Sequence[TableHead], names: Mapping[str, str]) -> str:
 
 
 def _only(texts: Iterable[str]) -> str:
-    said = {*texts} - {""}
-    return said.pop() if len(said) == 1 else ""
+    distinct = {*texts} - {""}
+    return distinct.pop() if len(distinct) == 1 else ""
 
 
 def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
     """Return whether an act has its day from the fields beside its table, or from all its rows."""
-    lines = [one.value for one in fields if one.name.endswith(".printed")]
-    lines += [one.values[1] for one in fields if one.kind == "upload"]
-    if ACTIONS[act].offer.done_now or any(one.name == DAY and one.value for one in fields):
+    lines = [field.value for field in fields if field.name.endswith(".printed")]
+    lines += [field.values[1] for field in fields if field.kind == "upload"]
+    if ACTIONS[act].offer.done_now or any(field.name == DAY and field.value for field in fields):
         return True
     row = dict(rows)
     papers = [name.removesuffix("printed") for name in row if name.endswith(".document.printed")]
     in_rows = bool(papers) and all(
-        row.get(f"{p}date") or printed_day(row[f"{p}printed"]) for p in papers
+        row.get(f"{prefix}date") or printed_day(row[f"{prefix}printed"]) for prefix in papers
     )
     return in_rows or any("date" in details_in(line) for line in lines)
 

@@ -112,15 +112,20 @@ class UnderstoodTable:
     def _is_on_organisers_form(self, issuer: str) -> bool:
         """Return whether a review's title names a cluster, below the organiser's letterhead."""
         is_titled = any(_OF_CLUSTER.search(plain(head.title)) for head in self.heads)
-        own = self.choices.rules.name_of("DISTRICT"), *self.choices.bodies_of(BodyKind.DISTRICT)
-        return self.file.act == reviews.ACT and is_titled and plain(issuer) in map(plain, own)
+        own_names = (
+            self.choices.rules.name_of("DISTRICT"),
+            *self.choices.bodies_of(BodyKind.DISTRICT),
+        )
+        return self.file.act == reviews.ACT and is_titled and plain(issuer) in map(plain, own_names)
 
     @property
     def _draft_word(self) -> str:
         """Return «dự thảo» or «dự kiến» if a title or a column heading has it."""
         parts = () if self.files[1:] else self.table.parts
         heads = [*self.heads, *(paper_head(part.sheet, part.header) for part in parts)]
-        headings = (part.header.heading(at) for part in parts for at in part.places.values())
+        headings = (
+            part.header.heading(column) for part in parts for column in part.places.values()
+        )
         return draft_word([*(line for head in heads for line in head.lines), *headings])
 
     def _ask_about_draft(self) -> None:
@@ -129,23 +134,23 @@ class UnderstoodTable:
         is_final = bool(agrees) or self.file.act in {proposals.DECISION, reprimands.ACT}
         is_final |= bool(self.plan.changed) and self.file.act == reviews.ACT
         if is_final and (word := self._draft_word):
-            at = FileFault(self.table.file, 0, "", "văn bản chưa ban hành thì chưa ghi vào sổ")
-            asks = f"Tệp ghi «{word}». Văn bản đã được ký, ban hành đúng như tệp này chưa?"
-            choose(self.table, at, asks, {YES: "Đã ban hành đúng như vậy"})
+            fault = FileFault(self.table.file, 0, "", "văn bản chưa ban hành thì chưa ghi vào sổ")
+            question = f"Tệp ghi «{word}». Văn bản đã được ký, ban hành đúng như tệp này chưa?"
+            choose(self.table, fault, question, {YES: "Đã ban hành đúng như vậy"})
 
     def _ask_without_heads(self) -> None:
         """Ask before a cluster's points are recorded as the standing body's."""
         if self.headless:
-            at = FileFault(self.table.file, 0, "", "quy định đã ghi không có cụm, khối trưởng")
-            asks = "Đây là văn bản của cụm, khối. Sửa quy định trước, hay vẫn ghi?"
-            choose(self.table, at, asks, {YES: "Vẫn ghi, đứng tên Thường trực Hội đồng"})
+            fault = FileFault(self.table.file, 0, "", "quy định đã ghi không có cụm, khối trưởng")
+            question = "Đây là văn bản của cụm, khối. Sửa quy định trước, hay vẫn ghi?"
+            choose(self.table, fault, question, {YES: "Vẫn ghi, đứng tên Thường trực Hội đồng"})
 
     def begun(self) -> Form:
         """Return the form that the file goes into."""
-        by, act, place = self.file.by, self.file.act, self.file.place
-        typed = proposed(self.action, Choices(self.ledger, by, self.action, place), place)
-        cut, at = self.ledger.cut(None)
-        return Form("", by, act, place, typed, 0, at.recorded_at, None, cut.position)
+        author, act, place = self.file.by, self.file.act, self.file.place
+        defaults = proposed(self.action, Choices(self.ledger, author, self.action, place), place)
+        cut, moment = self.ledger.cut(None)
+        return Form("", author, act, place, defaults, 0, moment.recorded_at, None, cut.position)
 
     def read(self, answers: Answers) -> None:
         """Read the table, and fill the form with it."""
@@ -155,7 +160,7 @@ class UnderstoodTable:
         is_listed = any(sheet.marks.listed for sheet in self.sheets.visible)
         units = self.choices.named_in_season(*self.choices.names("unit")) if is_listed else {}
         awards = self.choices.names("award") if is_listed else {}
-        sheets, unconfirmed = confirmed(self.sheets, answers, units, awards)
+        sheets, prose_faults = confirmed(self.sheets, answers, units, awards)
         sheets = overruled(sheets, answers)
         self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
         self.heads = list_heads(sheets) if file.act == reprimands.ACT else self.heads
@@ -166,7 +171,7 @@ class UnderstoodTable:
         self.table: TableReading = read_sheets(
             sheets, self.kind.columns, answers, file.meanings, years
         )
-        self.table.faults[:0] = unconfirmed
+        self.table.faults[:0] = prose_faults
         is_bare = file.act == reviews.ACT and reviews.has_no_scores(sheets)
         is_scoring = file.act in {reviews.ACT, verifications.ACT}
         if is_bare := is_bare or (is_scoring and bool(prose_totals(self.table, self.choices))):
@@ -175,17 +180,17 @@ class UnderstoodTable:
         self.form: FilledForm | None = None
         self.stated = from_heads(self.heads, file.act, self.choices, names_now(ledger))
         is_draft = file.act in _RATINGS and self._draft_word
-        said = self.stated | ({"status": "PROVISIONAL"} if is_draft else {})
-        said |= {name: value for name, value in file.answers.items() if value}
-        self.plan = plan = FilePlan(ledger, file, said)
+        stated_fields = self.stated | ({"status": "PROVISIONAL"} if is_draft else {})
+        stated_fields |= {name: value for name, value in file.answers.items() if value}
+        self.plan = plan = FilePlan(ledger, file, stated_fields)
         if not self.kind.has_layouts:
             ask_for_missing(self.table)
         if self.is_typed:
             cells = json.loads(file.answers[CELLS]) | {PAPER: file.answers[PAPER]}
             self.form = reviews.fill(self.table, self.choices, self.before.typed, cells)
         elif is_bare or (self.table.parts and (self.kind.has_layouts or not self.table.missing)):
-            planned = {"plan": plan} if self.kind.is_planned else {}
-            self.form = self.kind.fill(self.table, self.choices, self.before.typed, **planned)
+            plan_argument = {"plan": plan} if self.kind.is_planned else {}
+            self.form = self.kind.fill(self.table, self.choices, self.before.typed, **plan_argument)
             self.form.read += () if self.table.faults else plan.notes  # a row may be unread yet
             self.form.is_known &= not (plan.acts or plan.unanswered)
             check_row_limits(self.table, self.form, self.action)
@@ -205,8 +210,8 @@ class UnderstoodTable:
     @property
     def plan_noted(self) -> dict[str, str]:
         """Return the answers by which its form's recording tells an outdated plan."""
-        noted = {PLAN: plan_mark(self.plan), PLANNED_AT: str(self.before.opened)}
-        return noted if self.kind.is_planned else {}
+        marks = {PLAN: plan_mark(self.plan), PLANNED_AT: str(self.before.opened)}
+        return marks if self.kind.is_planned else {}
 
     def missed_day(self) -> date | None:
         """Return the due day that a hint names; only a page reads all clusters' duties for it."""
@@ -216,57 +221,67 @@ class UnderstoodTable:
         """Return the fields for what no table has: its paper, its day, and what else is needed."""
         ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
         files = uploads.listed(ledger, self.holder)
-        read, doubts = self.stated, self.doubted()
+        from_file, doubts = self.stated, self.doubted()
         blanks = dict.fromkeys(doubts, "")
-        typed = dict(self.before.typed) | read | blanks | dict(self.file.answers)
+        values = dict(self.before.typed) | from_file | blanks | dict(self.file.answers)
         reason = FormField("reason", "area", "Lý do thay đổi", required=True)
-        why = self.file.answers.get("reason") or form.reason
-        found = [replace(reason, value=why)] if form.reason_in else []
-        for one in drawn(
-            self.action.body, Filled([*typed.items()], None, files), choices=self.choices
+        reason_text = self.file.answers.get("reason") or form.reason
+        questions = [replace(reason, value=reason_text)] if form.reason_in else []
+        for field in drawn(
+            self.action.body, Filled([*values.items()], None, files), choices=self.choices
         ):
-            parts = {part.name: replace(part, seldom=False) for part in every(one.parts)}
-            if one.name in recorded_papers(act) or f"{one.name}.printed" in read:
-                label = f"{one.label}: loại, số và ngày"
-                found.append(
-                    replace(parts.pop(f"{one.name}.printed"), label=label, required=one.required)
+            parts = {part.name: replace(part, seldom=False) for part in every(field.parts)}
+            if field.name in recorded_papers(act) or f"{field.name}.printed" in from_file:
+                label = f"{field.label}: loại, số và ngày"
+                questions.append(
+                    replace(
+                        parts.pop(f"{field.name}.printed"), label=label, required=field.required
+                    )
                 )
-                found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
-            elif one.name in doubts:
-                found.append(replace(one, label=f"{one.label} ({doubts[one.name]})", seldom=False))
-            elif one.name == DAY or (one.required and one.kind in _SINGLE):
-                found.append(one)
-            elif one.name in form.asks or (
-                one.name == AUTHOR and (one.name in read or not one.seldom)
+                questions += [
+                    part
+                    for name, part in parts.items()
+                    if part.kind == "upload" or name in from_file
+                ]
+            elif field.name in doubts:
+                questions.append(
+                    replace(field, label=f"{field.label} ({doubts[field.name]})", seldom=False)
+                )
+            elif field.name == DAY or (field.required and field.kind in _SINGLE):
+                questions.append(field)
+            elif field.name in form.asks or (
+                field.name == AUTHOR and (field.name in from_file or not field.seldom)
             ):
-                found.append(replace(one, seldom=False))
+                questions.append(replace(field, seldom=False))
         # What the clerk dropped is for all clusters, unless it names one.
-        glance = FileGlance.of(typed[GLANCE]) if GLANCE in typed else None
+        glance = FileGlance.of(values[GLANCE]) if GLANCE in values else None
         for_all = glance and not (glance.chosen or glance.head.named(self.choices.names("cluster")))
         for name, says in form.offers.items():
-            ticked = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
-            found.append(FormField(name, "offer", says, value=ticked))
-        cites = form.papers or any(one.kind == "upload" for one in found)
+            tick = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
+            questions.append(FormField(name, "offer", says, value=tick))
+        cites = form.papers or any(field.kind == "upload" for field in questions)
         cites = cites or any(act.papers and not act.has_signed_copy for act in self.plan.acts)
         if cites and any(map(as_paper, self.files)):
-            found.append(self.keeping)
+            questions.append(self.keeping)
         # Only the clerk is asked for the day: others mostly record an act on the day they do it.
-        asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
+        needs_day = self.file.by.role is Role.STANDING_BODY and not is_dated(
+            act, questions, form.typed
+        )
         fields = []
-        for one in with_day_explained(found, act, self.missed_day()):
-            if one.name == DAY and asks:
-                fields.append(replace(one, hint=f"{NO_DAY}.", required=True))
-            elif one.value and read.get(one.name) == one.value:
-                fields.append(replace(one, hint="Theo phần đầu của tệp."))
+        for field in with_day_explained(questions, act, self.missed_day()):
+            if field.name == DAY and needs_day:
+                fields.append(replace(field, hint=f"{NO_DAY}.", required=True))
+            elif field.value and from_file.get(field.name) == field.value:
+                fields.append(replace(field, hint="Theo phần đầu của tệp."))
             else:
-                fields.append(one)
+                fields.append(field)
         return fields
 
     def doubted(self) -> dict[str, str]:
         """Return the fields whose likely value the file speaks against, each with the reason."""
         act, behalf, doubts = self.file.act, self.choices.behalf, dict[str, str]()
-        issuer, read = issuer_of(self.heads, names_now(self.ledger)), self.stated
-        if act in ISSUED and behalf and behalf.required and AUTHOR not in read:
+        issuer, from_file = issuer_of(self.heads, names_now(self.ledger)), self.stated
+        if act in ISSUED and behalf and behalf.required and AUTHOR not in from_file:
             if issuer and not (self._is_clusters_review or self._is_on_organisers_form(issuer)):
                 doubts[AUTHOR] = f"đầu tệp ghi «{issuer}»"
             if body := self.unregistered:
@@ -274,7 +289,7 @@ class UnderstoodTable:
                     f"sổ chưa có {'cơ quan này' if body['name'] else BodyKind(body['kind']).viet}"
                 )
                 doubts[AUTHOR] = "; ".join(filter(None, (doubts.get(AUTHOR), lacks)))
-        if act in _RATINGS and issuer and "rated_by" not in read:
+        if act in _RATINGS and issuer and "rated_by" not in from_file:
             doubts["rated_by"] = f"«{issuer}» không phải cơ quan đảng; chỉ ghi xếp loại của Đảng"
         if act in _RATINGS and (word := self._draft_word):
             doubts["status"] = f"tệp ghi «{word}»"
@@ -290,10 +305,12 @@ class UnderstoodTable:
         if act == reprimands.ACT and choices.behalf and not choices.behalf.required:
             return {}  # its author only forwards the papers, and the clerk may do that too
         if act == proposals.DECISION:
-            typed = dict(self.form.typed if self.form else ())
-            granted = (n.removesuffix("outcome") for n, v in typed.items() if v == "GRANTED")
-            grantors = {choices.rules.grantor(typed[f"{row}level"]) for row in granted}
-            kinds = tuple(BodyKind.__members__.get(one, BodyKind.OTHER) for one in sorted(grantors))
+            values = dict(self.form.typed if self.form else ())
+            granted_rows = (n.removesuffix("outcome") for n, v in values.items() if v == "GRANTED")
+            grantors = {choices.rules.grantor(values[f"{row}level"]) for row in granted_rows}
+            kinds = tuple(
+                BodyKind.__members__.get(grantor, BodyKind.OTHER) for grantor in sorted(grantors)
+            )
         elif act in _RATINGS:
             kinds = (kind,) if (kind := party_kind(issuer)) else kinds[::-1]
         is_new_rater = act in _RATINGS and party_kind(issuer) and issuer not in names.values()
@@ -304,25 +321,33 @@ class UnderstoodTable:
         code = code_from_name(name or kinds[0].viet, names)
         return {"code": code, "name": name, "kind": kinds[0].value, "from_day": first.isoformat()}
 
-    def papers(self, typed: Mapping[str, str], asked: Sequence[FormField]) -> list[SentFile]:
+    def papers(self, values: Mapping[str, str], questions: Sequence[FormField]) -> list[SentFile]:
         """Return for each paper of the form the file that it was read from."""
-        cited = (one.name.removesuffix(".upload") for one in asked if one.kind == "upload")
-        files = dict.fromkeys([p for p in cited if typed.get(f"{p}.printed")][:1], self.file)
+        paper_fields = (
+            question.name.removesuffix(".upload")
+            for question in questions
+            if question.kind == "upload"
+        )
+        files = dict.fromkeys(
+            [field for field in paper_fields if values.get(f"{field}.printed")][:1], self.file
+        )
         if self.files[1:]:
             sheets = self.form.papers.items() if self.form else ()
             files = {
-                p: f for p, sheet in sheets for f in self.files if sheet.endswith(f" ({f.name})")
+                field: file
+                for field, sheet in sheets
+                for file in self.files
+                if sheet.endswith(f" ({file.name})")
             }
         elif self.form:
             files |= dict.fromkeys(self.form.papers, self.file)
-        return [*filter(None, (as_paper(file, f"{p}.upload") for p, file in files.items()))]
+        return [*filter(None, (as_paper(file, f"{field}.upload") for field, file in files.items()))]
 
 
-def with_reason(filled: FilledForm, reason: str) -> Typed:
+def with_reason(form: FilledForm, reason: str) -> Typed:
     """Return the fields with the reason for what differs, beside what the file says there."""
-    values = dict(filled.typed)
-    added = {
-        name: f"{reason}. {values[name]}" if values.get(name) else reason
-        for name in filled.reason_in
+    values = dict(form.typed)
+    reasons = {
+        name: f"{reason}. {values[name]}" if values.get(name) else reason for name in form.reason_in
     }
-    return with_values(filled.typed, added)
+    return with_values(form.typed, reasons)

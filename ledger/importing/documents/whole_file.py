@@ -89,7 +89,7 @@ class WholeFile(UnderstoodTable):
     """A file, with the answers to its page's questions by their names."""
 
     def __init__(self, name: str, content: bytes, answers: Mapping[str, str] = {}) -> None:
-        """Tell what kind of file it is. Invalid: it cannot be opened."""
+        """Open the file and recognise its kind. Raises Invalid if it cannot be opened."""
         if isinstance(sheets := sheets_or_fault(name, content), str):
             raise Invalid(sheets)
         self.name, self._content, self._answers, self.sheets = name, content, answers, sheets
@@ -97,8 +97,8 @@ class WholeFile(UnderstoodTable):
             glance = glance_at(sheets, "")
         is_letter = glance.by_hand == reprimands.ACT and sheets.sheets[0].marks.listed
         kind = answers.get(_KIND, reprimands.ACT if is_letter else glance.kind)
-        chosen = {part: answers[part] for part in _PLACE if part in answers}
-        self.glance = glance._replace(kind=kind if kind in _KINDS else "", chosen=chosen)
+        place = {part: answers[part] for part in _PLACE if part in answers}
+        self.glance = glance._replace(kind=kind if kind in _KINDS else "", chosen=place)
         self.remarks: list[str] = []
         """What was read, and what was left out."""
         if not glance.kind and name.lower().endswith(".txt"):
@@ -132,7 +132,7 @@ class WholeFile(UnderstoodTable):
         self,
         ledger: Ledger,
         actor: Actor,
-        signed: SentFile | None,
+        signed_copy: SentFile | None,
         receipts: list[Receipt],
         *,
         dry: bool,
@@ -141,7 +141,7 @@ class WholeFile(UnderstoodTable):
         since = ledger.journal.head()[0]
         act, place = self.glance.kind, self._place(ledger, actor)
         digest = sha256(json.dumps([act, place]).encode() + self._content).hexdigest()
-        command, events = _entered(ledger, actor, digest)
+        command, events = _earlier_recording(ledger, actor, digest)
         self.file = OfficeFile(
             id="", by=actor, act=act, place=place, name=self.name, content=self._content,
             answers=self._answers, meanings=known_meanings(ledger, actor, act),
@@ -152,84 +152,91 @@ class WholeFile(UnderstoodTable):
         plan, self.differences = self.plan, self.plan.lines
         # A retry; its answers may be missing.
         if events and not (plan.answer or plan.reason or plan.is_unfinished):
-            self._expect_stored(ledger, signed)
+            self._expect_stored(ledger, signed_copy)
             self.remarks += plan.notes
             return Receipt(events, again=True)
         if (form := self._whole_form()).is_known:
-            self._expect_stored(ledger, signed)
+            self._expect_stored(ledger, signed_copy)
             return None
-        steps = self._steps(form, signed)
+        steps = self._steps(form, signed_copy)
         self._refuse(self._stray_answers())
-        seen = [*map(self._rehearsed, steps)]  # all of them, before the first is recorded
-        later = (e for one in seen for e in out_of_order(ledger, one.events))
+        rehearsals = [*map(self._rehearsed, steps)]  # all of them, before the first is recorded
+        later = (e for trial in rehearsals for e in out_of_order(ledger, trial.events))
         doubts = [*form.doubts, *(f"đề ngày trước sự kiện số {e.position}" for e in later)]
         doubts += (
-            moved := [says for one in seen for says in doubts_of_correction(ledger, one.events)]
+            correction_doubts := [
+                says for trial in rehearsals for says in doubts_of_correction(ledger, trial.events)
+            ]
         )
         if doubts and self._answers.get(_ANYWAY) != YES:
             self._refuse((), [_question(_ANYWAY, "; ".join(doubts), {YES: "vẫn ghi"})])
-        notices = [*(says for one in seen for says in self._results_moved(one.events)), *moved]
+        notices = [
+            *(says for trial in rehearsals for says in self._results_moved(trial.events)),
+            *correction_doubts,
+        ]
         notices += [] if form.is_empty else assumptions(self, self.asked())
         if dry:
-            return _receipt(seen, notices)
-        noted = noting_rulings(actor, rulings_said(preview))
-        planned = planned_at(since, (event for one in seen for event in one.events))
+            return _receipt(rehearsals, notices)
+        rulings = noting_rulings(actor, rulings_said(preview))
+        basis = planned_at(since, (event for trial in rehearsals for event in trial.events))
         while steps:  # each has its transaction; after a crash, the next run plans what is left
             step, *steps = steps
-            marks = (self._rehearsed(step) if receipts else seen[0]).marks
+            marks = (self._rehearsed(step) if receipts else rehearsals[0]).marks
             receipts.append(
                 record_as_seen(
                     step.ledger(ledger), step.act, step.place, step.body, by=actor, marks=marks,
                     command=None if events or plan.acts else command,
-                    beside=[p.storing for p in step.papers], along=() if receipts else noted,
-                    planned=planned,
+                    beside=[p.storing for p in step.papers], along=() if receipts else rulings,
+                    planned=basis,
                 )
             )  # fmt: skip
             if receipts[-1].events:
-                planned = planned._replace(position=receipts[-1].position)
+                basis = basis._replace(position=receipts[-1].position)
             is_correction = vars(step.body).get("corrects") or step.act == "event.declare-error"
             if is_correction and (steps or self.plan.goes_on):
-                steps = self._steps_left(signed, receipts)  # the entries have other positions now
+                steps = self._steps_left(
+                    signed_copy, receipts
+                )  # the entries have other positions now
         return _receipt(receipts, notices)
 
-    def _steps_left(self, signed: SentFile | None, done: Sequence[Receipt]) -> list[_Step]:
+    def _steps_left(self, signed_copy: SentFile | None, receipts: Sequence[Receipt]) -> list[_Step]:
         """Plan the file anew after a correction. Invalid: it cannot go on."""
-        planned, remarks = len(self.plan.acts), [*self.remarks]
+        planned_count, remarks = len(self.plan.acts), [*self.remarks]
         self.read(answered(self._answers, Preview()))
-        self.remarks = [f"đã sửa một phần, từ sự kiện số {done[0].events[0].position}"]
+        self.remarks = [f"đã sửa một phần, từ sự kiện số {receipts[0].events[0].position}"]
         form = self._whole_form()
-        if len(self.plan.acts) >= planned:
+        if len(self.plan.acts) >= planned_count:
             raise Invalid("sổ vẫn khác với tệp; hãy dùng «Sửa sai» ở trang của việc này")
-        steps = [] if form.is_known else self._steps(form, signed)
+        steps = [] if form.is_known else self._steps(form, signed_copy)
         self.remarks = remarks
         return steps
 
-    def _steps(self, form: FilledForm, signed: SentFile | None) -> list[_Step]:
+    def _steps(self, form: FilledForm, signed_copy: SentFile | None) -> list[_Step]:
         """Return the acts that the plan has, then the one that the file's own form makes."""
         steps = []
-        for act, place, typed, fields, has_signed_copy in self.plan.acts:
-            takes_file = fields and not (signed or has_signed_copy) and self._keeps_file()
-            copy = as_paper(self.file) if takes_file else signed
+        for act, place, values, fields, has_signed_copy in self.plan.acts:
+            takes_file = fields and not (signed_copy or has_signed_copy) and self._keeps_file()
+            copy = as_paper(self.file) if takes_file else signed_copy
             papers = [copy._replace(field=f"{field}.upload") for field in fields] if copy else []
             keep = (
                 keep_stated(self._answers.get(FOLLOW_CHOICE))
-                if "corrects.position" in dict(typed)
+                if "corrects.position" in dict(values)
                 else None
             )
             answer = {} if keep is None else {KEEP_STATED: str(int(keep))}
-            body = self._body(act, with_values(typed, answer), papers)
-            own = self.before._replace(act=act, place=place, typed=typed)
-            steps.append(_Step(act, place_for(self.ledger, own, body), body, papers))
+            body = self._body(act, with_values(values, answer), papers)
+            step_form = self.before._replace(act=act, place=place, typed=values)
+            steps.append(_Step(act, place_for(self.ledger, step_form, body), body, papers))
         if form.is_empty:
             return steps
-        act, place, asked = self.file.act, self.file.place, self.asked()
-        typed = self._answered(form, asked)
-        papers = self._copies(dict(typed), asked, signed)
-        body = self._body(act, typed, papers)
+        act, place, questions = self.file.act, self.file.place, self.asked()
+        values = self._with_answers(form, questions)
+        papers = self._copies(dict(values), questions, signed_copy)
+        body = self._body(act, values, papers)
         if act == reprimands.ACT:
             place = {**place, "batch": self.choices.free_batch(dict(body)["month"])}
-        unsigned = self._body(act, typed, []) if papers and not signed else None
-        return [*steps, _Step(act, place, body, papers, unsigned)]
+        unsigned_body = self._body(act, values, []) if papers and not signed_copy else None
+        return [*steps, _Step(act, place, body, papers, unsigned_body)]
 
     def _rehearsed(self, step: _Step) -> Rehearsal:
         """Return what a step would record. LedgerError: it is refused."""
@@ -250,8 +257,8 @@ class WholeFile(UnderstoodTable):
             elif vars(step.body).get("corrects"):
                 plan = self.plan
                 others = {a: plan.labels[a] for a in plan.options if a not in {CORRECT, AGAIN}}
-                asked = _question(ANSWER, "Không sửa sai được theo tệp; có thể chọn", others)
-                self.unanswered = [asked] if others else []
+                question = _question(ANSWER, "Không sửa sai được theo tệp; có thể chọn", others)
+                self.unanswered = [question] if others else []
             raise
 
     def _results_moved(self, events: Sequence[AnyRecorded]) -> Iterator[str]:
@@ -263,17 +270,21 @@ class WholeFile(UnderstoodTable):
             if before != after:
                 yield f"tổng điểm của {names[unit]}: {viet(before)} thành {viet(after)}"
         old, new = (
-            standings_in(ledger, read, ledger.cut(None)[1], place["season"], place["cluster"]).rows
-            for read in before_and_after(ledger, events)
+            standings_in(
+                ledger, reckoning, ledger.cut(None)[1], place["season"], place["cluster"]
+            ).rows
+            for reckoning in before_and_after(ledger, events)
         )
         ranks = {row.unit: row.rank for row in old}
         for row in (r for r in new if r.rank and ranks.get(r.unit) not in {None, r.rank}):
-            then = f"; {row.place.says}" if row.place else ""
-            yield f"{row.name}: hạng {ranks[row.unit]} thành hạng {row.rank}{then}"
+            slot_note = f"; {row.place.says}" if row.place else ""
+            yield f"{row.name}: hạng {ranks[row.unit]} thành hạng {row.rank}{slot_note}"
 
-    def _expect_stored(self, ledger: Ledger, signed: SentFile | None) -> None:
-        if signed and not _is_stored(ledger, signed.body):
-            raise Invalid(f"sổ đã có việc này nên không lưu «{signed.name}»; kèm thêm bằng sửa sai")
+    def _expect_stored(self, ledger: Ledger, signed_copy: SentFile | None) -> None:
+        if signed_copy and not _is_stored(ledger, signed_copy.body):
+            raise Invalid(
+                f"sổ đã có việc này nên không lưu «{signed_copy.name}»; kèm thêm bằng sửa sai"
+            )
         if self._answers.get(KEEPS) == "0" and _is_stored(ledger, self._content):
             raise Invalid(f"sổ đã lưu tệp này từ trước và không xóa được; hãy bỏ {KEEPS}=0")
 
@@ -303,16 +314,17 @@ class WholeFile(UnderstoodTable):
         """Return the filled form. Invalid: something of the file would be left behind."""
         table, form = self.table, self.form or FilledForm((), is_empty=True)
         self.remarks += [*form.read, *table.remarks, *form.doubts]
-        self.assumed = [one for one in every(form.defaults) if not one.parts]
-        self.assumed = [one for one in self.assumed if one not in form.unanswered]
+        self.assumed = [field for field in every(form.defaults) if not field.parts]
+        self.assumed = [field for field in self.assumed if field not in form.unanswered]
         self._refuse(
             (f._replace(accepts=None) if f.question else f for f in table.faults),
             (_question(q.key, q.asks, dict(q.choices)) for q in table.questions),
         )
         self._refuse(
-            f"{d.what}: sổ ghi {d.before}, tệp ghi {d.after}; sửa bằng «{ACTIONS[d.act].says}»"
-            for d in form.sent
-            if d.act
+            f"{change.what}: sổ ghi {change.before}, tệp ghi {change.after}; "
+            f"sửa bằng «{ACTIONS[change.act].says}»"
+            for change in form.sent
+            if change.act
         )
         self._refuse((), [*form.unanswered, *self.plan.unanswered])
         if form.waits or form.links:
@@ -322,15 +334,15 @@ class WholeFile(UnderstoodTable):
             raise Invalid("không đọc được dòng nào để ghi")
         return form
 
-    def _answered(self, form: FilledForm, asked: Sequence[FormField]) -> Typed:
+    def _with_answers(self, form: FilledForm, questions: Sequence[FormField]) -> Typed:
         """Return the form's fields with the answers. Invalid: one is missing, or fits nothing."""
-        fields = [one for one in asked if one.kind != "upload"]
-        self.assumed += [one for one in fields if one.value and one not in self.assumed]
-        said = {one.name: one.value for one in fields if one.value} | self._of_act
-        lacking = [one for one in fields if one.required and not said.get(one.name)]
+        fields = [field for field in questions if field.kind != "upload"]
+        self.assumed += [field for field in fields if field.value and field not in self.assumed]
+        answers = {field.name: field.value for field in fields if field.value} | self._of_act
+        lacking = [field for field in fields if field.required and not answers.get(field.name)]
         self._refuse(self._stray_answers() if lacking else (), lacking)
-        reason = said.pop("reason") if form.reason_in else ""
-        form.typed = with_values(form.typed, said)
+        reason = answers.pop("reason") if form.reason_in else ""
+        form.typed = with_values(form.typed, answers)
         form.typed = [(n, v) for n, v in form.typed if n != "assumed" or v not in self._answers]
         return with_reason(form, reason)
 
@@ -342,14 +354,14 @@ class WholeFile(UnderstoodTable):
 
     def _stray_answers(self) -> Iterator[str]:
         """Yield an error for each mistyped answer that would let a default stand unnoticed."""
-        taken = {one.name: one.value for one in self.assumed} | self._of_act
+        used_answers = {field.name: field.value for field in self.assumed} | self._of_act
         for name, value in self._answers.items():
             is_of_table = name.startswith(CHOICE) and not name.startswith(DEFAULT)
             is_general = name in {_KIND, _ANYWAY, KEEPS, REASON, SEVERAL, *_PLACE, *QUESTIONS}
             is_general |= name == ANSWER and value in ANSWERS
             if name == KEEPS and value not in {"1", "0", ""}:
                 yield f"{KEEPS} chỉ nhận 1 (lưu tệp) hoặc 0 (không lưu), không nhận «{value}»"
-            elif not (is_of_table or is_general or taken.get(name) == value):
+            elif not (is_of_table or is_general or used_answers.get(name) == value):
                 yield f"tệp này không có lựa chọn {name}={value}"
 
     def _keeps_file(self) -> bool:
@@ -360,39 +372,44 @@ class WholeFile(UnderstoodTable):
         return offer.value == "1"
 
     def _copies(
-        self, typed: Mapping[str, str], asked: Sequence[FormField], signed: SentFile | None
+        self,
+        values: Mapping[str, str],
+        questions: Sequence[FormField],
+        signed_copy: SentFile | None,
     ) -> list[SentFile]:
         """Return the files to store: the signed copy, or else the table's own."""
-        if signed is None:
-            papers = self.papers(typed, asked)
+        if signed_copy is None:
+            papers = self.papers(values, questions)
             return papers if papers and self._keeps_file() else []
-        for one in asked:
-            if one.kind == "upload" and typed.get(one.name.replace(".upload", ".printed")):
-                return [signed._replace(field=one.name)]
+        for field in questions:
+            if field.kind == "upload" and values.get(field.name.replace(".upload", ".printed")):
+                return [signed_copy._replace(field=field.name)]
         raise Invalid("chưa nêu văn bản nào để kèm bản đã ký")
 
-    def _body(self, act: str, typed: Typed, papers: Sequence[SentFile]) -> BaseModel:
+    def _body(self, act: str, values: Typed, papers: Sequence[SentFile]) -> BaseModel:
         """Return an act's body. Invalid: a field is missing or cannot be read."""
-        model, wrong = ACTIONS[act].body, wrong_entry(self.ledger, typed)
+        model, wrong = ACTIONS[act].body, wrong_entry(self.ledger, values)
         files = {paper.field.replace(".upload", ".file"): paper.sha256 for paper in papers}
-        typed = with_values(typed, files)
-        filled = Filled(wrong.completed(typed, {}) if wrong else with_details_read(typed))
-        given = body_of(model, filled)
-        given |= batches_of(act, given)
-        faults = faults_of_form(model, given, json.dumps(given))
-        self._refuse((), (_question(name_of(f["loc"], filled), in_vietnamese(f)) for f in faults))
-        return (wrong.dated if wrong else with_paper_day)(act, model.model_validate(given))
+        values = with_values(values, files)
+        form = Filled(wrong.completed(values, {}) if wrong else with_details_read(values))
+        request = body_of(model, form)
+        request |= batches_of(act, request)
+        faults = faults_of_form(model, request, json.dumps(request))
+        self._refuse((), (_question(name_of(f["loc"], form), in_vietnamese(f)) for f in faults))
+        return (wrong.dated if wrong else with_paper_day)(act, model.model_validate(request))
 
 
 def _receipt(parts: Sequence[Receipt | Rehearsal], notices: Sequence[str]) -> Receipt:
     """Return one receipt for all steps, with further notices."""
-    own = (says for one in parts for says in one.notices)
-    events = tuple(r for one in parts for r in one.events)
-    return Receipt(events, notices=tuple(dict.fromkeys((*own, *notices))))
+    step_notices = (says for part in parts for says in part.notices)
+    events = tuple(r for part in parts for r in part.events)
+    return Receipt(events, notices=tuple(dict.fromkeys((*step_notices, *notices))))
 
 
-def _entered(ledger: Ledger, actor: Actor, digest: str) -> tuple[str, tuple[AnyRecorded, ...]]:
-    """Return a file's command, and its events if they stand, corrected or not."""
+def _earlier_recording(
+    ledger: Ledger, actor: Actor, digest: str
+) -> tuple[str, tuple[AnyRecorded, ...]]:
+    """Return a file's command id, and its events if they are still valid or were corrected."""
     command = digest
     while events := ledger.journal.of_command(actor.person, command):
         pasts = ledger.journal.histories([*{event.stream for event in events}]).values()

@@ -37,7 +37,11 @@ def is_early(season: Season | None, day: date | None) -> bool:
 
 
 def of_the_year(
-    table: TableReading, form: FilledForm, read: ProposalList, choices: Choices, early: date | None
+    table: TableReading,
+    form: FilledForm,
+    content: ProposalList,
+    choices: Choices,
+    early: date | None,
 ) -> list[Proposal]:
     """Return the rows that are the year's awards; `early` is the paper's day, if it is that.
 
@@ -45,27 +49,30 @@ def of_the_year(
     year's» is shown, and stands until it is changed.
     """
     groups: dict[tuple[str, bool], list[Proposal]] = {}
-    for one in read.proposals:
-        words, names_year = read.occasions[one]
+    for proposal in content.proposals:
+        words, names_year = content.occasions[proposal]
         cause = f"Tệp ghi «{words}». " if words else ""
         cause = cause or (f"Văn bản đề ngày {viet_day(early)}, khi chưa hết năm. " if early else "")
-        groups.setdefault((cause, bool(cause) or not names_year), []).append(one)
+        groups.setdefault((cause, bool(cause) or not names_year), []).append(proposal)
     names = choices.named_in_season(*choices.names("unit"))
-    kept: list[Proposal] = []
-    for n, ((cause, is_open), rows) in enumerate(groups.items(), 1):
-        units = ", ".join(dict.fromkeys(names[one.unit] for one in rows))
-        key, asks = f"{_KEY}-{n}" if n > 1 else _KEY, f"{cause}Đây là khen thưởng nào?"
+    yearly_rows: list[Proposal] = []
+    for number, ((cause, is_open), rows) in enumerate(groups.items(), 1):
+        units = ", ".join(dict.fromkeys(names[row.unit] for row in rows))
+        key, question = (
+            f"{_KEY}-{number}" if number > 1 else _KEY,
+            f"{cause}Đây là khen thưởng nào?",
+        )
         answer: str | None = YEAR
         if cause:
-            at = FileFault(table.file, 0, "", "sổ chỉ ghi khen thưởng tổng kết năm")
-            asks += f" ({units})" if len(groups) > 1 else ""
-            answer = choose(table, at, asks, _OCCASIONS, CHOICE + key)
+            fault = FileFault(table.file, 0, "", "sổ chỉ ghi khen thưởng tổng kết năm")
+            question += f" ({units})" if len(groups) > 1 else ""
+            answer = choose(table, fault, question, _OCCASIONS, CHOICE + key)
         elif is_open:
             answer = form.ask(table, key, "Tệp không ghi khen về việc gì. Đây là", _OCCASIONS)
         if answer == CAMPAIGN:
             form.leave_out(f"khen thưởng theo đợt, chuyên đề không ghi vào sổ này: {units}")
-        kept += rows if answer == YEAR else ()
-    return kept
+        yearly_rows += rows if answer == YEAR else ()
+    return yearly_rows
 
 
 def ask_which_stands(
@@ -73,29 +80,37 @@ def ask_which_stands(
     form: FilledForm,
     plan: FilePlan,
     choices: Choices,
-    held: dict[PaperEntry, Collection[Key]],
+    other_grants: dict[PaperEntry, Collection[Key]],
 ) -> None:
     """Ask about each other decision by which the ledger has awards of the file; plan its end."""
     names = choices.named_in_season(*choices.names("unit"))
     awards = choices.names("award")
-    for entry, keys in held.items():
+    for entry, keys in other_grants.items():
         paper, position = paper_of(entry.lead), entry.events[0].position
-        cited = f"«{paper.printed}»" if paper else f"sự kiện số {position}"
-        same = "; ".join(f"{awards[level]} của {names[unit]}" for unit, level in keys)
+        citation = f"«{paper.printed}»" if paper else f"sự kiện số {position}"
+        shared_awards = "; ".join(f"{awards[level]} của {names[unit]}" for unit, level in keys)
         units = dict.fromkeys(Award.part(r.stream, "unit") for r in entry.events)
-        every = ", ".join(names.get(unit, unit) for unit in units)
+        unit_names = ", ".join(names.get(unit, unit) for unit in units)
         answers = {
-            THIS: f"Tệp này: bỏ cả lần ghi trước vì ghi nhầm ({every}), rồi ghi theo tệp",
+            THIS: f"Tệp này: bỏ cả lần ghi trước vì ghi nhầm ({unit_names}), rồi ghi theo tệp",
             RECORDED: "Quyết định đã ghi: giữ như sổ, không ghi những dòng này của tệp",
         }
-        at = FileFault(table.file, 0, "", "mỗi năm, một đơn vị chỉ được tặng mỗi mức một lần")
-        asks = f"Sổ đã ghi {same} theo {cited}. Quyết định nào là khen thưởng tổng kết năm?"
-        answer = choose(table, at, asks, answers, f"{CHOICE}quyet-dinh-{position}")
+        fault = FileFault(table.file, 0, "", "mỗi năm, một đơn vị chỉ được tặng mỗi mức một lần")
+        question = (
+            f"Sổ đã ghi {shared_awards} theo {citation}. "
+            "Quyết định nào là khen thưởng tổng kết năm?"
+        )
+        answer = choose(table, fault, question, answers, f"{CHOICE}quyet-dinh-{position}")
         plan.is_unfinished |= answer != RECORDED
         if answer == RECORDED:
-            form.leave_out(f"không ghi, vì sổ đã có theo quyết định khác là {cited}: {same}")
+            form.leave_out(
+                f"không ghi, vì sổ đã có theo quyết định khác là {citation}: {shared_awards}"
+            )
         elif answer == THIS:
-            typed = [("reason", f"{cited} không phải khen thưởng tổng kết năm"), ("along", "ACT")]
+            fields = [
+                ("reason", f"{citation} không phải khen thưởng tổng kết năm"),
+                ("along", "ACT"),
+            ]
             place = {"position": str(position)}
-            plan.acts.append(PlannedAct("event.declare-error", place, typed))
+            plan.acts.append(PlannedAct("event.declare-error", place, fields))
             plan.goes_on = True
