@@ -267,15 +267,8 @@ class UnderstoodTable:
         needs_day = self.file.by.role is Role.STANDING_BODY and not is_dated(
             act, questions, form.typed
         )
-        fields = []
-        for field in with_day_explained(questions, act, self.missed_day()):
-            if field.name == DAY and needs_day:
-                fields.append(replace(field, hint=f"{NO_DAY}.", required=True))
-            elif field.value and from_file.get(field.name) == field.value:
-                fields.append(replace(field, hint="Theo phần đầu của tệp."))
-            else:
-                fields.append(field)
-        return fields
+        fields = with_day_explained(questions, act, self.missed_day())
+        return [_with_hint(field, from_file, needs_day=needs_day) for field in fields]
 
     def doubted(self) -> dict[str, str]:
         """Return the fields whose likely value the file speaks against, each with the reason."""
@@ -342,6 +335,15 @@ class UnderstoodTable:
         elif self.form:
             files |= dict.fromkeys(self.form.papers, self.file)
         return [*filter(None, (as_paper(file, f"{field}.upload") for field, file in files.items()))]
+
+
+def _with_hint(field: FormField, from_file: Mapping[str, str], *, needs_day: bool) -> FormField:
+    """Return a field with a hint if its day is missing, or if its value came from the file."""
+    if field.name == DAY and needs_day:
+        return replace(field, hint=f"{NO_DAY}.", required=True)
+    if field.value and from_file.get(field.name) == field.value:
+        return replace(field, hint="Theo phần đầu của tệp.")
+    return field
 
 
 def with_reason(form: FilledForm, reason: str) -> Typed:

@@ -186,7 +186,8 @@ def read_summary(file: BinaryIO, report: Callable[[int], None] = lambda _: None)
     changed, in a later format, or not a backup.
     """
     file.seek(0)
-    digest, texts = hashlib.sha256(), dict[str, bytes]()
+    digest = hashlib.sha256()
+    texts: dict[str, bytes] = {}
     for member in _members(file):
         if member.name == _END:
             if member.head + member.rest() + file.read(3 * _BLOCK) != _end(

@@ -76,7 +76,8 @@ def read_dump_summary(file: BinaryIO) -> Summary:
 def dump_signers(file: BinaryIO) -> dict[str, VerifierKey | None]:
     """Return the keys that signed a dump's entries, by id; None where it has only the id."""
     file.seek(0)
-    schema, prefix = takewhile(lambda line: not line.startswith(b"COPY "), file), APP_LINE.encode()
+    schema = takewhile(lambda line: not line.startswith(b"COPY "), file)
+    prefix = APP_LINE.encode()
     noted = (line.split()[-1].decode() for line in schema if line.startswith(prefix))
     apps = {app.key_id.hex(): app for app in map(VerifierKey.parse, noted)}
     rows = next((rows for part, rows in _tables(file) if part.name == "ledger.entries"), iter(()))

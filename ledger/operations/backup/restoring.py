@@ -78,7 +78,8 @@ class Backup(NamedTuple):
 def checked(file: BinaryIO) -> Backup:
     """Return the backup in a file after reading it to its end. BackupUnusable."""
     if is_dump(file):
-        summary, signers = read_dump_summary(file), dump_signers(file)
+        summary = read_dump_summary(file)
+        signers = dump_signers(file)
         return Backup(summary, partial(dump_parts, file), is_dump=True, signers=signers)
     summary = read_summary(file)
     return Backup(summary, partial(parts, file, summary), is_dump=False)

@@ -147,7 +147,8 @@ def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | No
             settle_home(connection, settings.log_home)
     if isinstance(signer, Signer) and WITNESS not in keys.missing():
         begin(directory, keys.known_apps(), log_key(settings, keys), signer, keys.witness())
-    apps, origin = keys.known_apps(), _origin(settings, keys)
+    apps = keys.known_apps()
+    origin = _origin(settings, keys)
     try:
         enter_witness(settings, keys)
     except (CannotRun, MerkleError, OSError) as reason:  # the log goes on with the policy it has
@@ -285,7 +286,8 @@ def _witness_here(directory: Path, ledger_name: str, keys: Keyring) -> Witness |
     """
     if WITNESS in keys.missing():
         return None
-    own, policy = keys.witness(), LogView(directory, verify).policy()
+    own = keys.witness()
+    policy = LogView(directory, verify).policy()
     if policy is None or all(
         key.text() != own.vkey or name in policy.urls for name, key in policy.witnesses.items()
     ):
