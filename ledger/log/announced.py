@@ -18,7 +18,7 @@ from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.entry import KEY_AT, KEY_DIGITS
 
-_THERE = "select to_regclass('ledger.keys_announced') is not null"
+_HAS_TABLE = "select to_regclass('ledger.keys_announced') is not null"
 _FIRST = (
     "select n.position, encode(substring(n.entry from %s for %s), 'escape')"
     " from ledger.keys_announced k join ledger.entries n on n.position = k.after + 1"
@@ -27,14 +27,14 @@ _ANNOUNCED = (
     "select notification_id, topic, state from ledger.events where originator_id = %s"
     " and topic = any(%s) order by originator_version"
 )
-_OTHERS = (
+_SIGNED_BY_OTHERS = (
     "select position, encode(signer, 'escape') from"
     " (select position, substring(entry from %s for %s) as signer from ledger.entries"
     " where position between %s and %s) e where signer <> %s order by position"
 )
 _KEY = (KEY_AT + 1, KEY_DIGITS)
 """The place of the key's id in an entry, counted in bytes as PostgreSQL does."""
-_LAST = 2**63 - 1
+_MAX_POSITION = 2**63 - 1
 
 
 def with_announced(connection: Connection[TupleRow], trust: Trust) -> Trust:
@@ -42,7 +42,7 @@ def with_announced(connection: Connection[TupleRow], trust: Trust) -> Trust:
 
     This stops at the first invalid announcement; that error is reported when its event is checked.
     """
-    if connection.execute(_THERE).fetchone() != (True,):
+    if connection.execute(_HAS_TABLE).fetchone() != (True,):
         return trust  # the log was upgraded before its ledger
     first = connection.execute(_FIRST, _KEY).fetchone()
     trust = trust._replace(reigns=(Reign(*first),) if first else ())
@@ -52,16 +52,16 @@ def with_announced(connection: Connection[TupleRow], trust: Trust) -> Trust:
         for position, topic, state in rows:
             facts = decode(topic, bytes(state)).facts
             key = VerifierKey.parse(facts.app)
-            k = key.key_id.hex()
+            key_id = key.key_id.hex()
             if isinstance(facts, AppKeyRecovered):
-                trust = trust._replace(reigns=(*trust.reigns, Reign(position, k)))
+                trust = trust._replace(reigns=(*trust.reigns, Reign(position, key_id)))
             _, alarm = sound(connection, position, position, trust)
             if alarm:
                 break
             if isinstance(facts, AppKeyReplaced):
                 trust = trust._replace(
-                    apps={**trust.apps, k: key.public},
-                    reigns=(*trust.reigns, Reign(position + 1, k)),
+                    apps={**trust.apps, key_id: key.public},
+                    reigns=(*trust.reigns, Reign(position + 1, key_id)),
                 )
     return trust
 
@@ -73,13 +73,15 @@ def out_of_turn(
 
     Events signed by an unknown key are reported when their signature is checked.
     """
-    for n, reign in enumerate(trust.reigns):
-        until = trust.reigns[n + 1].first - 1 if n + 1 < len(trust.reigns) else _LAST
+    for index, reign in enumerate(trust.reigns):
+        until = (
+            trust.reigns[index + 1].first - 1 if index + 1 < len(trust.reigns) else _MAX_POSITION
+        )
         span = (max(reign.first, after + 1), until)
         if span[0] > span[1]:
             continue
-        asked = (*_KEY, *span, reign.k.encode())
-        found = connection.execute(_OTHERS, asked).fetchall()
-        for position, k in (one for one in found if one[1] in trust.apps):
-            says = f"ký bằng khóa {k}; từ sự kiện số {reign.first} chỉ khóa {reign.k} được ký"
+        parameters = (*_KEY, *span, reign.k.encode())
+        rows = connection.execute(_SIGNED_BY_OTHERS, parameters).fetchall()
+        for position, key_id in (row for row in rows if row[1] in trust.apps):
+            says = f"ký bằng khóa {key_id}; từ sự kiện số {reign.first} chỉ khóa {reign.k} được ký"
             yield position, says

@@ -81,16 +81,16 @@ class Appointment:
 
     def address_for(self, log: str) -> str:
         """Return the witness's submission prefix for the log with this public key."""
-        written = urlsafe_b64encode(log.encode()).decode()
-        return below(self.address, f"logs/{written}/{_voucher(self.secret, written)}")
+        encoded_key = urlsafe_b64encode(log.encode()).decode()
+        return below(self.address, f"logs/{encoded_key}/{_voucher(self.secret, encoded_key)}")
 
     def expect_answer(self) -> None:
         """Check that this very witness answers at the address and takes the secret. CannotRun."""
         try:
             answer = sent(below(self.address_for(self.key), "key"))
         except NoAnswer as away:
-            why = str(away).rpartition("/key: ")[2]
-            raise CannotRun(f"không gặp được nhân chứng ở {self.address}: {why}") from None
+            reason = str(away).rpartition("/key: ")[2]
+            raise CannotRun(f"không gặp được nhân chứng ở {self.address}: {reason}") from None
         if answer.status != OK or answer.words() != self.key[:300]:
             raise CannotRun(
                 f"ở {self.address} không phải nhân chứng đã in tệp này, hoặc tệp đã cũ "
@@ -142,12 +142,12 @@ def release(view: LogView) -> None:
     """Undo `Appointment.enter`. CannotRun: the policy was changed by hand to rest on it."""
     policy = policy_of(view)
     file = policy_file(view.directory)
-    replaced = {f"witness {APPOINTED}": "", f"{ABOUT_LINE}{APPOINTED}": ""}
-    replaced[f"quorum {APPOINTED}"] = f"quorum {NONE}\n"
+    replacements = {f"witness {APPOINTED}": "", f"{ABOUT_LINE}{APPOINTED}": ""}
+    replacements[f"quorum {APPOINTED}"] = f"quorum {NONE}\n"
     if (group := policy.groups.get(_GROUP)) and group.members[1:] == (APPOINTED,):
-        replaced |= {f"group {_GROUP}": "", f"quorum {_GROUP}": f"quorum {group.members[0]}\n"}
+        replacements |= {f"group {_GROUP}": "", f"quorum {_GROUP}": f"quorum {group.members[0]}\n"}
     text = "".join(
-        next((new for old, new in replaced.items() if re.match(rf"{old}\s", line)), line)
+        next((new for old, new in replacements.items() if re.match(rf"{old}\s", line)), line)
         for line in file.read_text("utf-8", "surrogateescape").splitlines(keepends=True)
     )
     with suppress(MerkleError):
@@ -161,16 +161,16 @@ def secret_file(directory: Path) -> Path:
     return directory / "witness" / "secret"
 
 
-def vouched_for(secret: str, written: str, voucher: str) -> VerifierKey | None:
+def vouched_for(secret: str, encoded_key: str, voucher: str) -> VerifierKey | None:
     """Return the key in an address of `address_for`; None if it was not made with the secret."""
-    if secret and hmac.compare_digest(voucher.encode(), _voucher(secret, written).encode()):
+    if secret and hmac.compare_digest(voucher.encode(), _voucher(secret, encoded_key).encode()):
         with suppress(ValueError, MerkleError):
-            return VerifierKey.parse(urlsafe_b64decode(written).decode())
+            return VerifierKey.parse(urlsafe_b64decode(encoded_key).decode())
     return None
 
 
-def _voucher(secret: str, written: str) -> str:
-    return hmac.digest(secret.encode(), written.encode(), "sha256").hex()
+def _voucher(secret: str, encoded_key: str) -> str:
+    return hmac.digest(secret.encode(), encoded_key.encode(), "sha256").hex()
 
 
 def _is_address(address: str) -> bool:

@@ -68,12 +68,12 @@ def begin(
 
 def first_policy(apps: Iterable[VerifierKey], log: SigningKey, witness: SigningKey) -> str:
     """Return the policy of a log whose only witness is the local one."""
-    known = "".join(f"{APP_LINE}{app.text()}\n" for app in apps)
+    app_lines = "".join(f"{APP_LINE}{app.text()}\n" for app in apps)
     return (
         "# Chính sách nhân chứng (https://c2sp.org/tlog-policy). Nhân chứng chạy cùng máy không\n"
         "# chứng minh được gì trước chính người quản trị máy đó: hãy thêm nhân chứng của cơ quan\n"
         "# khác (dòng witness có địa chỉ) và đổi dòng quorum.\n"
-        f"{known}log {log.vkey}\nwitness {HERE} {witness.vkey}\nquorum {HERE}\n"
+        f"{app_lines}log {log.vkey}\nwitness {HERE} {witness.vkey}\nquorum {HERE}\n"
     )
 
 

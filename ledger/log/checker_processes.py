@@ -67,11 +67,11 @@ class Checkers:
         psycopg.Error: the database failed. BrokenPipeError: a process was killed.
         """
         ahead = _AHEAD * self._many
-        for at in range(len(spans) + ahead):
-            if at < len(spans):
-                _send(_pipe(self._running[at % self._many].stdin), spans[at])
-            if at >= ahead:
-                yield self._answer(_pipe(self._running[at % self._many].stdout))
+        for index in range(len(spans) + ahead):
+            if index < len(spans):
+                _send(_pipe(self._running[index % self._many].stdin), spans[index])
+            if index >= ahead:
+                yield self._answer(_pipe(self._running[index % self._many].stdout))
 
     def _answer(self, pipe: IO[bytes]) -> Checked:
         try:
@@ -87,12 +87,12 @@ class Checkers:
 def serve() -> None:
     """Check the requested ranges until the input ends."""
     gc.disable()  # no reference cycles are created, and collecting takes a tenth of the time
-    asked, answers = sys.stdin.buffer, sys.stdout.buffer
-    conninfo, trust = pickle.load(asked)  # noqa: S301 — from the process that started this one
+    requests, answers = sys.stdin.buffer, sys.stdout.buffer
+    conninfo, trust = pickle.load(requests)  # noqa: S301 — from the process that started this one
     try:
         with opened(conninfo) as connection:
             while True:
-                first, last = pickle.load(asked)  # noqa: S301
+                first, last = pickle.load(requests)  # noqa: S301
                 leaves, alarm = sound(connection, first, last, trust)
                 _send(answers, ([*zip(*leaves, strict=True)], alarm))
     except psycopg.Error as error:
@@ -101,8 +101,8 @@ def serve() -> None:
         return
 
 
-def _send(pipe: IO[bytes], what: Any) -> None:  # noqa: ANN401 — of many kinds
-    pickle.dump(what, pipe, pickle.HIGHEST_PROTOCOL)
+def _send(pipe: IO[bytes], message: Any) -> None:  # noqa: ANN401 — of many kinds
+    pickle.dump(message, pipe, pickle.HIGHEST_PROTOCOL)
     pipe.flush()
 
 

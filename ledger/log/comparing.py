@@ -29,11 +29,11 @@ from ledger.proofs.signing.promises import LOST, PromisesLost, newest_promises
 
 _COMPARED = 64
 """How many of the newest promises are compared by their leaves."""
-_FOUND = (
+_HEAD_AND_LEAVES = (
     "select h.position, e.position, e.leaf from ledger.head h"
     " left join ledger.entries e on e.position = any(%s)"
 )
-_OTHER = (
+_OTHER_EVENT = (
     "sự kiện số {} trong cơ sở dữ liệu đang dùng không phải sự kiện đã được {}: sổ đã bị đưa lùi "
     "rồi có nơi khác ghi tiếp. Chưa ghi gì thêm vào đó. Hãy đưa dịch vụ về cơ sở dữ liệu đúng, "
     "hoặc phục hồi đến trước sự kiện đó rồi chạy «thidua log succeed», và báo thanh tra"
@@ -58,28 +58,32 @@ def expect_history(connection: Connection[Any], view: LogView, *, at_home: bool)
             expect_home(connection, first.parent)
         except SecondLog as second:
             raise PromisesLost(str(second)) from None
-    promised = newest_promises(promise_file_of(view.directory), _COMPARED)
-    leaves = [(position, leaf, "báo là đã ghi") for position, leaf in promised]
+    promises = newest_promises(promise_file_of(view.directory), _COMPARED)
+    leaves = [(position, leaf, "báo là đã ghi") for position, leaf in promises]
     sizes = [0]
     with suppress(ValueError):  # the log reports its own damaged files
         sizes.append(view.integrated())
     with suppress(MerkleError, SignerStateLost, SignerRefuses):
-        if published := view.published():
-            sizes.append(size := published.checkpoint.size)
-            n, within = divmod(size - 1, WIDTH)
-            leaves.append((size, view.tile(0, n, within + 1)[-HASH_BYTES:], "ký"))
+        if latest := view.published():
+            sizes.append(size := latest.checkpoint.size)
+            tile, offset = divmod(size - 1, WIDTH)
+            leaves.append((size, view.tile(0, tile, offset + 1)[-HASH_BYTES:], "ký"))
             # An earlier entry that differs from the log's is a forgery, and no other history.
-            logged = Vouching(view, tuple).logged_leaf
-            leaves = [one for one in leaves if one[0] >= size or logged(one[0]) != one[1]]
-            sizes.append(last_signed(view.directory / "signer", published.checkpoint.origin).size)
+            logged_leaf = Vouching(view, tuple).logged_leaf
+            leaves = [
+                claim for claim in leaves if claim[0] >= size or logged_leaf(claim[0]) != claim[1]
+            ]
+            sizes.append(last_signed(view.directory / "signer", latest.checkpoint.origin).size)
 
     positions = [position for position, _, _ in leaves]
-    rows = connection.cursor(row_factory=tuple_row).execute(_FOUND, (positions,)).fetchall()
+    rows = (
+        connection.cursor(row_factory=tuple_row).execute(_HEAD_AND_LEAVES, (positions,)).fetchall()
+    )
     head, recorded = rows[0][0], {position: leaf for _, position, leaf in rows}
-    if head < (known := max(sizes + positions)):
+    if head < (expected_size := max(sizes + positions)):
         expect_primary(connection)
-        raise PromisesLost(LOST.format(head, known))
-    for position, leaf, how in sorted(leaves):
+        raise PromisesLost(LOST.format(head, expected_size))
+    for position, leaf, attestation in sorted(leaves):
         if recorded.get(position) != leaf:
             expect_primary(connection)
-            raise PromisesLost(_OTHER.format(position, how))
+            raise PromisesLost(_OTHER_EVENT.format(position, attestation))

@@ -100,12 +100,12 @@ class Trust(NamedTuple):
     reigns: tuple[Reign, ...] = ()
     """In order, since key changes are recorded. Before the first one, any known key may sign."""
 
-    def may(self, k: str, position: int) -> bool:
+    def may(self, key_id: str, position: int) -> bool:
         """Say whether a key may have signed an event, according to the recorded key changes."""
         for reign in reversed(self.reigns):
             if reign.first <= position:
-                return k == reign.k
-        return all(k != reign.k for reign in self.reigns[1:])
+                return key_id == reign.k
+        return all(key_id != reign.k for reign in self.reigns[1:])
 
 
 def opened(conninfo: str) -> WatchedConnection:
@@ -122,21 +122,23 @@ def sound(connection: Connection[TupleRow], first: int, last: int, trust: Trust)
     leaves: list[CheckedEntry] = []
     try:
         for position in range(first, last + 1):
-            leaf = _checked(next(rows, None), position, trust)
+            leaf = _check_row(next(rows, None), position, trust)
             leaves.append(leaf)
     except Alarm as alarm:
         return leaves, alarm
     return leaves, None
 
 
-def _checked(row: RecordedRow | None, position: int, trust: Trust) -> CheckedEntry:
+def _check_row(row: RecordedRow | None, position: int, trust: Trust) -> CheckedEntry:
     """Return the leaf of a row. Alarm: something about it is wrong."""
     if row is None or row.position != position:
         raise Alarm("GAP", f"thiếu sự kiện số {position}", position)
     if row.entry is None or row.leaf is None or row.key is None:
         raise Alarm("ENTRY_MISSING", f"sự kiện số {position} không có mục nhật ký", position)
     try:
-        return _as_made(row, row.entry, row.key, trust) or _read(row, row.entry, row.key, trust)
+        return _check_by_rebuilding(row, row.entry, row.key, trust) or _check_by_parsing(
+            row, row.entry, row.key, trust
+        )
     except AttributeError, TypeError:
         if None not in row:
             raise
@@ -150,28 +152,32 @@ def _oid_of(key: bytes, stream: str) -> tuple[bytes, bytes]:
     return oid, oid.hex().encode()
 
 
-def _as_made(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> CheckedEntry | None:
+def _check_by_rebuilding(
+    row: RecordedRow, data: bytes, key: bytes, trust: Trust
+) -> CheckedEntry | None:
     """Return the leaf if the entry equals, byte for byte, one built from its row, and is signed.
 
     None if anything differs: parsing the entry to name the difference takes three times as long.
     """
     leaf = leaf_hash(data)
-    oid, written = _oid_of(key, row.stream)
+    oid, oid_hex = _oid_of(key, row.stream)
     previous = None if row.version == 1 else leaf_linked(data)
-    c = committed(row.salt, row.state)
-    made = signature_if_made(data, row.recorded_at, c, written, row.version, previous)
-    if made is None or leaf != row.leaf or not _copied(row):
+    commitment = committed(row.salt, row.state)
+    signature_parts = signature_if_made(
+        data, row.recorded_at, commitment, oid_hex, row.version, previous
+    )
+    if signature_parts is None or leaf != row.leaf or not _columns_match(row):
         return None
-    k, unsigned, sig = made
-    name = k.decode("latin-1")
+    key_id, unsigned_entry, sig = signature_parts
+    name = key_id.decode("latin-1")
     app = trust.apps.get(name) if trust.may(name, row.position) else None
-    message = message_over(unsigned, trust.origin)
+    message = message_over(unsigned_entry, trust.origin)
     if app is None or (trust.signatures and not verify(app, message, sig)):
         return None
     return CheckedEntry(data, leaf, oid, row.version, previous, row.recorded_at, row.topic)
 
 
-def _read(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> CheckedEntry:
+def _check_by_parsing(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> CheckedEntry:
     """Return the leaf of an entry after parsing it. Alarm: names what is wrong."""
     position = row.position
     try:
@@ -181,7 +187,7 @@ def _read(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> CheckedEnt
     leaf = leaf_hash(data)
     for code, wrong, says in (
         ("LEAF", leaf != row.leaf, "giá trị băm không phải của mục"),
-        ("COLUMNS", not _copied(row), "các cột khác với nội dung được ký"),
+        ("COLUMNS", not _columns_match(row), "các cột khác với nội dung được ký"),
         (
             "COMMITMENT",
             not hmac.compare_digest(committed(row.salt, row.state), entry.c),
@@ -204,7 +210,7 @@ def _read(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> CheckedEnt
     return CheckedEntry(data, leaf, entry.oid, entry.ov, entry.p, entry.at, row.topic)
 
 
-def _copied(row: RecordedRow) -> bool:
+def _columns_match(row: RecordedRow) -> bool:
     """Say whether the state is canonical and the columns match it."""
     fields = read_canonical(row.state)
     return fields is not None and {

@@ -68,7 +68,7 @@ class _Unusable(Exception):  # noqa: N818 — a condition outside the program
 
 
 @dataclass(slots=True)
-class _Door:
+class _WitnessLink:
     """One witness: how to reach it, and what is known about it."""
 
     name: str
@@ -93,14 +93,14 @@ class Feeder:
     def __init__(
         self,
         policy: Policy,
-        here: Witness | None,
+        local_witness: Witness | None,
         clock: Callable[[], int],
         patience: float = PATIENCE_SECONDS,
     ) -> None:
         """Take the policy, the local witness if there is one, and a clock in seconds."""
         self._clock = clock
         self.troubles: dict[str, Trouble] = {}
-        self._doors = [_door(policy, name, here, patience) for name in policy.witnesses]
+        self._doors = [_door(policy, name, local_witness, patience) for name in policy.witnesses]
         if policy.skipped and not policy.satisfied_by(policy.witnesses):
             self.troubles[NONE] = Trouble("POLICY_UNUSABLE", policy.warnings()[-1])
 
@@ -140,23 +140,23 @@ class Feeder:
         are left out. A witness that does not answer is reported as a temporary problem.
         """
         newest = newest if newest and newest.text.startswith(f"{origin}\n") else None
-        found = _at_once(partial(self._last, origin=origin, newest=newest), self._doors)
+        checkpoints = _at_once(partial(self._last, origin=origin, newest=newest), self._doors)
         return {
             printable(door.name): checkpoint
-            for door, checkpoint in zip(self._doors, found, strict=True)
+            for door, checkpoint in zip(self._doors, checkpoints, strict=True)
             if checkpoint
         }
 
-    def _last(self, door: _Door, origin: str, newest: Note | None) -> Checkpoint | None:
+    def _last(self, door: _WitnessLink, origin: str, newest: Note | None) -> Checkpoint | None:
         try:
             if newest is None or not door.elsewhere:
-                return _served(door, origin)
-            return _kept(door, origin, newest)
+                return _served_checkpoint(door, origin)
+            return _probe_last_checkpoint(door, origin, newest)
         except _Unusable as reason:
             self._away(door, str(reason))
             return None
 
-    def _asked(self, door: _Door, note: Note, read_tile: TileReader) -> SignatureLine | None:
+    def _asked(self, door: _WitnessLink, note: Note, read_tile: TileReader) -> SignatureLine | None:
         try:
             line = _cosignature(door, note, read_tile)
             self._compare_time(door, line)
@@ -167,20 +167,20 @@ class Feeder:
         self.troubles.pop(door.name, None)
         return line
 
-    def _compare_time(self, door: _Door, line: SignatureLine) -> None:
+    def _compare_time(self, door: _WitnessLink, line: SignatureLine) -> None:
         if not door.elsewhere:
             return
-        theirs = line.cosigned_at()
-        ours = self._clock()
+        their_seconds = line.cosigned_at()
+        our_seconds = self._clock()
         door.other_time = ""
-        if abs(theirs - ours) > LEEWAY.total_seconds():
-            there, here = (_moment(at) for at in (theirs, ours))
+        if abs(their_seconds - our_seconds) > LEEWAY.total_seconds():
+            their_time, our_time = (_moment(seconds) for seconds in (their_seconds, our_seconds))
             door.other_time = (
-                f"nhân chứng {printable(door.name)} chỉ {there}, máy của sổ chỉ {here}"
+                f"nhân chứng {printable(door.name)} chỉ {their_time}, máy của sổ chỉ {our_time}"
             )
-            raise _Unusable(f"đồng hồ ở đó chỉ {there}, ở đây chỉ {here}")
+            raise _Unusable(f"đồng hồ ở đó chỉ {their_time}, ở đây chỉ {our_time}")
 
-    def _away(self, door: _Door, reason: str) -> None:
+    def _away(self, door: _WitnessLink, reason: str) -> None:
         pause = min(2**door.failures, _LONGEST_PAUSE_SECONDS)
         door.failures, door.not_before = door.failures + 1, self._clock() + pause
         self.troubles[door.name] = Trouble(
@@ -192,7 +192,7 @@ def _moment(seconds: int) -> str:
     return viet_moment(datetime.fromtimestamp(min(seconds, _LAST_SECOND), UTC))
 
 
-def _at_once[T](ask: Callable[[_Door], T], doors: Sequence[_Door]) -> list[T]:
+def _at_once[T](ask: Callable[[_WitnessLink], T], doors: Sequence[_WitnessLink]) -> list[T]:
     """Ask all in parallel and return each one's answer; this takes as long as the slowest."""
     if len(doors) <= 1:
         return [ask(door) for door in doors]
@@ -200,52 +200,59 @@ def _at_once[T](ask: Callable[[_Door], T], doors: Sequence[_Door]) -> list[T]:
         return list(pool.map(ask, doors))
 
 
-def _door(policy: Policy, name: str, here: Witness | None, patience: float) -> _Door:
+def _door(
+    policy: Policy, name: str, local_witness: Witness | None, patience: float
+) -> _WitnessLink:
     key, url = policy.witnesses[name], policy.urls.get(name)
-    if here is not None and here.key.vkey == key.text():
-        return _Door(name, key, here.add, lambda origin: here.served(checkpoint_path(origin)))
+    if local_witness is not None and local_witness.key.vkey == key.text():
+        return _WitnessLink(
+            name,
+            key,
+            local_witness.add,
+            lambda origin: local_witness.served(checkpoint_path(origin)),
+        )
     if url is None:
-        return _Door(name, key, _nowhere, _nowhere)
+        return _WitnessLink(name, key, _nowhere, _nowhere)
 
     def last(origin: str) -> WebResponse:
         return sent(below(url, checkpoint_path(origin)), seconds=patience)
 
     add = partial(sent, below(url, "add-checkpoint"), seconds=patience)
-    return _Door(name, key, add, last, elsewhere=True)
+    return _WitnessLink(name, key, add, last, elsewhere=True)
 
 
 def _nowhere(_: object) -> WebResponse:
     raise NoAnswer("chính sách không ghi địa chỉ, và khóa của nhân chứng này không có tại đây")
 
 
-def _cosignature(door: _Door, note: Note, read_tile: TileReader) -> SignatureLine:
+def _cosignature(door: _WitnessLink, note: Note, read_tile: TileReader) -> SignatureLine:
     """Return a witness's cosignature. _Unusable, or Alarm."""
     checkpoint = Checkpoint.parse(note.text)
-    who = printable(door.name)
+    name = printable(door.name)
     for _ in range(_TRIES):
         door.size = min(door.size, checkpoint.size)
         proof = consistency_proof(door.size, checkpoint.size, read_tile)
         answer = _answer(door.add, AddCheckpoint(door.size, proof, note).text().encode())
         if answer.status == OK:
             door.size = checkpoint.size
-            return _held(door, note, answer)
+            return _valid_cosignature(door, note, answer)
         if answer.status == UNPROCESSABLE:
             raise Alarm(
                 "WITNESS_REFUSES",
-                f"nhân chứng {who} không đồng ký cây {checkpoint.size} mục: cây này không nối tiếp "
+                f"nhân chứng {name} không đồng ký cây {checkpoint.size} mục: cây này không nối tiếp "
                 f"cây {door.size} mục mà nhân chứng đã đồng ký ({answer.words()})",
             )
-        asked, door.size = door.size, _conflicting_size(answer)
-        if asked == door.size == checkpoint.size:
+        old_size, door.size = door.size, _conflicting_size(answer)
+        if old_size == door.size == checkpoint.size:
             # Until July 2026 tlog-witness had 409, not 422, for another root of the same size.
             raise Alarm(
                 "WITNESS_REFUSES",
-                f"nhân chứng {who} đã đồng ký một cây {checkpoint.size} mục có gốc khác",
+                f"nhân chứng {name} đã đồng ký một cây {checkpoint.size} mục có gốc khác",
             )
         if door.size > checkpoint.size:
             raise Alarm(
                 "WITNESS_AHEAD",
-                f"nhân chứng {who} đã đồng ký cây {door.size} mục, nhật ký ở đây chỉ còn "
+                f"nhân chứng {name} đã đồng ký cây {door.size} mục, nhật ký ở đây chỉ còn "
                 f"{checkpoint.size}: sổ hoặc nhật ký đã bị lùi",
             )
     raise _Unusable("nhân chứng liên tục đổi kích thước; có tiến trình khác đang gửi điểm kiểm?")
@@ -262,7 +269,7 @@ def _conflicting_size(answer: WebResponse) -> int:
         raise _Unusable(f"không hiểu trả lời 409: {error}") from None
 
 
-def _held(door: _Door, note: Note, answer: WebResponse) -> SignatureLine:
+def _valid_cosignature(door: _WitnessLink, note: Note, answer: WebResponse) -> SignatureLine:
     """Return the line of an answer that is a valid cosignature by that witness."""
     try:
         lines = read_signatures(answer.body)
@@ -271,21 +278,21 @@ def _held(door: _Door, note: Note, answer: WebResponse) -> SignatureLine:
         raise _Unusable("chữ ký trả về không phải của khóa trong chính sách") from None
 
 
-def _kept(door: _Door, origin: str, newest: Note) -> Checkpoint:
+def _probe_last_checkpoint(door: _WitnessLink, origin: str, newest: Note) -> Checkpoint:
     """Return what a witness has cosigned last, by asking with an old size of zero."""
     answer = _answer(door.add, AddCheckpoint(0, (), newest).text().encode())
     if answer.status == OK:
-        _held(door, newest, answer)
+        _valid_cosignature(door, newest, answer)
         return Checkpoint.parse(newest.text)
     size = _conflicting_size(answer)
     with suppress(_Unusable):
-        served = _served(door, origin)
-        if served is not None and served.size >= size:
-            return served
+        checkpoint = _served_checkpoint(door, origin)
+        if checkpoint is not None and checkpoint.size >= size:
+            return checkpoint
     return Checkpoint(origin, size, UNTOLD)
 
 
-def _served(door: _Door, origin: str) -> Checkpoint | None:
+def _served_checkpoint(door: _WitnessLink, origin: str) -> Checkpoint | None:
     """Return the last cosigned checkpoint that a witness serves; None if it serves none."""
     answer = _answer(door.last, origin)
     if answer.status == NOT_FOUND:
@@ -301,8 +308,8 @@ def _served(door: _Door, origin: str) -> Checkpoint | None:
     raise _Unusable("điểm kiểm trả về không có chữ ký của khóa trong chính sách")
 
 
-def _answer[T](ask: Callable[[T], WebResponse], what: T) -> WebResponse:
+def _answer[T](ask: Callable[[T], WebResponse], request: T) -> WebResponse:
     try:
-        return ask(what)
+        return ask(request)
     except NoAnswer as away:
         raise _Unusable(str(away)) from None

@@ -61,21 +61,23 @@ class Keepers(NamedTuple):
 
         Alarm: the signer's state belongs to another log. PolicyUnusable.
         """
-        found = {}
+        trees = {}
         try:
             with suppress(SignerAway, SignerStateLost, OSError):
-                found["người ký"] = KnownTree(*self.signed())
+                trees["người ký"] = KnownTree(*self.signed())
         except SignerRefuses as refused:
             raise Alarm("SIGNER_REFUSES", str(refused)) from None
-        published = None
+        latest = None
         with suppress(MerkleError):
-            if published := self.view.published():
-                checkpoint = published.checkpoint
-                found["điểm kiểm đã công bố"] = KnownTree(checkpoint.size, checkpoint.root)
-        note = published.note if published else None
-        for name, kept in self.witnesses(policy_of(self.view)).kept(self.origin, note).items():
-            found[f"nhân chứng {name}"] = KnownTree(kept.size, kept.root)
-        return found
+            if latest := self.view.published():
+                checkpoint = latest.checkpoint
+                trees["điểm kiểm đã công bố"] = KnownTree(checkpoint.size, checkpoint.root)
+        note = latest.note if latest else None
+        for name, last_checkpoint in (
+            self.witnesses(policy_of(self.view)).kept(self.origin, note).items()
+        ):
+            trees[f"nhân chứng {name}"] = KnownTree(last_checkpoint.size, last_checkpoint.root)
+        return trees
 
 
 class LastEntryDiffers(LedgerBehind):
@@ -110,10 +112,12 @@ def refuse_behind(conninfo: str, keepers: Keepers) -> None:
     try:
         if is_there(file):
             with closing(Growing(file)) as tree:
-                read = tree.over(view.tile)
-                _compare(conninfo, keepers.origin, _kept(keepers), tree.size, read)
+                read_tile = tree.over(view.tile)
+                _compare(
+                    conninfo, keepers.origin, _trees_and_promises(keepers), tree.size, read_tile
+                )
         else:
-            _compare(conninfo, keepers.origin, _kept(keepers), 0, view.tile)
+            _compare(conninfo, keepers.origin, _trees_and_promises(keepers), 0, view.tile)
     except Alarm as alarm:
         raise CannotRun(f"{alarm.words}. {ALARMS[alarm.code]}") from None
     except sqlite3.Error as error:
@@ -128,26 +132,26 @@ def refuse_behind(conninfo: str, keepers: Keepers) -> None:
         ) from None
 
 
-def _kept(keepers: Keepers) -> Mapping[str, KnownTree]:
+def _trees_and_promises(keepers: Keepers) -> Mapping[str, KnownTree]:
     """Return what is stored about the log, and how many events were confirmed to users.
 
     The newest confirmed events may not be in any checkpoint yet. If others were recorded in their
     place, the log would stop for good at the first broken promise.
     """
-    promised = last_promised(promise_file_of(keepers.view.directory))
-    return {**keepers.known(), "sổ hứa": KnownTree(promised, UNTOLD)}
+    promised_size = last_promised(promise_file_of(keepers.view.directory))
+    return {**keepers.known(), "sổ hứa": KnownTree(promised_size, UNTOLD)}
 
 
 def _expect_recorded(connection: Connection[TupleRow], origin: str) -> None:
     """Check that the log here is the one that the ledger currently uses."""
-    begun = successors(connection)
-    if common_part(origin, begun) is not None:
+    new_logs = successors(connection)
+    if common_part(origin, new_logs) is not None:
         raise CannotRun(
-            f"sổ đã mở nhật ký {begun[-1].origin}, mà thư mục log ở đây mới có {origin}. Chưa ghi "
+            f"sổ đã mở nhật ký {new_logs[-1].origin}, mà thư mục log ở đây mới có {origin}. Chưa ghi "
             "gì. Hãy khôi phục thư mục log mới hơn (gồm log/successors); nếu nhật ký mới chưa từng "
             "chạy ở đâu, chạy «thidua log succeed» không kèm --as để lập nó tại đây"
         )
-    if follows_another(origin) and all(origin != event.origin for event in begun):
+    if follows_another(origin) and all(origin != event.origin for event in new_logs):
         raise _behind(f"sổ chưa có việc mở nhật ký {origin} đang dùng ở đây")
 
 
@@ -165,33 +169,37 @@ def _judging(conninfo: str) -> Iterator[Connection[TupleRow]]:
 def _compare(
     conninfo: str,
     origin: str,
-    known: Mapping[str, KnownTree],
-    integrated: int,
+    known_trees: Mapping[str, KnownTree],
+    integrated_size: int,
     read_tile: TileReader,
 ) -> None:
+    """Check the stored trees and the integrated one against the database. LedgerBehind."""
     with _judging(conninfo) as connection:
         _expect_recorded(connection, origin)
         head = last_position(connection)
-        for who, said in known.items():
-            if said.size > head:
-                raise _behind(f"{who} có {said.size} sự kiện, sổ chỉ có {head}")
-        if integrated > head:
-            raise _behind(f"nhật ký đã tích hợp {integrated} sự kiện, sổ chỉ có {head}")
+        for keeper, tree in known_trees.items():
+            if tree.size > head:
+                raise _behind(f"{keeper} có {tree.size} sự kiện, sổ chỉ có {head}")
+        if integrated_size > head:
+            raise _behind(f"nhật ký đã tích hợp {integrated_size} sự kiện, sổ chỉ có {head}")
         try:
-            _refuse_others(known, integrated, read_tile)
-            is_same = not integrated or _has_last_leaf(connection, integrated, read_tile)
+            _refuse_others(known_trees, integrated_size, read_tile)
+            is_same = not integrated_size or _has_last_leaf(connection, integrated_size, read_tile)
         except ProofError:
             return  # tiles are missing: the log reports that, and cannot publish
         if not is_same:
-            finding = _behind(f"mục số {integrated} trong sổ không còn là mục đã tích hợp")
+            finding = _behind(f"mục số {integrated_size} trong sổ không còn là mục đã tích hợp")
             raise LastEntryDiffers(f"{finding}. Nếu «thidua verify» báo sổ bị sửa: {WHAT_TO_DO}")
 
 
-def _refuse_others(known: Mapping[str, KnownTree], integrated: int, read_tile: TileReader) -> None:
-    for who, said in known.items():
-        comparable = said.root != UNTOLD and said.size <= integrated
-        if comparable and root_from_tiles(said.size, read_tile) != said.root:
-            raise _behind(f"{who} giữ gốc khác của cây {said.size} sự kiện")
+def _refuse_others(
+    known_trees: Mapping[str, KnownTree], integrated_size: int, read_tile: TileReader
+) -> None:
+    """Raise LedgerBehind if anybody stores another root than the integrated tree gives."""
+    for keeper, tree in known_trees.items():
+        comparable = tree.root != UNTOLD and tree.size <= integrated_size
+        if comparable and root_from_tiles(tree.size, read_tile) != tree.root:
+            raise _behind(f"{keeper} giữ gốc khác của cây {tree.size} sự kiện")
 
 
 def _has_last_leaf(connection: Connection[TupleRow], size: int, read_tile: TileReader) -> bool:
@@ -199,9 +207,9 @@ def _has_last_leaf(connection: Connection[TupleRow], size: int, read_tile: TileR
 
     An earlier entry that differs then is a forgery, which reads refuse and `thidua repair` mends.
     """
-    n, within = divmod(size - 1, WIDTH)
+    tile, offset = divmod(size - 1, WIDTH)
     row = connection.execute("select leaf from ledger.entries where position = %s", (size,))
-    return row.fetchone() == (read_tile(0, n, within + 1)[-HASH_BYTES:],)
+    return row.fetchone() == (read_tile(0, tile, offset + 1)[-HASH_BYTES:],)
 
 
 def _behind(finding: str) -> LedgerBehind:

@@ -36,7 +36,7 @@ _HERE = (
     "(select oid from pg_database where datname = current_database())"
     " || '/' || 'desk.log_home'::regclass::oid"
 )
-_KNOWN = f"select mark, inode, machine, path from desk.log_home where written_in = {_HERE}"  # noqa: S608 — constants
+_SELECT_HOME = f"select mark, inode, machine, path from desk.log_home where written_in = {_HERE}"  # noqa: S608 — constants
 _KEEP = (
     f"insert into desk.log_home values (true, %s, %s, %s, %s, {_HERE}) on conflict (single)"  # noqa: S608 — constants
     " do update set mark = excluded.mark, inode = excluded.inode, machine = excluded.machine,"
@@ -59,7 +59,7 @@ class SecondLog(CannotRun):
     """The ledger's log is in another directory; says in Vietnamese what to share."""
 
 
-class _Known(NamedTuple):
+class _HomeRow(NamedTuple):
     """What the database knows of the home."""
 
     mark: str
@@ -67,14 +67,14 @@ class _Known(NamedTuple):
     machine: str
     path: str
 
-    def refusal(self, here: Path, what: str) -> SecondLog:
+    def refusal(self, directory: Path, problem: str) -> SecondLog:
         host = self.machine.rpartition("/")[0]
-        return SecondLog(_SECOND.format(path=self.path, machine=host, here=here, what=what))
+        return SecondLog(_SECOND.format(path=self.path, machine=host, here=directory, what=problem))
 
 
 def expect_home(connection: Connection[Any], directory: Path) -> None:
     """Check that a directory is the home, or that there is none yet; write nothing. SecondLog."""
-    _judged(connection, directory)
+    _check_home(connection, directory)
 
 
 def settle_home(connection: Connection[Any], directory: Path, *, holding: bool = False) -> None:
@@ -83,7 +83,7 @@ def settle_home(connection: Connection[Any], directory: Path, *, holding: bool =
     `holding`: the caller has the log's locks. Nothing is recorded over a connection that only
     reads, or before the ledger is migrated. SecondLog.
     """
-    if _settled(_judged(connection, directory), directory):
+    if _is_up_to_date(_check_home(connection, directory), directory):
         return
     with (
         suppress(UndefinedTable, InsufficientPrivilege, ReadOnlySqlTransaction),
@@ -91,12 +91,12 @@ def settle_home(connection: Connection[Any], directory: Path, *, holding: bool =
     ):
         connection.execute(_ONE_AT_A_TIME)
         connection.execute("update desk.log_home set mark = mark")  # fails where none may write
-        known = _judged(connection, directory)
-        if _settled(known, directory):
+        home = _check_home(connection, directory)
+        if _is_up_to_date(home, directory):
             return
-        if known and not holding and _runs_elsewhere(connection, directory):
-            raise known.refusal(directory, "chỉ là bản chép: nhật ký đang chạy ở nơi khác")
-        _keep(connection, directory)
+        if home and not holding and _runs_elsewhere(connection, directory):
+            raise home.refusal(directory, "chỉ là bản chép: nhật ký đang chạy ở nơi khác")
+        _record_home(connection, directory)
 
 
 def stay_home(connection: Connection[Any], directory: Path) -> None:
@@ -119,42 +119,42 @@ def move_home(connection: Connection[Any], directory: Path) -> None:
                 "nhật ký của sổ đang chạy ở một thư mục khác: hãy dừng dịch vụ và «thidua log run» "
                 "ở đó trước. Chưa thay đổi gì"
             )
-        _keep(connection, directory)
+        _record_home(connection, directory)
 
 
-def _judged(connection: Connection[Any], directory: Path) -> _Known | None:
+def _check_home(connection: Connection[Any], directory: Path) -> _HomeRow | None:
     """Return what the database knows of the home. SecondLog: it is another directory."""
     try:
-        row = connection.cursor(row_factory=tuple_row).execute(_KNOWN).fetchone()
+        row = connection.cursor(row_factory=tuple_row).execute(_SELECT_HOME).fetchone()
     except UndefinedTable:  # the log was upgraded before its ledger
         return None
     if row is None:
         return None
-    known = _Known(*row)
-    if known.mark not in _marks(directory):
-        raise known.refusal(directory, "không phải thư mục đó")
-    if known.inode != _inode(directory) and not _moved(known, directory):
-        raise known.refusal(directory, "chỉ là bản chép của nó")
-    return known
+    home = _HomeRow(*row)
+    if home.mark not in _marks(directory):
+        raise home.refusal(directory, "không phải thư mục đó")
+    if home.inode != _inode(directory) and not _has_moved(home, directory):
+        raise home.refusal(directory, "chỉ là bản chép của nó")
+    return home
 
 
-def _moved(known: _Known, directory: Path) -> bool:
+def _has_moved(home: _HomeRow, directory: Path) -> bool:
     """Say whether the home was on this machine, and no other directory is left in its place."""
-    if known.machine != _machine():
+    if home.machine != _machine():
         return False
-    former = Path(known.path)
+    former = Path(home.path)
     try:
-        return former == directory.resolve() or known.mark not in _marks(former)
+        return former == directory.resolve() or home.mark not in _marks(former)
     except OSError:
         return False
 
 
-def _settled(known: _Known | None, directory: Path) -> bool:
+def _is_up_to_date(home: _HomeRow | None, directory: Path) -> bool:
     """Say whether the database describes the home as it is, and this machine was there before."""
-    if known is None or known.inode != _inode(directory):
+    if home is None or home.inode != _inode(directory):
         return False
-    renamed = known.path != str(directory.resolve()) and _moved(known, directory)
-    return not renamed and _machine() in _marks(directory).values()
+    is_renamed = home.path != str(directory.resolve()) and _has_moved(home, directory)
+    return not is_renamed and _machine() in _marks(directory).values()
 
 
 def _runs_elsewhere(connection: Connection[Any], directory: Path) -> bool:
@@ -164,7 +164,7 @@ def _runs_elsewhere(connection: Connection[Any], directory: Path) -> bool:
     return False
 
 
-def _keep(connection: Connection[Any], directory: Path) -> None:
+def _record_home(connection: Connection[Any], directory: Path) -> None:
     """Add a mark; it is on disk before the database names it. Appending keeps the inode."""
     mark = secrets.token_hex(16)
     durable.make_directory(directory)

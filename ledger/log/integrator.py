@@ -127,10 +127,10 @@ class Integrator:
 
     def __enter__(self) -> Self:
         """Lock the directory. Elsewhere: another process holds the lock."""
-        with ExitStack() as taken:
-            self._lock_file = taken.enter_context(held(self._directory))
-            self._growing = taken.enter_context(closing(Growing(growing_file(self._directory))))
-            self._held = taken.pop_all()
+        with ExitStack() as stack:
+            self._lock_file = stack.enter_context(held(self._directory))
+            self._growing = stack.enter_context(closing(Growing(growing_file(self._directory))))
+            self._held = stack.pop_all()
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -151,8 +151,8 @@ class Integrator:
     def signers(self) -> tuple[VerifierKey, ...]:
         """Return the trusted application keys that sign now or signed before a key change."""
         trust, apps = self._trust, self._trust.apps
-        known = dict.fromkeys(reign.k for reign in trust.reigns if reign.k in apps)
-        return tuple(app_key(trust.origin, apps[k]) for k in known)
+        key_ids = dict.fromkeys(reign.k for reign in trust.reigns if reign.k in apps)
+        return tuple(app_key(trust.origin, apps[k]) for k in key_ids)
 
     @property
     def read(self) -> TileReader:
@@ -166,9 +166,8 @@ class Integrator:
         the database or the disk failed; this can be retried. Elsewhere.
         """
         self._tree.load()  # after a failure, the last write may or may not be on disk
-        waiting = (
-            self._waiting()
-        )  # read before the head, as every promised event is recorded already
+        # Read before the head, as every promised event is recorded already.
+        waiting = self._waiting()
         connection = self._database()
         try:
             return self._integrate(waiting)
@@ -179,15 +178,15 @@ class Integrator:
 
     def _integrate(self, waiting: dict[int, bytes]) -> int:
         row = self._database().execute(_HEAD).fetchone()
-        head, begun = row if row and row[1] else (0, False)
-        if not begun and not self.size and not waiting:
+        head, has_entries = row if row and row[1] else (0, False)
+        if not has_entries and not self.size and not waiting:
             return 0
         self._still_there(int(head))
         if head > self.size:
             wait_replicated(self._database())  # nothing is signed that a failover could lose
             self._trust = with_announced(self._database(), self._given_trust)
-        for checked in self._checked(self.size + 1, int(head)):
-            self._take(checked, waiting)
+        for batch in self._checked(self.size + 1, int(head)):
+            self._take(batch, waiting)
         if late := [position for position in waiting if position > head]:
             raise Alarm(
                 "PROMISE", f"sự kiện số {min(late)} đã hứa mà không còn trong sổ", min(late)
@@ -256,17 +255,17 @@ class Integrator:
         """
         size, tiles = self.size, dict[int, bytes]()
         try:
-            promised = dict(self._promised(max(size - WIDTH, 0)))
+            promises = dict(self._promised(max(size - WIDTH, 0)))
         except MalformedText as error:
             raise Alarm("PROMISE", str(error)) from None
-        for position in sorted(position for position in promised if position <= size):
-            n, within = divmod(position - 1, WIDTH)
-            if n not in tiles:
-                tiles[n] = self.read(0, n, min(size - n * WIDTH, WIDTH))
-            leaf = tiles[n][within * HASH_BYTES : (within + 1) * HASH_BYTES]
-            if promised.pop(position) != leaf:
-                raise _unpromised(position)
-        return promised
+        for position in sorted(position for position in promises if position <= size):
+            tile, offset = divmod(position - 1, WIDTH)
+            if tile not in tiles:
+                tiles[tile] = self.read(0, tile, min(size - tile * WIDTH, WIDTH))
+            leaf = tiles[tile][offset * HASH_BYTES : (offset + 1) * HASH_BYTES]
+            if promises.pop(position) != leaf:
+                raise _broken_promise(position)
+        return promises
 
     def _still_there(self, head: int) -> None:
         """Check that the last integrated entry still exists. Alarm: the ledger was rolled back."""
@@ -279,13 +278,13 @@ class Integrator:
             return
         row = self._database().execute(_LEAF, (size,)).fetchone()
         last, width = divmod(size - 1, WIDTH)
-        known = self.read(0, last, width + 1)[-HASH_BYTES:]
-        if row is None or row[0] != known:
+        last_leaf = self.read(0, last, width + 1)[-HASH_BYTES:]
+        if row is None or row[0] != last_leaf:
             raise Alarm("OTHER", f"mục số {size} trong sổ không còn là mục đã tích hợp", size)
 
     def _checked(self, first: int, last: int) -> Iterator[Checked]:
         """Yield the checked leaves of these positions in batches, up to the first error."""
-        spans = [(at, min(at + RUN - 1, last)) for at in range(first, last + 1, RUN)]
+        spans = [(start, min(start + RUN - 1, last)) for start in range(first, last + 1, RUN)]
         if last - first < MANY or self._processes == 1:
             for span in spans:
                 yield sound(self._database(), *span, self._trust)
@@ -295,12 +294,12 @@ class Integrator:
                 # A checker's connection may have reached another server, which lacks the events.
                 yield sound(self._database(), *span, self._trust) if fault else (leaves, None)
 
-    def _take(self, checked: Checked, waiting: dict[int, bytes]) -> None:
+    def _take(self, batch: Checked, waiting: dict[int, bytes]) -> None:
         """Integrate a batch of leaves up to the first error. Alarm: that error."""
-        leaves, fault = checked
+        leaves, fault = batch
         for position, leaf in enumerate(leaves, self.size + 1):
             if waiting.pop(position, leaf.leaf) != leaf.leaf:
-                leaves, fault = leaves[: position - self.size - 1], _unpromised(position)
+                leaves, fault = leaves[: position - self.size - 1], _broken_promise(position)
                 break
         grown, broken = self._tree.grown(leaves)
         if grown.size > self.size:
@@ -317,6 +316,6 @@ class Integrator:
         draft.replace(draft.with_name("integrated"))
 
 
-def _unpromised(position: int) -> Alarm:
+def _broken_promise(position: int) -> Alarm:
     says = f"sự kiện số {position} không phải là sự kiện đã hứa ở vị trí đó"
     return Alarm("PROMISE", says, position)

@@ -68,11 +68,11 @@ class Publisher:
         have happened between writing the two files.
         """
         checkpoint = Checkpoint.parse(note.text)
-        kept = self.directory / "checkpoints" / str(checkpoint.size)
+        sized_file = self.directory / "checkpoints" / str(checkpoint.size)
         try:
-            durable.write_once({kept: note.bytes()})
+            durable.write_once({sized_file: note.bytes()})
         except Differs as differs:
-            before = Note.parse(kept.read_bytes())
+            before = Note.parse(sized_file.read_bytes())
             if before.text != note.text:
                 raise Alarm("CHECKPOINT", f"{differs}: hai gốc của một cây") from None
             note = before if accepted(before) else note

@@ -29,7 +29,7 @@ _ENTRIES = "select entry from ledger.entries where position between %s and %s or
 
 
 def rebuild(
-    directory: Path, conninfo: str, signed: Signed, report: Callable[[int, int], None]
+    directory: Path, conninfo: str, last_signed: Signed, report: Callable[[int, int], None]
 ) -> int:
     """Rebuild all published tiles; return the number of entries.
 
@@ -41,23 +41,23 @@ def rebuild(
     with held(directory), closing(Growing(growing_file(directory))) as tree:
         shutil.rmtree(draft, ignore_errors=True)
         size = tree.size
-        if signed.size > size:
-            raise Alarm("BEHIND", f"đã ký cây {signed.size} mục, ở đây mới tích hợp {size}")
-        with closing(Growing(growing_file(draft))) as made:
+        if last_signed.size > size:
+            raise Alarm("BEHIND", f"đã ký cây {last_signed.size} mục, ở đây mới tích hợp {size}")
+        with closing(Growing(growing_file(draft))) as new_tree:
             publisher = Publisher(draft / "public")
-            published = LogView(draft, verify).tile
+            read_draft = LogView(draft, verify).tile
             for entries in _runs(conninfo, size):
-                grown = made.extended(entries, leaf_hashes(entries))
+                grown = new_tree.extended(entries, leaf_hashes(entries))
                 publisher.write(grown.tiles, grown.bundles)
-                made.keep(grown)
-                report(made.size, size)
-            publisher.write(*made.partial())
-            read = made.over(published)
-            same = made.size == size and (
-                (root_from_tiles(size, read), root_from_tiles(signed.size, read))
-                == (root_from_tiles(size, tree.over(_nothing)), signed.root)
+                new_tree.keep(grown)
+                report(new_tree.size, size)
+            publisher.write(*new_tree.partial())
+            read_tile = new_tree.over(read_draft)
+            is_same = new_tree.size == size and (
+                (root_from_tiles(size, read_tile), root_from_tiles(last_signed.size, read_tile))
+                == (root_from_tiles(size, tree.over(_nothing)), last_signed.root)
             )
-        if not same:
+        if not is_same:
             raise Alarm("OTHER", "các mục trong sổ không còn là các mục đã tích hợp và đã ký")
         if size:
             _take_place(draft / "public" / "tile", directory / "public" / "tile")
@@ -80,10 +80,10 @@ def _nothing(*tile: int) -> bytes:
 
 def _take_place(new: Path, old: Path) -> None:
     """Replace a directory, if it exists, by another; a crash in between leaves both on disk."""
-    gone = old.with_name(f".{old.name}.old")
-    shutil.rmtree(gone, ignore_errors=True)
+    backup = old.with_name(f".{old.name}.old")
+    shutil.rmtree(backup, ignore_errors=True)
     old.parent.mkdir(parents=True, exist_ok=True)
     if is_there(old):
-        old.rename(gone)
+        old.rename(backup)
     new.rename(old)
-    shutil.rmtree(gone, ignore_errors=True)
+    shutil.rmtree(backup, ignore_errors=True)

@@ -51,17 +51,17 @@ def restored(directory: Path) -> Restored | None:
     """Return the mark in a log's directory; None if there is none."""
     file = directory / _FILE
     try:
-        kept = json.loads(file.read_bytes())
+        record = json.loads(file.read_bytes())
     except FileNotFoundError:
         return None
-    root = bytes_of(kept["root"], str(file), HASH_BYTES)
-    return Restored(kept["origin"], int(kept["position"]), root, kept["made_at"])
+    root = bytes_of(record["root"], str(file), HASH_BYTES)
+    return Restored(record["origin"], int(record["position"]), root, record["made_at"])
 
 
 def mark(directory: Path, copy: Restored) -> None:
     """Mark the log in a directory; the mark is on disk when this returns."""
-    kept = copy._asdict() | {"root": base64_of(copy.root)}
-    durable.replace(directory / _FILE, f"{json.dumps(kept, ensure_ascii=False)}\n".encode())
+    record = copy._asdict() | {"root": base64_of(copy.root)}
+    durable.replace(directory / _FILE, f"{json.dumps(record, ensure_ascii=False)}\n".encode())
 
 
 def forget(directory: Path) -> None:

@@ -220,7 +220,7 @@ def _as_sent(
                 yield from typed_from(getattr(line, part), f"{row}.{part}")
     elif item is LineNote:
         yield from (
-            (f"{row}.note", index.note) for index in last.notes if index.criterion == criterion
+            (f"{row}.note", remark.note) for remark in last.notes if remark.criterion == criterion
         )
 
 
