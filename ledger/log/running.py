@@ -129,7 +129,9 @@ class RunningLog:
 
         If another process runs this log, this one reports it once and waits to take over.
         """
-        said, self._say, self._asks_time = False, say, True
+        self._say = say
+        self._asks_time = True
+        said = False
         while not stop.is_set():
             try:
                 with self._integrator:

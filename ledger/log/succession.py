@@ -132,7 +132,8 @@ def prepare(
 
     `key` is the log's key, or only its public key if a remote signer signs.
     """
-    draft, vkey = prepared_directory(first), key if isinstance(key, str) else key.vkey
+    draft = prepared_directory(first)
+    vkey = key if isinstance(key, str) else key.vkey
     shutil.rmtree(draft, ignore_errors=True)
     durable.replace(draft / "origin", f"{vkey.partition('+')[0]}\n".encode())
     if signs and isinstance(key, SigningKey):

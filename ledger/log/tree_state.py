@@ -139,7 +139,8 @@ class Growing:
 
     def extended(self, entries: Sequence[bytes], leaves: bytes) -> Grown:
         """Return the tree with more entries and their joined leaf hashes, without their streams."""
-        tiles, edge = dict[Tile, bytes](), dict(self._edge)
+        tiles: dict[Tile, bytes] = {}
+        edge = dict(self._edge)
         for tile, hashes in new_tiles(self.size, leaves, self.over(lambda *_: b"")):
             if tile.width == WIDTH:
                 tiles[tile] = hashes

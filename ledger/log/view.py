@@ -257,7 +257,8 @@ class LogView:
         raise MerkleError("nhật ký không còn điểm kiểm đã công bố")
 
     def _open(self, path: Path) -> TrustedCheckpoint | None:
-        note, policy = _content(path), self.policy_text()
+        note = _content(path)
+        policy = self.policy_text()
         if note is None:
             return None
         if policy is None:

@@ -50,7 +50,8 @@ class Vouching(OutsideEvidence):
     def __init__(self, log: LogView | None, apps: Callable[[], Sequence[VerifierKey]]) -> None:
         """Take the log, if this host has it, and what reads the application's public keys."""
         self._log, self._apps = log, apps
-        self._trust, self._origins = Trust("", {}), dict[str, str]()
+        self._trust = Trust("", {})
+        self._origins: dict[str, str] = {}
         self._tiles: dict[int, bytes] = {}
         self._ends: tuple[object, dict[bytes, tuple[int, int]]] = None, {}
         """The state of the integrator's file, and what was looked up in that state."""
@@ -145,7 +146,8 @@ class Vouching(OutsideEvidence):
 
     def _has_history_of_log(self, connection: Connection[Any]) -> bool:
         """Return whether the database has the log's last entry, which no other history has."""
-        size, cursor = self._size(), connection.cursor(row_factory=tuple_row, binary=True)
+        size = self._size()
+        cursor = connection.cursor(row_factory=tuple_row, binary=True)
         row = cursor.execute(_ENTRY, (size,)).fetchone()
         return bool(row and leaf_hash(row[0] or b"") == self.logged_leaf(size))
 
