@@ -193,24 +193,24 @@ def read_summary(file: BinaryIO, report: Callable[[int], None] = lambda _: None)
             if member.head + member.rest() + file.read(3 * _BLOCK) != _end(
                 member.at, digest.hexdigest()
             ):
-                raise _spoiled("nội dung không khớp mã SHA-256 ở cuối tệp")
+                raise _damaged_error("nội dung không khớp mã SHA-256 ở cuối tệp")
             return _summary(texts.get(_SUMMARY, b""))
         digest.update(member.head)
         if member.name in {_README, _SUMMARY}:
             texts[member.name] = member.text(digest.update)
-            _known_version(texts.get(_README, b""))
+            _check_version(texts.get(_README, b""))
         else:
             for data in member.data():
                 digest.update(data)
         report(file.tell())
-    raise _spoiled("tệp bị cắt ngang, không có phần cuối")
+    raise _damaged_error("tệp bị cắt ngang, không có phần cuối")
 
 
 def _summary(text: bytes) -> Summary:
     try:
         return Summary.model_validate_json(text)
     except ValidationError as error:
-        raise _spoiled(f"không hiểu phần mô tả ({error.error_count()} lỗi)") from None
+        raise _damaged_error(f"không hiểu phần mô tả ({error.error_count()} lỗi)") from None
 
 
 def parts(file: BinaryIO, summary: Summary) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
@@ -228,7 +228,7 @@ def parts(file: BinaryIO, summary: Summary) -> Iterator[tuple[BackupPart, Iterat
             nonlocal waiting
             digest, size = hashlib.sha256(), 0
             while waiting is not None and waiting.name.rpartition("/")[0] == part.name:
-                piece = _unpacked(waiting.content())
+                piece = _decompress(waiting.content())
                 digest.update(piece)
                 size += len(piece)
                 yield piece
@@ -242,9 +242,9 @@ def parts(file: BinaryIO, summary: Summary) -> Iterator[tuple[BackupPart, Iterat
             pass
 
 
-def _unpacked(packed: bytes) -> bytes:
+def _decompress(piece: bytes) -> bytes:
     try:
-        return zlib.decompressobj(wbits=_GZIP).decompress(packed, PIECE_BYTES)
+        return zlib.decompressobj(wbits=_GZIP).decompress(piece, PIECE_BYTES)
     except zlib.error:
         raise _changed_meanwhile() from None
 
@@ -264,14 +264,14 @@ class _Member(NamedTuple):
         while left:
             data = self.file.read(min(left, 1 << 20))
             if not data:
-                raise _spoiled("tệp bị cắt ngang")
+                raise _damaged_error("tệp bị cắt ngang")
             left -= len(data)
             yield data
 
     def text(self, add_to_digest: Callable[[bytes], None]) -> bytes:
         """Return the whole content of a member, and add its blocks to a digest."""
         if self.size > _TEXT_BYTES_MAX:
-            raise _spoiled("phần mô tả quá lớn")
+            raise _damaged_error("phần mô tả quá lớn")
         blocks = b"".join(self.data())
         add_to_digest(blocks)
         return blocks[: self.size]
@@ -279,7 +279,7 @@ class _Member(NamedTuple):
     def rest(self) -> bytes:
         """Return the content of a small member as `data` yields it."""
         if self.size > _BLOCK:
-            raise _spoiled("phần cuối sai")
+            raise _damaged_error("phần cuối sai")
         return b"".join(self.data())
 
     def content(self) -> bytes:
@@ -290,18 +290,18 @@ class _Member(NamedTuple):
 def _members(file: BinaryIO) -> Iterator[_Member]:
     """Yield the members; read each one's content before asking for the next."""
     while True:
-        at = file.tell()
+        offset = file.tell()
         head = file.read(_BLOCK)
         if not head:
             return
         try:
-            found = tarfile.TarInfo.frombuf(head, "ascii", "strict")
-            ours = _header(found.name, found.size) == head
+            info = tarfile.TarInfo.frombuf(head, "ascii", "strict")
+            is_ours = _header(info.name, info.size) == head
         except tarfile.HeaderError, ValueError:
-            ours = False
-        if not ours:
-            raise _no_backup() if at == 0 else _spoiled(f"sai ở byte {at}")
-        yield _Member(file, at, head, found.name, found.size)
+            is_ours = False
+        if not is_ours:
+            raise _no_backup() if offset == 0 else _damaged_error(f"sai ở byte {offset}")
+        yield _Member(file, offset, head, info.name, info.size)
 
 
 def _header(name: str, size: int) -> bytes:
@@ -316,7 +316,7 @@ def _end(size: int, sha256: str) -> bytes:
     return _header(_END, len(text)) + text + bytes(-len(text) % _BLOCK) + bytes(2 * _BLOCK)
 
 
-def _known_version(readme: bytes) -> None:
+def _check_version(readme: bytes) -> None:
     name, _, version = readme.partition(b"\n")[0].decode("utf-8", "replace").rpartition(" ")
     if name != FORMAT:
         raise _no_backup()
@@ -340,10 +340,10 @@ def _no_backup() -> BackupUnusable:
     )
 
 
-def _spoiled(how: str) -> BackupUnusable:
+def _damaged_error(detail: str) -> BackupUnusable:
     return BackupUnusable(
         both(
-            f"bản sao lưu hỏng: {how}. Chưa ghi gì; hãy chép lại tệp từ nơi lưu, hoặc dùng bản "
+            f"bản sao lưu hỏng: {detail}. Chưa ghi gì; hãy chép lại tệp từ nơi lưu, hoặc dùng bản "
             "khác",
             "The backup is damaged. Nothing was changed; copy it again, or use another.",
         )

@@ -43,7 +43,7 @@ def is_dump(file: BinaryIO) -> bool:
 
 def read_dump_summary(file: BinaryIO) -> Summary:
     """Return the summary of a dump. BackupUnusable: it is truncated, or not from a ledger."""
-    found, kept = [], dict[str, list[dict[str, str]]]()
+    parts, rows_by_table = [], dict[str, list[dict[str, str]]]()
     for part, rows in _tables(file):
         digest, size, count = hashlib.sha256(), 0, 0
         for row in rows:
@@ -52,13 +52,15 @@ def read_dump_summary(file: BinaryIO) -> Summary:
             count += 1
             if part.name in {_MIGRATIONS, _HEAD}:
                 values = row.decode().rstrip("\n").split("\t")
-                kept.setdefault(part.name, []).append(dict(zip(part.columns, values, strict=True)))
+                rows_by_table.setdefault(part.name, []).append(
+                    dict(zip(part.columns, values, strict=True))
+                )
         summary = {"rows": count, "bytes": size, "sha256": digest.hexdigest()}
-        found.append(part.model_copy(update=summary))
-    if not {_MIGRATIONS, _HEAD} <= kept.keys():
+        parts.append(part.model_copy(update=summary))
+    if not {_MIGRATIONS, _HEAD} <= rows_by_table.keys():
         raise BackupUnusable(phrase("bản pg_dump này không có sổ cái thi đua. Chưa ghi gì"))
-    (head,) = kept[_HEAD]
-    migrations = [Migrated.model_validate(row) for row in kept[_MIGRATIONS]]
+    (head,) = rows_by_table[_HEAD]
+    migrations = [Migrated.model_validate(row) for row in rows_by_table[_MIGRATIONS]]
     return Summary(
         made_at=head["recorded_at"],
         position=int(head["position"]),
@@ -69,7 +71,7 @@ def read_dump_summary(file: BinaryIO) -> Summary:
         postgresql="?",
         migrations=tuple(sorted(migrations, key=lambda migration: migration.number)),
         keys=(),
-        parts=tuple(part for part in found if part.name != _MIGRATIONS),
+        parts=tuple(part for part in parts if part.name != _MIGRATIONS),
     )
 
 
@@ -78,8 +80,8 @@ def dump_signers(file: BinaryIO) -> dict[str, VerifierKey | None]:
     file.seek(0)
     schema = takewhile(lambda line: not line.startswith(b"COPY "), file)
     prefix = APP_LINE.encode()
-    noted = (line.split()[-1].decode() for line in schema if line.startswith(prefix))
-    apps = {app.key_id.hex(): app for app in map(VerifierKey.parse, noted)}
+    vkeys = (line.split()[-1].decode() for line in schema if line.startswith(prefix))
+    apps = {app.key_id.hex(): app for app in map(VerifierKey.parse, vkeys)}
     rows = next((rows for part, rows in _tables(file) if part.name == "ledger.entries"), iter(()))
     ids = {bytes.fromhex(k[1].decode()).decode("latin-1") for k in map(_SIGNER.match, rows) if k}
     return {k: apps.get(k) for k in ids}
@@ -96,8 +98,8 @@ def _tables(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
     for line in file:
         if line == _END:
             return
-        if copied := _COPY.fullmatch(line):
-            schema, table, columns = (part.decode() for part in copied.groups())
+        if match := _COPY.fullmatch(line):
+            schema, table, columns = (part.decode() for part in match.groups())
             rows = _rows(file)
             name = f"{schema}.{table}"
             if schema in SCHEMAS or name == _MIGRATIONS:

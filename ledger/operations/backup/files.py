@@ -24,7 +24,7 @@ from ledger.log.alarm import CannotRun
 
 _READ_BYTES = 1 << 20
 _BLOCK = 512
-_PASSING = re.compile(r"lock|status\.json|.*\.new|.*-wal|.*-(shm|journal)|rebuilt|\.(?!next$).*")
+_TRANSIENT = re.compile(r"lock|status\.json|.*\.new|.*-wal|.*-(shm|journal)|rebuilt|\.(?!next$).*")
 """Locks, drafts and files that are rewritten in every round. SQLite's extra files are part of its
 copy. A prepared successor log (`.next`) is included, because the act that begins it may be recorded
 already.
@@ -37,16 +37,16 @@ def packed(data: Path, keys: Path) -> Iterator[bytes]:
     A partial tile is deleted when the full one exists. So full tiles that appeared while the others
     were read are added at the end.
     """
-    log, taken = data / "log", set[Path]()
-    finished = (file for file in _walked(log) if "tile" in file.relative_to(log).parts)
-    for file in chain(sorted(log.rglob("*.sqlite")), _walked(log), finished):
-        if file not in taken:
-            taken.add(file)
-            yield from _packed(file, str(file.relative_to(data)))
+    log, packed_files = data / "log", set[Path]()
+    tiles = (file for file in _walk(log) if "tile" in file.relative_to(log).parts)
+    for file in chain(sorted(log.rglob("*.sqlite")), _walk(log), tiles):
+        if file not in packed_files:
+            packed_files.add(file)
+            yield from _tar_member(file, str(file.relative_to(data)))
     for name in "promises", verdict.FILE_NAME:
-        yield from _packed(data / name, name)
+        yield from _tar_member(data / name, name)
     for file in sorted(keys.glob("*.vkey")):
-        yield from _packed(file, f"keys/{file.name}")
+        yield from _tar_member(file, f"keys/{file.name}")
     yield bytes(2 * _BLOCK)
 
 
@@ -56,8 +56,8 @@ def unpack(data: Iterable[bytes], into: Path) -> None:
     CannotRun: it contains something other than files and directories, or a path that leads outside.
     """
     # `extractall(filter="data")` would accept links, overwrite files and take the stored modes.
-    with tarfile.open(fileobj=_Joined(data), mode="r|", bufsize=_READ_BYTES) as kept:
-        for member in kept:
+    with tarfile.open(fileobj=_Joined(data), mode="r|", bufsize=_READ_BYTES) as archive:
+        for member in archive:
             path = PurePosixPath(member.name)
             if path.is_absolute() or ".." in path.parts or not (member.isreg() or member.isdir()):
                 raise CannotRun(
@@ -68,53 +68,54 @@ def unpack(data: Iterable[bytes], into: Path) -> None:
                 )
             if member.isdir():
                 (into / path).mkdir(parents=True, exist_ok=True)
-            elif (content := kept.extractfile(member)) is not None:
+            elif (content := archive.extractfile(member)) is not None:
                 _write(into / path, content, mode=0o644 if member.mode & 0o044 else 0o600)
 
 
 def _write(file: Path, content: IO[bytes], *, mode: int) -> None:
     """Write a new file; an existing link in its place is never followed."""
     file.parent.mkdir(parents=True, exist_ok=True)
-    with os.fdopen(os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as written:
-        os.fchmod(written.fileno(), mode)
-        shutil.copyfileobj(content, written, _READ_BYTES)
+    with os.fdopen(os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as target:
+        os.fchmod(target.fileno(), mode)
+        shutil.copyfileobj(content, target, _READ_BYTES)
 
 
-def _walked(directory: Path) -> Iterator[Path]:
+def _walk(directory: Path) -> Iterator[Path]:
     try:
-        here = sorted(directory.iterdir())
+        entries = sorted(directory.iterdir())
     except FileNotFoundError:
         return
-    for found in here:
-        if _PASSING.fullmatch(found.name):
+    for path in entries:
+        if _TRANSIENT.fullmatch(path.name):
             continue
-        if found.is_dir():
-            yield from _walked(found)
+        if path.is_dir():
+            yield from _walk(path)
         else:
-            yield found
+            yield path
 
 
-def _packed(file: Path, name: str) -> Iterator[bytes]:
+def _tar_member(file: Path, name: str) -> Iterator[bytes]:
+    """Yield a file as a tar member: header, content and padding; nothing if it is missing."""
     try:
-        with _opened(file) as opened:
+        with _open_consistent(file) as source:
             info = tarfile.TarInfo(name)
-            info.size, info.mode = os.fstat(opened.fileno()).st_size, 0o644
+            info.size, info.mode = os.fstat(source.fileno()).st_size, 0o644
             if name == "promises" or file.suffix in {".sqlite", ".json"}:
                 info.mode = 0o600
             yield info.tobuf(tarfile.PAX_FORMAT)
             left = info.size  # a growing file is copied up to its former length
             while left:
-                read = opened.read(min(left, _READ_BYTES))
-                if not read:
+                chunk = source.read(min(left, _READ_BYTES))
+                if not chunk:
                     raise OSError(phrase("{file} bị cắt trong lúc đọc", file=file))
-                left -= len(read)
-                yield read
+                left -= len(chunk)
+                yield chunk
             yield bytes(-info.size % _BLOCK)
     except FileNotFoundError:
         return
 
 
-def _opened(file: Path) -> IO[bytes]:
+def _open_consistent(file: Path) -> IO[bytes]:
     """Open a file; for a SQLite database, open a consistent copy made by SQLite.
 
     CannotRun: the database is corrupt, or there is no space for the copy.
@@ -124,10 +125,10 @@ def _opened(file: Path) -> IO[bytes]:
     copy = tempfile.NamedTemporaryFile(prefix="thidua-", suffix=".sqlite")  # noqa: SIM115 — the caller closes it
     try:
         with (
-            closing(sqlite3.connect(f"{file.as_uri()}?mode=rw", uri=True)) as found,
-            closing(sqlite3.connect(copy.name)) as made,
+            closing(sqlite3.connect(f"{file.as_uri()}?mode=rw", uri=True)) as source,
+            closing(sqlite3.connect(copy.name)) as target,
         ):
-            found.backup(made)
+            source.backup(target)
     except sqlite3.Error as error:
         copy.close()
         if not is_there(file):
@@ -160,7 +161,7 @@ class _Joined(RawIOBase):
             if piece is None:
                 return 0
             self._waiting = piece
-        taken = self._waiting[: len(buffer)]
-        self._waiting = self._waiting[len(taken) :]
-        buffer[: len(taken)] = taken
-        return len(taken)
+        chunk = self._waiting[: len(buffer)]
+        self._waiting = self._waiting[len(chunk) :]
+        buffer[: len(chunk)] = chunk
+        return len(chunk)

@@ -38,9 +38,9 @@ def refuse_half_restored(owner: str, data: Path) -> None:
 
 def holds_ledger(connection: Connection[Any]) -> bool:
     """Return whether a database has any event, command, file or name of a ledger."""
-    found = {table.name for table in tables(connection) if table.schema == SCHEMA}
+    table_names = {table.name for table in tables(connection) if table.schema == SCHEMA}
     return any(
         connection.execute(SQL("select from {} limit 1").format(Identifier(SCHEMA, name))).rowcount
         for name in _HOLDING
-        if name in found
+        if name in table_names
     )

@@ -28,7 +28,7 @@ def back_up(folder: Path, today: date) -> None:
     """
     folder.mkdir(mode=0o700, exist_ok=True)
     try:
-        done = subprocess.run(  # noqa: S603 — our own program, and nothing that was typed
+        process = subprocess.run(  # noqa: S603 — our own program, and nothing that was typed
             [*_COMMAND, str(folder / f"so-thi-dua-{today}.backup"), "--replace"],
             env={**os.environ, "THIDUA_DATA": str(folder.parent)},
             stdin=subprocess.DEVNULL,
@@ -39,5 +39,7 @@ def back_up(folder: Path, today: date) -> None:
         )
     except subprocess.TimeoutExpired:
         raise Refused("việc sao lưu quá lâu nên đã dừng; hãy dùng lệnh «thidua backup»") from None
-    if done.returncode:
-        raise Refused(done.stderr.strip().rpartition("\n")[2] or "lệnh sao lưu bị dừng giữa chừng")
+    if process.returncode:
+        raise Refused(
+            process.stderr.strip().rpartition("\n")[2] or "lệnh sao lưu bị dừng giữa chừng"
+        )

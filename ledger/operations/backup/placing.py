@@ -25,22 +25,26 @@ from ledger.proofs.merkle.reading import MerkleError
 
 def refuse_older_log(draft: Path, place: LedgerPlace) -> None:
     """Refuse if the existing log belongs to another ledger or is older than the backup's."""
-    here, given = place.log_home / "log", draft / "log"
-    if not is_there(here):
+    existing_log, backup_log = place.log_home / "log", draft / "log"
+    if not is_there(existing_log):
         return
-    if _names(here) and _names(given) and not _names(here) & _names(given):
-        raise _in_the_way(here, phrase("là của một sổ khác"))
-    if _size(here) < _size(given):
-        raise _in_the_way(here, phrase("cũ hơn bản sao lưu"))
+    if (
+        _names(existing_log)
+        and _names(backup_log)
+        and not _names(existing_log) & _names(backup_log)
+    ):
+        raise _in_the_way(existing_log, phrase("là của một sổ khác"))
+    if _size(existing_log) < _size(backup_log):
+        raise _in_the_way(existing_log, phrase("cũ hơn bản sao lưu"))
 
 
-def _in_the_way(folder: Path, why: str) -> CannotRun:
+def _in_the_way(folder: Path, reason: str) -> CannotRun:
     return CannotRun(
         phrase(
             "thư mục {folder} đã có và {why}. Chưa phục hồi gì; hãy chuyển nó ra chỗ khác rồi chạy "
             "lại",
             folder=folder,
-            why=why,
+            why=reason,
         )
     )
 
@@ -59,19 +63,19 @@ def place_files(draft: Path, place: LedgerPlace) -> bool:
             shutil.copyfile(file, place.keys / file.name)
     home = place.log_home
     make_directory(home)
-    there = is_there(home / "log")
+    had_log = is_there(home / "log")
     for name in ("promises", verdict.FILE_NAME, "log"):
         if is_there(draft / name) and not is_there(home / name):
-            whole = draft / name
+            source = draft / name
             if home != place.data:  # perhaps another file system, where a move is not one step
                 shutil.rmtree(near := home / ".restoring", ignore_errors=True)
                 near.mkdir()
-                whole = Path(shutil.move(whole, near))
+                source = Path(shutil.move(source, near))
                 os.sync()
-            whole.rename(home / name)
+            source.rename(home / name)
     shutil.rmtree(home / ".restoring", ignore_errors=True)
     os.sync()
-    return there
+    return had_log
 
 
 def _names(log: Path) -> set[str]:
@@ -87,7 +91,7 @@ def _size(log: Path) -> int:
     for state in log.rglob("signed.json"):
         with suppress(ValueError, LookupError, TypeError):
             sizes.append(int(json.loads(state.read_bytes())["size"]))
-    for published in log.rglob("public/checkpoint"):
+    for checkpoint in log.rglob("public/checkpoint"):
         with suppress(MerkleError):
-            sizes.append(Checkpoint.parse(Note.parse(published.read_bytes()).text).size)
+            sizes.append(Checkpoint.parse(Note.parse(checkpoint.read_bytes()).text).size)
     return max(sizes)

@@ -101,10 +101,10 @@ class RestoreResult(NamedTuple):
 
 def migrations_of(summary: Summary) -> list[Migration]:
     """Return the migrations that create a backup's tables. CannotRun: one is unknown here."""
-    known = {migration.number: migration for migration in shipped()}
-    wanted = [known.get(migration.number) for migration in summary.migrations]
-    found = [migration for migration in wanted if migration is not None]
-    if [m.digest for m in found] != [m.sha256 for m in summary.migrations]:
+    by_number = {migration.number: migration for migration in shipped()}
+    candidates = [by_number.get(migration.number) for migration in summary.migrations]
+    migrations = [migration for migration in candidates if migration is not None]
+    if [m.digest for m in migrations] != [m.sha256 for m in summary.migrations]:
         raise CannotRun(
             phrase(
                 "bản sao lưu do phiên bản {program} lập, có cấu trúc mà chương trình này chưa "
@@ -112,7 +112,7 @@ def migrations_of(summary: Summary) -> list[Migration]:
                 program=summary.program,
             )
         )
-    return found
+    return migrations
 
 
 def refuse_occupied(owner: str) -> None:
@@ -133,12 +133,12 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
     `complete`: nothing was recorded after the backup, so the old log continues.
     """
     refuse_occupied(place.owner)
-    wanted = migrations_of(backup.summary)
+    migrations = migrations_of(backup.summary)
     _clear_empty(place.owner)
     draft = draft_of(place.data)
     shutil.rmtree(draft, ignore_errors=True)  # left by a crash
     make_directory(draft)  # from here on every other command refuses, until the restore is complete
-    migrate(place.owner, wanted, role=None)
+    migrate(place.owner, migrations, role=None)
     with connect(place.owner) as connection:
         connection.execute(SPELLING.format("off"))
         loading = _Loading(connection)
@@ -152,7 +152,7 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
                 loading.load(DumpedTable(name, part.columns, schema), data)
         copy = _expect_whole(connection, backup)
         loading.end()
-        erased = erase_again(connection)
+        erasures = erase_again(connection)
         if not complete and is_there(policy_file(draft / "log")):  # else no log was signed here
             mark(draft / "log", copy)
         kept_log = place_files(draft, place)
@@ -162,7 +162,7 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
         # recorded, and the next run finds the log and keeps it.
     shutil.rmtree(draft, ignore_errors=True)
     log_elsewhere = copy.root != EMPTY_ROOT and not is_there(policy_file(place.log_home / "log"))
-    return RestoreResult(erased, kept_log, log_elsewhere, tuple(loading.absent), not complete)
+    return RestoreResult(erasures, kept_log, log_elsewhere, tuple(loading.absent), not complete)
 
 
 class _Loading:
@@ -179,8 +179,8 @@ class _Loading:
         self._switch("disable")
         self._keys = connection.execute(_FOREIGN_KEYS, ([*SCHEMAS],)).fetchall()
         for schema, table, key, _ in self._keys:
-            dropped = SQL("alter table {} drop constraint {}")
-            connection.execute(dropped.format(Identifier(schema, table), Identifier(key)))
+            statement = SQL("alter table {} drop constraint {}")
+            connection.execute(statement.format(Identifier(schema, table), Identifier(key)))
 
     def load(self, table: DumpedTable, data: Iterable[bytes]) -> None:
         """Load rows into a table, replacing those that the migrations inserted."""
@@ -198,9 +198,11 @@ class _Loading:
                 for piece in data:
                     copy.write(piece)
         except (DataError, IntegrityError) as error:  # a dump has no checksum to show this before
-            raise _damaged(table.name, error.diag.message_primary) from None
-        whole = f'{table.schema}."{table.name}"'
-        for column, sequence in self._connection.execute(_SEQUENCES, (whole, whole, whole)):
+            raise _damaged_error(table.name, error.diag.message_primary) from None
+        full_name = f'{table.schema}."{table.name}"'
+        for column, sequence in self._connection.execute(
+            _SEQUENCES, (full_name, full_name, full_name)
+        ):
             self._connection.execute(
                 SQL("select setval(%s, max({})) from {}").format(Identifier(column), name),
                 (sequence,),
@@ -209,13 +211,13 @@ class _Loading:
     def end(self) -> None:
         """Switch foreign keys and triggers on again. CannotRun: a row refers to a missing one."""
         for schema, table, key, definition in self._keys:
-            added = SQL("alter table {} add constraint {} {}")
+            statement = SQL("alter table {} add constraint {} {}")
             try:
                 self._connection.execute(
-                    added.format(Identifier(schema, table), Identifier(key), SQL(definition))
+                    statement.format(Identifier(schema, table), Identifier(key), SQL(definition))
                 )
             except IntegrityError as error:
-                raise _damaged(table, error.diag.message_detail) from None
+                raise _damaged_error(table, error.diag.message_detail) from None
         self._switch("enable")
 
     def _switch(self, way: str) -> None:
@@ -225,13 +227,13 @@ class _Loading:
             )
 
 
-def _damaged(table: str, how: str | None) -> CannotRun:
+def _damaged_error(table: str, detail: str | None) -> CannotRun:
     return CannotRun(
         phrase(
             "bản sao lưu hỏng ở bảng {table}: {how}. Chưa phục hồi gì; hãy chép lại tệp từ nơi "
             "lưu, hoặc dùng bản khác",
             table=table,
-            how=str(how),
+            how=str(detail),
         )
     )
 
@@ -281,12 +283,12 @@ def _expect_whole(connection: Connection[Any], backup: Backup) -> Restored:
     summary = backup.summary
     rows = {} if backup.is_dump else {part.name: part.rows for part in summary.parts}
     events = rows.get("ledger.events", summary.position)
-    counted = connection.execute(
+    counts = connection.execute(
         "select position, (select count(*) from ledger.events) from ledger.head"
     )
-    found = root(connection)
-    if counted.fetchone() != (summary.position, events) or (
-        summary.root not in {None, base64_of(found)}
+    tree_root = root(connection)
+    if counts.fetchone() != (summary.position, events) or (
+        summary.root not in {None, base64_of(tree_root)}
     ):
         raise CannotRun(
             phrase(
@@ -294,4 +296,4 @@ def _expect_whole(connection: Connection[Any], backup: Backup) -> Restored:
                 position=summary.position,
             )
         )
-    return Restored(summary.origin or "", summary.position, found, summary.made_at)
+    return Restored(summary.origin or "", summary.position, tree_root, summary.made_at)

@@ -60,8 +60,8 @@ def take(
     with connect(place.owner) as connection:
         connection.isolation_level = IsolationLevel.REPEATABLE_READ
         connection.execute(SPELLING.format("on"))
-        found = tables(connection)
-        if not found:
+        ledger_tables = tables(connection)
+        if not ledger_tables:
             raise CannotRun(
                 phrase("chưa có sổ nào trong cơ sở dữ liệu này: không có gì để sao lưu")
             )
@@ -77,7 +77,7 @@ def take(
         migrations = connection.execute(
             "select number, name, sha256 from public.migrations order by number"
         ).fetchall()
-        for table in found:
+        for table in ledger_tables:
             writer.part(table.part, rows_of(connection, table), table.columns)
         summary = Summary(
             made_at=made_at.isoformat(timespec="seconds"),
@@ -113,19 +113,19 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
         if draft.samefile(file):  # a crash left both names: writing the draft would ruin the backup
             draft.unlink()
     try:
-        with os.fdopen(os.open(draft, os.O_RDWR | os.O_CREAT, 0o600), "r+b") as opened:
+        with os.fdopen(os.open(draft, os.O_RDWR | os.O_CREAT, 0o600), "r+b") as stream:
             try:
-                fcntl.flock(opened, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                fcntl.flock(stream, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 raise CannotRun(phrase("một lệnh khác đang ghi {file}", file=file)) from None
-            if not is_there(draft) or not os.path.samestat(draft.stat(), os.fstat(opened.fileno())):
+            if not is_there(draft) or not os.path.samestat(draft.stat(), os.fstat(stream.fileno())):
                 # Another run has just ended, so the file opened here is its finished backup.
                 raise CannotRun(phrase("một lệnh khác vừa ghi xong {file}", file=file))
             try:
-                opened.truncate()
-                yield opened
-                opened.flush()
-                os.fsync(opened.fileno())
+                stream.truncate()
+                yield stream
+                stream.flush()
+                os.fsync(stream.fileno())
                 if replace:
                     draft.replace(file)
                 else:

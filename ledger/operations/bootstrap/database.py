@@ -104,7 +104,7 @@ def prepare(owner: str, settings: Settings, *, despite_damage: bool = False) -> 
         ensure_read_models(owner, configured_read_check(settings))
     _extend_reports(owner, settings)
     if settings.app_url:
-        with _as_given():
+        with _blaming_app_url():
             look(settings.app_url)
     return service.address
 
@@ -124,9 +124,9 @@ def upgrade(owner: str, settings: Settings, *, new_password: bool = False) -> li
     if new_password:
         _renew_password(owner, settings)
     with connect(owner) as connection:
-        served = serving(connection)
-    if served and not settings.app_url:
-        ran = migrate(owner, role=served[0])
+        service_roles = serving(connection)
+    if service_roles and not settings.app_url:
+        ran = migrate(owner, role=service_roles[0])
     else:
         service = _service(owner, settings)
         ran = migrate(owner, role=service.role, password=_password_of(service))
@@ -145,10 +145,10 @@ def _encrypt_code_keys(owner: str, settings: Settings) -> None:
     """
     # An event about keys that cannot be decoded must not stop the verification that reports it.
     with suppress(LookupError, ValueError), connect(owner) as connection:
-        if stored := code_keys.stored_keys(connection):
+        if stored_keys := code_keys.stored_keys(connection):
             available, signing_id = keyring(settings).readable_apps(), due(connection).k
             if signing := next((key for key in available if key.k == signing_id), None):
-                for write in code_keys.encrypting_with(signing, stored, available):
+                for write in code_keys.encrypting_with(signing, stored_keys, available):
                     connection.execute(*write)
 
 
@@ -229,7 +229,7 @@ def _renew_password(owner: str, settings: Settings) -> None:
 
 def _user_of(address: str) -> str:
     """Return the role in an address."""
-    with _as_given():
+    with _blaming_app_url():
         if user := conninfo_to_dict(address).get("user"):
             return str(user)
         with connect(address) as connection:
@@ -237,8 +237,8 @@ def _user_of(address: str) -> str:
 
 
 @contextmanager
-def _as_given() -> Iterator[None]:
-    """Return an error about the configured address of the service."""
+def _blaming_app_url() -> Iterator[None]:
+    """Report a database error in the block as a problem with THIDUA_APP_URL."""
     try:
         yield
     except (psycopg.OperationalError, psycopg.ProgrammingError) as error:
@@ -294,8 +294,8 @@ def refuse_owner(service: str) -> None:
             " from pg_class where oid = 'ledger.events'::regclass"
         ).fetchone()
     if row is None or row[1]:
-        who = row[0] if row else "?"
+        role = row[0] if row else "?"
         raise TooPowerful(
-            f"vai trò {who} của dịch vụ có quyền sửa hoặc xóa sổ; hãy dùng vai trò chỉ được đọc và "
-            "thêm (THIDUA_APP_URL), hoặc bỏ trống để dùng vai trò được tạo khi nâng cấp"
+            f"vai trò {role} của dịch vụ có quyền sửa hoặc xóa sổ; hãy dùng vai trò chỉ được đọc "
+            "và thêm (THIDUA_APP_URL), hoặc bỏ trống để dùng vai trò được tạo khi nâng cấp"
         )

@@ -34,7 +34,7 @@ _MADE_HERE = "keys-made-here"
 
 def make_keys(owner: str, keys: Keyring) -> list[Path]:
     """Create the missing keys of a ledger without entries; return their files."""
-    return keys.make() if keys.missing() and not _signed(owner) else []
+    return keys.make() if keys.missing() and not _has_entries(owner) else []
 
 
 def make_trial_keys(owner: str, settings: Settings) -> None:
@@ -129,9 +129,9 @@ def refuse_lost(owner: str, keys: Keyring, settings: Settings) -> None:
     KeyUnusable says what to do. If the database is configured by an address, log and witness may
     run on other machines; then only the application's key is needed.
     """
-    whole = settings.database_url is None or settings.demo
-    lost = [which for which in keys.missing() if whole or which == APP]
-    if lost and _signed(owner):
+    needs_all_keys = settings.database_url is None or settings.demo
+    lost_keys = [role for role in keys.missing() if needs_all_keys or role == APP]
+    if lost_keys and _has_entries(owner):
         raise KeyUnusable(
             phrase(
                 "thiếu khóa ký {files}, mà sổ đã có mục ký bằng khóa đó. Mọi điều đã ghi còn "
@@ -139,7 +139,7 @@ def refuse_lost(owner: str, keys: Keyring, settings: Settings) -> None:
                 "khóa vào đúng chỗ rồi chạy lại; chương trình không tự tạo khóa khác thay khóa đã "
                 "mất. Mất hẳn thì chạy «thidua keys recover» (xem docs/operator/incidents.md, mục "
                 "«Khóa»)",
-                files=[*map(keys.file, lost)],
+                files=[*map(keys.file, lost_keys)],
             )
         )
     keys.app()
@@ -147,7 +147,7 @@ def refuse_lost(owner: str, keys: Keyring, settings: Settings) -> None:
         SignedEntries(keys.app, keyring=keys).know(connection)
 
 
-def _signed(owner: str) -> bool:
+def _has_entries(owner: str) -> bool:
     with connect(owner) as connection:
         row = connection.execute("select exists (select from ledger.entries)").fetchone()
     return bool(row and row[0])

@@ -53,10 +53,10 @@ MOMENT_SECONDS = 1.0
 def keyring(settings: Settings) -> Keyring:
     """Return the places of the keys."""
     refuse_many(settings)
-    given = {APP: settings.app_key, LOG: settings.log_key, WITNESS: settings.witness_key}
+    key_texts = {APP: settings.app_key, LOG: settings.log_key, WITNESS: settings.witness_key}
     return Keyring(
         settings.keys or settings.data / "keys",
-        {which: text for which, text in given.items() if text is not None},
+        {role: text for role, text in key_texts.items() if text is not None},
         settings.origin,
     )
 
@@ -96,11 +96,11 @@ def settle_log(settings: Settings, conninfo: str) -> None:
             f"log-home từ đó sang {settings.log_home} (THIDUA_SHARED) rồi chạy lại. Chưa ghi gì"
         )
     _follow_successor(settings, conninfo)
-    if (prepared := prepared_name(first_log(settings))) is None:
+    if (next_origin := prepared_name(first_log(settings))) is None:
         return
     with opened(conninfo) as connection:
-        if any(prepared == begun.origin for begun in successors(connection)):
-            take_place(first_log(settings), prepared)
+        if any(next_origin == successor.origin for successor in successors(connection)):
+            take_place(first_log(settings), next_origin)
 
 
 def _follow_successor(settings: Settings, conninfo: str) -> None:
@@ -111,10 +111,10 @@ def _follow_successor(settings: Settings, conninfo: str) -> None:
     if _has_log(settings) or not is_there(promise_file(settings)):
         return
     with opened(conninfo) as connection:
-        begun = successors(connection)
-    if begun and name_of(log_directory(settings)) != begun[-1].origin:
+        new_logs = successors(connection)
+    if new_logs and name_of(log_directory(settings)) != new_logs[-1].origin:
         draft = prepared_directory(first_log(settings))
-        durable.replace(draft / "origin", f"{begun[-1].origin}\n".encode())
+        durable.replace(draft / "origin", f"{new_logs[-1].origin}\n".encode())
         durable.move(draft, draft.with_name(str(len(directories(first_log(settings))))))
 
 
@@ -193,13 +193,13 @@ def refuse_behind(settings: Settings, service: str, keys: Keyring) -> None:
     if copy := restored(first_log(settings)):
         raise LedgerBehind(copy.says())
     refuse_second_log(settings, service)
-    known = keepers(settings, keys)
-    if settings.signer is None and not is_there(policy_file(known.view.directory)):
+    log_keepers = keepers(settings, keys)
+    if settings.signer is None and not is_there(policy_file(log_keepers.view.directory)):
         with suppress(SignerStateLost):
-            if known.signed().size:
-                raise PolicyUnusable(missing(known.view.directory))
+            if log_keepers.signed().size:
+                raise PolicyUnusable(missing(log_keepers.view.directory))
         return
-    guard.refuse_behind(service, known)
+    guard.refuse_behind(service, log_keepers)
 
 
 def missing_events(settings: Settings, owner: str) -> str | None:
@@ -234,13 +234,13 @@ def keepers(settings: Settings, keys: Keyring) -> Keepers:
     view, ledger_name = log_view(settings), keys.app().origin
     origin = name_of(view.directory) or ledger_name
     remote = remote_signer(settings, patience=MOMENT_SECONDS)
-    here = partial(last_signed, _signer_directory(settings), origin)
+    local_signer = partial(last_signed, _signer_directory(settings), origin)
 
     def witnesses(policy: Policy) -> Feeder:
         witness = _witness_here(view.directory, ledger_name, keys)
         return Feeder(policy, witness, posix_seconds, patience=MOMENT_SECONDS)
 
-    return Keepers(view, origin, remote.last if remote else here, witnesses)
+    return Keepers(view, origin, remote.last if remote else local_signer, witnesses)
 
 
 def _origin(settings: Settings, keys: Keyring) -> str:
@@ -286,15 +286,15 @@ def _witness_here(directory: Path, ledger_name: str, keys: Keyring) -> Witness |
     """
     if WITNESS in keys.missing():
         return None
-    own = keys.witness()
+    own_key = keys.witness()
     policy = LogView(directory, verify).policy()
     if policy is None or all(
-        key.text() != own.vkey or name in policy.urls for name, key in policy.witnesses.items()
+        key.text() != own_key.vkey or name in policy.urls for name, key in policy.witnesses.items()
     ):
         return None
     origin = name_of(directory) or ledger_name
     logs = [key for key in policy.logs if key.name == origin]
-    return Witness(witness_file(directory), own, logs, posix_seconds)
+    return Witness(witness_file(directory), own_key, logs, posix_seconds)
 
 
 def posix_seconds() -> int:
