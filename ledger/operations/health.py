@@ -170,7 +170,8 @@ class LedgerHealth:
         return probes.connect_briefly(self._service)
 
     def _in_database(self) -> Faults:
-        view, promises = log_view(self._settings), promise_file(self._settings)
+        view = log_view(self._settings)
+        promises = promise_file(self._settings)
         with self._connection() as connection:
             if cause := self.first(connection) or probes.why_read_only(connection, self._service):
                 return {ServicePart.DATABASE: cause}
@@ -184,9 +185,8 @@ class LedgerHealth:
                 found |= self._credentials(connection)
                 self.unchecked = self._read_check().outside.unchecked(connection)
             if (says := failed_act(promises)) is not None and not found[ServicePart.STANDBY]:
-                found |= (refused := _rehearsed(connection, self._service)) or {
-                    ServicePart.ACTS: says
-                }
+                refused = _rehearsed(connection, self._service)
+                found |= refused or {ServicePart.ACTS: says}
                 if not (refused or says):
                     forget_failed_act(promises)
         return {part: cause for part, cause in found.items() if cause}

@@ -98,7 +98,8 @@ def behind(
     `seen` are checkpoints of the log that readers have stored. OtherLedger: this is not an older
     copy but a different ledger. CannotRun: the stored checkpoints cannot be read.
     """
-    known, copy = keepers(settings, keys), restored(first_log(settings))
+    known = keepers(settings, keys)
+    copy = restored(first_log(settings))
     copied_at = (
         datetime.fromisoformat(copy.made_at).astimezone(VIETNAM).isoformat() if copy else None
     )
@@ -166,7 +167,9 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
             on, journal = ledger.today(), ledger.journal
             require(ledger, LOG_SUCCEED.says, None, LOG_SUCCEED.may, by, on, Scope())
             try:
-                using, app, due = journal.app_key(), keys.app().vkey, journal.key_due()
+                using = journal.app_key()
+                app = keys.app().vkey
+                due = journal.key_due()
                 has_signed = journal.has_signed(app)
             except KeyUnknown as unknown:
                 raise KeyUnusable(
@@ -288,8 +291,10 @@ def follow(settings: Settings, keys: Keyring, origin: str) -> str:
 
     CannotRun: the name is not that of a successor of this log.
     """
-    first, now = first_log(settings), log_directory(settings)
-    key, before = keys.log(), name_of(now)
+    first = first_log(settings)
+    now = log_directory(settings)
+    key = keys.log()
+    before = name_of(now)
     if not may_follow(before or key.name, origin):
         raise CannotRun(
             phrase(

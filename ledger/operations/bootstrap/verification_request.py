@@ -22,7 +22,8 @@ def verification_request(
     signatures: bool = True,
 ) -> Request:
     """Return what to verify. The given policy says whom to trust, or else the log's own does."""
-    view, apps = log_view(settings), keyring(settings).known_apps()
+    view = log_view(settings)
+    apps = keyring(settings).known_apps()
     text = policy.read_bytes() if policy else view.policy_text()
     trust = None if text is None else _read(policy, trust_of, text, verify)
     if policy and trust:

@@ -43,7 +43,9 @@ class Checklist(NamedTuple):
 
 def checklist(ledger: Ledger) -> Checklist:
     """Return the preparations of the council with which the ledger began."""
-    council, today, names = first_council(ledger), ledger.today(), names_now(ledger)
+    council = first_council(ledger)
+    today = ledger.today()
+    names = names_now(ledger)
     seasons = [s for s in directory(ledger).seasons if s.council == council.code(1)]
     running = (s for s in seasons if not s.closed and s.starts_on <= today)
     season = next(running, seasons[0] if seasons else None)
@@ -85,20 +87,23 @@ def _without_criteria(
     ledger: Ledger, season: str, clusters: Mapping[str, Iterable[str]]
 ) -> tuple[str, ...]:
     sets = [*ledger.states(CriteriaSet, season).values()]
+
+    def has_criteria(cluster: str, unit: str) -> bool:
+        return any(criteria.code(2) == cluster and criteria.covers(unit) for criteria in sets)
+
     return tuple(
         cluster
         for cluster, units in clusters.items()
-        if not all(any(s.code(2) == cluster and s.covers(unit) for s in sets) for unit in units)
+        if not all(has_criteria(cluster, unit) for unit in units)
     )
 
 
 def _staffed(ledger: Ledger, today: date) -> set[str]:
     """Return the units that have a member with an account or an invitation to one."""
     invited = {account.person for account in linked_accounts(ledger)}
+    roles = (role for person in people(ledger) if person.person in invited for role in person.roles)
     return {
         role.body
-        for person in people(ledger)
-        if person.person in invited
-        for role in person.roles
+        for role in roles
         if role.role is Role.MEMBER and (role.to_day is None or today <= role.to_day)
     }

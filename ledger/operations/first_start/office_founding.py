@@ -40,7 +40,9 @@ def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> 
     `person`, `standing`, and the account's `name`, `password`, `again` and `email`.
     Refused: with everything that is wrong; or the ledger is not empty. Nothing was recorded then.
     """
-    today, person, faults = ledger.today(), person_code(), Faults()
+    today = ledger.today()
+    person = person_code()
+    faults = Faults()
     given = (*_NEEDED, *(field for field in _OPTIONAL if typed.get(field, "").strip()))
     names = {field: checked_name(faults, typed.get(field, ""), field) for field in given}
     first, kept_from = (_day(faults, typed, field, today) for field in ("from_day", "kept_from"))

@@ -39,7 +39,8 @@ def note_outcome(data: Path, work: Work, says: str, *, good: bool) -> None:
     """Note how the work has just ended, if the data directory is one of a register."""
     if not (data / LISTING).exists():
         return
-    now, before = datetime.now(UTC), last_outcome(data, work)
+    now = datetime.now(UTC)
+    before = last_outcome(data, work)
     last_good = now if good else before.last_good if before else None
     noted = LastRun(at=now, good=good, says=says, last_good=last_good)
     file = data / f"last-{work}.json"

@@ -66,6 +66,7 @@ def _files(data: Path, keys: Path) -> dict[str, bytes]:
 
 def _digest(data: Path, keys: Path) -> bytes:
     """Leave out the database's name and the public keys, which a restore makes again."""
-    listing, private = read_listing(data), sorted(f.read_bytes() for f in keys.glob("*.key"))
+    listing = read_listing(data)
+    private = sorted(file.read_bytes() for file in keys.glob("*.key"))
     content = repr((listing.host, sorted(listing.own.items()), private))
     return hashlib.sha256(content.encode()).hexdigest().encode()

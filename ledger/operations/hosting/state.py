@@ -163,7 +163,8 @@ def _note_stage(state: LedgerState, connection: Connection[Any]) -> str | None:
 
 def _is_at_rest(settings: Settings, state: LedgerState) -> bool:
     """Note who cosigned last; tell whether the last act was recorded and is under a checkpoint."""
-    view, promises = log_view(settings), promise_file(settings)
+    view = log_view(settings)
+    promises = promise_file(settings)
     if published := view.published():
         cosigners = view.witnesses(published)
         state.last_witness = max(cosigners, key=lambda w: (not w.here, w.at), default=None)
