@@ -123,10 +123,10 @@ class SheetLayout:
         """Return the table under a header; `written` is the sheet with the file's own headings."""
         says = [*header.headings]
         for row in written.rows[header.first : header.last + 1] if written else ():
-            for at, cell in enumerate(row.cells or ()):
-                if len(plain(cell)) > 1 and not is_figure(cell) and at < len(says):  # not «(3)»
-                    says[at] = words(cell)
-        headings = tuple(FileColumn(at, text, None) for at, text in enumerate(says) if text)
+            for index, cell in enumerate(row.cells or ()):
+                if len(plain(cell)) > 1 and not is_figure(cell) and index < len(says):  # not «(3)»
+                    says[index] = words(cell)
+        headings = tuple(FileColumn(index, text, None) for index, text in enumerate(says) if text)
         return cls(sheet, headings, header.last).with_header(header)
 
     @cached_property
@@ -142,8 +142,10 @@ class SheetLayout:
 
     def with_header(self, header: Header) -> SheetLayout:
         """Return the table with its columns where a person said that they are."""
-        means = {at: name for name, at in header.places.items()}
-        headings = tuple(one._replace(column=means.get(one.at)) for one in self.headings)
+        means = {index: name for name, index in header.places.items()}
+        headings = tuple(
+            heading._replace(column=means.get(heading.at)) for heading in self.headings
+        )
         return replace(self, headings=headings, header=header)
 
     @property
@@ -176,8 +178,8 @@ class RowReading(NamedTuple):
 
     def text(self, column: str) -> str:
         """Return a cell as people see it; empty if the file has no such column."""
-        written = normalize("NFC", words(cell_at(self, self.part.places.get(column))))
-        return written or self.part.stated.get(column, "")
+        text = normalize("NFC", words(cell_at(self, self.part.places.get(column))))
+        return text or self.part.stated.get(column, "")
 
     def said(self, column: str) -> str:
         """Return a cell as `text` does; empty also if it says «none»."""
@@ -187,8 +189,8 @@ class RowReading(NamedTuple):
         """Return the value of a cell; None if it is empty, or cannot be read, which is an error."""
         if not words(cell := cell_at(self, self.part.places.get(column))):
             return None
-        given = ((c, cell) for c in self.table.columns if c.name == column)
-        return self.table.row(self.number, given, self.part.placed)[column]
+        column_cells = ((c, cell) for c in self.table.columns if c.name == column)
+        return self.table.row(self.number, column_cells, self.part.placed)[column]
 
     def fails(self, column: str) -> bool:
         """Return whether a cell says something that cannot be read; if so, add the error."""
@@ -199,21 +201,21 @@ class RowReading(NamedTuple):
         return not self.ruled and is_signing(self.cells)
 
     def is_usable(self) -> bool:
-        """Tell whether the ledger could keep the text of each known cell; if not, add the error."""
+        """Return whether each known cell has text that can be stored; if not, add the error."""
         cells = ((Column(c, a_text), text) for c in self.part.places if (text := self.text(c)))
         return not self.table.row(self.number, cells, self.part.placed).broken
 
     def at(self, column: str, says: str, accepts: str | None = None) -> FileFault:
         """Return an error in a cell, or in the whole row, without adding it."""
-        found = self.text(column) or None
+        content = self.text(column) or None
         return fault_at(
-            self.table.file, self.part.placed, self.number, column, says, found, accepts
+            self.table.file, self.part.placed, self.number, column, says, content, accepts
         )
 
 
-def cell_at(row: SheetRow | RowReading, at: int | None) -> Cell:
+def cell_at(row: SheetRow | RowReading, index: int | None) -> Cell:
     """Return a cell of a row; a blank one if the row or the table has no such column."""
-    return row.cells[at] if row.cells and at is not None and at < len(row.cells) else ""
+    return row.cells[index] if row.cells and index is not None and index < len(row.cells) else ""
 
 
 def read_table(
@@ -278,13 +280,15 @@ def read_sheets(
 def ask_for_missing(table: TableReading) -> None:
     """Ask which columns are those that a table lacks."""
     is_above = any(c.above and table.missing == (c.name,) for c in table.columns)
-    needed = set() if is_above else {*table.missing}
-    named = [
-        part.with_header(with_named_columns(table, part.sheet, part.header, needed))
+    required_names = set() if is_above else {*table.missing}
+    parts = [
+        part.with_header(with_named_columns(table, part.sheet, part.header, required_names))
         for part in table.parts
     ]
-    if table.missing and (whole := [part for part in named if needed <= part.places.keys()]):
-        table.settle(whole)
+    if table.missing and (
+        complete_parts := [part for part in parts if required_names <= part.places.keys()]
+    ):
+        table.settle(complete_parts)
 
 
 def _no_table(reading: TableReading) -> FileTable:
@@ -293,10 +297,12 @@ def _no_table(reading: TableReading) -> FileTable:
     sheet = parts[0].sheet if parts else (*sheets.visible, Sheet("", ()))[0]
     header = parts[0].header if parts else None
     accepts = both(f"các cột {layout.names}", f"the columns {layout.names}")
-    at = header.first if header else 0
-    row = sheet.rows[at] if sheet.rows else SheetRow(1, ())
+    index = header.first if header else 0
+    row = sheet.rows[index] if sheet.rows else SheetRow(1, ())
     part = TablePart(sheet.name)
-    above = [(row.number, words(cell)) for row in sheet.rows[: at + 1] for cell in row.cells or ()]
+    above = [
+        (row.number, words(cell)) for row in sheet.rows[: index + 1] for cell in row.cells or ()
+    ]
     faults = [
         fault_at(sheets.file, part, line, "", wrong[0], cell, wrong[1])
         for line, cell in above
@@ -316,16 +322,17 @@ def _no_table(reading: TableReading) -> FileTable:
 
 def _unknown_header(layout: Layout, row: SheetRow) -> str:
     """Return in English why a sheet's first row was not taken as its header."""
-    seen = [heading for heading in map(words, row.cells or ()) if heading]
-    given = {*map(plain, seen)}
+    first_row = [heading for heading in map(words, row.cells or ()) if heading]
+    plain_headings = {*map(plain, first_row)}
     missing = [
         column.name
         for column in layout.columns
-        if not column.optional and given.isdisjoint(map(plain, (column.name, *column.headings)))
+        if not column.optional
+        and plain_headings.isdisjoint(map(plain, (column.name, *column.headings)))
     ]
-    if not (seen and missing):
+    if not (first_row and missing):
         return "No header row was found."
-    headings = ", ".join(f"«{shown(heading)}»" for heading in seen)
+    headings = ", ".join(f"«{shown(heading)}»" for heading in first_row)
     return f"{layout.lacking(missing)} The first row has these headings: {headings}."
 
 
@@ -384,27 +391,33 @@ class TableReading:
         ones. A title with a year outside the season's `years` is a question.
         """
         usual = {c.name: c.called for c in self.columns}
-        known = {c.name: (c.name, *c.headings) for c in self.columns}
-        needed = [c.name for c in self.columns if not c.optional]
-        self.sheets = _explained(sheets, {h: usual.get(c, IGNORED) for h, c in meanings.items()})
+        headings_by_column = {c.name: (c.name, *c.headings) for c in self.columns}
+        required_names = [c.name for c in self.columns if not c.optional]
+        self.sheets = _with_usual_headings(
+            sheets, {h: usual.get(c, IGNORED) for h, c in meanings.items()}
+        )
         self.years = years
         for sheet in sheets.sheets:
             sheet.grid.personal.update(c.called for c in self.columns if c.personal)
-        found = [
-            SheetLayout.of(sheet, header, written)
-            for sheet, written in zip(self.sheets.visible, sheets.visible, strict=True)
+        tables = [
+            SheetLayout.of(sheet, header, original_sheet)
+            for sheet, original_sheet in zip(self.sheets.visible, sheets.visible, strict=True)
             if sheet.marks.listed or not sheet.marks.is_prose  # sentences have no columns
-            if (header := header_of(sheet, known, frozenset(needed), guess=guess))
+            if (
+                header := header_of(
+                    sheet, headings_by_column, frozenset(required_names), guess=guess
+                )
+            )
         ]
 
         def lacks(part: SheetLayout) -> tuple[str, ...]:
-            return tuple(name for name in needed if name not in part.places)
+            return tuple(name for name in required_names if name not in part.places)
 
-        best = sorted(found, key=lambda p: (bool(lacks(p)), -len(p.places), -len(p.sheet.rows)))
-        self.missing = lacks(best[0]) if found else tuple(needed)
+        best = sorted(tables, key=lambda p: (bool(lacks(p)), -len(p.places), -len(p.sheet.rows)))
+        self.missing = lacks(best[0]) if tables else tuple(required_names)
         self.parts = tuple(
             part
-            for part in found
+            for part in tables
             if lacks(part) == self.missing and (part.places or part.headings == best[0].headings)
         )
         self.remarks += sheets.remarks
@@ -412,17 +425,18 @@ class TableReading:
         if not self.missing:
             self.settle(self.parts)
 
-    def settle(self, found: Sequence[SheetLayout]) -> None:
+    def settle(self, tables: Sequence[SheetLayout]) -> None:
         """Ask which sheets, rows and columns are meant, and keep only those, also in `sheets`."""
-        asked = [column.name for column in self.columns if column.asked]
-        parts = {part.sheet.name: part for part in found}
+        asked_names = [column.name for column in self.columns if column.asked]
+        parts = {part.sheet.name: part for part in tables}
         self._judged_sheets.update(parts)
         sheets = {
-            s.name: replace(s, hidden=s.hidden or s.name in parts) for s in self.sheets.sheets
+            sheet.name: replace(sheet, hidden=sheet.hidden or sheet.name in parts)
+            for sheet in self.sheets.sheets
         }
         self.parts, self.missing = (), ()
-        for sheet, before in self.meant([(p.sheet, p.header) for p in found], self.years):
-            if header := with_chosen_columns(self, sheet, before, asked):
+        for sheet, before in self.meant([(p.sheet, p.header) for p in tables], self.years):
+            if header := with_chosen_columns(self, sheet, before, asked_names):
                 sheets[sheet.name] = sheet
                 self.parts += (replace(parts[sheet.name], sheet=sheet).with_header(header),)
             else:
@@ -434,18 +448,18 @@ class TableReading:
     ) -> list[tuple[Sheet, Header]]:
         """Return the tables without the sheets and rows that a person said are not meant."""
         columns = self.columns if any(sheet.marks.merged for sheet, _ in tables) else ()
-        listed = [c.name for c in columns if is_choice(c) and not accepts(c.reader, "1")]
-        kept = [
-            (rows, h)
-            for sheet, h in tables
-            if (rows := meant_rows(self, sheet, h, years, self._coded, listed))
+        choice_columns = [c.name for c in columns if is_choice(c) and not accepts(c.reader, "1")]
+        meant_tables = [
+            (rows, header)
+            for sheet, header in tables
+            if (rows := meant_rows(self, sheet, header, years, self._coded, choice_columns))
         ]
-        if not kept:
+        if not meant_tables:
             self.whole = False
             way_out = "nếu một cột khác là của năm này, hãy chọn lại ở đầu cột đó"
-            offered = way_out if self.answers.preview else None
-            self.add(FileFault(self.file, 0, "", NONE_OF_SEASON, accepts=offered))
-        return kept
+            advice = way_out if self.answers.preview else None
+            self.add(FileFault(self.file, 0, "", NONE_OF_SEASON, accepts=advice))
+        return meant_tables
 
     # Rows and cells
 
@@ -462,25 +476,25 @@ class TableReading:
         `is_note` picks rows to leave out; a stray comma in them is no error.
         """
         lines = part.sheet.rows[part.last + 1 :]
-        for done, line in enumerate(lines):
+        for index, line in enumerate(lines):
             if len(self.faults) >= MOST_FAULTS:
                 self.whole = False
-                self.faults.insert(0, given_up(self.file, len(lines) - done))
+                self.faults.insert(0, given_up(self.file, len(lines) - index))
                 return
             row = RowReading(self, part, line.number, line.cells or ())
             if not sums and row.ruled in {"group", "total"}:
                 continue
-            again = None if row.ruled else part.header.again(row.cells)
+            repetition = None if row.ruled else part.header.again(row.cells)
             if is_note and row.cells and is_note(row):
                 self.leave_out(
                     row, both("không ghi mã và số liệu", "They have no code and no figures.")
                 )
             elif says := line.fault or split_by_comma(part.sheet, part.header, line):
                 self._refuse(row, says)
-            elif again == "moved":
+            elif repetition == "moved":
                 self._refuse(row, MOVED)
                 return
-            elif again and not outside_named(row.text("max")):
+            elif repetition and not outside_named(row.text("max")):
                 self.leave_out(row, both("lặp lại tiêu đề", "They repeat the header."))
             else:
                 row.took(row.ruled or "line")
@@ -492,8 +506,8 @@ class TableReading:
 
     def read(self, sheet: Sheet, header: Header) -> None:
         """Read every cell of the rows below a header."""
-        found = SheetLayout.of(sheet, header)
-        part, line = found.placed, sheet.rows[header.first].number
+        sheet_layout = SheetLayout.of(sheet, header)
+        part, line = sheet_layout.placed, sheet.rows[header.first].number
         for name in header.twice:
             self.add(
                 fault_at(
@@ -509,7 +523,7 @@ class TableReading:
         columns = [(c, header.places[c.name]) for c in self.columns if c.name in part.places]
         widths = {len(row.cells) for row in sheet.rows[header.last + 1 :] if row.cells is not None}
         width = len(header.headings) if sheet.delimiter else 0
-        figures = [(c.name, at) for c, at in columns if c.reader in {points, scored}]
+        figures = [(c.name, index) for c, index in columns if c.reader in {points, scored}]
 
         def is_other(row: RowReading) -> bool:
             return not row.ruled and self._is_other(row.cells, part)
@@ -522,34 +536,39 @@ class TableReading:
                 self._ask_about_row(sheet, SheetRow(row.number, row.cells))
             return True
 
-        self._ask_about_rows_above(found, columns)
-        for row in self.walk(found, is_note=is_note):
+        self._ask_about_rows_above(sheet_layout, columns)
+        for row in self.walk(sheet_layout, is_note=is_note):
             if figures and is_other(row) and any(map(is_total, row.cells)):
                 sums = {
-                    name: figure(cell_at(row, at), self.answers.decimal) for name, at in figures
+                    name: figure(cell_at(row, index), self.answers.decimal)
+                    for name, index in figures
                 }
                 self.totals.append(FileRow(row.number, sums, part=part))
                 row.took("total")
             elif width and (
-                says := _misaligned(row.cells, width, sheet.delimiter, uniform=len(widths) == 1)
+                says := _misalignment_error(
+                    row.cells, width, sheet.delimiter, uniform=len(widths) == 1
+                )
             ):
                 self._refuse(row, says)
             else:
-                given = [(c, cell_at(row, at)) for c, at in columns]
-                self.taken.append(self.row(row.number, given, part))
+                column_cells = [(c, cell_at(row, index)) for c, index in columns]
+                self.taken.append(self.row(row.number, column_cells, part))
         self.name_left_out()
 
     def _may_be_data(self, row: RowReading, columns: Sequence[tuple[Column, int]]) -> bool:
         """Return whether an incomplete row may state something, unlike a title or a signature."""
         if is_foot(row.cells) or row.part.header.again(row.cells):
             return False
-        cells = [(column, text) for column, at in columns if (text := words(cell_at(row, at)))]
-        mentioned = re.findall(r"[\w-]+", " ".join(text for _, text in cells))
+        cells = [
+            (column, text) for column, index in columns if (text := words(cell_at(row, index)))
+        ]
+        tokens = re.findall(r"[\w-]+", " ".join(text for _, text in cells))
         return (
             (bool(cells) and len(self._filled) == 1)
             or (len(cells) > 1 and not is_signing(row.cells) and not any(map(is_total, row.cells)))
             or any(is_choice(column) and accepts(column.reader, text) for column, text in cells)
-            or any(word in self.layout.units for word in mentioned if len(word) > 1)
+            or any(word in self.layout.units for word in tokens if len(word) > 1)
         )
 
     def _ask_about_rows_above(
@@ -578,34 +597,44 @@ class TableReading:
 
         Its first needed cell holds no code, and less than half of the needed cells are filled.
         """
-        needed = [part.places[name] for name in self._filled]
-        filled = [at for at in needed if at < len(cells) and words(cells[at])]
-        if any(no_value(words(cells[at])) for at in filled):
+        required_columns = [part.places[name] for name in self._filled]
+        filled_columns = [
+            index for index in required_columns if index < len(cells) and words(cells[index])
+        ]
+        if any(no_value(words(cells[index])) for index in filled_columns):
             return False
-        if "max" in part.places and needed[0] in filled and is_total(cells[needed[0]]):
+        if (
+            "max" in part.places
+            and required_columns[0] in filled_columns
+            and is_total(cells[required_columns[0]])
+        ):
             return True
-        if len(filled) * 2 >= len(needed) and len(needed) > 1:
-            is_sum = any(is_total(cells[at]) for at in filled if at == part.places.get("name"))
-            return needed[0] not in filled and (is_sum or is_foot(cells))
-        if needed[0] not in filled:
+        if len(filled_columns) * 2 >= len(required_columns) and len(required_columns) > 1:
+            is_sum = any(
+                is_total(cells[index])
+                for index in filled_columns
+                if index == part.places.get("name")
+            )
+            return required_columns[0] not in filled_columns and (is_sum or is_foot(cells))
+        if required_columns[0] not in filled_columns:
             return True
         try:
-            a_code(cells[needed[0]])
+            a_code(cells[required_columns[0]])
         except BadCell:
             return True
-        return is_total(cells[needed[0]])
+        return is_total(cells[required_columns[0]])
 
     def row(self, line: int, given: Iterable[tuple[Column, Cell]], part: TablePart) -> FileRow:
         """Return a row of cells by column; their errors are added."""
         values: dict[str, Any] = {}
         broken: list[str] = []
         times: tuple[tuple[str, time], ...] = ()
-        for column, written in given:
-            cell = self._as_typed(part, line, column, written) if swapped(written) else written
+        for column, raw_cell in given:
+            cell = self._as_typed(part, line, column, raw_cell) if swapped(raw_cell) else raw_cell
             if cell is None:
                 broken.append(column.name)
                 continue
-            if column.reader is a_day and (clock := time_in(written)):
+            if column.reader is a_day and (clock := time_in(raw_cell)):
                 times += ((column.name, clock),)
             key = (column.reader, column.name, type(cell), cell)
             try:
@@ -641,44 +670,47 @@ class TableReading:
             cells = [cell_at(row, part.places.get(column.name)) for row in rows]
             self._has_text_days[place] = any(map(written_day_first, cells))
             if any(
-                isinstance(one, date) and one.day != one.month and not swapped(one) for one in cells
+                isinstance(candidate, date)
+                and candidate.day != candidate.month
+                and not swapped(candidate)
+                for candidate in cells
             ):
                 self._has_true_days.add(place)
         if not self._has_text_days[place]:
             return cell
         if (key := (*place, cell if place in self._has_true_days else None)) not in self._swaps:
-            shown, other = words(cell), words(swapped(cell) or "")
+            shown_day, other = words(cell), words(swapped(cell) or "")
             says = both(
                 "là ô ngày giữa các ngày gõ dạng chữ; bảng tính có thể đã đảo ngày với tháng",
                 "The spreadsheet may have swapped day and month in this cell.",
             )
-            at = fault_at(self.file, part, line, column.name, says, shown)
-            alike = "" if key[-1] else "; các ô như vậy trong cột cũng thế"
+            fault = fault_at(self.file, part, line, column.name, says, shown_day)
+            scope_note = "" if key[-1] else "; các ô như vậy trong cột cũng thế"
             options = {
-                _SWAPPED: both(f"{other}, bị đảo{alike}", f"it means {swapped(cell)}"),
-                "dung": both(f"{shown}, không bị đảo{alike}", f"it means {cell}"),
+                _SWAPPED: both(f"{other}, bị đảo{scope_note}", f"it means {swapped(cell)}"),
+                "dung": both(f"{shown_day}, không bị đảo{scope_note}", f"it means {cell}"),
             }
-            self._swaps[key] = choose(self, at, f"Ô ghi {shown} là ngày nào?", options)
+            self._swaps[key] = choose(self, fault, f"Ô ghi {shown_day} là ngày nào?", options)
         return {_SWAPPED: swapped(cell), None: None}.get(self._swaps[key], cell)
 
     def _value(self, column: Column, cell: Cell) -> object:
-        given = cell.strip() if isinstance(cell, str) else cell
-        if is_ditto(given) and column.name not in {*AS_WRITTEN, *self._coded}:
+        content = cell.strip() if isinstance(cell, str) else cell
+        if is_ditto(content) and column.name not in {*AS_WRITTEN, *self._coded}:
             raise BadCell(
                 both(
                     "không rõ là như ô nào ở trên", "It is unclear which cell above this repeats."
                 ),
                 both("ghi đủ nội dung của ô", "the full value"),
             )
-        if given == "" and column.blank:
+        if content == "" and column.blank:
             return None
-        if given == "":
+        if content == "":
             raise BadCell(both("để trống", "This cell must not be empty."))
         try:
-            return column.reader(given, self.answers)
+            return column.reader(content, self.answers)
         except BadCell:
             may_lack = column.optional or (column.reader is a_day and column.blank)
-            if may_lack and column.name not in AS_WRITTEN and is_none(words(given)):
+            if may_lack and column.name not in AS_WRITTEN and is_none(words(content)):
                 return None
             raise
 
@@ -703,13 +735,13 @@ class TableReading:
         self._add_bad(bad, row.part.placed, row.number, column, row.text(column))
 
     def _add_bad(
-        self, bad: BadCell, part: TablePart, line: int, column: str, found: str | None
+        self, bad: BadCell, part: TablePart, line: int, column: str, content: str | None
     ) -> None:
         """Add the error of a cell."""
         if isinstance(bad, Unclear):
-            self.ask(part, line, column, bad.says, bad.key, found)
+            self.ask(part, line, column, bad.says, bad.key, content)
         else:
-            self.add(fault_at(self.file, part, line, column, bad.says, found, bad.accepts))
+            self.add(fault_at(self.file, part, line, column, bad.says, content, bad.accepts))
 
     def ask(
         self, part: TablePart, line: int, column: str, says: str, key: Key, found: str | None = None
@@ -738,33 +770,35 @@ class TableReading:
 
     def name_other_sheets(self) -> None:
         """Name the sheets that are not read, and ask about those that hold a table."""
-        taken = {part.sheet.name for part in self.parts}
-        others = [sheet for sheet in self.sheets.sheets if sheet.name not in taken]
+        read_names = {part.sheet.name for part in self.parts}
+        others = [sheet for sheet in self.sheets.sheets if sheet.name not in read_names]
         sheets_left_out(self, others, self.layout, self._judged_sheets)
         comments_left_out(self, self.sheets.sheets)
 
-    def leave_out(self, row: RowReading, why: str) -> None:
+    def leave_out(self, row: RowReading, reason: str) -> None:
         """Note a row that is not taken; `name_left_out` makes one remark for each reason."""
-        rows = self._left_out.setdefault((row.part.sheet.name, why), {})
+        rows = self._left_out.setdefault((row.part.sheet.name, reason), {})
         rows[row.number] = SheetRow(row.number, row.cells)
 
     def name_left_out(self) -> None:
         """Remark on the rows that were not taken."""
-        for (sheet, why), rows in self._left_out.items():
-            named = Sheet(sheet, (), grid=self.answers.grid(self.file, sheet))
-            self.remarks += rows_left_out(named, [*rows.values()], why)
+        for (sheet, reason), rows in self._left_out.items():
+            empty_sheet = Sheet(sheet, (), grid=self.answers.grid(self.file, sheet))
+            self.remarks += rows_left_out(empty_sheet, [*rows.values()], reason)
         self._left_out.clear()
 
     def table(self) -> FileTable:
         """Return the table that was read."""
-        if any(read is a_day and written_day_first(cell) for read, _, _, cell in self._values):
+        if any(reader is a_day and written_day_first(cell) for reader, _, _, cell in self._values):
             order = "tháng/ngày/năm" if self.answers.dates == "month" else "ngày/tháng/năm"
             english = f"Days were read with the {self.answers.dates or 'day'} first."
             self.remarks.append(Detail(both(f"ngày được đọc theo thứ tự {order}", english)))
-        for n, fault in enumerate(self.faults):
-            if (more := self._asked[fault.question] - 1) > 0:
-                alike = both(f" (và {more} ô khác như vậy)", f"Further such cells: {more}.")
-                self.faults[n] = fault._replace(says=extended(fault.says, after=alike))
+        for index, fault in enumerate(self.faults):
+            if (further_count := self._asked[fault.question] - 1) > 0:
+                suffix = both(
+                    f" (và {further_count} ô khác như vậy)", f"Further such cells: {further_count}."
+                )
+                self.faults[index] = fault._replace(says=extended(fault.says, after=suffix))
         return FileTable(
             self.layout,
             tuple(self.taken),
@@ -776,7 +810,7 @@ class TableReading:
         )
 
 
-def _explained(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
+def _with_usual_headings(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
     """Replace each explained heading with the usual one, or with a dash if its column is ignored.
 
     Only the first row with a heading changes: «Điểm thưởng» may also be a criterion below it.
@@ -784,30 +818,32 @@ def _explained(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
     if not usual:
         return sheets
 
-    def explained(sheet: Sheet) -> Sheet:
+    def replace_in_sheet(sheet: Sheet) -> Sheet:
         rows, left = [*sheet.rows], dict(usual)
-        for n, row in enumerate(rows[:LOOKED_AT]):
+        for index, row in enumerate(rows[:LOOKED_AT]):
             if met := left.keys() & map(plain, row.cells or ()):
-                rows[n] = row._replace(cells=tuple(left.get(plain(c), c) for c in row.cells or ()))
+                rows[index] = row._replace(
+                    cells=tuple(left.get(plain(c), c) for c in row.cells or ())
+                )
                 left = {heading: says for heading, says in left.items() if heading not in met}
         return replace(sheet, rows=rows)
 
-    return replace(sheets, sheets=tuple(map(explained, sheets.sheets)))
+    return replace(sheets, sheets=tuple(map(replace_in_sheet, sheets.sheets)))
 
 
 def _unread_as_before(part: SheetLayout, meanings: Mapping[str, str]) -> Iterator[str]:
     """Yield a warning for each filled column that is ignored as was chosen for an earlier file."""
-    for at, says, means in part.headings:
-        is_said = means or at in part.sheet.grid.ruled_columns
+    for index, says, means in part.headings:
+        is_said = means or index in part.sheet.grid.ruled_columns
         is_unread = not is_said and meanings.get(plain(says)) == IGNORED
-        if is_unread and any(column_of(part.sheet, part.header, at)):
+        if is_unread and any(column_of(part.sheet, part.header, index)):
             yield f"bỏ qua cột «{says}», như đã chọn cho một tệp trước, {LOOK_AGAIN}"
 
 
 def _has_values(row: RowReading, columns: Iterable[tuple[Column, int]]) -> bool:
     """Return whether a row has points or a day, and so is no heading and no signature."""
-    for column, at in columns:
-        text = words(cell_at(row, at))
+    for column, index in columns:
+        text = words(cell_at(row, index))
         if column.reader in {points, scored} and (is_figure(text) or no_value(text)):
             return True
         if column.reader is a_day and _DAY.fullmatch(text):
@@ -820,10 +856,12 @@ def split_by_comma(sheet: Sheet, header: Header, row: SheetRow) -> str | None:
     width = len(header.headings)
     if sheet.delimiter != "," or not any(map(words, (row.cells or ())[width:])):
         return None
-    return _misaligned(row.cells or (), width, ",", uniform=False)
+    return _misalignment_error(row.cells or (), width, ",", uniform=False)
 
 
-def _misaligned(cells: Sequence[Cell], width: int, delimiter: str, *, uniform: bool) -> str | None:
+def _misalignment_error(
+    cells: Sequence[Cell], width: int, delimiter: str, *, uniform: bool
+) -> str | None:
     """Return why the cells of a line cannot be told apart, although their number differs.
 
     Programs leave out blank cells at the end of a line, or add a mark there to every line. A comma
@@ -831,9 +869,9 @@ def _misaligned(cells: Sequence[Cell], width: int, delimiter: str, *, uniform: b
     """
     if len(cells) == width:
         return None
-    more = any(words(cell) for cell in cells[width:])
+    has_extra_cells = any(words(cell) for cell in cells[width:])
     split = delimiter == "," and _has_a_split_cell([str(cell) for cell in cells])
-    if not more and not split and (len(cells) < width or uniform):
+    if not has_extra_cells and not split and (len(cells) < width or uniform):
         return None
     return both(
         f"có {len(cells)} ô, dòng tiêu đề có {width} cột; ô có chứa dấu ngăn cột, kể cả dấu phẩy "
@@ -844,7 +882,7 @@ def _misaligned(cells: Sequence[Cell], width: int, delimiter: str, *, uniform: b
 
 
 def _has_a_split_cell(cells: Sequence[str]) -> bool:
-    """Tell whether two cells look like one with a comma: `240,5`, or text with a blank after it."""
+    """Return whether two cells look like one that was split at a comma, as `240,5` or `a, b`."""
     for before, after in pairwise(cells):
         if before.strip().lstrip("+-").isdigit() and after.isdigit() and len(after) <= _DECIMALS:
             return True

@@ -54,13 +54,13 @@ def _unread_in(sheet: Sheet) -> Iterator[str]:
         is_read = grid.role(row.number)[0] == "line"
         if not is_read and any(_CONTACT.search(words(cell)) for cell in row.cells or ()):
             yield f"dòng {row.number}"
-    filled: set[int] = set()
+    unread_columns: set[int] = set()
     for row in lines:
         for column, cell in enumerate(row.cells or ()):
             if column not in grid.meanings and not _NUMBERING_OR_POINTS.fullmatch(words(cell)):
-                filled.add(column)
+                unread_columns.add(column)
     header = [row.cells or () for row in sheet.rows if row.number in grid.header_rows]
-    for column in sorted(filled):
+    for column in sorted(unread_columns):
         headings = (words(cells[column]) for cells in header if column < len(cells))
         heading = next(filter(None, headings), "")
         if plain(heading) not in _IMPERSONAL:

@@ -14,23 +14,23 @@ _TIME_BYTES = 8
 _SIGNATURE_BYTES = 64
 
 
-def cosigned_message(text: str, at: int) -> bytes:
+def cosigned_message(text: str, timestamp: int) -> bytes:
     """Return the signed message: heading, time (POSIX seconds), and the checkpoint's text."""
-    if not 0 <= at <= LARGEST:
-        raise NoteError(f"thời điểm đồng ký không hợp lệ: {at}")
-    return f"cosignature/v1\ntime {at}\n{text}".encode()
+    if not 0 <= timestamp <= LARGEST:
+        raise NoteError(f"thời điểm đồng ký không hợp lệ: {timestamp}")
+    return f"cosignature/v1\ntime {timestamp}\n{text}".encode()
 
 
-def cosignature_blob(at: int, signature: bytes) -> bytes:
+def cosignature_blob(timestamp: int, signature: bytes) -> bytes:
     """Return a `timestamped_signature`: 8 bytes of time, big-endian, and 64 of signature."""
-    return at.to_bytes(_TIME_BYTES, "big") + signature
+    return timestamp.to_bytes(_TIME_BYTES, "big") + signature
 
 
 def read_blob(blob: bytes) -> tuple[int, bytes]:
     """Return the time and the signature of a `timestamped_signature`."""
     if len(blob) != _TIME_BYTES + _SIGNATURE_BYTES:
         raise NoteError(f"chữ ký đồng ký có {len(blob)} byte, phải là 72")
-    at = int.from_bytes(blob[:_TIME_BYTES], "big")
-    if at > LARGEST:
-        raise NoteError(f"thời điểm đồng ký không hợp lệ: {at}")
-    return at, blob[_TIME_BYTES:]
+    timestamp = int.from_bytes(blob[:_TIME_BYTES], "big")
+    if timestamp > LARGEST:
+        raise NoteError(f"thời điểm đồng ký không hợp lệ: {timestamp}")
+    return timestamp, blob[_TIME_BYTES:]

@@ -55,14 +55,14 @@ class VerifierKey:
     @classmethod
     def parse(cls, text: str, place: str = "khóa công khai") -> Self:
         """Return the key in a line. MalformedText, also if the id is not that of this key."""
-        name, known, algorithm, public = _read(text, place)
-        if key_id(name, algorithm, public) != known:
-            raise MalformedText(place, f"mã khóa {known.hex()} không phải của khóa này")
-        return cls(name, known, algorithm, public)
+        name, claimed_id, algorithm, public = _parse_key_line(text, place)
+        if key_id(name, algorithm, public) != claimed_id:
+            raise MalformedText(place, f"mã khóa {claimed_id.hex()} không phải của khóa này")
+        return cls(name, claimed_id, algorithm, public)
 
     def text(self) -> str:
         """Return the key as one line, without a newline."""
-        return _written(self.name, self.key_id, self.algorithm, self.public)
+        return _key_line(self.name, self.key_id, self.algorithm, self.public)
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,20 +88,20 @@ class SignerKey:
         if not text.startswith(_PRIVATE):
             raise MalformedText(place, f"không bắt đầu bằng {_PRIVATE}")
         try:
-            return cls(*_read(text.removeprefix(_PRIVATE), place))
+            return cls(*_parse_key_line(text.removeprefix(_PRIVATE), place))
         except MalformedText:
             raise MalformedText(place, "không phải một dòng khóa ký hợp lệ") from None
 
     def text(self) -> str:
         """Return the key as one line, without a newline: a secret."""
-        return _PRIVATE + _written(self.name, self.key_id, self.algorithm, self.seed)
+        return _PRIVATE + _key_line(self.name, self.key_id, self.algorithm, self.seed)
 
     def verifier(self, public: bytes) -> VerifierKey:
         """Return the public key. NoteError: the id does not match name and public key."""
-        made = VerifierKey.of(self.name, self.algorithm, public)
-        if made.key_id != self.key_id:
+        verifier_key = VerifierKey.of(self.name, self.algorithm, public)
+        if verifier_key.key_id != self.key_id:
             raise NoteError(f"khóa bí mật của {self.name}: mã khóa không phải của khóa này")
-        return made
+        return verifier_key
 
 
 def other_key(text: str, place: str = "khóa công khai") -> str | None:
@@ -110,7 +110,7 @@ def other_key(text: str, place: str = "khóa công khai") -> str | None:
     None: its type is supported, or it is no key. MalformedText: an ML-DSA-44 key with a wrong id.
     """
     try:
-        name, known, data = _split(text, place)
+        name, claimed_id, data = _split_key_line(text, place)
     except MalformedText:
         return None
     if not data[1:] or data[0] in _ALGORITHMS:
@@ -119,32 +119,32 @@ def other_key(text: str, place: str = "khóa công khai") -> str | None:
         return f"{name} (loại chữ ký 0x{data[0]:02x})"
     if len(data) != 1 + _ML_DSA_44_BYTES:
         raise MalformedText(place, f"khóa có {len(data) - 1} byte, phải là {_ML_DSA_44_BYTES}")
-    if key_id(name, data[0], data[1:]) != known:
-        raise MalformedText(place, f"mã khóa {known.hex()} không phải của khóa này")
+    if key_id(name, data[0], data[1:]) != claimed_id:
+        raise MalformedText(place, f"mã khóa {claimed_id.hex()} không phải của khóa này")
     return f"{name} (ML-DSA-44)"
 
 
-def _read(text: str, place: str) -> tuple[str, bytes, int, bytes]:
+def _parse_key_line(text: str, place: str) -> tuple[str, bytes, int, bytes]:
     """Return name, id, signature type and key material of a line `name+id+base64`."""
-    name, known, data = _split(text, place)
+    name, claimed_id, data = _split_key_line(text, place)
     if not data or data[0] not in _ALGORITHMS:
         raise MalformedText(place, f"loại chữ ký chưa được hỗ trợ: 0x{data[:1].hex() or '--'}")
     if len(data) != 1 + _KEY_BYTES:
         raise MalformedText(place, f"khóa có {len(data) - 1} byte, phải là {_KEY_BYTES}")
-    return name, known, data[0], data[1:]
+    return name, claimed_id, data[0], data[1:]
 
 
-def _split(text: str, place: str) -> tuple[str, bytes, bytes]:
+def _split_key_line(text: str, place: str) -> tuple[str, bytes, bytes]:
     """Return name, id, and the signature type with the key material."""
     name, _, rest = text.partition("+")
-    written, _, material = rest.partition("+")
+    id_text, _, material = rest.partition("+")
     check_name(name, place)
-    known = written.encode("ascii", "replace")
-    if len(written) != 2 * ID_BYTES or known.strip(b"0123456789abcdef"):
-        raise MalformedText(place, f"mã khóa phải là 8 chữ số hex thường: {shown(written)}")
-    return name, bytes.fromhex(written), bytes_of(material, place)
+    id_ascii = id_text.encode("ascii", "replace")
+    if len(id_text) != 2 * ID_BYTES or id_ascii.strip(b"0123456789abcdef"):
+        raise MalformedText(place, f"mã khóa phải là 8 chữ số hex thường: {shown(id_text)}")
+    return name, bytes.fromhex(id_text), bytes_of(material, place)
 
 
-def _written(name: str, known: bytes, algorithm: int, material: bytes) -> str:
+def _key_line(name: str, id_bytes: bytes, algorithm: int, material: bytes) -> str:
     """Return `name+id+base64`."""
-    return f"{name}+{known.hex()}+{base64_of(bytes([algorithm]) + material)}"
+    return f"{name}+{id_bytes.hex()}+{base64_of(bytes([algorithm]) + material)}"

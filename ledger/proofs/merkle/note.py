@@ -47,11 +47,11 @@ class SignatureLine:
     @classmethod
     def parse(cls, line: str, place: str = "dòng chữ ký") -> Self:
         """Return the signature in a line (without its newline)."""
-        name, space, written = line.removeprefix(_DASH).partition(" ")
+        name, space, base64_text = line.removeprefix(_DASH).partition(" ")
         if not line.startswith(_DASH) or not space:
             raise MalformedText(place, f"không phải dòng chữ ký: {shown(line)}")
         check_name(name, place)
-        data = bytes_of(written, place)
+        data = bytes_of(base64_text, place)
         if len(data) <= ID_BYTES:
             raise MalformedText(place, "chữ ký quá ngắn")
         return cls(name, data[:ID_BYTES], data[ID_BYTES:])
@@ -61,7 +61,7 @@ class SignatureLine:
         return f"{_DASH}{self.name} {base64_of(self.key_id + self.blob)}\n"
 
     def by(self, key: VerifierKey | SignerKey) -> bool:
-        """Say whether this claims to be made with that key: same name and same id."""
+        """Return whether this claims to be made with that key: same name and same id."""
         return (self.name, self.key_id) == (key.name, key.key_id)
 
     def cosigned_at(self) -> int:
@@ -87,14 +87,14 @@ class Note:
         if "" not in lines[1:]:
             raise MalformedText(at_line(first + len(lines)), "thiếu dòng trống trước chữ ký")
         blank = len(lines) - 1 - lines[::-1].index("")
-        signed = lines[blank + 1 :]
-        if not signed:
+        signature_lines = lines[blank + 1 :]
+        if not signature_lines:
             raise MalformedText(at_line(first + blank + 1), "không có chữ ký nào")
-        if len(signed) > SIGNATURES:
+        if len(signature_lines) > SIGNATURES:
             raise MalformedText(at_line(first + blank + 1), f"quá {SIGNATURES} chữ ký")
         signatures = (
             SignatureLine.parse(line, at_line(number))
-            for number, line in enumerate(signed, start=first + blank + 1)
+            for number, line in enumerate(signature_lines, start=first + blank + 1)
         )
         return cls("".join(f"{line}\n" for line in lines[:blank]), tuple(signatures))
 
@@ -106,9 +106,9 @@ class Note:
         """Return the note as it is stored in a file."""
         return self.written().encode()
 
-    def with_signatures(self, *more: SignatureLine) -> Self:
+    def with_signatures(self, *new_signatures: SignatureLine) -> Self:
         """Return the note with further signatures added at the end."""
-        return type(self)(self.text, (*self.signatures, *more))
+        return type(self)(self.text, (*self.signatures, *new_signatures))
 
 
 def sign(text: str, key: SignerKey, sign_fn: Sign, at: int | None = None) -> SignatureLine:
@@ -126,12 +126,12 @@ def sign(text: str, key: SignerKey, sign_fn: Sign, at: int | None = None) -> Sig
 
 
 def signed_with(text: str, line: SignatureLine, key: VerifierKey, verify: Verify) -> bool:
-    """Say whether a signature line is a valid signature of this text by that key."""
+    """Return whether a signature line is a valid signature of this text by that key."""
     if not line.by(key):
         return False
     if key.algorithm == COSIGNATURE:
-        at, signature = read_blob(line.blob)
-        return verify(key.public, cosigned_message(text, at), signature)
+        timestamp, signature = read_blob(line.blob)
+        return verify(key.public, cosigned_message(text, timestamp), signature)
     return verify(key.public, text.encode(), line.blob)
 
 
@@ -140,20 +140,20 @@ def open_note(note: Note, keys: Iterable[VerifierKey], verify: Verify) -> tuple[
 
     NoteError: a known key's signature is invalid, one key signed twice, or no known key signed.
     """
-    known: dict[tuple[str, bytes], VerifierKey] = {}
+    trusted_keys: dict[tuple[str, bytes], VerifierKey] = {}
     for key in keys:
-        if known.setdefault((key.name, key.key_id), key) != key:
+        if trusted_keys.setdefault((key.name, key.key_id), key) != key:
             raise NoteError(f"hai khóa khác nhau cùng tên {key.name} và cùng mã {key.key_id.hex()}")
-    verified: dict[tuple[str, bytes], SignatureLine] = {}
+    valid_lines: dict[tuple[str, bytes], SignatureLine] = {}
     for number, line in enumerate(note.signatures, start=1):
         identity = line.name, line.key_id
-        if identity not in known:
+        if identity not in trusted_keys:
             continue
-        if identity in verified:
+        if identity in valid_lines:
             raise NoteError(f"chữ ký thứ {number}: khóa {line.name} đã ký ở trên")
-        if not signed_with(note.text, line, known[identity], verify):
+        if not signed_with(note.text, line, trusted_keys[identity], verify):
             raise NoteError(f"chữ ký thứ {number}: sai đối với khóa {line.name}")
-        verified[identity] = line
-    if not verified:
+        valid_lines[identity] = line
+    if not valid_lines:
         raise NoteError("không có chữ ký nào của khóa được tin cậy")
-    return tuple(verified.values())
+    return tuple(valid_lines.values())

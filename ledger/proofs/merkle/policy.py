@@ -68,8 +68,8 @@ class Policy:
     @classmethod
     def parse(cls, data: bytes | str) -> Self:
         """Return the policy in a file. MalformedText: anything that tlog-policy does not allow."""
-        read = vars(_Reading.of(data))
-        return cls(**{name: read[name] for name in cls.__slots__})
+        attributes = vars(_Reading.of(data))
+        return cls(**{name: attributes[name] for name in cls.__slots__})
 
     def warnings(self) -> tuple[str, ...]:
         """Return which keys are skipped, and whether the quorum can no longer be reached."""
@@ -86,16 +86,18 @@ class Policy:
             )
         return tuple(lines)
 
-    def satisfied_by(self, cosigned: Collection[str]) -> bool:
-        """Say whether these witnesses (by their names in the policy) form a quorum."""
-        return self.quorum == NONE or self._stands(self.quorum, frozenset(cosigned))
+    def satisfied_by(self, cosigners: Collection[str]) -> bool:
+        """Return whether these witnesses (by their names in the policy) form a quorum."""
+        return self.quorum == NONE or self._is_satisfied(self.quorum, frozenset(cosigners))
 
-    def _stands(self, name: str, cosigned: frozenset[str]) -> bool:
-        """Say whether a witness or group is satisfied by the witnesses that have cosigned."""
+    def _is_satisfied(self, name: str, cosigners: frozenset[str]) -> bool:
+        """Return whether a witness or group is satisfied by the witnesses that have cosigned."""
         group = self.groups.get(name)
         if group is None:
-            return name in cosigned
-        return sum(self._stands(member, cosigned) for member in group.members) >= group.needed
+            return name in cosigners
+        return (
+            sum(self._is_satisfied(member, cosigners) for member in group.members) >= group.needed
+        )
 
     def open(self, note: Note, verify: Verify) -> Opened:
         """Return the checkpoint in a note that a listed log signed and a quorum cosigned.
@@ -107,20 +109,22 @@ class Policy:
         logs = [key for key in self.logs if key.name == checkpoint.origin]
         if not logs:
             raise NoteError(f"chính sách không có nhật ký {shown(checkpoint.origin)}")
-        verified = open_note(note, [*logs, *self.witnesses.values()], verify)
-        log = next((line for line in verified if any(map(line.by, logs))), None)
+        valid_lines = open_note(note, [*logs, *self.witnesses.values()], verify)
+        log = next((line for line in valid_lines if any(map(line.by, logs))), None)
         if log is None:
             raise NoteError(f"nhật ký {checkpoint.origin} không ký điểm kiểm này")
-        witnessed = {
+        cosigning_times = {
             name: line.cosigned_at()
             for name, key in self.witnesses.items()
-            for line in verified
+            for line in valid_lines
             if line.by(key)
         }
-        if not self.satisfied_by(witnessed):
-            signed = ", ".join(map(printable, witnessed)) or "không ai"
-            raise NoteError(f"chưa đủ nhân chứng theo {printable(self.quorum)}: {signed} đồng ký")
-        return Opened(checkpoint, log, witnessed)
+        if not self.satisfied_by(cosigning_times):
+            cosigners = ", ".join(map(printable, cosigning_times)) or "không ai"
+            raise NoteError(
+                f"chưa đủ nhân chứng theo {printable(self.quorum)}: {cosigners} đồng ký"
+            )
+        return Opened(checkpoint, log, cosigning_times)
 
 
 class _Reading:
@@ -147,8 +151,8 @@ class _Reading:
             raise MalformedText(at_line(len(lines) + 1), "bị cắt: không có dấu xuống dòng ở cuối")
         reading = cls()
         for number, line in enumerate(lines, start=1):
-            if found := _ODD.search(line):
-                raise MalformedText(at_line(number), f"ký tự không hợp lệ U+{ord(found[0]):04X}")
+            if match := _ODD.search(line):
+                raise MalformedText(at_line(number), f"ký tự không hợp lệ U+{ord(match[0]):04X}")
             reading.take(line.strip(" \t"), number)
         if not reading.quorum:
             raise MalformedText("chính sách", "thiếu dòng quorum")
@@ -166,7 +170,7 @@ class _Reading:
                 if not self._skips(vkey, number):
                     self._log(vkey, url, place)
             case ["witness", name, vkey, *url] if len(url) <= 1:
-                self._free(name, place)
+                self._require_unused(name, place)
                 if self._skips(vkey, number):
                     self._absent.add(name)
                 else:
@@ -187,7 +191,7 @@ class _Reading:
 
     def _log(self, vkey: str, url: list[str], place: str) -> None:
         key = _key(vkey, ED25519, place)
-        if any(key.public == known.public for known in self.logs):
+        if any(key.public == other.public for other in self.logs):
             raise MalformedText(place, f"khóa của nhật ký {key.name} đã có ở trên")
         self.logs += (key,)
         if url:
@@ -195,30 +199,30 @@ class _Reading:
 
     def _witness(self, name: str, vkey: str, url: list[str], place: str) -> None:
         key = _key(vkey, COSIGNATURE, place)
-        if any(key.public == known.public for known in self.witnesses.values()):
+        if any(key.public == other.public for other in self.witnesses.values()):
             raise MalformedText(place, f"khóa của nhân chứng {key.name} đã có ở trên")
         self.witnesses[name] = key
         if url:
             self.urls[name] = url[0]
 
-    def _group(self, name: str, needed: str, members: list[str], place: str) -> None:
-        self._free(name, place)
-        used = {member for group in self.groups.values() for member in group.members}
+    def _group(self, name: str, threshold_text: str, members: list[str], place: str) -> None:
+        self._require_unused(name, place)
+        grouped_names = {member for group in self.groups.values() for member in group.members}
         for member in members:
             self._known(member, place)
-            if member in used:
+            if member in grouped_names:
                 raise MalformedText(place, f"{printable(member)} đã thuộc một nhóm")
-            used.add(member)
-        match needed:
+            grouped_names.add(member)
+        match threshold_text:
             case "all":
-                k = len(members)
+                threshold = len(members)
             case "any":
-                k = 1
+                threshold = 1
             case _:
-                k = decimal_of(needed, place, len(members))
-        if k == 0:
+                threshold = decimal_of(threshold_text, place, len(members))
+        if threshold == 0:
             raise MalformedText(place, "một nhóm cần ít nhất một thành viên đồng ký")
-        self.groups[name] = Group(k, tuple(members))
+        self.groups[name] = Group(threshold, tuple(members))
 
     def _quorum(self, name: str, place: str) -> None:
         if self.quorum:
@@ -231,7 +235,7 @@ class _Reading:
         """Return the names of all witnesses and groups defined so far."""
         return {*self.witnesses, *self.groups, *self._absent}
 
-    def _free(self, name: str, place: str) -> None:
+    def _require_unused(self, name: str, place: str) -> None:
         """Refuse a name that is already defined or reserved."""
         if name == NONE or name in self._names():
             raise MalformedText(place, f"tên đã được dùng: {printable(name)}")

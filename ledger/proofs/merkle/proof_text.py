@@ -44,15 +44,15 @@ class TlogProof:
         lines = lines_of(data, "bằng chứng")
         if lines[0] != HEADING:
             raise MalformedText(at_line(1), f"không phải {HEADING}")
-        at, extra = 1, None
-        if lines[at:] and lines[at].startswith(_EXTRA):
-            extra = bytes_of(lines[at].removeprefix(_EXTRA), at_line(at + 1))
-            at += 1
-        if not lines[at:] or not lines[at].startswith(_INDEX):
-            raise MalformedText(at_line(at + 1), "thiếu dòng index")
-        index = decimal_of(lines[at].removeprefix(_INDEX), at_line(at + 1))
-        at += 1
-        hashes, note = split_at_blank(lines, at)
+        cursor, extra = 1, None
+        if lines[cursor:] and lines[cursor].startswith(_EXTRA):
+            extra = bytes_of(lines[cursor].removeprefix(_EXTRA), at_line(cursor + 1))
+            cursor += 1
+        if not lines[cursor:] or not lines[cursor].startswith(_INDEX):
+            raise MalformedText(at_line(cursor + 1), "thiếu dòng index")
+        index = decimal_of(lines[cursor].removeprefix(_INDEX), at_line(cursor + 1))
+        cursor += 1
+        hashes, note = split_at_blank(lines, cursor)
         return cls(index, hashes, note, extra)
 
     def text(self) -> str:
@@ -71,18 +71,18 @@ class TlogProof:
         `NoteError`: the policy does not accept the checkpoint. `ProofError`: its tree does not
         include the entry.
         """
-        opened = policy.open(self.note, verify)
-        tree = opened.checkpoint
+        trusted_checkpoint = policy.open(self.note, verify)
+        tree = trusted_checkpoint.checkpoint
         verify_inclusion(leaf, self.index, tree.size, self.hashes, tree.root)
-        return opened
+        return trusted_checkpoint
 
 
-def split_at_blank(lines: list[str], at: int) -> tuple[tuple[bytes, ...], Note]:
-    """Return the hashes from line `at` (from 0) to the blank line, and the note after it."""
-    if "" not in lines[at:]:
+def split_at_blank(lines: list[str], start: int) -> tuple[tuple[bytes, ...], Note]:
+    """Return the hashes from line `start` (from 0) to the blank line, and the note after it."""
+    if "" not in lines[start:]:
         raise MalformedText(at_line(len(lines) + 1), "thiếu dòng trống trước điểm kiểm")
-    blank = lines.index("", at)
-    hashes = hashes_of(lines[at:blank], at + 1)
+    blank = lines.index("", start)
+    hashes = hashes_of(lines[start:blank], start + 1)
     first = blank + 2
     below = "".join(f"{line}\n" for line in lines[blank + 1 :])
     if not below:

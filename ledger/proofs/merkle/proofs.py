@@ -21,17 +21,17 @@ class _Nodes:
         self._read = read_tile
         self._known: dict[tuple[int, int], bytes] = {}
 
-    def complete(self, height: int, n: int) -> bytes:
-        """Return the n-th node over 2^height leaves, all of which are in the tree."""
-        level, within = divmod(height, HEIGHT)
-        index, first = divmod(n << within, WIDTH)
+    def complete(self, height: int, node_index: int) -> bytes:
+        """Return node `node_index` of those over 2^height leaves, all of which are in the tree."""
+        level, height_in_tile = divmod(height, HEIGHT)
+        index, first = divmod(node_index << height_in_tile, WIDTH)
         if (level, index) not in self._known:
             width = min(WIDTH, (self._size >> HEIGHT * level) - index * WIDTH)
             self._known[level, index] = checked_tile(self._read, Tile(level, index, width))
         tile = self._known[level, index]
-        below = tile[first * HASH_BYTES : (first + (1 << within)) * HASH_BYTES]
+        below = tile[first * HASH_BYTES : (first + (1 << height_in_tile)) * HASH_BYTES]
         whole_and_lowest = level == 0 and len(tile) == WIDTH * HASH_BYTES
-        return fold(below) if whole_and_lowest else _remembered(below)
+        return fold(below) if whole_and_lowest else _cached_fold(below)
 
     def edge(self, begin: int, end: int) -> list[bytes]:
         """Return the complete subtrees over leaves [begin, end), largest first.
@@ -39,12 +39,12 @@ class _Nodes:
         `begin` is a multiple of the largest power of two not above `end - begin`, as in every
         subtree that RFC 6962 uses.
         """
-        found = []
+        subtrees = []
         while begin < end:
             height = (end - begin).bit_length() - 1
-            found.append(self.complete(height, begin >> height))
+            subtrees.append(self.complete(height, begin >> height))
             begin += 1 << height
-        return found
+        return subtrees
 
     def root(self, begin: int, end: int) -> bytes:
         """Return MTH(D[begin:end]) of RFC 6962, for at least one leaf."""
@@ -54,7 +54,7 @@ class _Nodes:
         return root
 
 
-_remembered = lru_cache(maxsize=4096)(fold)
+_cached_fold = lru_cache(maxsize=4096)(fold)
 """`fold` with a cache of at most 16 MB.
 
 Nearly every proof needs the nodes above the lowest tiles and at the right edge, and equal hashes
@@ -62,7 +62,7 @@ always have the same parent.
 """
 
 
-def _half(leaves: int) -> int:
+def _split_point(leaves: int) -> int:
     """Return the largest power of two below a number of leaves, where RFC 6962 splits a tree."""
     return 1 << (leaves - 1).bit_length() - 1
 
@@ -74,7 +74,7 @@ def inclusion_proof(index: int, size: int, read_tile: TileReader) -> list[bytes]
     nodes, path = _Nodes(size, read_tile), []
     begin, end = 0, size
     while end - begin > 1:
-        middle = begin + _half(end - begin)
+        middle = begin + _split_point(end - begin)
         if index < middle:
             path.append((middle, end))
             end = middle
@@ -87,8 +87,8 @@ def inclusion_proof(index: int, size: int, read_tile: TileReader) -> list[bytes]
 def consistency_proof(old: int, new: int, read_tile: TileReader) -> list[bytes]:
     """Return the proof that the tree of `new` leaves extends the tree of `old` leaves.
 
-    `read_tile` must have the tiles of both. Empty if nothing needs proof: for equal sizes, or an `old`
-    of 0 (C2SP tlog-witness).
+    `read_tile` must have the tiles of both. Empty if nothing needs proof: for equal sizes, or an
+    `old` of 0 (C2SP tlog-witness).
     """
     if not 0 <= old <= new <= LARGEST:
         raise ProofError(f"cây không thể lớn từ {old} lên {new} lá")
@@ -97,7 +97,7 @@ def consistency_proof(old: int, new: int, read_tile: TileReader) -> list[bytes]:
     nodes, path = _Nodes(new, read_tile), []
     begin, end = 0, new
     while end != old:
-        middle = begin + _half(end - begin)
+        middle = begin + _split_point(end - begin)
         if old <= middle:
             path.append((middle, end))
             end = middle
@@ -130,8 +130,8 @@ def root_by_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes]
     if not 0 <= index < size <= LARGEST:
         raise ProofError(f"lá {index} không nằm trong cây {size} lá")
     below = (index ^ (size - 1)).bit_length()
-    _sound((leaf,), 1)
-    _sound(proof, below + (index >> below).bit_count())
+    _require_hashes((leaf,), 1)
+    _require_hashes(proof, below + (index >> below).bit_count())
     root = leaf
     for height, neighbour in enumerate(proof):
         leftward = height >= below or index >> height & 1
@@ -153,18 +153,18 @@ def verify_consistency(
     """Raise ProofError unless the tree of `new` leaves extends the tree of `old` leaves."""
     if not 0 <= old <= new <= LARGEST:
         raise ProofError(f"cây không thể lớn từ {old} lên {new} lá")
-    _sound((old_root, new_root), 2)
+    _require_hashes((old_root, new_root), 2)
     if old == new:
-        _sound(proof, 0)
-        reached = old_root, old_root
+        _require_hashes(proof, 0)
+        roots = old_root, old_root
     elif old == 0:
-        _sound(proof, 0)
-        reached = EMPTY_ROOT, new_root
+        _require_hashes(proof, 0)
+        roots = EMPTY_ROOT, new_root
     else:
-        reached = _roots_by_consistency(old, new, proof, old_root)
-    if reached[0] != old_root:
+        roots = _roots_by_consistency(old, new, proof, old_root)
+    if roots[0] != old_root:
         raise ProofError(f"bằng chứng không dẫn tới gốc của cây {old} lá")
-    if reached[1] != new_root:
+    if roots[1] != new_root:
         raise ProofError(f"bằng chứng không dẫn từ cây {old} lá tới gốc của cây {new} lá")
 
 
@@ -180,22 +180,24 @@ def _roots_by_consistency(
     height = (old & -old).bit_length() - 1
     node, last = (old - 1) >> height, (new - 1) >> height
     below = (node ^ last).bit_length()
-    whole = old == 1 << height
-    _sound(proof, (not whole) + below + (node >> below).bit_count())
-    start, *path = (old_root, *proof) if whole else proof
-    was = now = start
+    is_whole_tree = old == 1 << height
+    _require_hashes(proof, (not is_whole_tree) + below + (node >> below).bit_count())
+    start, *path = (old_root, *proof) if is_whole_tree else proof
+    old_hash = new_hash = start
     for step, neighbour in enumerate(path):
         if step >= below or node >> step & 1:
-            was, now = node_hash(neighbour, was), node_hash(neighbour, now)
+            old_hash, new_hash = node_hash(neighbour, old_hash), node_hash(neighbour, new_hash)
         else:
-            now = node_hash(now, neighbour)
-    return was, now
+            new_hash = node_hash(new_hash, neighbour)
+    return old_hash, new_hash
 
 
-def _sound(hashes: Sequence[bytes], expected: int) -> None:
+def _require_hashes(hashes: Sequence[bytes], expected: int) -> None:
     """Refuse a number of hashes that does not fit the sizes, and hashes of a wrong length."""
     if len(hashes) != expected:
         raise ProofError(f"có {len(hashes)} giá trị băm, phải là {expected}")
-    for number, known in enumerate(hashes, start=1):
-        if len(known) != HASH_BYTES:
-            raise ProofError(f"giá trị băm thứ {number} có {len(known)} byte, phải là {HASH_BYTES}")
+    for number, digest in enumerate(hashes, start=1):
+        if len(digest) != HASH_BYTES:
+            raise ProofError(
+                f"giá trị băm thứ {number} có {len(digest)} byte, phải là {HASH_BYTES}"
+            )

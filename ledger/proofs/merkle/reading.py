@@ -49,26 +49,26 @@ def at_line(number: int) -> str:
     return f"dòng {number}"
 
 
-def lines_of(data: bytes | str, what: str, first: int = 1) -> list[str]:
+def lines_of(data: bytes | str, subject: str, first: int = 1) -> list[str]:
     """Return the lines of a text without their newlines; the last one must end in a newline too.
 
     `first` is the number of its first line in the file that people see. MalformedText: not UTF-8,
     too long, empty, an incomplete last line, or a control character (including carriage return).
     """
     if len(data) > TEXT_BYTES:
-        raise MalformedText(what, f"dài quá {TEXT_BYTES} byte")
-    encoded = data if isinstance(data, bytes) else data.encode("utf-8", "surrogatepass")
+        raise MalformedText(subject, f"dài quá {TEXT_BYTES} byte")
+    raw_bytes = data if isinstance(data, bytes) else data.encode("utf-8", "surrogatepass")
     try:
-        text = encoded.decode("utf-8")
+        text = raw_bytes.decode("utf-8")
     except UnicodeDecodeError as error:
-        line = encoded.count(b"\n", 0, error.start) + first
+        line = raw_bytes.count(b"\n", 0, error.start) + first
         raise MalformedText(at_line(line), "không phải UTF-8") from None
-    if found := _CONTROL.search(text):
-        line = text.count("\n", 0, found.start()) + first
-        named = "kết thúc dòng bằng CR" if found[0] == "\r" else f"U+{ord(found[0]):04X}"
-        raise MalformedText(at_line(line), f"có ký tự điều khiển ({named})")
+    if match := _CONTROL.search(text):
+        line = text.count("\n", 0, match.start()) + first
+        character_name = "kết thúc dòng bằng CR" if match[0] == "\r" else f"U+{ord(match[0]):04X}"
+        raise MalformedText(at_line(line), f"có ký tự điều khiển ({character_name})")
     if not text:
-        raise MalformedText(what, "trống")
+        raise MalformedText(subject, "trống")
     lines = text.split("\n")
     if lines.pop():
         raise MalformedText(at_line(len(lines) + first), "bị cắt: không có dấu xuống dòng ở cuối")

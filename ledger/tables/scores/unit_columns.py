@@ -1,4 +1,4 @@
-"""Tell whose figures a column has: of which unit, and of which layer (tự chấm, thẩm định).
+"""Find out whose figures a column has: of which unit, and of which layer (tự chấm, thẩm định).
 
 The usual summary (bảng tổng hợp) has criteria down, and a column for each unit. A unit's name may
 also stand above several columns, such as «Tự chấm» and «Thẩm định», or below.
@@ -60,22 +60,26 @@ def unit_columns(sheet: Sheet, units: Mapping[str, str], layer: str = OWN) -> Un
     sheet.grid.offered |= dict.fromkeys(units.values())
     if header is None or not header.places:
         return None
-    places = {c: at for c, at in header.places.items() if c in {"number", "name", "max"}}
+    places = {c: index for c, index in header.places.items() if c in {"number", "name", "max"}}
     upper, *lower = sheet.rows[header.first : header.first + 2]
     lower = [row for row in lower if _continues_header(row, upper, places)]
-    headings, named, above = [], {}, ""
-    for at in range(width_of(sheet.rows[header.first :])):
-        under = words(cell_at(lower[0], at)) if lower else ""
-        above = words(cell_at(upper, at)) or (above if under else "")
-        texts = [ruled] if (ruled := sheet.grid.ruled_columns.get(at)) else [above, under]
+    headings, column_units, above = [], {}, ""
+    for index in range(width_of(sheet.rows[header.first :])):
+        lower_text = words(cell_at(lower[0], index)) if lower else ""
+        above = words(cell_at(upper, index)) or (above if lower_text else "")
+        texts = [ruling] if (ruling := sheet.grid.ruled_columns.get(index)) else [above, lower_text]
         headings.append(": ".join(filter(None, texts)))
-        if at not in places.values() and IGNORED not in texts:
-            named[at] = next(filter(None, (unit_named(text, units) for text in texts)), None)
-    if len({*named.values()} - {None}) < (2 if "points" in header.places and layer == OWN else 1):
+        if index not in places.values() and IGNORED not in texts:
+            column_units[index] = next(
+                filter(None, (unit_named(text, units) for text in texts)), None
+            )
+    if len({*column_units.values()} - {None}) < (
+        2 if "points" in header.places and layer == OWN else 1
+    ):
         return None
     last = header.first + len(lower)
     bare = Header(header.first, last, places, headings, called=header.called)
-    return UnitColumns(with_numbers(bare, sheet.rows), named)
+    return UnitColumns(with_numbers(bare, sheet.rows), column_units)
 
 
 def _continues_header(row: SheetRow, upper: SheetRow, places: Mapping[str, int]) -> bool:
@@ -86,56 +90,66 @@ def _continues_header(row: SheetRow, upper: SheetRow, places: Mapping[str, int])
 
 
 def scored_columns(
-    reading: FileReading, sheet: Sheet, found: UnitColumns, units: Mapping[str, str], layer: str
+    reading: FileReading, sheet: Sheet, summary: UnitColumns, units: Mapping[str, str], layer: str
 ) -> dict[str, int]:
     """Return the column of each unit that has points of a layer; ask where that is not clear."""
-    header, of_unit = found.header, dict[str, dict[int, str]]()
-    if (crossed := _cross_scored(reading, sheet, found, units)) is not None:
-        return {} if layer == REPEATED else crossed
-    for at, named in found.units.items():
-        parts = re.split(r": |\(", header.heading(at))
+    header, columns_by_unit = summary.header, dict[str, dict[int, str]]()
+    if (
+        cross_scored_columns := _ask_about_cross_scoring(reading, sheet, summary, units)
+    ) is not None:
+        return {} if layer == REPEATED else cross_scored_columns
+    for index, named_unit in summary.units.items():
+        parts = re.split(r": |\(", header.heading(index))
         telling = [part for part in parts if not (_is_bare(part) or layers_in(part))]
         name = next((part for part in parts if unit_named(part, units)), (*telling, "")[0])
-        unit, says = named, " ".join(part.strip(") ") for part in parts if part != name)
-        filled = filter(None, column_of(sheet, header, at))
-        if not any(is_figure(cell) or (named and _is_bare(says)) for cell in filled):
+        unit, says = named_unit, " ".join(part.strip(") ") for part in parts if part != name)
+        cells = filter(None, column_of(sheet, header, index))
+        if not any(is_figure(cell) or (named_unit and _is_bare(says)) for cell in cells):
             continue
-        if unit is None and not _NO_UNIT.match(plain(header.heading(at))):
-            fault = at_header(reading, sheet, header, at, "không rõ là điểm của đơn vị nào")
-            asks = f"Điểm ở {header.label(at)} là của đơn vị nào?"
+        if unit is None and not _NO_UNIT.match(plain(header.heading(index))):
+            fault = at_header(reading, sheet, header, index, "không rõ là điểm của đơn vị nào")
+            asks = f"Điểm ở {header.label(index)} là của đơn vị nào?"
             unit = asked_unit(reading, fault, name, asks, units, "không đọc cột này")
         if unit and unit in units:
-            of_unit.setdefault(unit, {})[at] = says
-    taken = {
+            columns_by_unit.setdefault(unit, {})[index] = says
+    chosen_columns = {
         unit: place
-        for unit, columns in of_unit.items()
+        for unit, columns in columns_by_unit.items()
         if (place := layer_column(reading, sheet, header, columns, layer, units[unit])) is not None
     }
-    if unread := [at for at in found.units if at not in taken.values() and header.heading(at)]:
+    if unread := [
+        index
+        for index in summary.units
+        if index not in chosen_columns.values() and header.heading(index)
+    ]:
         remark(reading, f"bỏ qua cột {', '.join(map(header.named, unread))}")
-    return taken
+    return chosen_columns
 
 
-def _cross_scored(
-    reading: FileReading, sheet: Sheet, found: UnitColumns, units: Mapping[str, str]
+def _ask_about_cross_scoring(
+    reading: FileReading, sheet: Sheet, summary: UnitColumns, units: Mapping[str, str]
 ) -> dict[str, int] | None:
     """Ask whether the columns name those who scored the unit above the table (chấm chéo).
 
     Return that unit with the chosen column, if any; None if each column has its own unit's points.
     """
-    header, across = found.header, {*found.units.values()} - {None}
+    header, across = summary.header, {*summary.units.values()} - {None}
     head = paper_head(sheet, header)
-    scored = next((match[1] for line in head.lines if (match := _SCORED.search(line))), "")
-    unit = unit_in_head([scored or head.title], "", units)
-    if not (unit or scored) and head.named(units) not in across:  # else it only wrote the table
+    scored_name = next((match[1] for line in head.lines if (match := _SCORED.search(line))), "")
+    unit = unit_in_head([scored_name or head.title], "", units)
+    if (
+        not (unit or scored_name) and head.named(units) not in across
+    ):  # else it only wrote the table
         unit = head.named(units)
-    if not (name := units[unit] if unit else scored) or across == {unit}:
+    if not (name := units[unit] if unit else scored_name) or across == {unit}:
         return None
-    filled = (at for at in found.units if any(map(is_figure, column_of(sheet, header, at))))
-    columns = {letters(at): at for at in filled if unit}
-    options = {key: f"của {name}, lấy {header.label(at)}" for key, at in columns.items()}
+    figure_columns = (
+        index for index in summary.units if any(map(is_figure, column_of(sheet, header, index)))
+    )
+    columns = {letters(index): index for index in figure_columns if unit}
+    options = {key: f"của {name}, lấy {header.label(index)}" for key, index in columns.items()}
     options |= {_EACH: "của từng đơn vị có tên ở đầu cột", NO: "không đọc bảng này"}
-    fault = at_header(reading, sheet, header, min(found.units), "không rõ là điểm của đơn vị nào")
+    fault = at_header(reading, sheet, header, min(summary.units), "không rõ là điểm của đơn vị nào")
     asks = f"Đầu bảng ghi {name}, các cột lại ghi đơn vị khác. Đây là điểm của ai?"
     if (answer := choose(reading, fault, asks, options)) == _EACH:
         return None
@@ -143,13 +157,18 @@ def _cross_scored(
 
 
 def asked_unit(
-    reading: FileReading, at: FileFault, name: str, asks: str, units: Mapping[str, str], skip: str
+    reading: FileReading,
+    fault: FileFault,
+    name: str,
+    asks: str,
+    units: Mapping[str, str],
+    skip: str,
 ) -> str | None:
     """Ask whose figures these are; return the unit, or NO. A page first offers the near names."""
     about_name, near = which_unit(name.upper(), units)  # one answer, also for a letterhead
     has_near = reading.answers.preview and len(near) > 1
-    chosen = choose(reading, at, about_name, near) if has_near else NO
-    return choose(reading, at, asks, {**units, NO: skip}) if chosen == NO else chosen
+    answer = choose(reading, fault, about_name, near) if has_near else NO
+    return choose(reading, fault, asks, {**units, NO: skip}) if answer == NO else answer
 
 
 def layer_column(
@@ -158,7 +177,7 @@ def layer_column(
     header: Header,
     columns: Mapping[int, str],
     layer: str,
-    whose: str,
+    owner: str,
     *,
     is_form: bool = False,
 ) -> int | None:
@@ -167,45 +186,61 @@ def layer_column(
     A page asks wherever another one could be meant, once for all columns with the same words.
     In a form, a bare «Điểm» is no review unless the title says so.
     """
-    wanted, is_page = OWN if layer == REPEATED else layer, bool(reading.answers.preview)
-    called = [at for at, says in columns.items() if wanted in layers_in(says)]
-    if not columns or (layer == REPEATED and not called):
+    wanted_layer, is_page = OWN if layer == REPEATED else layer, bool(reading.answers.preview)
+    layer_columns = [index for index, says in columns.items() if wanted_layer in layers_in(says)]
+    if not columns or (layer == REPEATED and not layer_columns):
         return None
-    bare = [at for at, says in columns.items() if _is_bare(says)]
-    titled = set() if called else layers_in(" ".join(paper_head(sheet, header).lines))
-    fitting = called or (bare if wanted in titled or not (titled or is_form) else [])
+    bare = [index for index, says in columns.items() if _is_bare(says)]
+    title_layers = set() if layer_columns else layers_in(" ".join(paper_head(sheet, header).lines))
+    fitting = layer_columns or (
+        bare if wanted_layer in title_layers or not (title_layers or is_form) else []
+    )
     if layer == REPEATED:
         doubts = list[int]()
-    elif ruled := sheet.grid.ruled_columns.keys() & columns:
-        fitting, doubts = [*ruled.intersection(called)] or [*ruled.union(called, bare)], []
+    elif ruled_columns := sheet.grid.ruled_columns.keys() & columns:
+        fitting, doubts = (
+            [*ruled_columns.intersection(layer_columns)]
+            or [*ruled_columns.union(layer_columns, bare)],
+            [],
+        )
     else:
-        doubts = [at for at in columns if may_hold(columns[at], wanted) and at not in fitting]
-        doubts += [at for at in fitting if len(layers_in(columns[at]) or titled) > 1]
+        doubts = [
+            index
+            for index in columns
+            if may_hold(columns[index], wanted_layer) and index not in fitting
+        ]
+        doubts += [index for index in fitting if len(layers_in(columns[index]) or title_layers) > 1]
     if len(fitting) == 1 and not (doubts and is_page):
-        for at in doubts:
-            remark(reading, f"không rõ {header.label(at)} có phải {wanted}; {LOOK_AGAIN}")
+        for index in doubts:
+            remark(reading, f"không rõ {header.label(index)} có phải {wanted_layer}; {LOOK_AGAIN}")
         return fitting[0]
-    keys, asks = {plain(says): at for at, says in columns.items()}, f"Cột nào là {wanted}?"
-    candidates = {key: f"cột «{' '.join(columns[at].split())}»" for key, at in keys.items()}
+    keys, asks = (
+        {plain(says): index for index, says in columns.items()},
+        f"Cột nào là {wanted_layer}?",
+    )
+    candidates = {key: f"cột «{' '.join(columns[index].split())}»" for key, index in keys.items()}
     if not is_page or len(keys.keys() - {"", NO}) < len(columns):
-        keys, asks = {letters(at): at for at in columns}, f"Cột nào là {wanted} của {whose}?"
-        candidates = {key: header.label(at) for key, at in keys.items()}
-    fault = at_header(reading, sheet, header, min(columns), f"không rõ cột nào là {wanted}")
+        keys, asks = (
+            {letters(index): index for index in columns},
+            f"Cột nào là {wanted_layer} của {owner}?",
+        )
+        candidates = {key: header.label(index) for key, index in keys.items()}
+    fault = at_header(reading, sheet, header, min(columns), f"không rõ cột nào là {wanted_layer}")
     return keys.get(choose(reading, fault, asks, candidates | {NO: "không cột nào"}) or NO)
 
 
 def layers_in(text: str) -> set[str]:
     """Return the layers that a heading or a title names."""
-    said = plain(text.replace("(", " "))
-    return {layer for layer, named in _LAYERS.items() if named.search(said)}
+    plain_text = plain(text.replace("(", " "))
+    return {layer for layer, pattern in _LAYERS.items() if pattern.search(plain_text)}
 
 
 def may_hold(heading: str, layer: str) -> bool:
     """Return whether the figures under a heading could be those of a layer."""
-    if named := layers_in(heading):
-        return layer in named
-    said = plain(heading)
-    return not (_NO_SCORE.match(said) or (layer == OWN and _OF_OTHERS.search(said)))
+    if layers := layers_in(heading):
+        return layer in layers
+    plain_text = plain(heading)
+    return not (_NO_SCORE.match(plain_text) or (layer == OWN and _OF_OTHERS.search(plain_text)))
 
 
 def _is_bare(says: str) -> bool:

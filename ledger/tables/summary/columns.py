@@ -1,4 +1,4 @@
-"""Tell what each column of a summary (bảng tổng hợp) has: a total, a group, a rank, an award."""
+"""Classify each column of a summary (bảng tổng hợp): a total, a group, a rank, an award."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -148,7 +148,7 @@ class FigureColumn(NamedTuple):
         """Whether its heading suggests that it is made of other columns."""
         is_score = self.kind in {"part", "other"} and not self.is_called_maximum
         is_called = is_score and any(
-            _LIKE_A_TOTAL.search(plain(h)) for h in (self.group, self.above)
+            _LIKE_A_TOTAL.search(plain(heading)) for heading in (self.group, self.above)
         )
         return self.kind in {"total", "subtotal"} or bool(is_called)
 
@@ -170,10 +170,12 @@ class SummaryColumns(NamedTuple):
         """Note for the preview which rows are the header, and what each column was taken for."""
         grid, header = sheet.grid, self.header
         grid.header_rows = tuple(row.number for row in sheet.rows[header.first : header.last + 1])
-        grid.meanings = {at: says for name, says in _READ_AS.items() for at in self.all_of(name)}
-        for at, one in self.figures.items():
-            meaning = (one.layer or "total") if one.kind == "total" else one.kind
-            grid.meanings[at] = _READ_AS[meaning]
+        grid.meanings = {
+            index: says for name, says in _READ_AS.items() for index in self.all_of(name)
+        }
+        for index, column in self.figures.items():
+            meaning = (column.layer or "total") if column.kind == "total" else column.kind
+            grid.meanings[index] = _READ_AS[meaning]
 
 
 def one_line(*cells: Cell) -> str:
@@ -182,33 +184,46 @@ def one_line(*cells: Cell) -> str:
 
 
 def summary_columns(
-    sheet: Sheet, declared: Declared | None = None, *, guess: bool = False
+    sheet: Sheet, extra_columns: Declared | None = None, *, guess: bool = False
 ) -> SummaryColumns | None:
     """Return the columns of a sheet with units and sums; None if it has no such header.
 
-    Unless further columns are `declared`, it must have a rank or several layers of points.
+    Unless further columns are `extra_columns`, it must have a rank or several layers of points.
     `guess`: no heading need be known.
     """
-    known, layers = {**_KNOWN}, dict[str, str | None](_BY_WORDS | _WHOLE)
-    rows, declared = (sheet.rows[:LOOKED_AT], declared) if declared else ((), {})
+    known_headings, layers = {**_KNOWN}, dict[str, str | None](_BY_WORDS | _WHOLE)
+    rows, extra_columns = (sheet.rows[:LOOKED_AT], extra_columns) if extra_columns else ((), {})
     texts = {cell for row in rows for cell in row.cells or () if isinstance(cell, str)}
     for text in sorted({*texts, *sheet.grid.ruled_columns.values()}):
-        said = plain(text)
-        means = next((one for heading, one in declared.items() if heading.fullmatch(said)), "")
+        plain_text = plain(text)
+        means = next(
+            (
+                meaning
+                for heading, meaning in extra_columns.items()
+                if heading.fullmatch(plain_text)
+            ),
+            "",
+        )
         if means in {*LAYERS, "sum"}:
-            layers[said], means = means if means in LAYERS else None, "sum"
-        known |= {means: (*known.get(means, ()), text)} if means else {}
-    header = find_header(sheet.rows, known, _NEEDED)
+            layers[plain_text], means = means if means in LAYERS else None, "sum"
+        known_headings |= {means: (*known_headings.get(means, ()), text)} if means else {}
+    header = find_header(sheet.rows, known_headings, _NEEDED)
     if guess and not (header and header.places.keys() >= _NEEDED):
-        header = _by_contents(sheet, known) or header
-    if declared is WHOLE_TABLE:
+        header = _guess_header(sheet, known_headings) or header
+    if extra_columns is WHOLE_TABLE:
         sheet.grid.offered = dict.fromkeys(_READ_AS.values())
-        header = _as_ruled(sheet, known, header) if sheet.grid.ruled_columns else header
+        header = (
+            _apply_column_rulings(sheet, known_headings, header)
+            if sheet.grid.ruled_columns
+            else header
+        )
     if header is None or "unit" not in header.places:
         return None
     header, maxima = _with_rows_below(sheet, header, layers)
     sums = dict(_sums(header, layers))
-    is_summary = declared or "rank" in header.places or sum(bool(s[1]) for s in sums.values()) > 1
+    is_summary = (
+        extra_columns or "rank" in header.places or sum(bool(s[1]) for s in sums.values()) > 1
+    )
     if not (guess or (sums and is_summary)):
         return None
     last = max(
@@ -217,54 +232,68 @@ def summary_columns(
     sheet = replace(sheet, rows=sheet.rows[: max(last, header.last) + 1])  # without the signatures
     columns = SummaryColumns(_with_crossed_awards(sheet, header), sums, {})
     maxima = _bracketed_maxima(sheet, header) | maxima
-    return columns._replace(figures={c.at: c for c in _figures(sheet, columns, layers, maxima)})
+    return columns._replace(
+        figures={c.at: c for c in _figure_columns(sheet, columns, layers, maxima)}
+    )
 
 
-def _by_contents(sheet: Sheet, known: Mapping[str, tuple[str, ...]]) -> Header | None:
+def _guess_header(sheet: Sheet, known_headings: Mapping[str, tuple[str, ...]]) -> Header | None:
     """Return the header above the figures, with whichever of its headings are known."""
     if not (corner := corner_of(sheet)):
         return None
     first, unit = corner
-    written = dict(enumerate(map(words, sheet.rows[first].cells or ())))
-    headings = [written.get(at, "") for at in range(width_of(sheet.rows))]
+    header_cells = dict(enumerate(map(words, sheet.rows[first].cells or ())))
+    headings = [header_cells.get(index, "") for index in range(width_of(sheet.rows))]
     top = SheetRow(0, [*headings[:unit], _READ_AS["unit"], *headings[unit + 1 :]])
-    header = find_header([top, *sheet.rows[first + 1 :][:4]], known, frozenset({"unit"}))
+    header = find_header([top, *sheet.rows[first + 1 :][:4]], known_headings, frozenset({"unit"}))
     header = header if header and not header.first else Header(0, 0, {}, headings)
     header = header.with_place("unit", unit)._replace(first=first, last=first + header.last)
     return with_numbers(header, sheet.rows)
 
 
-def _as_ruled(
-    sheet: Sheet, known: Mapping[str, tuple[str, ...]], header: Header | None
+def _apply_column_rulings(
+    sheet: Sheet, known_headings: Mapping[str, tuple[str, ...]], header: Header | None
 ) -> Header | None:
     """Return the header with the headings that a person gave its columns."""
-    given = sheet.grid.ruled_columns
-    filled = (
-        n for n, row in enumerate(sheet.rows) if sum(map(bool, row.cells or ())) > len(_NEEDED)
+    rulings = sheet.grid.ruled_columns
+    wide_rows = (
+        row_index
+        for row_index, row in enumerate(sheet.rows)
+        if sum(map(bool, row.cells or ())) > len(_NEEDED)
     )
-    header = header or Header(first := next(filled, 0), first, {}, [])
-    written = dict(enumerate(header.headings))
-    headings = [given.get(at, written.get(at, "")) for at in range(width_of(sheet.rows))]
-    for at in (at for at, says in given.items() if says == _READ_AS["part"] and written.get(at)):
-        headings[at] = f"{_READ_AS['part']}: {written[at]}"
-    named = find_header([SheetRow(0, headings)], known, _NEEDED) or Header(0, 0, {}, headings)
-    units = [at for at, says in given.items() if says == _READ_AS["unit"]]
-    units += (at for name, at in header.places.items() if name == "unit" and at not in given)
-    named = named.with_place("unit", units[0]) if units else named
-    blocks = {at: block for at, block in header.blocks.items() if at not in given}
-    return named._replace(first=header.first, last=header.last, blocks=blocks)
+    header = header or Header(first := next(wide_rows, 0), first, {}, [])
+    old_headings = dict(enumerate(header.headings))
+    headings = [
+        rulings.get(index, old_headings.get(index, "")) for index in range(width_of(sheet.rows))
+    ]
+    for index in (
+        index
+        for index, says in rulings.items()
+        if says == _READ_AS["part"] and old_headings.get(index)
+    ):
+        headings[index] = f"{_READ_AS['part']}: {old_headings[index]}"
+    new_header = find_header([SheetRow(0, headings)], known_headings, _NEEDED) or Header(
+        0, 0, {}, headings
+    )
+    units = [index for index, says in rulings.items() if says == _READ_AS["unit"]]
+    units += (
+        index for name, index in header.places.items() if name == "unit" and index not in rulings
+    )
+    new_header = new_header.with_place("unit", units[0]) if units else new_header
+    blocks = {index: block for index, block in header.blocks.items() if index not in rulings}
+    return new_header._replace(first=header.first, last=header.last, blocks=blocks)
 
 
 def _sums(
     header: Header, layers: Mapping[str, str | None]
 ) -> Iterator[tuple[int, tuple[str, str | None]]]:
     """Yield the columns with sums; a merged heading above one names its group."""
-    for at, heading in enumerate(map(plain, header.headings)):
-        group = one_line(header.blocks.get(at, ""))
+    for index, heading in enumerate(map(plain, header.headings)):
+        group = one_line(header.blocks.get(index, ""))
         if layer := layers.get(heading):
-            yield at, ("" if layers.get(plain(group), "") is None else group, layer)
+            yield index, ("" if layers.get(plain(group), "") is None else group, layer)
         elif heading in layers and (not group or plain(group) in layers):
-            yield at, ("", layers.get(plain(group)))
+            yield index, ("", layers.get(plain(group)))
 
 
 def _with_rows_below(
@@ -281,16 +310,16 @@ def _with_rows_below(
         if not (is_worded or _A_MAXIMUM.fullmatch(begins)):
             break
         headings, blocks = dict(enumerate(header.headings)), {**header.blocks}
-        for at, text in texts.items():
-            is_divided = texts.get(at + 1) and not header.heading(at + 1)
+        for index, text in texts.items():
+            is_divided = texts.get(index + 1) and not header.heading(index + 1)
             if most := most_in(one_line(text)) or _figure(one_line(text.strip("()%"))):
-                maxima[at] = most
-            is_heading = at > unit_at and plain(text) and not is_figure(one_line(text))
-            if is_heading and (is_divided or plain(header.heading(at)) not in layers):
-                blocks[at] = next(filter(None, map(header.heading, range(at, -1, -1))), "")
-                headings[at] = text
-        listed = [headings.get(at, "") for at in range(max(headings) + 1)]
-        header = header._replace(last=header.last + 1, headings=listed, blocks=blocks)
+                maxima[index] = most
+            is_heading = index > unit_at and plain(text) and not is_figure(one_line(text))
+            if is_heading and (is_divided or plain(header.heading(index)) not in layers):
+                blocks[index] = next(filter(None, map(header.heading, range(index, -1, -1))), "")
+                headings[index] = text
+        heading_list = [headings.get(index, "") for index in range(max(headings) + 1)]
+        header = header._replace(last=header.last + 1, headings=heading_list, blocks=blocks)
         header = with_numbers(header, sheet.rows)
     return header, maxima
 
@@ -301,17 +330,19 @@ def _with_crossed_awards(sheet: Sheet, header: Header) -> Header:
     Words under the heading of ranks are grades, and figures under that of awards are points.
     """
     awards = {
-        at
-        for at, heading in enumerate(header.headings)
-        if "award" in {_means(heading), _means(header.blocks.get(at, ""))}
+        index
+        for index, heading in enumerate(header.headings)
+        if "award" in {_means(heading), _means(header.blocks.get(index, ""))}
         or (
             _AN_AWARD.match(one_line(heading))
-            and not any(map(is_figure, column_of(sheet, header, at)))
+            and not any(map(is_figure, column_of(sheet, header, index)))
         )
     }
-    cells = {at: column_of(sheet, header, at) for at in awards}
-    scored = {at for at in awards if has_figures(cells[at]) and {*cells[at]} - {"", "0", "1"}}
-    rivals = {"award": tuple(sorted(awards - scored))} if awards else {}
+    cells = {index: column_of(sheet, header, index) for index in awards}
+    with_points = {
+        index for index in awards if has_figures(cells[index]) and {*cells[index]} - {"", "0", "1"}
+    }
+    rivals = {"award": tuple(sorted(awards - with_points))} if awards else {}
     ranks = column_of(sheet, header, header.places["rank"]) if "rank" in header.places else ()
     if any(ranks) and "rank" not in header.rivals and not any(map(rank_in, ranks)):
         header = header.with_place("grade", header.places["rank"])
@@ -322,7 +353,7 @@ def _means(heading: str) -> str:
     return next((means for h, means in WHOLE_TABLE.items() if h.fullmatch(plain(heading))), "")
 
 
-def _figures(
+def _figure_columns(
     sheet: Sheet,
     columns: SummaryColumns,
     layers: Mapping[str, str | None],
@@ -330,25 +361,27 @@ def _figures(
 ) -> Iterator[FigureColumn]:
     """Yield the totals, and the other columns with figures."""
     header, sums = columns.header, columns.sums
-    worded = {at for name in {*header.places, "award"} - {"sum"} for at in columns.all_of(name)}
+    text_columns = {
+        index for name in {*header.places, "award"} - {"sum"} for index in columns.all_of(name)
+    }
     groups = {group for group, _ in sums.values()}
-    for at, written in enumerate(header.headings):
-        heading, block = one_line(written), one_line(header.blocks.get(at, ""))
+    for index, raw_heading in enumerate(header.headings):
+        heading, block = one_line(raw_heading), one_line(header.blocks.get(index, ""))
         layer = layers.get(plain(heading)) or layers.get(plain(block))
         group, most = block if plain(heading) in layers else heading, most_in(f"{heading} {block}")
-        marked = " ".join(re.findall(r"\w+", re.sub(r"\(.*?\)", " ", group.casefold())))
-        kinds = (kind for kind, says in _KINDS.items() if says.fullmatch(marked))
+        accented_text = " ".join(re.findall(r"\w+", re.sub(r"\(.*?\)", " ", group.casefold())))
+        kinds = (kind for kind, says in _KINDS.items() if says.fullmatch(accented_text))
         kind: FigureKind = next(kinds, "part")
-        if at in sums and (not sums[at][0] or (kind == "part" and groups == {group})):
+        if index in sums and (not sums[index][0] or (kind == "part" and groups == {group})):
             kind, group = "total", ""
         elif plain(heading) in layers:
             kind = kind if layer or kind != "part" else "subtotal"
-        elif at in worded or heading == IGNORED or plain(heading) in NUMBERING:
+        elif index in text_columns or heading == IGNORED or plain(heading) in NUMBERING:
             continue
         else:
-            cells = column_of(sheet, header, at)
+            cells = column_of(sheet, header, index)
             most = most_in(heading)
-            is_before = at < min([header.places["unit"], *sums]) and not (
+            is_before = index < min([header.places["unit"], *sums]) and not (
                 most or _A_PLACE.search(heading)
             )
             cells = (
@@ -361,15 +394,15 @@ def _figures(
             ):
                 continue
             if kind == "part" and most is None:
-                kind = _kind(heading, cells, is_after=at > max(sums, default=at))
-            is_last = worded.issuperset(range(at + 1, len(header.headings)))
-            if kind == "penalty" and is_last and not sums and marked.startswith("tổng"):
+                kind = _kind(heading, cells, is_after=index > max(sums, default=index))
+            is_last = text_columns.issuperset(range(index + 1, len(header.headings)))
+            if kind == "penalty" and is_last and not sums and accented_text.startswith("tổng"):
                 kind, group = "total", ""  # a table of nothing but deductions
-        kind = _RULED_KINDS.get(sheet.grid.ruled_columns.get(at, ""), kind)
+        kind = _RULED_KINDS.get(sheet.grid.ruled_columns.get(index, ""), kind)
         above, block = block, "" if plain(block) in layers else block
-        name = header.named(at) if heading else f"cột {letters(at)}"
+        name = header.named(index) if heading else f"cột {letters(index)}"
         yield FigureColumn(
-            at, kind, group, layer, maxima.get(at, most), block, name, _weight(heading), above
+            index, kind, group, layer, maxima.get(index, most), block, name, _weight(heading), above
         )
 
 
@@ -394,9 +427,9 @@ def _weight(heading: str) -> Decimal:
     >>> _weight("Học (hệ số 2)"), _weight("Khảo sát (30%)"), _weight("Nhóm 2")
     (Decimal('2.00'), Decimal('0.30'), Decimal('1'))
     """
-    stated = _WEIGHT.search(heading)
-    weight = stated and _figure(stated[1])
-    return weight / (100 if stated[2] else 1) if stated and weight else Decimal(1)
+    match = _WEIGHT.search(heading)
+    weight = match and _figure(match[1])
+    return weight / (100 if match[2] else 1) if match and weight else Decimal(1)
 
 
 def rank_in(text: str) -> Decimal | None:
@@ -405,8 +438,10 @@ def rank_in(text: str) -> Decimal | None:
     >>> rank_in("Thứ 2"), rank_in("Nhì"), rank_in("3/15"), rank_in("Tốt")
     (Decimal('2'), Decimal('2'), Decimal('3'), None)
     """
-    said = " ".join(_RANK_WORDS.get(word, word) for word in plain(text.partition("/")[0]).split())
-    return Decimal(rank[1]) if (rank := _A_RANK.fullmatch(said)) else None
+    plain_text = " ".join(
+        _RANK_WORDS.get(word, word) for word in plain(text.partition("/")[0]).split()
+    )
+    return Decimal(rank[1]) if (rank := _A_RANK.fullmatch(plain_text)) else None
 
 
 def _bracketed_maxima(sheet: Sheet, header: Header) -> dict[int, Decimal | None]:
@@ -414,17 +449,17 @@ def _bracketed_maxima(sheet: Sheet, header: Header) -> dict[int, Decimal | None]
 
     Numbers that count the columns are none; nor is one that most rows exceed.
     """
-    texts = (one_line(header.blocks.get(at, ""), h) for at, h in enumerate(header.headings))
-    ends = {at: end[1] for at, text in enumerate(texts) if (end := _IN_BRACKETS.match(text))}
-    stated = {at: most for at, end in ends.items() if (most := _figure(end))}
-    if {after - before for before, after in pairwise(stated.values())} == {1}:
+    texts = (one_line(header.blocks.get(index, ""), h) for index, h in enumerate(header.headings))
+    ends = {index: end[1] for index, text in enumerate(texts) if (end := _IN_BRACKETS.match(text))}
+    maxima = {index: most for index, end in ends.items() if (most := _figure(end))}
+    if {after - before for before, after in pairwise(maxima.values())} == {1}:
         return {}
-    below = sheet.rows[header.last + 1 :] if stated else ()
+    below = sheet.rows[header.last + 1 :] if maxima else ()
     half = sum(any(map(is_figure, row.cells or ())) for row in below) / 2
     return {
-        at: most
-        for at, most in stated.items()
-        if sum((_figure(text) or 0) > most for text in column_of(sheet, header, at)) <= half
+        index: most
+        for index, most in maxima.items()
+        if sum((_figure(text) or 0) > most for text in column_of(sheet, header, index)) <= half
     }
 
 
@@ -434,8 +469,8 @@ def most_in(heading: str) -> Decimal | None:
     >>> most_in("I. Thu (1.000 điểm)"), most_in("Thưởng, tối đa 2,5"), most_in("Tiêu chuẩn 2 (3)")
     (Decimal('1000.00'), Decimal('2.50'), None)
     """
-    stated = _MOST.findall(_NUMBERED.sub("", heading))
-    return next((_figure("".join(one).rstrip(".,")) for one in stated), None)
+    matches = _MOST.findall(_NUMBERED.sub("", heading))
+    return next((_figure("".join(groups).rstrip(".,")) for groups in matches), None)
 
 
 def _figure(cell: Cell) -> Decimal | None:

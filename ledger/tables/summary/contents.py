@@ -1,4 +1,4 @@
-"""Tell from the cells of a summary what its headings leave open: units, ranks, the decimal mark."""
+"""Infer from a summary's cells what its headings leave open: units, ranks, decimal mark."""
 
 from collections import Counter, defaultdict
 from collections.abc import Sequence
@@ -24,33 +24,37 @@ def corner_of(sheet: Sheet) -> tuple[int, int] | None:
     Units are the first column of words that differ from row to row, and names rather than codes.
     """
     rows = [
-        {at: text for at, text in enumerate(map(words, row.cells or ())) if text}
+        {index: text for index, text in enumerate(map(words, row.cells or ())) if text}
         for row in sheet.rows[:LOOKED_AT]
     ]
     figures = [
-        {at for at, t in r.items() if is_figure(t) and not _A_YEAR.fullmatch(t)} for r in rows
+        {index for index, t in row.items() if is_figure(t) and not _A_YEAR.fullmatch(t)}
+        for row in rows
     ]
     usual = median([*filter(None, map(len, figures))] or [1])
-    body = [n for n, own in enumerate(figures) if n and len(own) * 2 > usual]
+    body = [n for n, columns in enumerate(figures) if n and len(columns) * 2 > usual]
     names = defaultdict(set)
-    for at, text in (cell for n in body for cell in rows[n].items()):
-        if not is_figure(text) or ("/" in text and at <= 1):  # a class may be called 6/1
-            names[at].add(text)
-    worth = {at: sum(1 if _A_CODE.fullmatch(t) else 2 for t in own) for at, own in names.items()}
+    for index, text in (cell for n in body for cell in rows[n].items()):
+        if not is_figure(text) or ("/" in text and index <= 1):  # a class may be called 6/1
+            names[index].add(text)
+    worth = {
+        index: sum(1 if _A_CODE.fullmatch(t) else 2 for t in texts)
+        for index, texts in names.items()
+    }
     if not (body[1:] and worth):
         return None
-    unit = min(at for at in worth if worth[at] >= max(worth.values()) * 0.8)
-    filled = Counter(at for n in body for at in figures[n] if at)
-    above = [n for n in range(body[0]) if len(rows[n]) > 1 and filled.keys() & rows[n]]
-    worded = [n for n in above if len(figures[n]) * 2 < len(rows[n])][-4:]
-    whole = (n for n in worded if unit in rows[n] and len(rows[n]) > min(usual, 2))
-    return (next(whole, worded[-1]), unit) if worded else None
+    unit = min(index for index in worth if worth[index] >= max(worth.values()) * 0.8)
+    figure_counts = Counter(index for n in body for index in figures[n] if index)
+    above = [n for n in range(body[0]) if len(rows[n]) > 1 and figure_counts.keys() & rows[n]]
+    text_rows = [n for n in above if len(figures[n]) * 2 < len(rows[n])][-4:]
+    full_rows = (n for n in text_rows if unit in rows[n] and len(rows[n]) > min(usual, 2))
+    return (next(full_rows, text_rows[-1]), unit) if text_rows else None
 
 
 def has_figures(column: Sequence[str]) -> bool:
     """Return whether most of what a column says is figures."""
-    said = [text for text in column[:LOOKED_AT] if not MISSING.fullmatch(text)]
-    return sum(map(is_figure, said)) * 2 > len(said)
+    texts = [text for text in column[:LOOKED_AT] if not MISSING.fullmatch(text)]
+    return sum(map(is_figure, texts)) * 2 > len(texts)
 
 
 def counts_places(column: Sequence[str]) -> bool:
@@ -66,7 +70,7 @@ def decimal_mark(column: Sequence[str]) -> str:
     >>> decimal_mark(["1.005", "987"]), decimal_mark(["7.464", "7.3"]), decimal_mark(["1.000"])
     (',', '.', ',')
     """
-    unclear = {text: found[1] for text in column if (found := _THREE_DIGITS.fullmatch(text))}
+    unclear = {text: match[1] for text in column if (match := _THREE_DIGITS.fullmatch(text))}
     if not unclear:
         return ","
     mark = next(iter(unclear.values()))

@@ -17,10 +17,10 @@ def group_in_heading(heading: str, names: Mapping[str, str]) -> str | None:
     >>> [group_in_heading(h, names) for h in ("Mục II", "I. Thu (600 điểm)", "VĂN HÓA", "Khác")]
     ['II', 'I', 'II', None]
     """
-    numbered = _NUMBERED.match(heading.strip())
-    parts = numbered[1].split(".") if numbered else []
+    match = _NUMBERED.match(heading.strip())
+    parts = match[1].split(".") if match else []
     for code in (".".join(parts[:end]) for end in range(len(parts), 0, -1)):  # as in «I.Kinh tế»
         if code in names and not any(part.isdecimal() for part in parts[code.count(".") + 1 :]):
             return code
-    named = [code for code, name in names.items() if plain(name) == plain(heading)]
-    return named[0] if len(named) == 1 else None
+    codes = [code for code, name in names.items() if plain(name) == plain(heading)]
+    return codes[0] if len(codes) == 1 else None

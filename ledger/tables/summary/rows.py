@@ -87,10 +87,10 @@ class SummaryTable:
     marks: Mapping[int, Answers] = field(default_factory=dict)
     """The decimal mark of each column whose figures are only checked, and need not be points."""
 
-    def why_left(self, at: int) -> str:
+    def why_left(self, index: int) -> str:
         """Return the reason under which the figures of a column that is no sum are `unread`."""
-        heading = one_line(self.columns.header.heading(at))
-        return f"cột «{heading or letters(at)}» không có trong các số đối chiếu"
+        heading = one_line(self.columns.header.heading(index))
+        return f"cột «{heading or letters(index)}» không có trong các số đối chiếu"
 
 
 @dataclass(eq=False, slots=True)
@@ -118,15 +118,17 @@ class SummaryRow:
         """Return its award, grade or reason; empty if it has none."""
         return self.words[column][1] if column in self.words else ""
 
-    def place(self, at: int) -> str:
+    def place(self, index: int) -> str:
         """Return one of its cells in words."""
         sheet = self.table.sheet.name
-        return f"trang «{sheet}», ô {letters(at)}{self.number}" if sheet else f"dòng {self.number}"
+        return (
+            f"trang «{sheet}», ô {letters(index)}{self.number}" if sheet else f"dòng {self.number}"
+        )
 
-    def at(self, at: int, says: str, found: str | None = None) -> FileFault:
-        """Return something that is said of one of its cells."""
-        table, heading = self.table, self.table.columns.header.heading(at)
-        column, cell = one_line(heading) or letters(at), f"{letters(at)}{self.number}"
+    def at(self, index: int, says: str, found: str | None = None) -> FileFault:
+        """Return an error or a note about one of the row's cells."""
+        table, heading = self.table, self.table.columns.header.heading(index)
+        column, cell = one_line(heading) or letters(index), f"{letters(index)}{self.number}"
         return FileFault(
             table.file,
             self.number,
@@ -161,10 +163,10 @@ class ClusterSummary:
     def figures(self) -> list[SummaryFigure]:
         """Return the sums that a scorecard has too."""
         return [
-            SummaryFigure(row.unit, *row.table.columns.sums[at], figure, row.place(at))
+            SummaryFigure(row.unit, *row.table.columns.sums[index], figure, row.place(index))
             for row in self.rows
-            for at, figure in row.figures.items()
-            if at in row.table.columns.sums
+            for index, figure in row.figures.items()
+            if index in row.table.columns.sums
         ]
 
     @property
@@ -176,23 +178,25 @@ class ClusterSummary:
         """Note for the preview that the totals of these units were read."""
         for row in (row for row in self.rows if unit_named(row.unit, units, whole=True)):
             grid, columns = row.table.sheet.grid, row.table.columns
-            for at, (group, layer) in columns.sums.items():
-                if not group and at in row.figures:
+            for index, (group, layer) in columns.sums.items():
+                if not group and index in row.figures:
                     grid.took(row.number, "line")
-                    grid.records(row.number, at, row.figures[at])
-                    grid.meanings[at] = _READ_AS[layer]
+                    grid.records(row.number, index, row.figures[index])
+                    grid.meanings[index] = _READ_AS[layer]
             if REASON in columns.header.places:
                 grid.meanings[columns.header.places[REASON]] = "Lý do"
 
-    def leave(self, place: str, why: str) -> None:
+    def leave(self, place: str, reason: str) -> None:
         """Name a cell that is not compared."""
-        self.unread.setdefault(why, []).append(place)
+        self.unread.setdefault(reason, []).append(place)
 
 
 def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[SummaryFigure] | None:
     """Return the sums in a cluster's summary; None if the file is none."""
-    found = [(sheet, None if sheet.hidden else summary_columns(sheet)) for sheet in sheets.sheets]
-    summary = _summary(sheets, found, answers)
+    sheet_columns = [
+        (sheet, None if sheet.hidden else summary_columns(sheet)) for sheet in sheets.sheets
+    ]
+    summary = _summary(sheets, sheet_columns, answers)
     return summary.figures if summary else None
 
 
@@ -203,7 +207,7 @@ def whole_summary(
 
     `freely`: its headings may be unknown, and its figures need not be points.
     """
-    summary = _meant(
+    summary = _read_meant_rows(
         TableReading(Layout(sheets.file, ()), sheets.file, answers),
         sheets,
         WHOLE_TABLE,
@@ -216,17 +220,17 @@ def whole_summary(
     return summary
 
 
-def summary_on_page(table: TableReading, declared: Declared) -> ClusterSummary | None:
+def summary_on_page(table: TableReading, extra_columns: Declared) -> ClusterSummary | None:
     """Return a summary with its reasons, and add its questions to the table; one sum will do."""
     asking = TableReading(table.layout, table.file, table.answers)
     asking.years = table.years
-    if summary := _meant(asking, table.sheets, {**declared, **WITH_REASONS}):
+    if summary := _read_meant_rows(asking, table.sheets, {**extra_columns, **WITH_REASONS}):
         table.faults += [fault for fault in summary.faults if fault not in table.faults]
     return summary
 
 
-def _meant(
-    asking: TableReading, sheets: Sheets, declared: Declared, *, freely: bool = False
+def _read_meant_rows(
+    asking: TableReading, sheets: Sheets, extra_columns: Declared, *, freely: bool = False
 ) -> ClusterSummary | None:
     """Return a summary of the rows that are meant; ask about years, struck rows and reasons."""
     if freely:
@@ -236,15 +240,17 @@ def _meant(
             for table in ([sheet] if sheet.hidden else stacked_tables(sheet, _cluster_named))
         )
         sheets = replace(sheets, sheets=tuple(tables))
-    known = {id(sheet): summary_columns(sheet, declared) for sheet in sheets.visible}
+    columns_by_sheet = {
+        id(sheet): summary_columns(sheet, extra_columns) for sheet in sheets.visible
+    }
     aside = TableReading(asking.layout, asking.file, asking.answers)
 
-    def meant(sheet: Sheet) -> tuple[Sheet, SummaryColumns | None]:
-        columns = known.get(id(sheet))
+    def settle_sheet(sheet: Sheet) -> tuple[Sheet, SummaryColumns | None]:
+        columns = columns_by_sheet.get(id(sheet))
         is_first = any(sheet.name == first.name for first in sheets.visible[:1])
-        is_main = not any(known.values()) or is_first or sheet.grid.ruled_columns
+        is_main = not any(columns_by_sheet.values()) or is_first or sheet.grid.ruled_columns
         if freely and not (columns or sheet.hidden):
-            columns = summary_columns(sheet, declared, guess=True)
+            columns = summary_columns(sheet, extra_columns, guess=True)
             columns = (
                 columns if is_main or (columns and _is_wanted(aside, sheet, columns)) else None
             )
@@ -252,15 +258,19 @@ def _meant(
             return sheet, None
         header, first = columns.header, columns.header.last + 1
         sheet = _with_merged_figures(sheet, columns) if freely else sheet
-        kept = meant_rows(asking, sheet, header, asking.years)
+        meant_sheet = meant_rows(asking, sheet, header, asking.years)
         body = (
-            row for row in (kept.rows[first:] if kept else ()) if not is_signing(row.cells or ())
+            row
+            for row in (meant_sheet.rows[first:] if meant_sheet else ())
+            if not is_signing(row.cells or ())
         )
         sheet = replace(sheet, rows=[*sheet.rows[:first], *body])
         header = with_chosen_columns(asking, sheet, header, [REASON]) or header
         return sheet, columns._replace(header=header)
 
-    if summary := _summary(sheets, [*map(meant, sheets.sheets)], asking.answers, freely=freely):
+    if summary := _summary(
+        sheets, [*map(settle_sheet, sheets.sheets)], asking.answers, freely=freely
+    ):
         summary.faults = asking.faults
         summary.skipped += aside.faults
         summary.remarks += asking.remarks
@@ -273,10 +283,11 @@ def _is_wanted(asking: TableReading, sheet: Sheet, columns: SummaryColumns) -> b
     names = words(cell_at(sheet.rows[header.first], header.places["unit"]))
     if "tieu chi" in map(plain, (names, *header.headings[:_FEW])):
         return False  # its rows are criteria, not units
-    own, asks = columns.figures.values(), f"Có soát cả trang «{sheet.name}» không?"
+    figures, asks = columns.figures.values(), f"Có soát cả trang «{sheet.name}» không?"
     fault = FileFault(asking.file, 0, "", f"bảng này chưa được soát. {asks[:-1]}", sheet=sheet.name)
-    matters = len(own) > 1 and any(
-        c.is_called_total or c.is_called_maximum or c.most or most_in(c.above) for c in own
+    matters = len(figures) > 1 and any(
+        column.is_called_total or column.is_called_maximum or column.most or most_in(column.above)
+        for column in figures
     )
     return matters and choose(asking, fault, asks, {YES: "có", NO: "không, bỏ qua"}) == YES
 
@@ -285,34 +296,36 @@ def _with_merged_figures(sheet: Sheet, columns: SummaryColumns) -> Sheet:
     """Return a sheet in which a merged cell counts for each unit that it stands beside."""
     header = columns.header
     unit, first = header.places["unit"], header.last + 1
-    shared = {*range(unit + 1, len(header.headings)), *columns.all_of("rank")}
-    both = zip(sheet.rows[first:], with_merged(sheet, header, shared), strict=True)
-    body = (filled if cell_at(row, unit) else row for row, filled in both)
+    shared_columns = {*range(unit + 1, len(header.headings)), *columns.all_of("rank")}
+    row_pairs = zip(sheet.rows[first:], with_merged(sheet, header, shared_columns), strict=True)
+    body = (merged_row if cell_at(row, unit) else row for row, merged_row in row_pairs)
     return replace(sheet, rows=[*sheet.rows[:first], *body])
 
 
 def _summary(
     sheets: Sheets,
-    found: Sequence[tuple[Sheet, SummaryColumns | None]],
+    sheet_columns: Sequence[tuple[Sheet, SummaryColumns | None]],
     answers: Answers,
     *,
     freely: bool = False,
 ) -> ClusterSummary | None:
-    if not any(columns for _, columns in found):
+    if not any(columns for _, columns in sheet_columns):
         return None
     summary = ClusterSummary(remarks=[*sheets.remarks])
     answers = answers._replace(decimal=answers.decimal or ",")  # no sum has three decimals
-    for sheet, columns in found:
+    for sheet, columns in sheet_columns:
         if columns:
             cells_of = (
-                (at, column_of(sheet, columns.header, at)) for at in columns.figures if freely
+                (index, column_of(sheet, columns.header, index))
+                for index in columns.figures
+                if freely
             )
-            marks = {at: Answers(decimal_mark(own)) for at, own in cells_of}
+            marks = {index: Answers(decimal_mark(texts)) for index, texts in cells_of}
             summary.tables.append(table := SummaryTable(sheets.file, sheet, columns, marks))
             for row, cells in _rows(summary, table, answers):
-                _read(summary, row, cells, answers)
+                _read_row(summary, row, cells, answers)
             if freely:
-                _set_aside(summary, table)
+                _set_aside_foot_rows(summary, table)
         elif sheet.hidden:
             summary.remarks.append(f"bỏ qua trang ẩn «{sheet.name}»")
         elif sheet.rows:
@@ -320,24 +333,24 @@ def _summary(
     return summary
 
 
-def _set_aside(summary: ClusterSummary, table: SummaryTable) -> None:
+def _set_aside_foot_rows(summary: ClusterSummary, table: SummaryTable) -> None:
     """Take out the rows that stand outside the numbered units, or only sum these up."""
     sheet, ranks = table.sheet, table.columns.all_of("rank")
     rows = [row for row in summary.rows if row.table is table]
     counts = {row.number: one_line(cell_at(row, 0)) for row in sheet.rows}
     is_counting = 0 not in {*ranks, *table.columns.figures, *table.columns.all_of("unit")}
-    counted = [row.number for row in rows if is_counting and counts[row.number][:1].isdigit()]
+    numbered_rows = [row.number for row in rows if is_counting and counts[row.number][:1].isdigit()]
     units: list[SummaryRow] = []
     if not rows:
         summary.leave(f"trang «{sheet.name}»", NO_SUMMARY)
     for row in rows:
         count, has_rank = counts[row.number], bool(row.figures.keys() & ranks)
         is_free = row.number not in sheet.grid.ruled_rows and count != str(len(units) + 1)
-        is_uncounted = is_free and len(counted) * 2 > len(rows) and not count[:1].isdigit()
+        is_uncounted = is_free and len(numbered_rows) * 2 > len(rows) and not count[:1].isdigit()
         if is_free and not has_rank and row in rows[-_MOST_FEET:] and _sums_up(row, units):
             summary.feet.append(row)
         elif is_uncounted and (
-            count or not counted[0] - has_rank <= row.number <= counted[-1] + has_rank
+            count or not numbered_rows[0] - has_rank <= row.number <= numbered_rows[-1] + has_rank
         ):
             summary.feet.append(row)
             summary.lost.append(row.at(0, f"«{row.unit}» không có số thứ tự như các đơn vị"))
@@ -349,11 +362,11 @@ def _set_aside(summary: ClusterSummary, table: SummaryTable) -> None:
 def _sums_up(row: SummaryRow, above: Sequence[SummaryRow]) -> bool:
     """Return whether a row has the highest, lowest, mean or sum of nearly every column above it."""
     hits: Counter[int] = Counter()
-    for at, figure in row.figures.items():
-        own = [other.figures[at] for other in above if at in other.figures]
+    for index, figure in row.figures.items():
+        figures = [other.figures[index] for other in above if index in other.figures]
         values = (
-            (max(own), min(own), mean(own), sum(own))
-            if len(own) >= _FEW and len({*own}) > 1
+            (max(figures), min(figures), mean(figures), sum(figures))
+            if len(figures) >= _FEW and len({*figures}) > 1
             else ()
         )
         hits.update(n for n, value in enumerate(values) if abs(value - figure) * 100 <= 1)
@@ -369,17 +382,17 @@ def _rows(
     titles = (words(cell) for row in sheet.rows[: header.first] for cell in row.cells or ())
     cluster = ["", *filter(None, map(_cluster_named, "\n".join(titles).split("\n")))][-1]
     unit_at, heads = min(columns.all_of("unit")), sheet.rows[header.first : header.last + 1]
-    repeated = {one_line(*(row.cells or ())[: unit_at + 1]) for row in heads} - {""}
+    header_starts = {one_line(*(row.cells or ())[: unit_at + 1]) for row in heads} - {""}
     headings = {plain(words(cell)) for row in heads for cell in row.cells or ()} | {""}
-    for n, row in enumerate(sheet.rows[header.last + 1 :]):
-        cells, ruled = row.cells or (), sheet.grid.ruled_rows.get(row.number)
+    for row_index, row in enumerate(sheet.rows[header.last + 1 :]):
+        cells, ruled_role = row.cells or (), sheet.grid.ruled_rows.get(row.number)
         unit, begins = one_line(cell_at(row, unit_at)), one_line(*cells[: unit_at + 1])
-        has_figures = any(words(cell_at(row, at)) for at in columns.figures)
+        has_figures = any(words(cell_at(row, index)) for index in columns.figures)
         is_split = sheet.delimiter and any(map(words, cells[len(header.headings) :]))
         is_header = (
-            n > 1
-            and not ruled
-            and (begins in repeated or plain(words(cell_at(row, 0))) in NUMBERING)
+            row_index > 1
+            and not ruled_role
+            and (begins in header_starts or plain(words(cell_at(row, 0))) in NUMBERING)
         )
         if (
             table.marks
@@ -387,35 +400,39 @@ def _rows(
             and not any(map(is_figure, cells))
             and {plain(words(c)) for c in cells} - headings
         ):
-            why = "từ đây là một bảng khác, chưa được soát; có tách ra trang riêng được không"
-            summary.lost.append(SummaryRow(table, row.number, "", "").at(0, why))
+            reason = "từ đây là một bảng khác, chưa được soát; có tách ra trang riêng được không"
+            summary.lost.append(SummaryRow(table, row.number, "", "").at(0, reason))
             summary.skipped.append(summary.lost[-1])
             return
         if row.cells is None or is_split:
             line = (
                 f"trang «{sheet.name}», dòng {row.number}" if sheet.name else f"dòng {row.number}"
             )
-            summary.leave(line, why := row.fault or "có nhiều ô hơn dòng tiêu đề")
-            summary.lost.append(FileFault(table.file, row.number, "", why, sheet=sheet.name))
+            summary.leave(line, reason := row.fault or "có nhiều ô hơn dòng tiêu đề")
+            summary.lost.append(FileFault(table.file, row.number, "", reason, sheet=sheet.name))
             summary.skipped.append(summary.lost[-1])
-        elif ruled == "group" or (
-            not ruled and not has_figures and (_cluster_named(begins) or _A_SECTION.match(begins))
+        elif ruled_role == "group" or (
+            not ruled_role
+            and not has_figures
+            and (_cluster_named(begins) or _A_SECTION.match(begins))
         ):
             cluster = _cluster_named(begins) or unit or begins
             sheet.grid.took(row.number, "group")
-        elif not ruled and _is_foot(unit or begins, row, columns):
+        elif not ruled_role and _is_foot(unit or begins, row, columns):
             sheet.grid.took(row.number, "total")
             foot = SummaryRow(table, row.number, unit or begins, "")
-            _read(ClusterSummary(rows=summary.feet), foot, row, answers)
-        elif ruled == "line" or not (ruled or begins in repeated or header.again(cells)):
-            beside = one_line(cell_at(row, header.places.get("cluster")))
-            cluster = _cluster_named(beside) or beside or cluster
+            _read_row(ClusterSummary(rows=summary.feet), foot, row, answers)
+        elif ruled_role == "line" or not (
+            ruled_role or begins in header_starts or header.again(cells)
+        ):
+            cluster_cell = one_line(cell_at(row, header.places.get("cluster")))
+            cluster = _cluster_named(cluster_cell) or cluster_cell or cluster
             yield SummaryRow(table, row.number, unit, cluster), row
 
 
 def _is_foot(name: str, row: SheetRow, columns: SummaryColumns) -> bool:
     """Return whether a row has the others' sums or means. A ward may be called Bình Quân."""
-    is_counted = any(is_figure(cell_at(row, at)) for at in (0, *columns.all_of("rank")))
+    is_counted = any(is_figure(cell_at(row, index)) for index in (0, *columns.all_of("rank")))
     return is_total(name) or (bool(_NO_UNIT.fullmatch(plain(name))) and not is_counted)
 
 
@@ -425,78 +442,94 @@ def _cluster_named(text: str) -> str:
     >>> _cluster_named("II. Khối các trường (5 đơn vị)"), _cluster_named("Trường Mẫu")
     ('Khối các trường', '')
     """
-    named = _A_CLUSTER.fullmatch(one_line(text[:300]))
-    return named[1] if named else ""
+    match = _A_CLUSTER.fullmatch(one_line(text[:300]))
+    return match[1] if match else ""
 
 
-def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: Answers) -> None:
+def _read_row(
+    summary: ClusterSummary, row: SummaryRow, sheet_row: SheetRow, answers: Answers
+) -> None:
     """Take the figures and words of a row, and name each figure that is no sum and no rank."""
     columns, header = row.table.columns, row.table.columns.header
     unit_at = min(columns.all_of("unit"))
     ranks = columns.all_of("rank")
-    passed = {unit_at, *header.declined, *columns.all_of("cluster"), *_read_words(row, written)}
+    handled_columns = {
+        unit_at,
+        *header.declined,
+        *columns.all_of("cluster"),
+        *_read_words(row, sheet_row),
+    }
     has_figures = False
-    for at, cell in enumerate(written.cells or ()):
-        text, heading = one_line(cell), one_line(header.heading(at))
-        if at in passed or not text.strip("-–—") or plain(heading) in NUMBERING:
+    for index, cell in enumerate(sheet_row.cells or ()):
+        text, heading = one_line(cell), one_line(header.heading(index))
+        if index in handled_columns or not text.strip("-–—") or plain(heading) in NUMBERING:
             continue
-        is_sum = at in columns.sums or at in ranks
+        is_sum = index in columns.sums or index in ranks
         if has_digits := any(map(str.isdigit, text)) or no_value(text):
-            other = row.table.why_left(at)
+            other = row.table.why_left(index)
             if not (row.unit and is_sum):
-                summary.leave(row.place(at), other if row.unit else "dòng không có tên đơn vị")
-        is_figured = not _UNRANKED.fullmatch(plain(text)) if at in ranks else at in columns.figures
-        row.texts |= {} if at in columns.figures else {at: text}
+                summary.leave(row.place(index), other if row.unit else "dòng không có tên đơn vị")
+        is_figured = (
+            not _UNRANKED.fullmatch(plain(text)) if index in ranks else index in columns.figures
+        )
+        row.texts |= {} if index in columns.figures else {index: text}
         has_figures |= is_figured and bool(has_digits or text.casefold() == "n/a")
-        if is_figured and (why := _read_figure(row, at, cell, answers)) and row.unit and is_sum:
-            summary.leave(row.place(at), f"«{shown(text)}» {why}")
+        if (
+            is_figured
+            and (reason := _read_figure(row, index, cell, answers))
+            and row.unit
+            and is_sum
+        ):
+            summary.leave(row.place(index), f"«{shown(text)}» {reason}")
     if not row.unit and row.figures:
         summary.lost.append(row.at(unit_at, "dòng có điểm mà không có tên đơn vị"))
-    elif row.unit and (has_figures or is_figure(cell_at(written, 0))):
+    elif row.unit and (has_figures or is_figure(cell_at(sheet_row, 0))):
         summary.rows.append(row)
 
 
-def _read_figure(row: SummaryRow, at: int, cell: Cell, answers: Answers) -> str:
+def _read_figure(row: SummaryRow, index: int, cell: Cell, answers: Answers) -> str:
     """Take a figure or a rank; return why it cannot be read, if so."""
-    column = row.table.columns.figures.get(at)
-    mark = row.table.marks.get(at)
+    column = row.table.columns.figures.get(index)
+    mark = row.table.marks.get(index)
     text = one_line(cell)
-    is_points = not mark and at in row.table.columns.sums
+    is_points = not mark and index in row.table.columns.sums
     figure = text.rstrip("" if is_points else "% ") if isinstance(cell, str) else cell
     if text.endswith("%"):
-        row.percentages |= {at}
+        row.percentages |= {index}
     try:
         if not column or column.kind == "place":
-            row.figures[at], row.texts[at] = _rank(text), text
+            row.figures[index], row.texts[index] = _rank(text), text
         else:
-            row.figures[at] = any_figure(figure, mark) if mark else points(figure, answers)
-            if isinstance(figure, str) and (typed := _DECIMALS.search(figure)):
-                row.decimals[at] = len(typed[1])
+            row.figures[index] = any_figure(figure, mark) if mark else points(figure, answers)
+            if isinstance(figure, str) and (decimals := _DECIMALS.search(figure)):
+                row.decimals[index] = len(decimals[1])
     except BadCell as bad:
         if not (row.table.marks and MISSING.fullmatch(text)):
-            row.broken[at] = row.at(at, bad.says, text)
+            row.broken[index] = row.at(index, bad.says, text)
         return bad.says
     return ""
 
 
-def _read_words(row: SummaryRow, written: SheetRow) -> list[int]:
+def _read_words(row: SummaryRow, sheet_row: SheetRow) -> list[int]:
     """Take a row's award, grade and reason; return their columns.
 
     A cross means its heading. In a table without a column of awards, the notes may have them.
     """
     columns = row.table.columns
-    worded = {at: c for c, at in columns.header.places.items() if c in {"grade", REASON}}
-    worded |= dict.fromkeys(columns.all_of("award"), "award")
-    for at, column in worded.items():
-        text = words(cell_at(written, at))
-        text = columns.header.heading(at) if column == "award" and text in _TICKS else text
-        noted = column == REASON and "award" not in worded.values()
-        if noted and (award := _AN_AWARD.fullmatch(one_line(text))):
-            row.words["award"] = at, award[1]
+    text_columns = {
+        index: name for name, index in columns.header.places.items() if name in {"grade", REASON}
+    }
+    text_columns |= dict.fromkeys(columns.all_of("award"), "award")
+    for index, column in text_columns.items():
+        text = words(cell_at(sheet_row, index))
+        text = columns.header.heading(index) if column == "award" and text in _TICKS else text
+        may_name_award = column == REASON and "award" not in text_columns.values()
+        if may_name_award and (award := _AN_AWARD.fullmatch(one_line(text))):
+            row.words["award"] = index, award[1]
         elif not is_none(text):
-            first, before = row.words.get(column, (at, ""))
+            first, before = row.words.get(column, (index, ""))
             row.words[column] = first, "; ".join(filter(None, (before, one_line(text))))
-    return [*worded, *columns.all_of(REASON)]
+    return [*text_columns, *columns.all_of(REASON)]
 
 
 def _rank(text: str) -> Decimal:

@@ -19,25 +19,29 @@ def stacked_tables(sheet: Sheet, is_cluster: Callable[[str], object]) -> Iterato
     `is_cluster` holds.
     """
     rows, begins, has_figures = sheet.rows, 0, False
-    seen: set[tuple[str, ...]] = set()
-    for n, row in enumerate(rows):
+    seen_headings: set[tuple[str, ...]] = set()
+    for index, row in enumerate(rows):
         if any(map(is_figure, row.cells or ())):
-            has_figures = has_figures or bool(seen)
+            has_figures = has_figures or bool(seen_headings)
             continue
         if len({*(headings := _texts(row))}) < _FEWEST_HEADINGS:
             continue
-        top = n
+        top = index
         while top > begins and len(_texts(rows[top - 1])) == 1:
             top -= 1
-        titles = {_texts(title) for title in rows[top:n]}
-        named = (words(cell) for title in rows[top:n] for cell in title.cells or ())
-        is_titled = bool(titles - seen) and not any(map(is_cluster, named))
-        is_new = headings not in seen or (is_titled and not _counts_on(sheet, n))
-        if has_figures and is_new and _is_summary(replace(sheet, rows=rows[n : n + _ROWS_TRIED])):
+        titles = {_texts(title) for title in rows[top:index]}
+        title_texts = (words(cell) for title in rows[top:index] for cell in title.cells or ())
+        is_titled = bool(titles - seen_headings) and not any(map(is_cluster, title_texts))
+        is_new = headings not in seen_headings or (is_titled and not _counts_on(sheet, index))
+        if (
+            has_figures
+            and is_new
+            and _is_summary(replace(sheet, rows=rows[index : index + _ROWS_TRIED]))
+        ):
             yield replace(sheet, rows=rows[begins:top])
-            begins, has_figures, seen = top, False, set()
+            begins, has_figures, seen_headings = top, False, set()
         if not has_figures:
-            seen |= {headings, *titles}
+            seen_headings |= {headings, *titles}
     yield replace(sheet, rows=rows[begins:]) if begins else sheet
 
 
