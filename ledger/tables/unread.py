@@ -4,12 +4,12 @@ A kept file can be opened by every reader of the ledger, and is never deleted. N
 the columns and sheets that were not read, and they often hold names, telephones and addresses.
 """
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 from ledger.kernel import patterns as re
 from ledger.tables.answers import Preview
 from ledger.tables.cells import words
-from ledger.tables.files.sheets import Sheet, letters
+from ledger.tables.files.sheets import Sheet, SheetRow, letters
 from ledger.tables.headings import plain
 from ledger.tables.scores.printed_forms import MARKS
 from ledger.tables.scores.self_scores import FORM
@@ -54,14 +54,17 @@ def _unread_in(sheet: Sheet) -> Iterator[str]:
         is_read = grid.role(row.number)[0] == "line"
         if not is_read and any(_CONTACT.search(words(cell)) for cell in row.cells or ()):
             yield f"dòng {row.number}"
-    unread_columns: set[int] = set()
-    for row in lines:
-        for column, cell in enumerate(row.cells or ()):
-            if column not in grid.meanings and not _NUMBERING_OR_POINTS.fullmatch(words(cell)):
-                unread_columns.add(column)
+    unread_columns = {column for row in lines for column in _unread_columns(row, grid.meanings)}
     header = [row.cells or () for row in sheet.rows if row.number in grid.header_rows]
     for column in sorted(unread_columns):
         headings = (words(cells[column]) for cells in header if column < len(cells))
         heading = next(filter(None, headings), "")
         if plain(heading) not in _IMPERSONAL:
             yield f"cột «{heading}»" if heading else f"cột {letters(column)}"
+
+
+def _unread_columns(row: SheetRow, read_columns: Container[int]) -> Iterator[int]:
+    """Yield the unread columns in which a row has more than a row number or points."""
+    for column, cell in enumerate(row.cells or ()):
+        if column not in read_columns and not _NUMBERING_OR_POINTS.fullmatch(words(cell)):
+            yield column

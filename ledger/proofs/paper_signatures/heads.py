@@ -46,7 +46,8 @@ def head_in(text: str, written: Sequence[str] = ()) -> PaperHead:
     text = re.sub(r"[^\S\n]+", " ", normalize("NFC", text).replace("Ð", "Đ").replace("–", "-"))
     text = _BODY_FIRST.sub("", text)
     text = _BODY.split(re.sub(r"\n\s+", "\n", text)[:_HEAD_LETTERS])[0]
-    kind, numbered = _KIND.search(text), _NUMBER.search(text)
+    kind = _KIND.search(text)
+    numbered = _NUMBER.search(text)
     whole = [n for one in written if (n := _NUMBER.fullmatch(f"Số: {one.strip()}")) and n[1]]
     if not numbered and len(whole) == 1 and "Số:" in text:  # a signature shows the symbol too
         numbered = whole[0]

@@ -161,7 +161,8 @@ class PdfRevision:
                 self.repeated_keys.add(record.getMessage())
             return False
 
-        handler, logger = logging.Handler(), logging.getLogger("pypdf")
+        handler = logging.Handler()
+        logger = logging.getLogger("pypdf")
         handler.addFilter(note)
         logger.addHandler(handler)
         try:

@@ -62,13 +62,14 @@ class _Standing(NamedTuple):
 
     def is_revoked(self, at: datetime, *, distrusted: bool = False) -> bool:
         """Return whether it was out of force. `distrusted`: and its key may be in other hands."""
-        return any(
-            one.revoked
-            and one.since <= at
-            and not (distrusted and one.reason in _KEY_IS_SAFE)
-            and not (one.reason == "certificate_hold" and self._may_be_lifted(one, at))
-            for one in self.listings
-        )
+        for one in self.listings:
+            if not (one.revoked and one.since <= at):
+                continue
+            if distrusted and one.reason in _KEY_IS_SAFE:
+                continue
+            if not (one.reason == "certificate_hold" and self._may_be_lifted(one, at)):
+                return True
+        return False
 
     def is_revoked_in_retrospect(self, at: datetime) -> bool:
         """Return whether a later revocation reaches back to a time."""
@@ -100,9 +101,8 @@ class Revocations:
         if not path.pkix_len:
             return []
         above = await self.of(path.copy_and_drop_leaf()) if path.pkix_len > 1 else []
-        if (
-            key := tuple(one.sha256 for one in path.iter_certs(include_root=True))
-        ) not in self._read:
+        key = tuple(one.sha256 for one in path.iter_certs(include_root=True))
+        if key not in self._read:
             own = (der for der in self._lists if _issuer(der) == path.last.issuer)
             self._read[key] = _Standing(path, [await _listing(der, path) for der in own])
         return [*above, self._read[key]]
@@ -114,7 +114,8 @@ def _issuer(der: bytes) -> object:
 
 async def _listing(der: bytes, path: ValidationPath) -> _Listing:
     excerpt = _Excerpt(der, path.last)
-    tbs, revoked = excerpt.data["tbs_cert_list"], await _judged(path, [excerpt])
+    tbs = excerpt.data["tbs_cert_list"]
+    revoked = await _judged(path, [excerpt])
     on = since = issued = tbs["this_update"].native
     reason = None
     if revoked:

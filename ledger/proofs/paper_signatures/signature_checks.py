@@ -207,10 +207,8 @@ class _Checker:
             )
             if status.intact and status.trusted and status.validation_path:
                 # Whoever has a service's lost key can stamp any earlier time.
-                standings, now = (
-                    await self._revocations.of(status.validation_path),
-                    datetime.now(UTC),
-                )
+                standings = await self._revocations.of(status.validation_path)
+                now = datetime.now(UTC)
                 if not any(
                     s.is_revoked(at) or s.is_revoked(now, distrusted=True) for s in standings
                 ):

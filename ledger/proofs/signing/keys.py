@@ -106,7 +106,8 @@ class SigningKey:
         private = Ed25519PrivateKey.from_private_bytes(
             hmac.digest(self.signer.seed, context, "sha256")
         )
-        seed, public = private.private_bytes_raw(), private.public_key().public_bytes_raw()
+        seed = private.private_bytes_raw()
+        public = private.public_key().public_bytes_raw()
         signer = SignerKey.of(name, self.signer.algorithm, seed, public)
         return SigningKey(signer, signer.verifier(public), private)
 
@@ -315,7 +316,8 @@ class Keyring:
         return next(map(origin_of, self.published_apps()), None)
 
     def _key(self, which: str, kind: type[K]) -> K:
-        file, text = self.file(which), self.given.get(which)
+        file = self.file(which)
+        text = self.given.get(which)
         try:
             if text is None:
                 text = _text(file)
