@@ -48,62 +48,70 @@ class Bundle(NamedTuple):
     width: int = WIDTH
 
 
-def tile_path(level: int, n: int, width: int = WIDTH) -> str:
+def tile_path(level: int, index: int, width: int = WIDTH) -> str:
     """Return the path of a tile, relative to the log's prefix: `tile/0/x001/234`, `….p/17`."""
     if not 0 <= level <= _HIGHEST_LEVEL:
         raise ProofError(f"không có mảnh ở tầng {level}")
-    return f"tile/{level}/{_numbered(n, width)}"
+    return f"tile/{level}/{_index_path(index, width)}"
 
 
-def entries_path(n: int, width: int = WIDTH) -> str:
+def entries_path(index: int, width: int = WIDTH) -> str:
     """Return the path of a bundle of entries: `tile/entries/x001/234`, `….p/17`."""
-    return f"tile/entries/{_numbered(n, width)}"
+    return f"tile/entries/{_index_path(index, width)}"
 
 
-def _numbered(n: int, width: int) -> str:
+def _index_path(index: int, width: int) -> str:
     """Return the index in groups of three digits, all but the last with an x, and the width."""
-    if n < 0 or not 1 <= width <= WIDTH:
-        raise ProofError(f"không có mảnh số {n} rộng {width}")
-    digits = str(n)
+    if index < 0 or not 1 <= width <= WIDTH:
+        raise ProofError(f"không có mảnh số {index} rộng {width}")
+    digits = str(index)
     digits = digits.zfill(-(-len(digits) // 3) * 3)
-    groups = [digits[at : at + 3] for at in range(0, len(digits), 3)]
+    groups = [digits[offset : offset + 3] for offset in range(0, len(digits), 3)]
     path = "/".join([*(f"x{group}" for group in groups[:-1]), groups[-1]])
     return path if width == WIDTH else f"{path}.p/{width}"
 
 
 def read_path(path: str) -> Tile | Bundle:
     """Return the tile or bundle that a path names. MalformedText: not the canonical form."""
-    found = _PATH.fullmatch(path)
-    if found is None:
+    match = _PATH.fullmatch(path)
+    if match is None:
         raise MalformedText("đường dẫn", f"không phải đường dẫn của mảnh: {shown(path)}")
-    n = int(found["n"].replace("x", "").replace("/", ""))
-    width = int(found["width"] or WIDTH)
-    named = Bundle(n, width) if found["level"] == "entries" else Tile(int(found["level"]), n, width)
-    if n > LARGEST or width > WIDTH or (isinstance(named, Tile) and named.level > _HIGHEST_LEVEL):
+    index = int(match["n"].replace("x", "").replace("/", ""))
+    width = int(match["width"] or WIDTH)
+    target = (
+        Bundle(index, width)
+        if match["level"] == "entries"
+        else Tile(int(match["level"]), index, width)
+    )
+    if (
+        index > LARGEST
+        or width > WIDTH
+        or (isinstance(target, Tile) and target.level > _HIGHEST_LEVEL)
+    ):
         raise MalformedText("đường dẫn", f"không có mảnh như vậy: {shown(path)}")
-    again = entries_path(*named) if isinstance(named, Bundle) else tile_path(*named)
-    if again != path:
+    canonical_path = entries_path(*target) if isinstance(target, Bundle) else tile_path(*target)
+    if canonical_path != path:
         raise MalformedText("đường dẫn", f"viết không chuẩn: {shown(path)}")
-    return named
+    return target
 
 
 def tiles_of(old_size: int, new_size: int) -> Iterator[Tile]:
     """Yield the tiles that are new or wider at `new_size` than at `old_size`."""
-    _ordered(old_size, new_size)
+    _require_growth(old_size, new_size)
     level = 0
     while new := new_size >> HEIGHT * level:
         old = old_size >> HEIGHT * level
         if new > old:
-            for n in range(old // WIDTH, -(-new // WIDTH)):
-                yield Tile(level, n, min(WIDTH, new - n * WIDTH))
+            for index in range(old // WIDTH, -(-new // WIDTH)):
+                yield Tile(level, index, min(WIDTH, new - index * WIDTH))
         level += 1
 
 
 def bundles_of(old_size: int, new_size: int) -> Iterator[Bundle]:
     """Yield the bundles that are new or longer at `new_size` than at `old_size`."""
-    _ordered(old_size, new_size)
-    for n in range(old_size // WIDTH, -(-new_size // WIDTH) if new_size > old_size else 0):
-        yield Bundle(n, min(WIDTH, new_size - n * WIDTH))
+    _require_growth(old_size, new_size)
+    for index in range(old_size // WIDTH, -(-new_size // WIDTH) if new_size > old_size else 0):
+        yield Bundle(index, min(WIDTH, new_size - index * WIDTH))
 
 
 def new_tiles(old_size: int, leaves: bytes, read_tile: TileReader) -> Iterator[tuple[Tile, bytes]]:
@@ -114,18 +122,20 @@ def new_tiles(old_size: int, leaves: bytes, read_tile: TileReader) -> Iterator[t
     """
     if len(leaves) % HASH_BYTES:
         raise ProofError(f"{len(leaves)} byte không phải là một dãy giá trị băm 32 byte")
-    level, old, added = 0, old_size, leaves
-    while added:
-        begun = old % WIDTH
-        run = (checked_tile(read_tile, Tile(level, old // WIDTH, begun)) if begun else b"") + added
-        for at in range(0, len(run), _FULL_BYTES):
-            hashes = run[at : at + _FULL_BYTES]
-            n = old // WIDTH + at // _FULL_BYTES
-            yield Tile(level, n, len(hashes) // HASH_BYTES), hashes
+    level, old, new_hashes = 0, old_size, leaves
+    while new_hashes:
+        old_width = old % WIDTH
+        run = (
+            checked_tile(read_tile, Tile(level, old // WIDTH, old_width)) if old_width else b""
+        ) + new_hashes
+        for offset in range(0, len(run), _FULL_BYTES):
+            hashes = run[offset : offset + _FULL_BYTES]
+            index = old // WIDTH + offset // _FULL_BYTES
+            yield Tile(level, index, len(hashes) // HASH_BYTES), hashes
         full = len(run) - len(run) % _FULL_BYTES
-        added = b"".join(
-            raised(run[at : min(at + _CHUNK_BYTES, full)], HEIGHT)
-            for at in range(0, full, _CHUNK_BYTES)
+        new_hashes = b"".join(
+            raised(run[offset : min(offset + _CHUNK_BYTES, full)], HEIGHT)
+            for offset in range(0, full, _CHUNK_BYTES)
         )
         level, old = level + 1, old >> HEIGHT
 
@@ -153,21 +163,21 @@ def pack_entries(entries: Sequence[bytes]) -> bytes:
 def unpack_entries(data: bytes) -> list[bytes]:
     """Return the entries of a bundle. MalformedText: none, more than 256, or an incomplete one."""
     entries: list[bytes] = []
-    at, size = 0, len(data)
-    while at < size:
-        begin = at + 2
-        if begin > size or (end := begin + (data[at] << 8 | data[at + 1])) > size:
-            raise MalformedText(f"byte {at}", "bản ghi bị cắt")
+    offset, size = 0, len(data)
+    while offset < size:
+        begin = offset + 2
+        if begin > size or (end := begin + (data[offset] << 8 | data[offset + 1])) > size:
+            raise MalformedText(f"byte {offset}", "bản ghi bị cắt")
         if len(entries) == WIDTH:
-            raise MalformedText(f"byte {at}", f"quá {WIDTH} bản ghi trong một gói")
+            raise MalformedText(f"byte {offset}", f"quá {WIDTH} bản ghi trong một gói")
         entries.append(data[begin:end])
-        at = end
+        offset = end
     if not entries:
         raise MalformedText("gói bản ghi", "trống")
     return entries
 
 
-def _ordered(old_size: int, new_size: int) -> None:
+def _require_growth(old_size: int, new_size: int) -> None:
     """Refuse a new size that is smaller than the old one."""
     if not 0 <= old_size <= new_size <= LARGEST:
         raise ProofError(f"cây không thể lớn từ {old_size} lên {new_size} lá")

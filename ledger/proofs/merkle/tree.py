@@ -42,7 +42,10 @@ def raised(hashes: bytes, heights: int = 1) -> bytes:
     """Return the nodes `heights` levels above these, which must fill them: 2^heights each."""
     for _ in range(heights):
         hashes = b"".join(
-            [sha256(NODE + hashes[at : at + _PAIR]).digest() for at in range(0, len(hashes), _PAIR)]
+            [
+                sha256(NODE + hashes[start : start + _PAIR]).digest()
+                for start in range(0, len(hashes), _PAIR)
+            ]
         )
     return hashes
 
@@ -63,8 +66,8 @@ def fold(hashes: bytes) -> bytes:
 
 def root_of(leaves: bytes | Iterable[bytes]) -> bytes:
     """Return the root for leaf hashes, joined or one by one, in order."""
-    joined = leaves if isinstance(leaves, bytes) else b"".join(leaves)
-    return fold(joined) if joined else EMPTY_ROOT
+    hashes = leaves if isinstance(leaves, bytes) else b"".join(leaves)
+    return fold(hashes) if hashes else EMPTY_ROOT
 
 
 class Frontier:
@@ -79,7 +82,7 @@ class Frontier:
         self._hashes = list(hashes)
         if not 0 <= size <= LARGEST:
             raise ProofError(f"kích thước cây không hợp lệ: {size}")
-        lengths = {len(known) for known in self._hashes}
+        lengths = {len(digest) for digest in self._hashes}
         if len(self._hashes) != size.bit_count() or lengths - {HASH_BYTES}:
             raise ProofError(f"biên của cây {size} lá phải có {size.bit_count()} giá trị băm")
 
@@ -93,13 +96,13 @@ class Frontier:
         """Add joined leaf hashes, with whole blocks of 256 at once."""
         if len(leaves) % HASH_BYTES:
             raise ProofError(f"{len(leaves)} byte không phải là một dãy giá trị băm 32 byte")
-        at = 0
-        while at < len(leaves):
-            aligned = self.size % (1 << _BLOCK_HEIGHT) == 0
-            height = _BLOCK_HEIGHT if aligned and len(leaves) - at >= _BLOCK_BYTES else 0
-            taken = HASH_BYTES << height
-            self._take(raised(leaves[at : at + taken], height), height)
-            at += taken
+        offset = 0
+        while offset < len(leaves):
+            is_aligned = self.size % (1 << _BLOCK_HEIGHT) == 0
+            height = _BLOCK_HEIGHT if is_aligned and len(leaves) - offset >= _BLOCK_BYTES else 0
+            length = HASH_BYTES << height
+            self._take(raised(leaves[offset : offset + length], height), height)
+            offset += length
 
     def append_full(self, node: bytes, height: int) -> None:
         """Add a complete subtree of 2^height leaves by its root; the size must allow it there."""

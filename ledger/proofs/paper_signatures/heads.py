@@ -33,10 +33,11 @@ _CITED = re.compile(r"(?:\bsố|V/v|[Vv]ề việc)[^\n]*$|\dh\d*$|\d:\d+$|giờ
 """What stands before the day of another paper or of a meeting, and not before a place."""
 
 
-def head_in(text: str, written: Sequence[str] = ()) -> PaperHead:
-    r"""Return what the text of page 1 says; `written` is what its signatures show, left to right.
+def head_in(text: str, signature_texts: Sequence[str] = ()) -> PaperHead:
+    r"""Return the kind, number, symbol and day that the text of page 1 gives.
 
-    Clerks add number and day as signatures. These fill the blanks if there is one for each.
+    `signature_texts` are what its signatures show, left to right. Clerks add number and day as
+    signatures. These fill the blanks if there is one for each.
 
     >>> head_in("Số:  /TTr - SNV Mẫu, ngày  tháng 3 năm 2026\nTỜ TRÌNH", ["12", "05"]).line
     'Tờ trình số 12/TTr-SNV ngày 05/03/2026'
@@ -47,13 +48,26 @@ def head_in(text: str, written: Sequence[str] = ()) -> PaperHead:
     text = _BODY_FIRST.sub("", text)
     text = _BODY.split(re.sub(r"\n\s+", "\n", text)[:_HEAD_LETTERS])[0]
     kind = _KIND.search(text)
-    numbered = _NUMBER.search(text)
-    whole = [n for one in written if (n := _NUMBER.fullmatch(f"Số: {one.strip()}")) and n[1]]
-    if not numbered and len(whole) == 1 and "Số:" in text:  # a signature shows the symbol too
-        numbered = whole[0]
-    dated = next((d for d in _DAY.finditer(text) if not _CITED.search(text, 0, d.start())), None)
-    parts = [numbered[1] if numbered else "", *(dated.groups() if dated else ("", "", ""))]
-    digits = [one.strip() for one in written if re.fullmatch(r"\s*\d+[a-zA-Z]?\s*", one)]
+    number_match = _NUMBER.search(text)
+    full_numbers = [
+        match
+        for piece in signature_texts
+        if (match := _NUMBER.fullmatch(f"Số: {piece.strip()}")) and match[1]
+    ]
+    if (
+        not number_match and len(full_numbers) == 1 and "Số:" in text
+    ):  # a signature shows the symbol too
+        number_match = full_numbers[0]
+    day_match = next(
+        (d for d in _DAY.finditer(text) if not _CITED.search(text, 0, d.start())), None
+    )
+    parts = [
+        number_match[1] if number_match else "",
+        *(day_match.groups() if day_match else ("", "", "")),
+    ]
+    digits = [
+        piece.strip() for piece in signature_texts if re.fullmatch(r"\s*\d+[a-zA-Z]?\s*", piece)
+    ]
     if len(digits) == parts.count(None):
         parts = [digits.pop(0) if part is None else part for part in parts]
     elif {*parts} == {None} and len(digits) in {1, 3} and not digits[-1].startswith("20", 0, -2):
@@ -64,7 +78,7 @@ def head_in(text: str, written: Sequence[str] = ()) -> PaperHead:
     return PaperHead(
         kind=kind[1].capitalize() if kind else "Công văn" if "V/v" in text else None,
         number=parts[0] or None,
-        symbol=numbered[3].replace(" ", "").removesuffix("ố") if numbered else None,
+        symbol=number_match[3].replace(" ", "").removesuffix("ố") if number_match else None,
         day=day if day and day.year >= _FIRST_YEAR else None,
-        separator=numbered[2] if numbered else "/",
+        separator=number_match[2] if number_match else "/",
     )

@@ -18,8 +18,8 @@ from typing import Any, NamedTuple
 from pypdf import PageObject, PdfReader
 from pypdf.generic import IndirectObject, RectangleObject, StreamObject
 
-_OF_PAGE = ("/Resources", "/UserUnit", "/Group")
-_OF_ANNOTATION = (
+_PAGE_KEYS = ("/Resources", "/UserUnit", "/Group")
+_ANNOTATION_KEYS = (
     "/Subtype", "/Rect", "/AP", "/AS", "/OC", "/MK", "/C", "/IC", "/CA", "/BS", "/Border",
     "/Contents", "/QuadPoints", "/InkList", "/L", "/Vertices",
 )  # fmt: skip
@@ -64,15 +64,19 @@ class PdfRevision:
         """A digest of each page with its annotations, apart from signature fields."""
         with self._noting_repeated_keys():
             root = self._reader.root_object
-            form = _inherited(root, "/AcroForm")
+            form = _inherited_value(root, "/AcroForm")
             # Some viewers show an XFA form, or a file of a collection, in place of the pages.
-            whole = [*map(root.get, ("/OCProperties", "/Collection"))]
-            whole.append(form.get("/XFA") if isinstance(form, dict) else None)
+            shared_parts = [*map(root.get, ("/OCProperties", "/Collection"))]
+            shared_parts.append(form.get("/XFA") if isinstance(form, dict) else None)
             return [
                 self._digest([
-                    whole, page.mediabox, page.cropbox, page.rotation, *map(page.get, _OF_PAGE),
-                    sha256(_drawn(page.get("/Contents"))).hexdigest(),
-                    [[_look(a), _inherited(a, "/V")] for a in _annotations(page, signatures=False)],
+                    shared_parts, page.mediabox, page.cropbox, page.rotation,
+                    *map(page.get, _PAGE_KEYS),
+                    sha256(_drawing_operators(page.get("/Contents"))).hexdigest(),
+                    [
+                        [_appearance(annotation), _inherited_value(annotation, "/V")]
+                        for annotation in _annotations(page, signatures=False)
+                    ],
                 ])
                 for page in self._reader.pages
             ]  # fmt: skip
@@ -82,10 +86,11 @@ class PdfRevision:
         """The signature fields that show something."""
         with self._noting_repeated_keys():
             return {
-                SignatureBox(number, _signed_end(one), share, self._digest(_look(one)))
+                SignatureBox(number, _signed_end(field), share, self._digest(_appearance(field)))
                 for number, page in enumerate(self._reader.pages, 1)
-                for one in _annotations(page, signatures=True)
-                if (share := _area(one["/Rect"]) / _area(page.cropbox)) and _shows_something(one)
+                for field in _annotations(page, signatures=True)
+                if (share := _area(field["/Rect"]) / _area(page.cropbox))
+                and _shows_something(field)
             }
 
     @property
@@ -95,32 +100,44 @@ class PdfRevision:
 
     def objects_read(self) -> set[int]:
         """Return the numbers of the objects of generation 0 that have been read so far."""
-        read = self._reader.resolved_objects.keys() - self._cross_references
-        return {number for generation, number in read if not generation}
+        references = self._reader.resolved_objects.keys() - self._cross_references
+        return {number for generation, number in references if not generation}
 
-    def is_ambiguous_since(self, signed: PdfRevision) -> bool:
+    def is_ambiguous_since(self, earlier: PdfRevision) -> bool:
         """Return whether a viewer may show other pages than were compared; call it after comparing.
 
         pypdf ignores `/Count` and kids of an unknown type, and takes the first of repeated keys.
         """
-        return self.tree != signed.tree or bool(self.repeated_keys - signed.repeated_keys)
+        return self.tree != earlier.tree or bool(self.repeated_keys - earlier.repeated_keys)
 
-    def changed_since(self, signed: Mapping[int, PdfRevision], *, unread: bool) -> tuple[int, ...]:
-        """Return the pages that differ from a signed revision; `signed` has those by their ends.
+    def changed_since(
+        self, revisions: Mapping[int, PdfRevision], *, unread: bool
+    ) -> tuple[int, ...]:
+        """Return the pages that differ from a signed revision; `revisions` has those by their ends.
 
         All that may be added is the picture of a further signature, as that signature signed it.
         `unread`: some signatures could not be read, so nothing is known about their pictures.
         """
-        changed = {
+        changed_pages = {
             number
-            for revision in signed.values()
-            for number, (then, now) in enumerate(zip_longest(revision.pages, self.pages), 1)
-            if then != now
+            for revision in revisions.values()
+            for number, (old_page, new_page) in enumerate(
+                zip_longest(revision.pages, self.pages), 1
+            )
+            if old_page != new_page
         }
-        own = {box for end, then in signed.items() for box in then.boxes if box.signed == end}
-        added, removed = self.boxes - own - signed[min(signed)].boxes, own - self.boxes
-        added = {box for box in added if not unread or box.signed in {0, *signed}}
-        return tuple(sorted(changed | {box.page for box in added | removed}))
+        signed_boxes = {
+            box
+            for end, revision in revisions.items()
+            for box in revision.boxes
+            if box.signed == end
+        }
+        new_boxes, lost_boxes = (
+            self.boxes - signed_boxes - revisions[min(revisions)].boxes,
+            signed_boxes - self.boxes,
+        )
+        new_boxes = {box for box in new_boxes if not unread or box.signed in {0, *revisions}}
+        return tuple(sorted(changed_pages | {box.page for box in new_boxes | lost_boxes}))
 
     def has_signatures(self) -> bool:
         """Return whether a field of the form is signed."""
@@ -145,14 +162,14 @@ class PdfRevision:
         boxes = [a for a in _annotations(page, signatures=True) if a["/Rect"][1] > middle]
         # The number under which a receiver files the paper stands in the margin.
         boxes = [a for a in boxes if a["/Rect"][0] > page.cropbox.left + _MARGIN]
-        boxes.sort(key=lambda one: one["/Rect"][0])
-        written = [page.extract_xform_text(one["/AP"]["/N"]) for one in boxes if "/AP" in one]
-        return page.extract_text(), written
+        boxes.sort(key=lambda box: box["/Rect"][0])
+        texts = [page.extract_xform_text(box["/AP"]["/N"]) for box in boxes if "/AP" in box]
+        return page.extract_text(), texts
 
     def made_by(self) -> str:
         """Return a digest of the programs that wrote the revision."""
-        about: Mapping[str, object] = self._reader.metadata or {}
-        return self._digest([about.get("/Creator"), about.get("/Producer")]).hex()
+        metadata: Mapping[str, object] = self._reader.metadata or {}
+        return self._digest([metadata.get("/Creator"), metadata.get("/Producer")]).hex()
 
     @contextmanager
     def _noting_repeated_keys(self) -> Iterator[None]:
@@ -183,15 +200,15 @@ class PdfRevision:
                 # The base class gives the bytes as they are packed; decoding a scan is slow.
                 parts = b"image", self._digest({**value}), StreamObject.get_data(value)
             case StreamObject():
-                entries = {key: one for key, one in value.items() if key not in _PACKING}
+                entries = {key: entry for key, entry in value.items() if key not in _PACKING}
                 parts = b"stream", self._digest(entries), value.get_data()
             case dict():
-                shown = sorted(
-                    [key, _entries(one) if key in _BY_NAME else one]
-                    for key, one in value.items()
+                visible_entries = sorted(
+                    [key, _entries(entry) if key in _BY_NAME else entry]
+                    for key, entry in value.items()
                     if key not in _NOT_SHOWN
                 )
-                parts = b"dictionary", self._digest(shown)
+                parts = b"dictionary", self._digest(visible_entries)
             case list():
                 parts = b"array", *map(self._digest, value)
             case int() | float():
@@ -201,11 +218,11 @@ class PdfRevision:
         return sha256(b"".join(parts)).digest()
 
 
-def _entries(named: Any) -> object:  # noqa: ANN401 — any PDF object
+def _entries(reference: Any) -> object:  # noqa: ANN401 — any PDF object
     """Return all entries of a dictionary as a list, and anything else as it is."""
-    value = named.get_object()
+    value = reference.get_object()
     is_plain = isinstance(value, dict) and not isinstance(value, StreamObject)
-    return sorted(map(list, value.items())) if is_plain else named
+    return sorted(map(list, value.items())) if is_plain else reference
 
 
 def _tree(node: Any) -> object:  # noqa: ANN401 — any PDF object
@@ -217,46 +234,55 @@ def _tree(node: Any) -> object:  # noqa: ANN401 — any PDF object
 
 
 def _annotations(page: PageObject, *, signatures: bool) -> Iterator[Any]:
-    listed = page.annotations
-    for one in (one.get_object() for one in (listed if isinstance(listed, list) else ())):
-        if isinstance(one, dict):
-            is_field = one.get("/Subtype") == "/Widget" and _inherited(one, "/FT") == "/Sig"
+    entries = page.annotations
+    for annotation in (
+        entry.get_object() for entry in (entries if isinstance(entries, list) else ())
+    ):
+        if isinstance(annotation, dict):
+            is_field = (
+                annotation.get("/Subtype") == "/Widget"
+                and _inherited_value(annotation, "/FT") == "/Sig"
+            )
             if is_field == signatures:
-                yield one
+                yield annotation
 
 
-def _drawn(contents: Any) -> bytes:  # noqa: ANN401 — any PDF object
+def _drawing_operators(contents: Any) -> bytes:  # noqa: ANN401 — any PDF object
     """Return the operators of content streams, without the `q … Q` that programs put around."""
     contents = contents if contents is None else contents.get_object()
-    streams = (one.get_object() for one in contents) if isinstance(contents, list) else [contents]
-    drawn = b"\n".join(one.get_data().strip() for one in streams if isinstance(one, StreamObject))
-    while drawn[:2].rstrip() == b"q" and drawn[-2:].lstrip() == b"Q":
-        drawn = drawn[1:-1].strip()
-    return drawn
+    streams = (
+        (entry.get_object() for entry in contents) if isinstance(contents, list) else [contents]
+    )
+    operators = b"\n".join(
+        stream.get_data().strip() for stream in streams if isinstance(stream, StreamObject)
+    )
+    while operators[:2].rstrip() == b"q" and operators[-2:].lstrip() == b"Q":
+        operators = operators[1:-1].strip()
+    return operators
 
 
 def _shows_something(field: Mapping[str, Any]) -> bool:
-    picture = _inherited(_inherited(field, "/AP") or {}, "/N")
-    is_drawn = _drawn(picture) if isinstance(picture, StreamObject) else picture
+    picture = _inherited_value(_inherited_value(field, "/AP") or {}, "/N")
+    is_drawn = _drawing_operators(picture) if isinstance(picture, StreamObject) else picture
     return bool(is_drawn or field.get("/MK") or _signed_end(field))
 
 
-def _look(annotation: Mapping[str, Any]) -> list[object]:
-    flags = _inherited(annotation, "/F")
+def _appearance(annotation: Mapping[str, Any]) -> list[object]:
+    flags = _inherited_value(annotation, "/F")
     return [
         flags & _VISIBILITY if isinstance(flags, int) else 0,
-        *map(annotation.get, _OF_ANNOTATION),
+        *map(annotation.get, _ANNOTATION_KEYS),
     ]
 
 
-def _inherited(field: Mapping[str, Any], key: str) -> Any:  # noqa: ANN401 — any PDF object
+def _inherited_value(field: Mapping[str, Any], key: str) -> Any:  # noqa: ANN401 — any PDF object
     if key in field:
         return field[key]
-    return _inherited(field["/Parent"], key) if "/Parent" in field else None
+    return _inherited_value(field["/Parent"], key) if "/Parent" in field else None
 
 
 def _signed_end(field: Mapping[str, Any]) -> int:
-    value = _inherited(field, "/V")
+    value = _inherited_value(field, "/V")
     return sum(value["/ByteRange"][-2:]) if isinstance(value, dict) and "/ByteRange" in value else 0
 
 

@@ -40,27 +40,33 @@ def report_on(pdf: bytes, trust: TrustStore) -> PdfReport:
         report = replace(report, head=head_in(*last.first_page()))
     with suppress(Exception):  # the first section of a linearized file is no revision
         report = replace(report, made_by=PdfRevision(pdf[: ends[0].end()]).made_by())
-    shown = {box.signed for box in last.boxes} - {0}
+    visible_ends = {box.signed for box in last.boxes} - {0}
     # An attached paper's signatures are not this one's.
-    if not (shown or last.has_signatures() or (_SIGNED in pdf and not last.has_attachments())):
+    if not (
+        visible_ends or last.has_signatures() or (_SIGNED in pdf and not last.has_attachments())
+    ):
         return report
 
     from ledger.proofs.paper_signatures.signature_checks import checked  # noqa: PLC0415 — slow
 
-    signatures = checked(pdf, trust, shown, last.objects_read())
-    verdicts = {one.report.verdict for one in signatures}
-    signed = {one.end for one in signatures} - {0} if "BROKEN" not in verdicts else ()
-    revisions = {end: last if end == len(pdf) else PdfRevision(pdf[:end]) for end in signed}
-    changed = last.changed_since(revisions, unread="UNREADABLE" in verdicts) if revisions else ()
-    if changed:
+    signatures = checked(pdf, trust, visible_ends, last.objects_read())
+    verdicts = {signature.report.verdict for signature in signatures}
+    signed_ends = (
+        {signature.end for signature in signatures} - {0} if "BROKEN" not in verdicts else ()
+    )
+    revisions = {end: last if end == len(pdf) else PdfRevision(pdf[:end]) for end in signed_ends}
+    changed_pages = (
+        last.changed_since(revisions, unread="UNREADABLE" in verdicts) if revisions else ()
+    )
+    if changed_pages:
         verdicts.add("CHANGED")
     elif revisions and last.is_ambiguous_since(revisions[min(revisions)]):
         verdicts.add("UNREADABLE")
     return replace(
         report,
         verdict=min(verdicts, key=get_args(PaperVerdict).index, default="UNSIGNED"),
-        signatures=tuple(one.report for one in signatures),
-        changed_pages=changed,
+        signatures=tuple(signature.report for signature in signatures),
+        changed_pages=changed_pages,
     )
 
 

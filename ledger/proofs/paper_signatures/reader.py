@@ -25,27 +25,27 @@ def pdf_reader(
     """
 
     @cache
-    def started() -> Connection:
-        ours, theirs = Pipe()
-        stack.enter_context(ours)
-        with theirs:
+    def connection() -> Connection:
+        parent_end, child_end = Pipe()
+        stack.enter_context(parent_end)
+        with child_end:
             process = subprocess.Popen(  # noqa: S603 — runs this program's own interpreter
                 [sys.executable, "-Im", f"{__package__}.pdf_process", str(memory), str(seconds)],
-                stdin=theirs.fileno(),
+                stdin=child_end.fileno(),
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,  # the libraries log signers' names
             )
         stack.callback(process.wait)
         stack.callback(process.kill)
-        ours.send_bytes(msgpack.encode(trust))
-        return ours
+        parent_end.send_bytes(msgpack.encode(trust))
+        return parent_end
 
     def read(file: bytes) -> PdfReport:
         if b"startxref" not in (pdf := from_header(file)):
             return PdfReport("UNREADABLE")
-        started().send_bytes(pdf)
+        connection().send_bytes(pdf)
         try:
-            return msgpack.decode(started().recv_bytes(), type=PdfReport)
+            return msgpack.decode(connection().recv_bytes(), type=PdfReport)
         except EOFError:
             raise ChildProcessError("chương trình đọc PDF đã dừng giữa chừng") from None
 

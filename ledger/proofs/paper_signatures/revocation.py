@@ -60,33 +60,43 @@ class _Standing(NamedTuple):
     path: ValidationPath
     listings: Sequence[_Listing]
 
-    def is_revoked(self, at: datetime, *, distrusted: bool = False) -> bool:
+    def is_revoked(self, moment: datetime, *, distrusted: bool = False) -> bool:
         """Return whether it was out of force. `distrusted`: and its key may be in other hands."""
-        for one in self.listings:
-            if not (one.revoked and one.since <= at):
+        for listing in self.listings:
+            if not (listing.revoked and listing.since <= moment):
                 continue
-            if distrusted and one.reason in _KEY_IS_SAFE:
+            if distrusted and listing.reason in _KEY_IS_SAFE:
                 continue
-            if not (one.reason == "certificate_hold" and self._may_be_lifted(one, at)):
+            if not (listing.reason == "certificate_hold" and self._may_be_lifted(listing, moment)):
                 return True
         return False
 
-    def is_revoked_in_retrospect(self, at: datetime) -> bool:
+    def is_revoked_in_retrospect(self, moment: datetime) -> bool:
         """Return whether a later revocation reaches back to a time."""
-        return any(one.since <= at < one.revoked_on for one in self.listings)
+        return any(listing.since <= moment < listing.revoked_on for listing in self.listings)
 
-    async def is_covered(self, at: datetime) -> bool:
+    async def is_covered(self, moment: datetime) -> bool:
         """Return whether lists would show a revocation by then. Expired certificates drop off."""
-        later = [one for one in self.listings if at <= one.issued <= self.path.last.not_valid_after]
-        later = [one for one in later if one.revoked or not one.has_entry]  # a lifted hold has one
-        if any(one.revoked is not None for one in later):
+        later = [
+            listing
+            for listing in self.listings
+            if moment <= listing.issued <= self.path.last.not_valid_after
+        ]
+        later = [
+            listing for listing in later if listing.revoked or not listing.has_entry
+        ]  # a lifted hold has one
+        if any(listing.revoked is not None for listing in later):
             return True
         # Lists that are each for some reasons may cover all of them together.
-        return await _judged(self.path, [_Excerpt(o.der, self.path.last) for o in later]) is False
+        return (
+            await _is_revoked_by(self.path, [_Excerpt(o.der, self.path.last) for o in later])
+            is False
+        )
 
-    def _may_be_lifted(self, hold: _Listing, at: datetime) -> bool:
-        return hold.lapses < at or any(
-            one.revoked is False and hold.issued < one.issued <= at for one in self.listings
+    def _may_be_lifted(self, hold: _Listing, moment: datetime) -> bool:
+        return hold.lapses < moment or any(
+            listing.revoked is False and hold.issued < listing.issued <= moment
+            for listing in self.listings
         )
 
 
@@ -101,10 +111,10 @@ class Revocations:
         if not path.pkix_len:
             return []
         above = await self.of(path.copy_and_drop_leaf()) if path.pkix_len > 1 else []
-        key = tuple(one.sha256 for one in path.iter_certs(include_root=True))
+        key = tuple(certificate.sha256 for certificate in path.iter_certs(include_root=True))
         if key not in self._read:
-            own = (der for der in self._lists if _issuer(der) == path.last.issuer)
-            self._read[key] = _Standing(path, [await _listing(der, path) for der in own])
+            issuer_lists = (der for der in self._lists if _issuer(der) == path.last.issuer)
+            self._read[key] = _Standing(path, [await _listing(der, path) for der in issuer_lists])
         return [*above, self._read[key]]
 
 
@@ -115,16 +125,18 @@ def _issuer(der: bytes) -> object:
 async def _listing(der: bytes, path: ValidationPath) -> _Listing:
     excerpt = _Excerpt(der, path.last)
     tbs = excerpt.data["tbs_cert_list"]
-    revoked = await _judged(path, [excerpt])
-    on = since = issued = tbs["this_update"].native
+    is_revoked = await _is_revoked_by(path, [excerpt])
+    revoked_on = since = issued_at = tbs["this_update"].native
     reason = None
-    if revoked:
+    if is_revoked:
         entry = tbs["revoked_certificates"][0]
-        on, invalid = entry["revocation_date"].native, entry.invalidity_date_value
-        since = min(on, invalid.native) if invalid else on  # RFC 5280 §5.3.2
+        revoked_on, invalid = entry["revocation_date"].native, entry.invalidity_date_value
+        since = min(revoked_on, invalid.native) if invalid else revoked_on  # RFC 5280 §5.3.2
         reason = entry.crl_reason_value and entry.crl_reason_value.native
-    lapses = tbs["next_update"].native or issued
-    return _Listing(der, issued, lapses, revoked, on, since, reason, excerpt.has_entry)
+    lapses = tbs["next_update"].native or issued_at
+    return _Listing(
+        der, issued_at, lapses, is_revoked, revoked_on, since, reason, excerpt.has_entry
+    )
 
 
 class _ListWithEntry(crl.CertificateList):  # type: ignore[misc]
@@ -159,27 +171,27 @@ class _OverWholeLists(DefaultSignatureValidator):
     """Checks the signature of an excerpt against its whole list."""
 
     def __init__(self, excerpts: Sequence[_Excerpt]) -> None:
-        self._signed = {one.data.signature: one.signed for one in excerpts}
+        self._signed = {excerpt.data.signature: excerpt.signed for excerpt in excerpts}
 
-    def validate_signature(self, signature: bytes, **given: Any) -> None:  # type: ignore[override]  # noqa: ANN401
+    def validate_signature(self, signature: bytes, **arguments: Any) -> None:  # type: ignore[override]  # noqa: ANN401
         """Raise InvalidSignature unless the issuer signed that list."""
-        given["signed_data"] = self._signed[signature]
-        super().validate_signature(signature, **given)
+        arguments["signed_data"] = self._signed[signature]
+        super().validate_signature(signature, **arguments)
 
 
-async def _judged(path: ValidationPath, excerpts: Sequence[_Excerpt]) -> bool | None:
+async def _is_revoked_by(path: ValidationPath, excerpts: Sequence[_Excerpt]) -> bool | None:
     """Return whether lists revoke the end of a path, at any time; None if they cannot tell."""
     root, *_ = issuers = [*path.iter_certs(include_root=True)][:-1]
     context = ValidationContext(
         trust_roots=[root],
         other_certs=issuers[-1:],
-        crls=[one.data for one in excerpts],
+        crls=[excerpt.data for excerpt in excerpts],
         allow_fetching=False,
         revinfo_policy=_NEVER_STALE,
         signature_validator=_OverWholeLists(excerpts),
     )
     context.record_validation(issuers[-1], path)  # valid at signing, though it may have expired
-    is_listed = any(one.has_entry for one in excerpts)
+    is_listed = any(excerpt.has_entry for excerpt in excerpts)
     certificate = _Listed.load(path.last.dump()) if is_listed else path.last
     try:
         await verify_crl(certificate, path, context, use_deltas=False)

@@ -94,17 +94,19 @@ def checked(
                 if not _is_in_place(pdf, [*value.get_object().get("/ByteRange", ())]):
                     result = CheckedSignature(SignatureReport(verdict="BROKEN"))
         results.append(result)
-    if used & _withdrawn(reader, min({one.end for one in results} - {0}, default=len(pdf))):
+    if used & _withdrawn_objects(
+        reader, min({signature_result.end for signature_result in results} - {0}, default=len(pdf))
+    ):
         raise ValueError("a viewer may not show an object that pypdf still reads")
-    return sorted(results, key=lambda one: one.end)
+    return sorted(results, key=lambda signature_result: signature_result.end)
 
 
-def _withdrawn(reader: PdfFileReader, since: int) -> set[int]:
+def _withdrawn_objects(reader: PdfFileReader, since: int) -> set[int]:
     """Return the objects that updates after some byte have freed, or given another generation."""
     xrefs, numbers = reader.xrefs, set[int]()
     for revision in range(xrefs.total_revisions):
         if xrefs.get_startxref_for_revision(revision) >= since:
-            numbers |= {one.idnum for one in xrefs.refs_freed_in_revision(revision)}
+            numbers |= {ref.idnum for ref in xrefs.refs_freed_in_revision(revision)}
             numbers |= {r.idnum for r in xrefs.explicit_refs_in_revision(revision) if r.generation}
     return numbers
 
@@ -119,19 +121,19 @@ class _Checker:
 
     def __init__(self, pdf: bytes, trust: TrustStore) -> None:
         self._digits, self._trust = pdf.lower(), trust
-        self._known = {one.sha256: one for one in map(Certificate.load, trust.certificates)}
+        self._known = {cert.sha256: cert for cert in map(Certificate.load, trust.certificates)}
         self._revocations = Revocations(trust.revocation_lists)
 
     async def report(self, signature: EmbeddedPdfSignature) -> SignatureReport:
         """Return how a signature stood when it was made."""
         self._learn(signature.signed_data)
-        stamped = None
+        stamped_at = None
         with suppress(*_MALFORMED):
-            stamped = await self._stamped_at(signature)
+            stamped_at = await self._stamped_at(signature)
         del signature.signer_info["unsigned_attrs"]  # so that pyHanko does not judge it again
-        claimed = _claimed_at(signature)
-        at = stamped or claimed
-        moment = at or datetime.now(UTC)
+        claimed_at = _claimed_at(signature)
+        signed_at = stamped_at or claimed_at
+        moment = signed_at or datetime.now(UTC)
         status = await async_validate_pdf_signature(
             signature, self._context(moment), key_usage_settings=_USAGE, skip_diff=True
         )
@@ -141,8 +143,8 @@ class _Checker:
             signer=self._span(signer.subject),
             office=self._span(signer.subject, "organization_name"),
             issuer=self._span(signer.issuer),
-            signed_at=at,
-            timestamped=bool(stamped),
+            signed_at=signed_at,
+            timestamped=bool(stamped_at),
             digest=status.md_algorithm,
         )
         _, before, after, *_ = signature.byte_range
@@ -154,40 +156,45 @@ class _Checker:
             return report
         path = status.validation_path
         chain = [*path.iter_certs(include_root=True)] if path else []
-        if at and any(
-            not one.not_valid_before <= at <= one.not_valid_after for one in [*chain[1:], signer]
+        if signed_at and any(
+            not cert.not_valid_before <= signed_at <= cert.not_valid_after
+            for cert in [*chain[1:], signer]
         ):
             return replace(report, verdict="EXPIRED")
         if not (path and status.trusted):
-            return self._untrusted(report, signer, has_chain=bool(chain))
+            return self._unknown_issuer_report(report, signer, has_chain=bool(chain))
         standings = await self._revocations.of(path)
-        revoked = any(one.is_revoked(moment) for one in standings)
-        covered = {await one.is_covered(moment) for one in standings} == {True}
+        was_revoked = any(standing.is_revoked(moment) for standing in standings)
+        is_covered = {await standing.is_covered(moment) for standing in standings} == {True}
         # Whoever has a revoked key can claim any earlier time.
-        since = not stamped and any(one.is_revoked(_EVER) for one in standings)
+        is_revoked_later = not stamped_at and any(
+            standing.is_revoked(_EVER) for standing in standings
+        )
         return replace(
             report,
-            verdict="EXPIRED" if revoked else "VALID",
+            verdict="EXPIRED" if was_revoked else "VALID",
             root=chain[0].sha256.hex(),
             root_name=str(chain[0].subject.native.get("common_name", "")) if chain[1:] else None,
-            revoked=revoked or since,
-            revoked_in_retrospect=any(one.is_revoked_in_retrospect(moment) for one in standings),
-            revocation_checked=revoked or (covered and not since),
+            revoked=was_revoked or is_revoked_later,
+            revoked_in_retrospect=any(
+                standing.is_revoked_in_retrospect(moment) for standing in standings
+            ),
+            revocation_checked=was_revoked or (is_covered and not is_revoked_later),
         )
 
     def _learn(self, signed_data: Any) -> None:  # noqa: ANN401 — asn1crypto has no types
         """Note the certificates in a signature, and take out those that pyHanko would trip on."""
-        carried = signed_data["certificates"]
-        for index, one in reversed([*enumerate(carried)]):
-            if one.name == "certificate" and fault_of(one.chosen):
-                del carried[index]
-            elif one.name == "certificate":
-                self._known.setdefault(one.chosen.sha256, one.chosen)
+        certificates = signed_data["certificates"]
+        for index, choice in reversed([*enumerate(certificates)]):
+            if choice.name == "certificate" and fault_of(choice.chosen):
+                del certificates[index]
+            elif choice.name == "certificate":
+                self._known.setdefault(choice.chosen.sha256, choice.chosen)
 
     def _context(self, moment: datetime) -> ValidationContext:
         return ValidationContext(
             trust_roots=[
-                c for digest, c in self._known.items() if digest.hex() in self._trust.roots
+                cert for digest, cert in self._known.items() if digest.hex() in self._trust.roots
             ],
             other_certs=self._known.values(),
             moment=moment,
@@ -201,33 +208,34 @@ class _Checker:
         imprint = generic_cms.message_imprint_checker(signature.signer_info)
         for token in generic_cms.extract_tst_data_iter(signature.signer_info, signed=False):
             self._learn(token)
-            at: datetime = token["encap_content_info"]["content"].parsed["gen_time"].native
+            moment: datetime = token["encap_content_info"]["content"].parsed["gen_time"].native
             status = TimestampSignatureStatus(
-                **await generic_cms.validate_tst_signed_data(token, self._context(at), imprint)
+                **await generic_cms.validate_tst_signed_data(token, self._context(moment), imprint)
             )
             if status.intact and status.trusted and status.validation_path:
                 # Whoever has a service's lost key can stamp any earlier time.
                 standings = await self._revocations.of(status.validation_path)
                 now = datetime.now(UTC)
                 if not any(
-                    s.is_revoked(at) or s.is_revoked(now, distrusted=True) for s in standings
+                    standing.is_revoked(moment) or standing.is_revoked(now, distrusted=True)
+                    for standing in standings
                 ):
-                    return at
+                    return moment
         return None
 
-    def _untrusted(
+    def _unknown_issuer_report(
         self, report: SignatureReport, last: Certificate, *, has_chain: bool
     ) -> SignatureReport:
         """Return the report with the issuer at which the known certificates end."""
-        by_subject = {one.subject.hashable: one for one in self._known.values()}
+        by_subject = {cert.subject.hashable: cert for cert in self._known.values()}
         while issuer := by_subject.pop(last.issuer.hashable, None):
             last = issuer
         if has_chain or last.sha256.hex() in self._trust.roots:
             return replace(report, verdict="UNKNOWN_ISSUER")
         addresses = (
-            str(one["access_location"].native)
-            for one in last.authority_information_access_value or ()
-            if one["access_method"].native == "ca_issuers"
+            str(access["access_location"].native)
+            for access in last.authority_information_access_value or ()
+            if access["access_method"].native == "ca_issuers"
         )
         return replace(
             report,
@@ -247,17 +255,17 @@ class _Checker:
 
 def _claimed_at(signature: EmbeddedPdfSignature) -> datetime | None:
     """Return the time that the signer states. Takes `/M` out, as pyHanko fails on an odd one."""
-    written = signature.sig_object.get_and_apply("/M", str)
+    time_text = signature.sig_object.get_and_apply("/M", str)
     signature.sig_object.pop("/M", None)
-    at: datetime | None = signature.self_reported_timestamp  # some tools give local time as UTC
+    moment: datetime | None = signature.self_reported_timestamp  # some tools give local time as UTC
     # Anybody may have written an `/M` that the signature does not cover.
     if (
-        written
+        time_text
         and signature.evaluate_signature_coverage() >= SignatureCoverageLevel.ENTIRE_REVISION
     ):
         with suppress(PdfReadError, ValueError):
-            at = parse_pdf_date(_UTC.sub("Z", written), strict=False)
-    return at and at.replace(tzinfo=at.tzinfo or _LOCAL)
+            moment = parse_pdf_date(_UTC.sub("Z", time_text), strict=False)
+    return moment and moment.replace(tzinfo=moment.tzinfo or _LOCAL)
 
 
 class _AsTokensSign(DefaultSignatureValidator):

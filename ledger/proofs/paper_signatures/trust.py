@@ -53,9 +53,9 @@ class TrustItem(NamedTuple):
             (crl.CertificateList if self.kind == "LIST" else Certificate).load(self.der)
         )
 
-    def has_fingerprint(self, typed: str) -> bool:
+    def has_fingerprint(self, text: str) -> bool:
         """Return whether a text is its fingerprint, in either case and with any separators."""
-        return re.sub(r"[\W_]", "", typed).lower() == self.fingerprint
+        return re.sub(r"[\W_]", "", text).lower() == self.fingerprint
 
 
 def fault_of(item: Certificate | crl.CertificateList) -> str | None:
@@ -73,11 +73,11 @@ def fault_of(item: Certificate | crl.CertificateList) -> str | None:
 
 def trust_store(items: Iterable[TrustItem]) -> TrustStore:
     """Return what a reader is to trust."""
-    items = [one for one in items if not one.fault]
+    items = [item for item in items if not item.fault]
     return TrustStore(
-        frozenset({*NAMED_ROOTS, *(one.fingerprint for one in items if one.confirmed)}),
-        tuple(one.der for one in items if one.kind != "LIST"),
-        tuple(one.der for one in items if one.kind == "LIST"),
+        frozenset({*NAMED_ROOTS, *(item.fingerprint for item in items if item.confirmed)}),
+        tuple(item.der for item in items if item.kind != "LIST"),
+        tuple(item.der for item in items if item.kind == "LIST"),
     )
 
 
@@ -89,11 +89,11 @@ def items_in(name: str, file: bytes) -> list[TrustItem]:
     """
     try:
         blocks = [b64decode(block) for block in _PEM.findall(file)] or [file]
-        parts = [part for der in blocks for part in _unpacked(der)]
+        parts = [part for der in blocks for part in _unpack_bundle(der)]
         items = [*filter(None, map(_item, parts))]
         if b"PRIVATE KEY-----" in file:
             cause: str | None = _PRIVATE
-        elif not all(one.fault for one in items):
+        elif not all(item.fault for item in items):
             return items
         else:
             cause = (
@@ -116,14 +116,14 @@ def items_in(name: str, file: bytes) -> list[TrustItem]:
     )
 
 
-def _unpacked(der: bytes) -> list[bytes]:
+def _unpack_bundle(der: bytes) -> list[bytes]:
     """Return the certificates and lists in a PKCS #7 bundle; anything else as it is."""
     if _content_type(der) != "signed_data":
         return [der]
     bundle = cms.ContentInfo.load(der)["content"]
     parts = *bundle["certificates"], *bundle["crls"]
-    signed = (one.chosen.contents for one in parts if one.name in {"certificate", "crl"})
-    return [core.Sequence(contents=one).dump() for one in signed]  # never encoded anew
+    bodies = (part.chosen.contents for part in parts if part.name in {"certificate", "crl"})
+    return [core.Sequence(contents=body).dump() for body in bodies]  # never encoded anew
 
 
 def _content_type(der: bytes) -> str:
@@ -134,12 +134,15 @@ def _content_type(der: bytes) -> str:
 
 def _item(der: bytes) -> TrustItem | None:
     with suppress(ValueError):
-        listed = x509.load_der_x509_crl(der)
-        _ = listed.issuer, listed.extensions  # these are parsed on first use
+        revocation_list = x509.load_der_x509_crl(der)
+        _ = revocation_list.issuer, revocation_list.extensions  # these are parsed on first use
         return TrustItem("LIST", der)
-    own = x509.load_der_x509_certificate(der)
-    if any(isinstance(e.value, x509.BasicConstraints) and e.value.ca for e in own.extensions):
-        return TrustItem("ROOT" if own.subject == own.issuer else "ISSUER", der)
+    certificate = x509.load_der_x509_certificate(der)
+    if any(
+        isinstance(extension.value, x509.BasicConstraints) and extension.value.ca
+        for extension in certificate.extensions
+    ):
+        return TrustItem("ROOT" if certificate.subject == certificate.issuer else "ISSUER", der)
     return None
 
 
@@ -172,8 +175,8 @@ def items_of_folder(folder: Path | None) -> tuple[list[TrustItem], list[str]]:
     for path in (path for path in paths if path.suffix.lower() in ENDINGS + _MISTAKEN):
         try:
             items += (
-                one._replace(confirmed=one.kind == "ROOT" and one.has_fingerprint(path.stem))
-                for one in items_in(path.name, path.read_bytes())
+                item._replace(confirmed=item.kind == "ROOT" and item.has_fingerprint(path.stem))
+                for item in items_in(path.name, path.read_bytes())
             )
         except Refused as refused:
             faults.append(refused.says)

@@ -103,21 +103,25 @@ class FileSignatures(Value):
     @property
     def signers(self) -> str:
         """Who signed on which day, each once; nobody unless all are verified."""
-        if not all(one.verified for one in self.signatures):
+        if not all(signature.verified for signature in self.signatures):
             return ""
-        signed = (
-            f"{one.signer or one.who} ký"
-            + (f" ngày {viet_day(one.signed_at.astimezone(VIETNAM))}" if one.signed_at else "")
-            + (" (ngày tự ghi)" if one.signed_at and not one.timestamped else "")
-            for one in self.signatures
+        descriptions = (
+            f"{signature.signer or signature.who} ký"
+            + (
+                f" ngày {viet_day(signature.signed_at.astimezone(VIETNAM))}"
+                if signature.signed_at
+                else ""
+            )
+            + (" (ngày tự ghi)" if signature.signed_at and not signature.timestamped else "")
+            for signature in self.signatures
         )
-        return "; ".join(dict.fromkeys(signed))
+        return "; ".join(dict.fromkeys(descriptions))
 
 
 def verdict_on(file: bytes, report: PdfReport) -> FileSignatures:
     """Return a report in words, with the names that the file has."""
-    pdf, signed = from_header(file), report.signatures
-    is_checked = bool(signed) and all(one.revocation_checked for one in signed)
+    pdf, signatures = from_header(file), report.signatures
+    is_checked = bool(signatures) and all(signature.revocation_checked for signature in signatures)
     says, *notes = verdict_lines(file, report)
     return FileSignatures(
         sha256=sha256(file).hexdigest(),
@@ -126,31 +130,37 @@ def verdict_on(file: bytes, report: PdfReport) -> FileSignatures:
         revocation_checked=is_checked,
         signatures=tuple(
             PaperSignature(
-                verdict=one.verdict, signer=_name(pdf, one.signer), office=_name(pdf, one.office),
-                issuer=_name(pdf, one.issuer), verified=one.root is not None,
-                signed_at=one.signed_at, timestamped=one.timestamped,
-                revocation_checked=one.revocation_checked, digest=one.digest, root=one.root,
+                verdict=signature.verdict,
+                signer=_name(pdf, signature.signer),
+                office=_name(pdf, signature.office),
+                issuer=_name(pdf, signature.issuer),
+                verified=signature.root is not None,
+                signed_at=signature.signed_at,
+                timestamped=signature.timestamped,
+                revocation_checked=signature.revocation_checked,
+                digest=signature.digest,
+                root=signature.root,
             )
-            for one in signed
+            for signature in signatures
         ),
         changed_pages=report.changed_pages,
         notes=tuple(notes),
         number=report.head.number,
         symbol=report.head.symbol,
         day=report.head.day,
-    )  # fmt: skip
+    )
 
 
 def verdict_lines(file: bytes, report: PdfReport) -> list[str]:
     """Return the verdict in words, followed by its notes. Each carries its English."""
-    pdf, signed = from_header(file), report.signatures
+    pdf, signatures = from_header(file), report.signatures
     parts = [phrase(PAPER_VERDICTS[report.verdict])]
     if report.verdict == "VALID":
-        if own_roots := sorted({_root(pdf, s) for s in signed if s.root not in NAMED_ROOTS}):
+        if own_roots := sorted({_root(pdf, s) for s in signatures if s.root not in NAMED_ROOTS}):
             parts.append(phrase(" theo {roots}", roots=own_roots))
-        if any(one.revoked for one in signed):
+        if any(signature.revoked for signature in signatures):
             parts.append(phrase(", nhưng chứng thư nay đã bị thu hồi"))
-        elif not (signed and all(one.revocation_checked for one in signed)):
+        elif not (signatures and all(signature.revocation_checked for signature in signatures)):
             parts.append(phrase(", chưa kiểm tra thu hồi"))
         if report.covered_pages:
             parts.append(phrase("; hình chữ ký có thể che nội dung"))
@@ -167,51 +177,55 @@ def _notes(pdf: bytes, report: PdfReport) -> Iterator[str]:
             "Hình chữ ký chiếm nhiều chỗ ở trang {pages} và có thể che chữ. Hãy mở tệp xem.",
             pages=pages,
         )
-    for one in report.signatures:
-        yield from _notes_on(pdf, one)
+    for signature in report.signatures:
+        yield from _notes_on(pdf, signature)
 
 
-def _notes_on(pdf: bytes, one: SignatureReport) -> Iterator[str]:
-    if one.verdict == "EXPIRED":
+def _notes_on(pdf: bytes, signature: SignatureReport) -> Iterator[str]:
+    if signature.verdict == "EXPIRED":
         state = (
-            phrase("đã bị thu hồi") if one.revoked else phrase("đã hết hạn hoặc chưa có hiệu lực")
+            phrase("đã bị thu hồi")
+            if signature.revoked
+            else phrase("đã hết hạn hoặc chưa có hiệu lực")
         )
-        if one.revoked_in_retrospect:
+        if signature.revoked_in_retrospect:
             state = phrase("đã lộ khóa hoặc mất hiệu lực, theo danh sách thu hồi lập sau đó")
         yield phrase("Khi ký, chứng thư của người ký hoặc của nơi cấp {state}.", state=state)
-    if missing := _name(pdf, one.missing):
-        where = (
-            phrase(" Địa chỉ ghi trong tệp: {address}", address=_plain(one.missing_address))
-            if one.missing_address
+    if missing := _name(pdf, signature.missing):
+        address_note = (
+            phrase(" Địa chỉ ghi trong tệp: {address}", address=_plain(signature.missing_address))
+            if signature.missing_address
             else ""
         )
         yield phrase(
             "Người quản trị chưa thêm hoặc chưa xác nhận chứng thư của «{missing}».{where}",
             missing=missing,
-            where=where,
+            where=address_note,
         )
-    elif one.verdict == "UNKNOWN_ISSUER":
+    elif signature.verdict == "UNKNOWN_ISSUER":
         yield phrase(
             "Chứng thư này không dẫn về được một chứng thư gốc đã tin, hoặc không dùng để ký."
         )
-    if one.root and one.root not in NAMED_ROOTS:
-        yield phrase("Chứng thư gốc {root} do người quản trị xác nhận.", root=_root(pdf, one))
-    if one.verdict == "VALID" and one.revoked:
+    if signature.root and signature.root not in NAMED_ROOTS:
+        yield phrase("Chứng thư gốc {root} do người quản trị xác nhận.", root=_root(pdf, signature))
+    if signature.verdict == "VALID" and signature.revoked:
         yield phrase(
             "Chứng thư nay đã bị thu hồi; không xác minh được chữ ký có trước lúc thu hồi."
         )
-    elif one.root and not one.revocation_checked:
+    elif signature.root and not signature.revocation_checked:
         yield phrase(
             "Để kiểm tra thu hồi, sổ cần danh sách của nơi cấp và của gốc, lập sau lúc ký."
         )
-    if one.verdict in {"VALID", "EXPIRED"} and not one.timestamped:
+    if signature.verdict in {"VALID", "EXPIRED"} and not signature.timestamped:
         yield phrase("Có chữ ký không kèm dấu thời gian đáng tin: lúc ký là do người ký tự ghi.")
-    if one.digest == "sha1":
+    if signature.digest == "sha1":
         yield phrase("Có chữ ký dùng SHA-1, một thuật toán cũ mà nhiều cơ quan còn dùng.")
 
 
-def _root(pdf: bytes, one: SignatureReport) -> str:
-    name = _CITIZEN_NUMBER.sub("", _plain(one.root_name or "")) or _name(pdf, one.issuer)
+def _root(pdf: bytes, signature: SignatureReport) -> str:
+    name = _CITIZEN_NUMBER.sub("", _plain(signature.root_name or "")) or _name(
+        pdf, signature.issuer
+    )
     return f"«{name}»" if name else phrase("«chứng thư gốc không tên»")
 
 

@@ -70,13 +70,13 @@ _INNER, _OUTER = (bytes(byte ^ pad for byte in range(256)) for pad in (0x36, 0x5
 
 
 @lru_cache(maxsize=16)  # all events of an act have the same time
-def instant(at: datetime) -> str:
+def instant(moment: datetime) -> str:
     """Return an instant in UTC with microseconds and `Z` (RFC 3339).
 
     >>> instant(datetime(2026, 1, 2, 3, 4, 5, tzinfo=UTC))
     '2026-01-02T03:04:05.000000Z'
     """
-    utc = at.astimezone(UTC)  # written in two parts, because writing the offset is slow
+    utc = moment.astimezone(UTC)  # written in two parts, because writing the offset is slow
     return f"{utc.date().isoformat()}T{utc.time().isoformat('microseconds')}Z"
 
 
@@ -102,9 +102,9 @@ def ledger_of(log: str) -> str:
     return log.partition(FOLLOWS)[0]
 
 
-def message_over(unsigned: bytes, origin: str) -> bytes:
+def message_over(unsigned_bytes: bytes, origin: str) -> bytes:
     """Return the signed message for an unsigned entry and the log's origin."""
-    return _heading(origin) + unsigned
+    return _heading(origin) + unsigned_bytes
 
 
 @lru_cache(maxsize=16)
@@ -112,10 +112,10 @@ def _heading(origin: str) -> bytes:
     return f"{_CONTEXT}{origin}\n".encode()
 
 
-def with_signature(unsigned: bytes, signature: bytes) -> bytes:
+def with_signature(unsigned_bytes: bytes, signature: bytes) -> bytes:
     """Return an entry with its signature, as it is stored."""
     sig = b2a_base64(signature, newline=False)
-    return b'%b,"sig":"%b"%b' % (unsigned[:-_END], sig, unsigned[-_END:])
+    return b'%b,"sig":"%b"%b' % (unsigned_bytes[:-_END], sig, unsigned_bytes[-_END:])
 
 
 def oid_of(stream_key: bytes, stream: str) -> bytes:
@@ -123,17 +123,36 @@ def oid_of(stream_key: bytes, stream: str) -> bytes:
     return hmac.digest(stream_key, stream.encode(), sha256)
 
 
-def unsigned_entry(at: datetime, c: bytes, k: bytes, oid: bytes, ov: int, p: bytes | None) -> bytes:
+def unsigned_entry(
+    recorded_at: datetime,
+    commitment: bytes,
+    key_id: bytes,
+    oid: bytes,
+    ov: int,
+    previous_leaf: bytes | None,
+) -> bytes:
     """Return an entry without its signature; `oid` in hexadecimal."""
-    return _beginning(at, c, k, oid, ov, p) + b',"v":1}'
+    return _beginning(recorded_at, commitment, key_id, oid, ov, previous_leaf) + b',"v":1}'
 
 
-def _beginning(at: datetime, c: bytes, k: bytes, oid: bytes, ov: int, p: bytes | None) -> bytes:
+def _beginning(
+    recorded_at: datetime,
+    commitment: bytes,
+    key_id: bytes,
+    oid: bytes,
+    ov: int,
+    previous_leaf: bytes | None,
+) -> bytes:
     """Return the part of an entry that comes before its signature."""
-    linked = b"" if p is None else b',"p":"' + b2a_base64(p, newline=False) + b'"'
+    link = (
+        b""
+        if previous_leaf is None
+        else b',"p":"' + b2a_base64(previous_leaf, newline=False) + b'"'
+    )
     return b"".join((
-        b'{"at":"', instant(at).encode(), b'","c":"', b2a_base64(c, newline=False), b'","k":"', k,
-        b'","oid":"', oid, b'","ov":%d' % ov, linked,
+        b'{"at":"', instant(recorded_at).encode(),
+        b'","c":"', b2a_base64(commitment, newline=False), b'","k":"', key_id,
+        b'","oid":"', oid, b'","ov":%d' % ov, link,
     ))  # fmt: skip
 
 
@@ -142,15 +161,20 @@ Signature = tuple[bytes, bytes, bytes]
 
 
 def signature_if_made(
-    data: bytes, at: datetime, c: bytes, oid: bytes, ov: int, p: bytes | None
+    data: bytes,
+    recorded_at: datetime,
+    commitment: bytes,
+    oid: bytes,
+    ov: int,
+    previous_leaf: bytes | None,
 ) -> Signature | None:
     """Return the signature of an entry if everything else in it equals these parts.
 
     None if anything differs: parsing the entry to name the difference takes three times as long.
     `oid` is in hexadecimal.
     """
-    k, signature = data[_KEY], data[_SIG]
-    beginning = _beginning(at, c, k, oid, ov, p)
+    key_id, signature = data[_KEY], data[_SIG]
+    beginning = _beginning(recorded_at, commitment, key_id, oid, ov, previous_leaf)
     if b"".join((beginning, b',"sig":"', signature, b'","v":1}')) != data:
         return None
     try:
@@ -159,9 +183,9 @@ def signature_if_made(
         return None
     if len(sig) != SIGNATURE_BYTES or b2a_base64(sig, newline=False) != signature:
         return None
-    if not 1 <= ov <= _VERSION_MAX or (p is None) != (ov == 1):
+    if not 1 <= ov <= _VERSION_MAX or (previous_leaf is None) != (ov == 1):
         return None  # built like an entry, but from values that no entry has
-    return k, beginning + b',"v":1}', sig
+    return key_id, beginning + b',"v":1}', sig
 
 
 def commits_to(data: bytes, salt: bytes, state: bytes) -> bool:
@@ -208,20 +232,22 @@ class Entry:
         """
         if len(data) > ENTRY_BYTES:
             raise MalformedText(place, f"dài quá {ENTRY_BYTES} byte")
-        found = _WHOLE.fullmatch(data)
-        if found is None:
-            raise _malformed(data, place)
-        at, c, k, oid, ov, p, sig = (part.decode() for part in found.groups(b""))
+        match = _WHOLE.fullmatch(data)
+        if match is None:
+            raise _malformed_error(data, place)
+        recorded_at, commitment, key_id, oid, ov, previous_leaf, sig = (
+            part.decode() for part in match.groups(b"")
+        )
         version = decimal_of(ov, f"{place}, ov", _VERSION_MAX)
-        if (version == 1) == bool(p):
+        if (version == 1) == bool(previous_leaf):
             raise MalformedText(f"{place}, p", "chỉ mục đầu của một chuỗi không nối về mục trước")
         return cls(
-            _instant_of(at, f"{place}, at"),
-            bytes_of(c, f"{place}, c", HASH_BYTES),
-            k,
+            _instant_of(recorded_at, f"{place}, at"),
+            bytes_of(commitment, f"{place}, c", HASH_BYTES),
+            key_id,
             _Bytes.fromhex(oid),
             version,
-            bytes_of(p, f"{place}, p", HASH_BYTES) if p else None,
+            bytes_of(previous_leaf, f"{place}, p", HASH_BYTES) if previous_leaf else None,
             bytes_of(sig, f"{place}, sig", SIGNATURE_BYTES),
         )
 
@@ -263,12 +289,12 @@ def _instant_of(text: str, place: str) -> datetime:
         raise MalformedText(place, f"không phải một thời điểm có thật: {text}") from None
 
 
-def _malformed(data: bytes, place: str) -> MalformedText:
+def _malformed_error(data: bytes, place: str) -> MalformedText:
     """Return the first part, and the byte from 0, that does not match the grammar."""
-    at = 0
+    offset = 0
     for name, pattern in _PARTS:
-        found = re.compile(pattern).match(data, at)
-        if found is None:
-            return MalformedText(f"{place}, {name}", f"không ở dạng chuẩn, từ byte {at}")
-        at = found.end()
-    return MalformedText(place, f"có dữ liệu thừa, từ byte {at}")
+        match = re.compile(pattern).match(data, offset)
+        if match is None:
+            return MalformedText(f"{place}, {name}", f"không ở dạng chuẩn, từ byte {offset}")
+        offset = match.end()
+    return MalformedText(place, f"có dữ liệu thừa, từ byte {offset}")

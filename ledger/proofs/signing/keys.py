@@ -173,11 +173,11 @@ class Keyring:
         These are the current key, if it is available, and every `app*.vkey` in the directory:
         earlier keys, or those on a machine that only verifies.
         """
-        found = {key.text(): key for key in self.published_apps()}
+        keys = {key.text(): key for key in self.published_apps()}
         with contextlib.suppress(KeyMissing):
-            own = self.app()
-            found[own.vkey] = own.verifier
-        return tuple(found.values())
+            current = self.app()
+            keys[current.vkey] = current.verifier
+        return tuple(keys.values())
 
     def published_apps(self, pattern: str = "app*.vkey") -> tuple[VerifierKey, ...]:
         """Return the application's public keys in the directory."""
@@ -187,7 +187,7 @@ class Keyring:
     def waiting(self) -> tuple[AppKey, ...]:
         """Return the key prepared to replace the application's key, if there is one."""
         file = self.folder / f"{NEXT}.key"
-        return (AppKey.parse(_text(file), str(file)),) if _there(file) else ()
+        return (AppKey.parse(_text(file), str(file)),) if _key_file_exists(file) else ()
 
     def former(self) -> tuple[AppKey, ...]:
         """Return the application's former keys, if their files are still here."""
@@ -197,9 +197,9 @@ class Keyring:
     def readable_apps(self) -> list[AppKey]:
         """Return those of the application's current, prepared and former keys that can be read."""
         keys: list[AppKey] = []
-        for read in (lambda: (self.app(),), self.waiting, self.former):
+        for read_keys in (lambda: (self.app(),), self.waiting, self.former):
             with contextlib.suppress(KeyUnusable, MalformedText, NoteError, OSError):
-                keys += read()
+                keys += read_keys()
         return keys
 
     def prepare(self) -> AppKey:
@@ -210,8 +210,8 @@ class Keyring:
         """
         waiting = self.waiting()
         if waiting and APP in self.given and self.app().k == waiting[0].k:
-            kept = self.folder / f"{APP}-{waiting[0].k}.key"
-            (self.folder / f"{NEXT}.key").replace(kept)
+            archive_file = self.folder / f"{APP}-{waiting[0].k}.key"
+            (self.folder / f"{NEXT}.key").replace(archive_file)
             waiting = ()
         if not waiting:
             vkeys = [key.name for key in self.known_apps()]
@@ -247,13 +247,13 @@ class Keyring:
         self._publish_app(new)
         durable.move(self.folder / f"{NEXT}.key", self.file(APP))
 
-    def settle(self, k: str) -> None:
+    def settle(self, key_id: str) -> None:
         """Replace the application's key by the prepared one if that signs and the old one is lost.
 
-        `k` is the id of the key that signs. Several processes may do this at once.
+        `key_id` is the id of the key that signs. Several processes may do this at once.
         """
-        lost = APP not in self.given and not _there(self.file(APP))
-        if lost and any(key.k == k for key in self.waiting()):
+        is_lost = APP not in self.given and not _key_file_exists(self.file(APP))
+        if is_lost and any(key.k == key_id for key in self.waiting()):
             with contextlib.suppress(FileNotFoundError, ValueError):  # another process did it first
                 self.take_over()
 
@@ -267,15 +267,19 @@ class Keyring:
             old = VerifierKey.parse(file.read_text("utf-8").strip(), str(file))
             if old.text() == key.vkey:
                 return
-            kept = self.folder / f"{APP}-{old.key_id.hex()}.vkey"
-            durable.write_first(kept, f"{old.text()}\n".encode())
+            archive_file = self.folder / f"{APP}-{old.key_id.hex()}.vkey"
+            durable.write_first(archive_file, f"{old.text()}\n".encode())
         durable.place(file, f"{key.vkey}\n".encode(), over=lambda _: True)
 
     def missing(self) -> tuple[str, ...]:
         """Return which of the three keys exist neither as a file nor as a variable."""
-        return tuple(w for w in _ALGORITHM if w not in self.given and not _there(self.file(w)))
+        return tuple(
+            role
+            for role in _ALGORITHM
+            if role not in self.given and not _key_file_exists(self.file(role))
+        )
 
-    def make(self, *which: str) -> list[Path]:
+    def make(self, *roles: str) -> list[Path]:
         """Create the missing ones of these keys, or of all three; return the new files.
 
         The public key is written next to each, as `.vkey`. The caller must know that the ledger has
@@ -285,18 +289,18 @@ class Keyring:
         if not _ORIGIN.fullmatch(origin):
             raise KeyUnusable(f"THIDUA_ORIGIN phải như thidua.example.vn/don-vi: {origin!r}")
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-        made = []
-        for one in self.missing():
-            if which and one not in which:
+        new_files = []
+        for role in self.missing():
+            if roles and role not in roles:
                 continue
-            key = SigningKey.new(origin + _SUFFIX[one], _ALGORITHM[one])
-            if durable.write_first(self.file(one), f"{key.text()}\n".encode(), mode=_SECRET):
-                made.append(self.file(one))
-        for one in _ALGORITHM:
+            key = SigningKey.new(origin + _SUFFIX[role], _ALGORITHM[role])
+            if durable.write_first(self.file(role), f"{key.text()}\n".encode(), mode=_SECRET):
+                new_files.append(self.file(role))
+        for role in _ALGORITHM:
             with contextlib.suppress(KeyMissing):
-                vkey = self._key(one, SigningKey).vkey
-                durable.write_first(self.folder / f"{one}.vkey", f"{vkey}\n".encode())
-        return made
+                vkey = self._key(role, SigningKey).vkey
+                durable.write_first(self.folder / f"{role}.vkey", f"{vkey}\n".encode())
+        return new_files
 
     def copy_from(self, source: Path) -> None:
         """Copy the keys of another directory here. durable.Differs: no key is ever replaced."""
@@ -305,56 +309,56 @@ class Keyring:
             files = {self.folder / file.name: file.read_bytes() for file in source.glob(pattern)}
             durable.write_once(files, mode=mode)
 
-    def file(self, which: str) -> Path:
+    def file(self, role: str) -> Path:
         """Return the path of a key's file."""
-        return self.folder / f"{which}.key"
+        return self.folder / f"{role}.key"
 
     def _origin_known(self) -> str | None:
-        for which in (APP, LOG):
+        for role in (APP, LOG):
             with contextlib.suppress(KeyMissing):
-                return self._key(which, SigningKey).name.removesuffix(_SUFFIX[which])
+                return self._key(role, SigningKey).name.removesuffix(_SUFFIX[role])
         return next(map(origin_of, self.published_apps()), None)
 
-    def _key(self, which: str, kind: type[K]) -> K:
-        file = self.file(which)
-        text = self.given.get(which)
+    def _key(self, role: str, kind: type[K]) -> K:
+        file = self.file(role)
+        text = self.given.get(role)
         try:
             if text is None:
                 text = _text(file)
-            key = kind.parse(text.strip(), self._place(which))
+            key = kind.parse(text.strip(), self._place(role))
         except FileNotFoundError:
             raise KeyMissing(
                 both(
-                    f"không có {_VIET[which]}: cần tệp {file} hoặc biến {_variable(which)}. Sổ "
+                    f"không có {_VIET[role]}: cần tệp {file} hoặc biến {_variable(role)}. Sổ "
                     "mới thì "
                     "tạo bằng «thidua keys new»; sổ đã có sự kiện thì chép lại khóa từ nơi cất "
                     "khóa",
-                    f"A signing key is missing: the file {file}, or {_variable(which)}. For a new "
+                    f"A signing key is missing: the file {file}, or {_variable(role)}. For a new "
                     "ledger, run «thidua keys new»; otherwise restore the key.",
                 )
             ) from None
         except OSError as error:
-            raise KeyUnusable(f"không đọc được {self._place(which)}: {why(error)}") from None
+            raise KeyUnusable(f"không đọc được {self._place(role)}: {why(error)}") from None
         except UnicodeDecodeError:
-            raise KeyUnusable(f"{self._place(which)}: không phải chữ mã hóa UTF-8") from None
+            raise KeyUnusable(f"{self._place(role)}: không phải chữ mã hóa UTF-8") from None
         except (MalformedText, NoteError) as error:
             raise KeyUnusable(str(error)) from None
-        if key.signer.algorithm != _ALGORITHM[which]:
-            raise KeyUnusable(f"{self._place(which)}: không phải loại khóa của {_VIET[which]}")
+        if key.signer.algorithm != _ALGORITHM[role]:
+            raise KeyUnusable(f"{self._place(role)}: không phải loại khóa của {_VIET[role]}")
         return key
 
-    def _check(self, which: str, key: SigningKey) -> None:
+    def _check(self, role: str, key: SigningKey) -> None:
         """Refuse a key whose name does not belong to this ledger's log."""
-        if not key.name.endswith(_SUFFIX[which]):
-            says = f"tên khóa là {key.name}, phải có dạng GỐC{_SUFFIX[which]}"
-            raise KeyUnusable(f"{self._place(which)}: {says}")
-        if self.origin not in {None, origin := key.name.removesuffix(_SUFFIX[which])}:
+        if not key.name.endswith(_SUFFIX[role]):
+            says = f"tên khóa là {key.name}, phải có dạng GỐC{_SUFFIX[role]}"
+            raise KeyUnusable(f"{self._place(role)}: {says}")
+        if self.origin not in {None, origin := key.name.removesuffix(_SUFFIX[role])}:
             says = f"là khóa của sổ {origin}, mà THIDUA_ORIGIN là {self.origin}"
-            raise KeyUnusable(f"{self._place(which)}: {says}")
+            raise KeyUnusable(f"{self._place(role)}: {says}")
 
-    def _place(self, which: str) -> str:
-        given = which in self.given
-        return f"{_VIET[which]} ({_variable(which) if given else self.file(which)})"
+    def _place(self, role: str) -> str:
+        is_in_variable = role in self.given
+        return f"{_VIET[role]} ({_variable(role) if is_in_variable else self.file(role)})"
 
 
 def _text(file: Path) -> str:
@@ -362,38 +366,38 @@ def _text(file: Path) -> str:
     try:
         return file.read_text("utf-8").strip()
     except PermissionError:
-        raise KeyUnusable(_denied(file)) from None
+        raise KeyUnusable(_describe_denied_access(file)) from None
 
 
-def _there(file: Path) -> bool:
-    """Say whether a file exists. KeyUnusable: this account may not look."""
+def _key_file_exists(file: Path) -> bool:
+    """Return whether a file exists. KeyUnusable: this account may not look."""
     try:
         return is_there(file)
     except PermissionError:
-        raise KeyUnusable(_denied(file)) from None
+        raise KeyUnusable(_describe_denied_access(file)) from None
 
 
-def _denied(file: Path) -> str:
+def _describe_denied_access(file: Path) -> str:
     """Return which file or directory this account may not open, its owner, and how to fix it.
 
     This happens when root copies keys back from a backup: then they belong to root.
     """
     way = [*reversed(file.parents), file]
-    place = next((one for one in way if not _opens(one)), file)
-    owner, own = account_name(place.stat().st_uid), account_name(os.geteuid())
+    place = next((step for step in way if not _is_accessible(step)), file)
+    owner, user = account_name(place.stat().st_uid), account_name(os.geteuid())
     path = quote(str(place))
     mends = (
-        f"hãy chạy bằng tài khoản root: chown -R {own}: {path} && chmod -R u+rwX {path}"
+        f"hãy chạy bằng tài khoản root: chown -R {user}: {path} && chmod -R u+rwX {path}"
         if place in {file, file.parent}
-        else f"hãy để thư mục khóa ở nơi tài khoản {own} vào được (THIDUA_KEYS)"
+        else f"hãy để thư mục khóa ở nơi tài khoản {user} vào được (THIDUA_KEYS)"
     )
-    return f"không đọc được khóa {file}: {place} là của {owner}, lệnh này chạy bằng {own}; {mends}"
+    return f"không đọc được khóa {file}: {place} là của {owner}, lệnh này chạy bằng {user}; {mends}"
 
 
-def _opens(place: Path) -> bool:
+def _is_accessible(place: Path) -> bool:
     way = os.X_OK if place.is_dir() else os.R_OK
     return os.access(place, way, effective_ids=True)
 
 
-def _variable(which: str) -> str:
-    return f"THIDUA_{which.upper()}_KEY"
+def _variable(role: str) -> str:
+    return f"THIDUA_{role.upper()}_KEY"

@@ -117,19 +117,19 @@ class Promises:
             raise PromisesLost(LOST.format(position - 1, self._last))
 
     def reaches(self, position: int) -> bool:
-        """Say whether any process has promised this position or a later one."""
+        """Return whether any process has promised this position or a later one."""
         return position <= self._last or position <= last_promised(self._file)
 
-    def promise(self, made: Iterable[tuple[int, bytes]]) -> None:
+    def promise(self, leaves: Iterable[tuple[int, bytes]]) -> None:
         """Add promises for recorded events; returns at once.
 
         Never raises, because the events are recorded. If writing fails, `ready` and `wait` try
         again and report it.
         """
         with self._changed:
-            promised = dict(made)
-            self._last = max([self._last, *promised])
-            self._unwritten.update(promised)
+            new_promises = dict(leaves)
+            self._last = max([self._last, *new_promises])
+            self._unwritten.update(new_promises)
             with contextlib.suppress(OSError):
                 self._write()
             self._changed.notify_all()
@@ -174,9 +174,9 @@ class Promises:
     def _open(self) -> None:
         self._file.parent.mkdir(parents=True, exist_ok=True)
         self._handle = os.open(self._file, os.O_RDWR | os.O_APPEND | os.O_CREAT, 0o600)
-        with _locked(self._handle):
-            if lost := _cut_torn(self._handle):
-                self._say(f"{self._file}: đã cắt {lost} byte của bản ghi dở dang ở cuối")
+        with _file_lock(self._handle):
+            if cut_bytes := _cut_torn(self._handle):
+                self._say(f"{self._file}: đã cắt {cut_bytes} byte của bản ghi dở dang ở cuối")
         self._keeper = Thread(target=self._keep, name="promises", daemon=True)
         self._keeper.start()
 
@@ -184,7 +184,7 @@ class Promises:
         """Raise `_last` to the newest promise in the file."""
         if self._handle is None:
             return
-        with _locked(self._handle, fcntl.LOCK_SH):
+        with _file_lock(self._handle, fcntl.LOCK_SH):
             size = os.fstat(self._handle).st_size
             if size != self._seen:
                 many = abs(size - self._seen) // RECORD_BYTES + 1
@@ -197,18 +197,18 @@ class Promises:
         if not self._unwritten or self._handle is None:
             return
         data = b"".join(_record(position, leaf) for position, leaf in self._unwritten.items())
-        with _locked(self._handle):
+        with _file_lock(self._handle):
             size = os.fstat(self._handle).st_size
-            written = 0
+            bytes_written = 0
             try:
-                written = os.write(self._handle, data)
+                bytes_written = os.write(self._handle, data)
             finally:
-                if written < len(data):
+                if bytes_written < len(data):
                     os.ftruncate(self._handle, size)
-            if written < len(data):
+            if bytes_written < len(data):
                 raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
         if self._seen == size:
-            self._seen += written
+            self._seen += bytes_written
         self._written.update(self._unwritten)
         self._unwritten.clear()
         self._changed.notify_all()
@@ -276,14 +276,14 @@ class PromiseReader:
         """Yield the promises that were not read yet."""
         if not is_there(self._file):
             return
-        with self._file.open("rb") as opened, _locked(opened.fileno(), fcntl.LOCK_SH):
-            size = os.fstat(opened.fileno()).st_size
+        with self._file.open("rb") as journal, _file_lock(journal.fileno(), fcntl.LOCK_SH):
+            size = os.fstat(journal.fileno()).st_size
             if size < self.offset:
                 raise MalformedText(str(self._file), f"bị cắt: còn {size}/{self.offset} byte")
-            opened.seek(self.offset)
-            while data := opened.read(_READ_RECORDS * RECORD_BYTES):
-                for at in range(0, len(data), RECORD_BYTES):
-                    record = _read(data[at : at + RECORD_BYTES])
+            journal.seek(self.offset)
+            while data := journal.read(_READ_RECORDS * RECORD_BYTES):
+                for start in range(0, len(data), RECORD_BYTES):
+                    record = _read(data[start : start + RECORD_BYTES])
                     if record is None:
                         if size - self.offset > TORN_BYTES:
                             place = f"{self._file}, byte {self.offset}"
@@ -304,17 +304,19 @@ def last_promised(file: Path) -> int:
 def newest_promises(file: Path, many: int) -> list[tuple[int, bytes]]:
     """Return the positions and leaves in the last records of a file; a missing one is empty."""
     try:
-        with file.open("rb") as opened, _locked(opened.fileno(), fcntl.LOCK_SH):
-            return _newest(opened.fileno(), many)
+        with file.open("rb") as journal, _file_lock(journal.fileno(), fcntl.LOCK_SH):
+            return _newest(journal.fileno(), many)
     except FileNotFoundError:
         return []
 
 
 def _newest(handle: int, many: int) -> list[tuple[int, bytes]]:
-    whole = os.fstat(handle).st_size // RECORD_BYTES
-    data = os.pread(handle, many * RECORD_BYTES, max(whole - many, 0) * RECORD_BYTES)
-    read = (_read(data[at : at + RECORD_BYTES]) for at in range(0, len(data), RECORD_BYTES))
-    return [record for record in read if record]
+    record_count = os.fstat(handle).st_size // RECORD_BYTES
+    data = os.pread(handle, many * RECORD_BYTES, max(record_count - many, 0) * RECORD_BYTES)
+    records = (
+        _read(data[start : start + RECORD_BYTES]) for start in range(0, len(data), RECORD_BYTES)
+    )
+    return [record for record in records if record]
 
 
 def every_promise(file: Path, end: int) -> Iterator[tuple[int, bytes]]:
@@ -349,20 +351,20 @@ def _cut_torn(handle: int) -> int:
     OSError: it is more than a power cut can cause, so somebody has edited the file.
     """
     size = os.fstat(handle).st_size
-    whole = size - size % RECORD_BYTES
-    while whole and _read(os.pread(handle, RECORD_BYTES, whole - RECORD_BYTES)) is None:
-        whole -= RECORD_BYTES
-        if size - whole > TORN_BYTES:
+    intact_size = size - size % RECORD_BYTES
+    while intact_size and _read(os.pread(handle, RECORD_BYTES, intact_size - RECORD_BYTES)) is None:
+        intact_size -= RECORD_BYTES
+        if size - intact_size > TORN_BYTES:
             raise OSError(errno.EILSEQ, "các bản ghi cuối đã bị sửa")
-    if whole != size:
-        os.ftruncate(handle, whole)
+    if intact_size != size:
+        os.ftruncate(handle, intact_size)
         os.fsync(handle)
-    return size - whole
+    return size - intact_size
 
 
 @contextlib.contextmanager
-def _locked(handle: int, how: int = fcntl.LOCK_EX) -> Iterator[None]:
-    fcntl.flock(handle, how)
+def _file_lock(handle: int, lock_mode: int = fcntl.LOCK_EX) -> Iterator[None]:
+    fcntl.flock(handle, lock_mode)
     try:
         yield
     finally:

@@ -9,7 +9,7 @@ _public_key = lru_cache(64)(Ed25519PublicKey.from_public_bytes)
 
 
 def verify(public: bytes, message: bytes, signature: bytes) -> bool:
-    """Say whether a signature is valid for an Ed25519 public key and a message; never raises."""
+    """Return whether a signature is valid for an Ed25519 public key and a message; never raises."""
     try:
         _public_key(public).verify(signature, message)
     except (InvalidSignature, ValueError):
