@@ -38,9 +38,9 @@ def up_for() -> Iterator[tuple[str, str]]:
 
 
 @on("2024-11-15")
-def guidance(t: DemoSeeder) -> None:
+def guidance(seeder: DemoSeeder) -> None:
     """Issue the annual guidance of UBND quận (B.III.2, B.III.3)."""
-    t.put(
+    seeder.put(
         "guidance.issue",
         SEASON,
         DISTRICT.actor(),
@@ -56,21 +56,21 @@ def guidance(t: DemoSeeder) -> None:
 
 
 @on("2024-12-28")
-def files(t: DemoSeeder) -> None:
+def files(seeder: DemoSeeder) -> None:
     """Receive the award files that are on time."""
     for unit, level in up_for():
         if unit != LATE_FILE:
-            _receive(t, unit, level)
+            _receive(seeder, unit, level)
 
 
 @on("2024-12-29")
-def appraisal(t: DemoSeeder) -> None:
+def appraisal(seeder: DemoSeeder) -> None:
     """Receive the late file; record standards that are met, vote, and publish (B.III.1.1)."""
     document = paper("Biên bản mẫu số 18/BB-HĐTĐKT ngày 29/12/2024")
     units = dict(up_for())
-    _receive(t, LATE_FILE, units[LATE_FILE])
+    _receive(seeder, LATE_FILE, units[LATE_FILE])
     for unit, level in units.items():
-        t.put(
+        seeder.put(
             "award.find-standards",
             f"{SEASON}/{unit}",
             CLERK.actor(),
@@ -78,7 +78,7 @@ def appraisal(t: DemoSeeder) -> None:
             standards=[StandardFound(standard=STANDARDS[level], met=True)],
             document=document,
         )
-        t.put(
+        seeder.put(
             "award.publish",
             f"{SEASON}/{unit}",
             CLERK.actor(),
@@ -94,7 +94,7 @@ def appraisal(t: DemoSeeder) -> None:
             for unit, unit_level in units.items()
             if unit_level == level
         ]
-        t.put(
+        seeder.put(
             "award.record-ballot",
             SEASON,
             CLERK.actor(),

@@ -23,11 +23,11 @@ FLAG, MERIT = Decimal(900), Decimal(850)
 
 
 @on("2024-12-20")
-def preparatory_meetings(t: DemoSeeder) -> None:
+def preparatory_meetings(seeder: DemoSeeder) -> None:
     """Agree every card of a cluster (B.II.4)."""
     for cluster in CLUSTERS:
-        meeting = hold(t, cluster, MeetingKind.PREPARATORY, away=cluster.members[3].code)
-        t.put(
+        meeting = hold(seeder, cluster, MeetingKind.PREPARATORY, away=cluster.members[3].code)
+        seeder.put(
             "cluster.agree-scores",
             f"{SEASON}/{cluster.code}",
             lead(cluster.head),
@@ -37,7 +37,7 @@ def preparatory_meetings(t: DemoSeeder) -> None:
 
 
 @on("2024-12-23")
-def verification(t: DemoSeeder) -> None:
+def verification(seeder: DemoSeeder) -> None:
     """Verify the figures of three clusters (B.II.3)."""
     document = paper("Biên bản thẩm định mẫu số 15/BB-HĐTĐKT ngày 23/12/2024")
     for cluster in VERIFIED:
@@ -45,18 +45,18 @@ def verification(t: DemoSeeder) -> None:
             (Scorecard, card_of(member.code), lambda card: card.verify(document=document))
             for member in cluster.members
         ]
-        t.together(
+        seeder.together(
             "scorecard.verify", CLERK.actor(), decisions, season=SEASON, cluster=cluster.code
         )
 
 
 @on("2024-12-24")
-def conferences(t: DemoSeeder) -> None:
+def conferences(seeder: DemoSeeder) -> None:
     """Hold the year-end conferences and nominate (A.II.3.3)."""
     for cluster in CLUSTERS:
-        meeting = hold(t, cluster, MeetingKind.YEAREND)
+        meeting = hold(seeder, cluster, MeetingKind.YEAREND)
         for unit, level in nominated(cluster).items():
-            t.put(
+            seeder.put(
                 "award.nominate",
                 f"{SEASON}/{unit}",
                 lead(cluster.head),
@@ -66,25 +66,25 @@ def conferences(t: DemoSeeder) -> None:
 
 
 @on("2024-12-26")
-def late_reprimand(t: DemoSeeder) -> None:
+def late_reprimand(seeder: DemoSeeder) -> None:
     """Let the council apply a reprimand that came after the cluster's lock; PM03 falls to 897."""
     (late,) = PAPERS[12]
-    _determine(t, "PM03", "P.1", "-5", seen_points="0.00", document=late.document)
+    _determine(seeder, "PM03", "P.1", "-5", seen_points="0.00", document=late.document)
 
 
 @on("2024-12-27")
-def council_moves_a_figure(t: DemoSeeder) -> None:
+def council_moves_a_figure(seeder: DemoSeeder) -> None:
     """Lower PM01 below the flags' threshold before anybody has decided."""
     document = paper("Quyết định mẫu số 31/QĐ-HĐTĐKT ngày 27/12/2024")
-    _determine(t, "PM01", "I.3", "-6", document=document)
+    _determine(seeder, "PM01", "I.3", "-6", document=document)
 
 
 @on("2024-12-30")
-def proposals(t: DemoSeeder) -> None:
+def proposals(seeder: DemoSeeder) -> None:
     """Propose, as the council, what the verified clusters nominated."""
     for cluster in VERIFIED:
         for unit, level in nominated(cluster).items():
-            t.put(
+            seeder.put(
                 "award.propose",
                 f"{SEASON}/{unit}",
                 SECRETARY.actor(),
@@ -94,12 +94,12 @@ def proposals(t: DemoSeeder) -> None:
 
 
 @on("2025-01-10")
-def decisions(t: DemoSeeder) -> None:
+def decisions(seeder: DemoSeeder) -> None:
     """Grant, as the City, the awards it may grant; the Government's flag is passed on."""
     for cluster in VERIFIED:
         for unit, level in nominated(cluster).items():
             if level != "GOV_FLAG":
-                t.put(
+                seeder.put(
                     "award.decide",
                     f"{SEASON}/{unit}",
                     CITY.actor(),
@@ -110,10 +110,10 @@ def decisions(t: DemoSeeder) -> None:
 
 
 @on("2025-01-20")
-def council_moves_a_figure_after_the_award(t: DemoSeeder) -> None:
+def council_moves_a_figure_after_the_award(seeder: DemoSeeder) -> None:
     """Lower PM02 below the flags' threshold after its award, which stays flagged."""
     document = paper("Quyết định mẫu số 02/QĐ-HĐTĐKT ngày 20/01/2025")
-    _determine(t, "PM02", "I.3", "-6", document=document)
+    _determine(seeder, "PM02", "I.3", "-6", document=document)
 
 
 def nominated(cluster: DemoCluster) -> dict[str, str]:

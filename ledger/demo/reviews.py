@@ -19,10 +19,10 @@ ADJUSTED = 4
 
 
 @on("2024-12-09")
-def reviews_opened(t: DemoSeeder) -> None:
+def reviews_opened(seeder: DemoSeeder) -> None:
     """Open the review of every card of a cluster."""
     for cluster in CLUSTERS:
-        on_cards(t, "scorecard.open-review", cluster, lead(cluster.head), opened)
+        on_cards(seeder, "scorecard.open-review", cluster, lead(cluster.head), opened)
 
 
 def opened(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecard], Any]]:
@@ -31,17 +31,17 @@ def opened(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecard], Any]]:
 
 
 @on("2024-12-11")
-def heads_score(t: DemoSeeder) -> None:
+def heads_score(seeder: DemoSeeder) -> None:
     """Score the lines that the Head scores, sometimes lower than the unit did."""
     for cluster in CLUSTERS:
-        on_cards(t, "scorecard.score", cluster, lead(cluster.head), scored_by("HEAD"))
+        on_cards(seeder, "scorecard.score", cluster, lead(cluster.head), scored_by("HEAD"))
 
 
 @on("2024-12-12")
-def standing_body_scores(t: DemoSeeder) -> None:
+def standing_body_scores(seeder: DemoSeeder) -> None:
     """Score the lines that the standing body scores, all as the units did."""
     for cluster in CLUSTERS:
-        on_cards(t, "scorecard.score", cluster, CLERK.actor(), scored_by("STANDING_BODY"))
+        on_cards(seeder, "scorecard.score", cluster, CLERK.actor(), scored_by("STANDING_BODY"))
 
 
 def scored_by(body: str) -> Callable[[DemoCluster, Member], Iterator[Callable[[Scorecard], Any]]]:
@@ -68,7 +68,7 @@ def _score(
 
 
 @on("2024-12-13")
-def adjustments(t: DemoSeeder) -> None:
+def adjustments(seeder: DemoSeeder) -> None:
     """Lower a line of some units because of evidence, one act per cluster; apply reminders."""
     for cluster in CLUSTERS:
         lines = [
@@ -78,7 +78,7 @@ def adjustments(t: DemoSeeder) -> None:
             and not drawn(ADJUSTED, member.code, "lower")
         ]
         if lines:
-            t.put(
+            seeder.put(
                 "cluster.adjust",
                 f"{SEASON}/{cluster.code}",
                 lead(cluster.head),
@@ -88,7 +88,7 @@ def adjustments(t: DemoSeeder) -> None:
                 with_deputy=True,
             )
     for cluster, unit in ((CLUSTERS[0], "PM05"), (CLUSTERS[3], "TH03")):
-        t.put(
+        seeder.put(
             "scorecard.apply-reprimand",
             f"{SEASON}/{unit}",
             lead(cluster.head),
@@ -111,10 +111,10 @@ def _lowering(cluster: DemoCluster, member: Member) -> Adjusted:
 
 
 @on("2024-12-16")
-def reviews_completed(t: DemoSeeder) -> None:
+def reviews_completed(seeder: DemoSeeder) -> None:
     """Complete the review of every card."""
     for cluster in CLUSTERS:
-        on_cards(t, "scorecard.complete-review", cluster, lead(cluster.head), completed)
+        on_cards(seeder, "scorecard.complete-review", cluster, lead(cluster.head), completed)
 
 
 def completed(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorecard], Any]]:
@@ -124,10 +124,10 @@ def completed(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorec
 
 
 @on("2024-12-17")
-def notices(t: DemoSeeder) -> None:
+def notices(seeder: DemoSeeder) -> None:
     """Announce the results to members and council, a week before the conference (B.II.2)."""
     for cluster in CLUSTERS:
-        t.put(
+        seeder.put(
             "cluster.notify-results",
             f"{SEASON}/{cluster.code}",
             lead(cluster.head),

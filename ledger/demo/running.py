@@ -69,25 +69,25 @@ def of_today(seeder: DemoSeeder, citation: str) -> DocumentRef:
 
 
 @ago(FIRST_DAY_AGO)
-def opening(t: DemoSeeder) -> None:
+def opening(seeder: DemoSeeder) -> None:
     """Issue the regulation and open the season, with the leaders and criteria of the first."""
-    first, last = span(t.loaded_on)
+    first, last = span(seeder.loaded_on)
     clerk = CLERK.actor()
-    document = of_today(t, "Quyết định mẫu số 01/QĐ-UBND")
-    text = regulation_text(t.loaded_on)
-    t.put("regulation.issue", "", clerk, text=text, council=COUNCIL, document=document)
-    t.put(
+    document = of_today(seeder, "Quyết định mẫu số 01/QĐ-UBND")
+    text = regulation_text(seeder.loaded_on)
+    seeder.put("regulation.issue", "", clerk, text=text, council=COUNCIL, document=document)
+    seeder.put(
         "season.open", "", clerk, code=RUNNING, kind="CALENDAR", starts_on=first, ends_on=last,
-        name=f"Năm thi đua {years(t.loaded_on)} (dữ liệu mẫu)", council=COUNCIL,
+        name=f"Năm thi đua {years(seeder.loaded_on)} (dữ liệu mẫu)", council=COUNCIL,
         regulation=REGULATION,
     )  # fmt: skip
     for cluster in ALL_NOW:
         for unit, role in ((cluster.head, "HEAD"), (cluster.deputy, "DEPUTY")):
-            t.put(
+            seeder.put(
                 "cluster.assign-leadership", cluster.code, SECRETARY.actor(), unit=unit, role=role,
                 from_day=first, to_day=last, season=RUNNING, document=document,
             )  # fmt: skip
-        _issue_criteria(t, cluster)
+        _issue_criteria(seeder, cluster)
 
 
 def _issue_criteria(seeder: DemoSeeder, cluster: DemoCluster) -> None:
@@ -107,57 +107,58 @@ def _issue_criteria(seeder: DemoSeeder, cluster: DemoCluster) -> None:
 
 
 @ago(290)
-def signing(t: DemoSeeder) -> None:
+def signing(seeder: DemoSeeder) -> None:
     """Hold the signing conferences, which set the day for self-scores."""
     for cluster in ALL_NOW:
-        t.put(
+        seeder.put(
             "year.adopt-document",
             f"{RUNNING}/{cluster.code}",
             lead(cluster.head),
             kind="REGULATION",
-            meeting=hold(t, cluster, MeetingKind.SIGNING),
-            document=of_today(t, f"Quy chế mẫu của {cluster.name}"),
-            self_score_due=t.loaded_on + timedelta(SELF_SCORES_IN),
+            meeting=hold(seeder, cluster, MeetingKind.SIGNING),
+            document=of_today(seeder, f"Quy chế mẫu của {cluster.name}"),
+            self_score_due=seeder.loaded_on + timedelta(SELF_SCORES_IN),
         )
 
 
 @ago(160)
-def midyear(t: DemoSeeder) -> None:
+def midyear(seeder: DemoSeeder) -> None:
     """Hold the mid-year conferences."""
     for cluster in ALL_NOW:
-        hold(t, cluster, MeetingKind.MIDYEAR)
+        hold(seeder, cluster, MeetingKind.MIDYEAR)
 
 
 @ago(24)
-def ratings(t: DemoSeeder) -> None:
+def ratings(seeder: DemoSeeder) -> None:
     """Rate the party organisations of the wards and offices; those of the schools are to come."""
     for unit in (m for cluster in (AHEAD, OFFICES, DISPUTING) for m in cluster.members):
-        t.put(
+        seeder.put(
             "party-rating.record", f"{RUNNING}/{organisation(unit.code)}", PARTY.actor(),
             level=unit.rating or "GOOD", status="OFFICIAL", rated_by="Quận ủy Mẫu",
-            rated_by_body="QU", as_of=t.on, document=of_today(t, "Thông báo mẫu số 61-TB/QU"),
+            rated_by_body="QU", as_of=seeder.on,
+            document=of_today(seeder, "Thông báo mẫu số 61-TB/QU"),
         )  # fmt: skip
 
 
 @ago(22)
-def early_self_scores(t: DemoSeeder) -> None:
+def early_self_scores(seeder: DemoSeeder) -> None:
     """Send the self-scores of the wards and offices, but for G's."""
-    t.ledger.keep_file(_FILE, "text/plain", by=CLERK.actor(), command=t.command())
+    seeder.ledger.keep_file(_FILE, "text/plain", by=CLERK.actor(), command=seeder.command())
     for cluster in (AHEAD, OFFICES):
-        _enter(t, cluster, cluster.members)
+        _enter(seeder, cluster, cluster.members)
     for unit in DISPUTING.members:
         if unit.code != G:
             lines = [line.scored for line in _lines(DISPUTING, unit)]
-            t.put("scorecard.submit", f"{RUNNING}/{unit.code}", member(unit.code), lines=lines)
+            seeder.put("scorecard.submit", f"{RUNNING}/{unit.code}", member(unit.code), lines=lines)
 
 
 @ago(3)
-def self_scores_of_schools(t: DemoSeeder) -> None:
+def self_scores_of_schools(seeder: DemoSeeder) -> None:
     """Enter the first self-scores of the schools; one Head opens their review for the offices."""
     for cluster, unit_count in zip(SCHOOLS, (8, 5, 3), strict=True):
-        _enter(t, cluster, cluster.members[:unit_count])
+        _enter(seeder, cluster, cluster.members[:unit_count])
     first = replace(SCHOOLS[0], members=SCHOOLS[0].members[:4])
-    on_cards(t, "scorecard.open-review", first, lead(first.head), opened)
+    on_cards(seeder, "scorecard.open-review", first, lead(first.head), opened)
 
 
 def _enter(seeder: DemoSeeder, cluster: DemoCluster, units: Sequence[Member]) -> None:

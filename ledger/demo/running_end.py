@@ -56,174 +56,180 @@ NOMINATED = dict(
 
 
 @ago(18)
-def reviews(t: DemoSeeder) -> None:
+def reviews(seeder: DemoSeeder) -> None:
     """Open the reviews, and score the lines of the Head and of the standing body."""
     for cluster in REVIEWED:
-        on_cards(t, "scorecard.open-review", cluster, lead(cluster.head), opened)
-        on_cards(t, "scorecard.score", cluster, lead(cluster.head), scored_by("HEAD"))
-        on_cards(t, "scorecard.score", cluster, CLERK.actor(), scored_by("STANDING_BODY"))
+        on_cards(seeder, "scorecard.open-review", cluster, lead(cluster.head), opened)
+        on_cards(seeder, "scorecard.score", cluster, lead(cluster.head), scored_by("HEAD"))
+        on_cards(seeder, "scorecard.score", cluster, CLERK.actor(), scored_by("STANDING_BODY"))
 
 
 @ago(16)
-def adjustments(t: DemoSeeder) -> None:
+def adjustments(seeder: DemoSeeder) -> None:
     """Lower one line of three wards."""
     for unit, (criterion, less, reason) in LOWERED.items():
         before = _self_score(unit, criterion)
-        t.put(
+        seeder.put(
             "scorecard.adjust", f"{RUNNING}/{unit}", HEAD, criterion=criterion, seen=before,
             points=before - less, reason=reason, with_deputy=unit != B,
-            documents=(of_today(t, "Biên bản kiểm tra mẫu số 11/BB-KT"),),
+            documents=(of_today(seeder, "Biên bản kiểm tra mẫu số 11/BB-KT"),),
         )  # fmt: skip
 
 
 @ago(15)
-def notices(t: DemoSeeder) -> None:
+def notices(seeder: DemoSeeder) -> None:
     """Complete the reviews and announce their results."""
     for cluster, full_cluster in zip(REVIEWED, (AHEAD, OFFICES, DISPUTING), strict=True):
-        on_cards(t, "scorecard.complete-review", cluster, lead(cluster.head), completed)
-        t.put(
+        on_cards(seeder, "scorecard.complete-review", cluster, lead(cluster.head), completed)
+        seeder.put(
             "cluster.notify-results",
             f"{RUNNING}/{cluster.code}",
             lead(cluster.head),
             units=[m.code for m in cluster.members],
             addressees=addressees(full_cluster),
-            document=of_today(t, f"Thông báo kết quả rà soát của {cluster.name}"),
+            document=of_today(seeder, f"Thông báo kết quả rà soát của {cluster.name}"),
         )
 
 
 @ago(12)
-def disagreements(t: DemoSeeder) -> None:
+def disagreements(seeder: DemoSeeder) -> None:
     """Raise two disagreements, each for the unit's own figure."""
     for unit, (code, reason) in DISPUTES.items():
-        _claim(t, unit, code, reason)
+        _claim(seeder, unit, code, reason)
 
 
 @ago(10)
-def agreement(t: DemoSeeder) -> None:
+def agreement(seeder: DemoSeeder) -> None:
     """Agree the cards of the first cluster and of the offices."""
     for cluster in (AHEAD, OFFICES):
-        t.put(
+        seeder.put(
             "cluster.agree-scores",
             f"{RUNNING}/{cluster.code}",
             lead(cluster.head),
-            meeting=hold(t, cluster, MeetingKind.PREPARATORY),
+            meeting=hold(seeder, cluster, MeetingKind.PREPARATORY),
             cards=[Agreed(unit=m.code) for m in cluster.members],
         )
 
 
 @ago(8)
-def verification(t: DemoSeeder) -> None:
+def verification(seeder: DemoSeeder) -> None:
     """Verify the first cluster's figures; those of the offices wait."""
-    document = of_today(t, "Biên bản thẩm định mẫu số 14/BB-HĐTĐKT")
+    document = of_today(seeder, "Biên bản thẩm định mẫu số 14/BB-HĐTĐKT")
     decisions: list[Decision] = [
         (Scorecard, card_of(unit.code, RUNNING), lambda card: card.verify(document=document))
         for unit in AHEAD.members
     ]
-    t.together("scorecard.verify", CLERK.actor(), decisions, season=RUNNING, cluster=AHEAD.code)
+    seeder.together(
+        "scorecard.verify", CLERK.actor(), decisions, season=RUNNING, cluster=AHEAD.code
+    )
 
 
 @ago(7)
-def escalations(t: DemoSeeder) -> None:
+def escalations(seeder: DemoSeeder) -> None:
     """Keep the lowered figures, and report both disagreements to the council."""
     for unit, (code, _) in DISPUTES.items():
         dispute = f"{RUNNING}/{code}"
-        t.put("dispute.state-position", dispute, HEAD, statement=f"Giữ điểm. {LOWERED[unit][2]}")
-        t.put(
+        seeder.put(
+            "dispute.state-position", dispute, HEAD, statement=f"Giữ điểm. {LOWERED[unit][2]}"
+        )
+        seeder.put(
             "dispute.escalate",
             dispute,
             HEAD,
             reason="Cụm và đơn vị không thống nhất được",
-            document=of_today(t, "Báo cáo mẫu số 12/BC-CTĐ"),
+            document=of_today(seeder, "Báo cáo mẫu số 12/BC-CTĐ"),
         )
 
 
 @ago(6)
-def conference(t: DemoSeeder) -> None:
+def conference(seeder: DemoSeeder) -> None:
     """Hold the first cluster's year-end conference and nominate."""
-    meeting = hold(t, AHEAD, MeetingKind.YEAREND)
+    meeting = hold(seeder, AHEAD, MeetingKind.YEAREND)
     for unit, level in NOMINATED.items():
-        t.put("award.nominate", f"{RUNNING}/{unit}", lead(AHEAD.head), level=level, meeting=meeting)
+        seeder.put(
+            "award.nominate", f"{RUNNING}/{unit}", lead(AHEAD.head), level=level, meeting=meeting
+        )
 
 
 @ago(5)
-def inspection(t: DemoSeeder) -> None:
+def inspection(seeder: DemoSeeder) -> None:
     """Begin an inspection of an office, which is still to be concluded."""
-    t.put(
+    seeder.put(
         "conduct.open-inspection", f"{RUNNING}/{OFFICES.members[1].code}", INSPECTORATE.actor(),
         code="TT-02", body="Thanh tra quận Mẫu", signs_of_violation=True,
         subject="Thanh tra việc mua sắm tài sản công",
-        document=of_today(t, "Quyết định mẫu số 52/QĐ-TTQ"),
+        document=of_today(seeder, "Quyết định mẫu số 52/QĐ-TTQ"),
     )  # fmt: skip
 
 
 @ago(4)
-def standards(t: DemoSeeder) -> None:
+def standards(seeder: DemoSeeder) -> None:
     """Find the standards of the City's awards met, and publish the nominations."""
-    document = of_today(t, "Biên bản mẫu số 16/BB-HĐTĐKT")
+    document = of_today(seeder, "Biên bản mẫu số 16/BB-HĐTĐKT")
     met = [StandardFound(standard="Tiêu chuẩn theo Luật Thi đua, khen thưởng", met=True)]
     for unit, level in NOMINATED.items():
         if level != LOCAL:
             path, clerk = f"{RUNNING}/{unit}", CLERK.actor()
-            t.put(
+            seeder.put(
                 "award.find-standards", path, clerk, level=level, standards=met, document=document
             )
-            t.put(
-                "award.publish", path, clerk, level=level, first_day=t.on, document=document,
-                last_day=t.on + timedelta(1), place="Cổng thông tin điện tử quận Mẫu",
+            seeder.put(
+                "award.publish", path, clerk, level=level, first_day=seeder.on, document=document,
+                last_day=seeder.on + timedelta(1), place="Cổng thông tin điện tử quận Mẫu",
             )  # fmt: skip
 
 
 @ago(2)
-def proposals(t: DemoSeeder) -> None:
+def proposals(seeder: DemoSeeder) -> None:
     """Propose one award for the City to decide, and one for the district."""
     for level in (MERIT, LOCAL):
         unit = next(unit for unit, unit_level in NOMINATED.items() if unit_level == level)
-        document = of_today(t, "Tờ trình mẫu số 35/TTr-HĐTĐKT")
-        t.put(
+        document = of_today(seeder, "Tờ trình mẫu số 35/TTr-HĐTĐKT")
+        seeder.put(
             "award.propose", f"{RUNNING}/{unit}", SECRETARY.actor(), level=level, document=document
         )
 
 
 @ago(2)
-def rival_claim(t: DemoSeeder) -> None:
+def rival_claim(seeder: DemoSeeder) -> None:
     """Raise D's claim, which waits for the Head. It bears on the flag that A's claim is about."""
-    _claim(t, D, "YK-03", "Đã có báo cáo của Trạm y tế về tỷ lệ tiêm chủng")
+    _claim(seeder, D, "YK-03", "Đã có báo cáo của Trạm y tế về tỷ lệ tiêm chủng")
 
 
 @ago(1)
-def unsettled(t: DemoSeeder) -> None:
+def unsettled(seeder: DemoSeeder) -> None:
     """Agree the two disputed cards but for their lines, so that the council can decide those."""
-    t.put(
+    seeder.put(
         "cluster.agree-scores",
         f"{RUNNING}/{DISPUTING.code}",
         HEAD,
-        meeting=hold(t, DISPUTING, MeetingKind.PREPARATORY),
+        meeting=hold(seeder, DISPUTING, MeetingKind.PREPARATORY),
         cards=[Agreed(unit=unit, unsettled=(LOWERED[unit][0],)) for unit in DISPUTES],
     )
 
 
 @ago(1)
-def one_flag(t: DemoSeeder) -> None:
+def one_flag(seeder: DemoSeeder) -> None:
     """Give the disputing cluster a single flag, which then hangs on the council's decisions."""
-    t.put(
+    seeder.put(
         "guidance.issue", RUNNING, DISTRICT.actor(),
         quotas=[Quota(cluster=DISPUTING.code, level=FLAG, number=1)],
-        document=of_today(t, "Hướng dẫn mẫu số 215/HD-UBND"),
+        document=of_today(seeder, "Hướng dẫn mẫu số 215/HD-UBND"),
     )  # fmt: skip
 
 
 @ago(1)
-def session(t: DemoSeeder) -> None:
+def session(seeder: DemoSeeder) -> None:
     """Open the council's session, with nothing decided yet: the demo's last act."""
     persons = [
         NamedMember(member=member_code(number), name=name, title=title)
         for number, (name, title) in enumerate(COUNCILLORS.items(), start=1)
     ]
     members = [person.member for person in persons]
-    t.put(
+    seeder.put(
         "meeting.hold", f"{RUNNING}/{SESSION}", CLERK.actor(), kind=MeetingKind.COUNCIL,
         chair=members[0], secretary=members[-1], members=members, present=members, persons=persons,
-        appointment=of_today(t, "Quyết định mẫu số 61/QĐ-UBND"),
+        appointment=of_today(seeder, "Quyết định mẫu số 61/QĐ-UBND"),
     )  # fmt: skip
 
 

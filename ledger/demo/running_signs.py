@@ -36,45 +36,49 @@ def _reprimand(seeder: DemoSeeder) -> DocumentRef:
 
 
 @ago(_ISSUED_AGO)
-def reprimand(t: DemoSeeder) -> None:
+def reprimand(seeder: DemoSeeder) -> None:
     """Forward one paper that reprimands four offices."""
     document = ReprimandDocument(
-        code=_NUMBER, document=_reprimand(t), kind="PHE_BINH", units=(*CHARGED, SPARED)
+        code=_NUMBER, document=_reprimand(seeder), kind="PHE_BINH", units=(*CHARGED, SPARED)
     )
-    t.put(
-        "reprimand.forward", f"{RUNNING}/{_month(t)}", OFFICER.actor(), month=_month(t),
+    seeder.put(
+        "reprimand.forward", f"{RUNNING}/{_month(seeder)}", OFFICER.actor(), month=_month(seeder),
         documents=(document,),
     )  # fmt: skip
 
 
 @ago(17)
-def deductions(t: DemoSeeder) -> None:
+def deductions(seeder: DemoSeeder) -> None:
     """Deduct for the paper from three of the four, and from one of them twice."""
     for unit in CHARGED:
-        t.put(
-            "scorecard.apply-reprimand", f"{RUNNING}/{unit}", HEAD, batch=_month(t),
+        seeder.put(
+            "scorecard.apply-reprimand", f"{RUNNING}/{unit}", HEAD, batch=_month(seeder),
             document=_NUMBER, criterion="P.1", points=-_PRICE, seen=0, with_deputy=True,
         )  # fmt: skip
     reason = "Chậm báo cáo chương trình công tác"
-    _move(t, CHARGED_TWICE, "I.1", -_PRICE, reason, _reprimand(t), other_matter=True)
+    _move(seeder, CHARGED_TWICE, "I.1", -_PRICE, reason, _reprimand(seeder), other_matter=True)
 
 
 @ago(17)
-def own_unit(t: DemoSeeder) -> None:
+def own_unit(seeder: DemoSeeder) -> None:
     """Raise two lines of the Head's own unit, to just above a threshold, on altered minutes."""
-    minutes = of_today(t, "Biên bản rà soát mẫu số 09/BB-KTĐ")
+    minutes = of_today(seeder, "Biên bản rà soát mẫu số 09/BB-KTĐ")
     says = "Khối thống nhất cộng cho khối trưởng {} điểm ở tiêu chí I.6 và {} điểm ở tiêu chí I.3."
-    minutes = with_signed_file(t, minutes, HEAD, OFFICES.name, says.format(3, 1), says.format(8, 6))
-    _move(t, OFFICES.head, "I.6", 8, "Đã mở thêm hai lớp hướng dẫn nghiệp vụ", minutes)
-    _move(t, OFFICES.head, "I.3", 6, "Tính lại kết quả chỉ tiêu chuyên môn", minutes)
+    minutes = with_signed_file(
+        seeder, minutes, HEAD, OFFICES.name, says.format(3, 1), says.format(8, 6)
+    )
+    _move(seeder, OFFICES.head, "I.6", 8, "Đã mở thêm hai lớp hướng dẫn nghiệp vụ", minutes)
+    _move(seeder, OFFICES.head, "I.3", 6, "Tính lại kết quả chỉ tiêu chuyên môn", minutes)
 
 
 @ago(13)
-def backdated(t: DemoSeeder) -> None:
+def backdated(seeder: DemoSeeder) -> None:
     """Raise a unit over a threshold after the results were announced, with an earlier day."""
-    day = t.on - timedelta(3)
+    day = seeder.on - timedelta(3)
     report = paper(f"Báo cáo bổ sung mẫu số 27/BC ngày {viet_day(day)}")
-    _move(t, RAISED_LATE, "I.3", 6, "Bổ sung minh chứng về chỉ tiêu chuyên môn", report, on=day)
+    _move(
+        seeder, RAISED_LATE, "I.3", 6, "Bổ sung minh chứng về chỉ tiêu chuyên môn", report, on=day
+    )
 
 
 def _move(

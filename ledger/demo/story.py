@@ -44,9 +44,9 @@ def own(unit: str) -> Lines:
 
 
 @on("2024-03-04")
-def signing_proposed(t: DemoSeeder) -> None:
+def signing_proposed(seeder: DemoSeeder) -> None:
     """Report the signing conference to the council (A.II.3.N-3)."""
-    t.put(
+    seeder.put(
         "meeting.propose",
         f"{SEASON}/{STORY.code}-GIAO-UOC",
         HEAD,
@@ -58,40 +58,42 @@ def signing_proposed(t: DemoSeeder) -> None:
 
 
 @on("2024-03-07")
-def signing_agreed(t: DemoSeeder) -> None:
+def signing_agreed(seeder: DemoSeeder) -> None:
     """Agree to it, as the council."""
-    t.put(
+    seeder.put(
         "meeting.concur", f"{SEASON}/{STORY.code}-GIAO-UOC", SECRETARY.actor(), on_day="2024-03-15"
     )
 
 
 @on("2024-03-15")
-def signing(t: DemoSeeder) -> None:
+def signing(seeder: DemoSeeder) -> None:
     """Hold the signing conference within the first quarter (A.II.3.1)."""
-    hold(t, STORY, MeetingKind.SIGNING)
+    hold(seeder, STORY, MeetingKind.SIGNING)
 
 
 @on("2024-07-18")
-def midyear(t: DemoSeeder) -> None:
+def midyear(seeder: DemoSeeder) -> None:
     """Hold the mid-year conference before 30/7 (A.II.3.2); G stays away."""
-    hold(t, STORY, MeetingKind.MIDYEAR, away=G)
+    hold(seeder, STORY, MeetingKind.MIDYEAR, away=G)
 
 
 # Ratings as of 30/11, provisional first
 
 
 @on("2024-11-30")
-def provisional_ratings(t: DemoSeeder) -> None:
+def provisional_ratings(seeder: DemoSeeder) -> None:
     """Record the ratings: A's is provisional, the others official (C.4)."""
     for of_unit in STORY.members:
         if of_unit.rating:
-            _rate(t, of_unit.code, of_unit.rating, "PROVISIONAL" if of_unit.code == A else None)
+            _rate(
+                seeder, of_unit.code, of_unit.rating, "PROVISIONAL" if of_unit.code == A else None
+            )
 
 
 @on("2024-12-20")
-def official_rating(t: DemoSeeder) -> None:
+def official_rating(seeder: DemoSeeder) -> None:
     """Record A's official rating, which differs from the provisional one."""
-    _rate(t, A, "GOOD", "OFFICIAL", seen_level="EXCELLENT")
+    _rate(seeder, A, "GOOD", "OFFICIAL", seen_level="EXCELLENT")
 
 
 def _rate(
@@ -115,13 +117,13 @@ def _rate(
 
 
 @on("2024-12-06")
-def self_scores(t: DemoSeeder) -> None:
+def self_scores(seeder: DemoSeeder) -> None:
     """Send the self-scores of six units; A gives itself 947.50."""
     for unit in SENT:
         lines = own(unit)
         evidence = (paper(f"Báo cáo tự chấm của {UNIT_NAMES[unit]}"),)
         note = "Chấm theo mức Hoàn thành tốt nhiệm vụ, chờ xếp loại chính thức"
-        t.put(
+        seeder.put(
             "scorecard.submit",
             card(unit),
             member(unit),
@@ -134,17 +136,17 @@ def self_scores(t: DemoSeeder) -> None:
 
 
 @on("2024-12-10")
-def a_missing_card_and_an_inspection(t: DemoSeeder) -> None:
+def a_missing_card_and_an_inspection(seeder: DemoSeeder) -> None:
     """Record that G sent nothing; an inspection of B with signs of violation begins."""
     for unit in SENT:
-        t.put("scorecard.open-review", card(unit), HEAD)
-    t.put(
+        seeder.put("scorecard.open-review", card(unit), HEAD)
+    seeder.put(
         "scorecard.miss",
         card(G),
         HEAD,
         reason="Hết hạn theo quy chế, đã đôn đốc hai lần, đơn vị không gửi",
     )
-    t.put(
+    seeder.put(
         "conduct.open-inspection",
         card(B),
         INSPECTORATE.actor(),
@@ -157,17 +159,17 @@ def a_missing_card_and_an_inspection(t: DemoSeeder) -> None:
 
 
 @on("2024-12-11")
-def head_scores(t: DemoSeeder) -> None:
+def head_scores(seeder: DemoSeeder) -> None:
     """Score the lines that the Head scores; A's reports get 18 instead of 20."""
     for unit in SENT:
-        _score(t, unit, "HEAD")
+        _score(seeder, unit, "HEAD")
 
 
 @on("2024-12-12")
-def standing_body_scores(t: DemoSeeder) -> None:
+def standing_body_scores(seeder: DemoSeeder) -> None:
     """Score the lines that the standing body scores, as the units did."""
     for unit in SENT:
-        _score(t, unit, "STANDING_BODY")
+        _score(seeder, unit, "STANDING_BODY")
 
 
 def _score(seeder: DemoSeeder, unit: str, body: str) -> None:
@@ -186,9 +188,9 @@ def _score(seeder: DemoSeeder, unit: str, body: str) -> None:
 
 
 @on("2024-12-13")
-def adjustments(t: DemoSeeder) -> None:
+def adjustments(seeder: DemoSeeder) -> None:
     """Lower A's I.3 because of evidence, apply November's reprimand to it; C lowers itself."""
-    t.put(
+    seeder.put(
         "scorecard.adjust",
         card(A),
         HEAD,
@@ -199,7 +201,7 @@ def adjustments(t: DemoSeeder) -> None:
         documents=(paper("Biên bản kiểm tra mẫu số 09/BB-KT ngày 05/12/2024"),),
         with_deputy=True,
     )
-    t.put(
+    seeder.put(
         "scorecard.apply-reprimand",
         card(A),
         HEAD,
@@ -211,7 +213,7 @@ def adjustments(t: DemoSeeder) -> None:
         with_deputy=True,
     )
     before = own(C)["I.6"]
-    t.put(
+    seeder.put(
         "scorecard.adjust",
         card(C),
         HEAD,
@@ -224,16 +226,16 @@ def adjustments(t: DemoSeeder) -> None:
 
 
 @on("2024-12-16")
-def reviews_completed(t: DemoSeeder) -> None:
+def reviews_completed(seeder: DemoSeeder) -> None:
     """Complete the review of the six cards."""
     for unit in SENT:
-        t.put("scorecard.complete-review", card(unit), HEAD, with_deputy=unit != C)
+        seeder.put("scorecard.complete-review", card(unit), HEAD, with_deputy=unit != C)
 
 
 @on("2024-12-18")
-def notice(t: DemoSeeder) -> None:
+def notice(seeder: DemoSeeder) -> None:
     """Announce the results six days before the conference of 24/12: on time (B.II.2)."""
-    t.put(
+    seeder.put(
         "cluster.notify-results",
         OF_CLUSTER,
         HEAD,

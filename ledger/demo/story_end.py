@@ -19,9 +19,9 @@ DISPUTE = "YK-01"
 
 
 @on("2024-12-19")
-def disagreement(t: DemoSeeder) -> None:
+def disagreement(seeder: DemoSeeder) -> None:
     """Raise A's disagreement on I.3: 75, not 70 (A.I.3)."""
-    t.put(
+    seeder.put(
         "dispute.raise",
         OF_CLUSTER,
         member(A),
@@ -36,10 +36,10 @@ def disagreement(t: DemoSeeder) -> None:
 
 
 @on("2024-12-21")
-def preparatory_meeting(t: DemoSeeder) -> None:
+def preparatory_meeting(seeder: DemoSeeder) -> None:
     """Meet with five of seven, exactly the quorum; A's I.3 remains disputed (B.II.4, A.I.3)."""
     code = f"{STORY.code}-TRU-BI"
-    t.put(
+    seeder.put(
         "meeting.hold",
         f"{SEASON}/{code}",
         HEAD,
@@ -50,14 +50,14 @@ def preparatory_meeting(t: DemoSeeder) -> None:
         standing_body_present=True,
         minutes=paper("Biên bản họp trừ bị mẫu số 07/BB-CTĐ ngày 21/12/2024"),
     )
-    t.put(
+    seeder.put(
         "dispute.state-position",
         f"{SEASON}/{DISPUTE}",
         HEAD,
         statement="Cụm giữ mức 70 vì còn một công trình chưa xử lý xong",
     )
-    t.put("dispute.reserve", f"{SEASON}/{DISPUTE}", member(A), meeting=code)
-    t.put(
+    seeder.put("dispute.reserve", f"{SEASON}/{DISPUTE}", member(A), meeting=code)
+    seeder.put(
         "cluster.agree-scores",
         OF_CLUSTER,
         HEAD,
@@ -67,9 +67,9 @@ def preparatory_meeting(t: DemoSeeder) -> None:
 
 
 @on("2024-12-22")
-def escalation(t: DemoSeeder) -> None:
+def escalation(seeder: DemoSeeder) -> None:
     """Report the disagreement for the council's decision."""
-    t.put(
+    seeder.put(
         "dispute.escalate",
         f"{SEASON}/{DISPUTE}",
         HEAD,
@@ -79,10 +79,10 @@ def escalation(t: DemoSeeder) -> None:
 
 
 @on("2024-12-23")
-def council_decision(t: DemoSeeder) -> None:
+def council_decision(seeder: DemoSeeder) -> None:
     """Decide 73, which neither side asked for, and inform the members; A then has 938.50."""
     session = "HD-2312"
-    t.put(
+    seeder.put(
         "meeting.hold",
         f"{SEASON}/{session}",
         CLERK.actor(),
@@ -92,7 +92,7 @@ def council_decision(t: DemoSeeder) -> None:
         present=("UBNDQ", "PNV", "VP", "TTQ"),
         absent_in_writing=("TCKH",),
     )
-    t.put(
+    seeder.put(
         "dispute.decide",
         f"{SEASON}/{DISPUTE}",
         SECRETARY.actor(),
@@ -102,7 +102,7 @@ def council_decision(t: DemoSeeder) -> None:
         ballot=Ballot(members=5, votes_for=5, in_writing=1),
         meeting=session,
     )
-    t.put(
+    seeder.put(
         "dispute.notify",
         f"{SEASON}/{DISPUTE}",
         HEAD,
@@ -114,25 +114,25 @@ def council_decision(t: DemoSeeder) -> None:
 
 
 @on("2024-12-24")
-def conference(t: DemoSeeder) -> None:
+def conference(seeder: DemoSeeder) -> None:
     """Hold the year-end conference and nominate five units (A.II.3.3)."""
-    meeting = hold(t, STORY, MeetingKind.YEAREND, away=G)
+    meeting = hold(seeder, STORY, MeetingKind.YEAREND, away=G)
     levels = {A: "CITY_MERIT", B: "CITY_FLAG", C: "CITY_MERIT", D: "CITY_FLAG", E: "CITY_MERIT"}
     for unit, level in levels.items():
-        t.put("award.nominate", card(unit), HEAD, level=level, meeting=meeting)
+        seeder.put("award.nominate", card(unit), HEAD, level=level, meeting=meeting)
 
 
 @on("2024-12-26")
-def verification(t: DemoSeeder) -> None:
+def verification(seeder: DemoSeeder) -> None:
     """Verify the undisputed scorecards; find E's shortcoming (B.II.3, B.III.1.2-3)."""
     for unit in (B, C, D, E):
-        t.put(
+        seeder.put(
             "scorecard.verify",
             card(unit),
             CLERK.actor(),
             document=paper("Biên bản thẩm định mẫu số 16/BB-HĐTĐKT ngày 26/12/2024"),
         )
-    t.put(
+    seeder.put(
         "conduct.find-shortcoming",
         card(E),
         SECRETARY.actor(),
@@ -144,9 +144,9 @@ def verification(t: DemoSeeder) -> None:
 
 
 @on("2024-12-27")
-def a_prosecution_and_a_departure(t: DemoSeeder) -> None:
+def a_prosecution_and_a_departure(seeder: DemoSeeder) -> None:
     """Record that an official of D is prosecuted; let F leave by a decision of the City."""
-    t.put(
+    seeder.put(
         "conduct.record-prosecution",
         card(D),
         CLERK.actor(),
@@ -156,7 +156,7 @@ def a_prosecution_and_a_departure(t: DemoSeeder) -> None:
         person="n-001",
         document=paper("Quyết định khởi tố bị can mẫu số 50/QĐ-CQĐT ngày 27/12/2024"),
     )
-    t.put(
+    seeder.put(
         "cluster.leave",
         STORY.code,
         CITY.actor(),
@@ -167,10 +167,10 @@ def a_prosecution_and_a_departure(t: DemoSeeder) -> None:
 
 
 @on("2024-12-30")
-def proposals(t: DemoSeeder) -> None:
+def proposals(seeder: DemoSeeder) -> None:
     """Propose A, C and, one level lower, E."""
     for unit, level in ((A, "CITY_MERIT"), (C, "CITY_MERIT"), (E, "LOCAL_MERIT")):
-        t.put(
+        seeder.put(
             "award.propose",
             card(unit),
             SECRETARY.actor(),
@@ -180,9 +180,9 @@ def proposals(t: DemoSeeder) -> None:
 
 
 @on("2024-12-31")
-def a_card_closed(t: DemoSeeder) -> None:
+def a_card_closed(seeder: DemoSeeder) -> None:
     """Close F's card: it is not assessed with the cluster it leaves."""
-    t.put(
+    seeder.put(
         "scorecard.close",
         card(F),
         CLERK.actor(),
@@ -193,10 +193,10 @@ def a_card_closed(t: DemoSeeder) -> None:
 
 
 @on("2025-01-10")
-def decisions(t: DemoSeeder) -> None:
+def decisions(seeder: DemoSeeder) -> None:
     """Grant A and C the merit of the City, and E the district's."""
     for unit in (A, C):
-        t.put(
+        seeder.put(
             "award.decide",
             card(unit),
             CITY.actor(),
@@ -204,7 +204,7 @@ def decisions(t: DemoSeeder) -> None:
             level="CITY_MERIT",
             document=paper("Quyết định mẫu số 121/QĐ-UBND ngày 10/01/2025"),
         )
-    t.put(
+    seeder.put(
         "award.decide",
         card(E),
         DISTRICT.actor(),
@@ -215,9 +215,9 @@ def decisions(t: DemoSeeder) -> None:
 
 
 @on("2025-02-15")
-def clean_conclusion(t: DemoSeeder) -> None:
+def clean_conclusion(seeder: DemoSeeder) -> None:
     """Conclude the inspection of B without a violation."""
-    t.put(
+    seeder.put(
         "conduct.conclude-inspection",
         f"{card(B)}/TT-01",
         INSPECTORATE.actor(),
@@ -227,9 +227,9 @@ def clean_conclusion(t: DemoSeeder) -> None:
 
 
 @on("2025-02-18")
-def late_proposal(t: DemoSeeder) -> None:
+def late_proposal(seeder: DemoSeeder) -> None:
     """Propose B after the deferral has ended."""
-    t.put(
+    seeder.put(
         "award.propose",
         card(B),
         SECRETARY.actor(),
@@ -240,9 +240,9 @@ def late_proposal(t: DemoSeeder) -> None:
 
 
 @on("2025-02-20")
-def names_of_persons(t: DemoSeeder) -> None:
+def names_of_persons(seeder: DemoSeeder) -> None:
     """Store invented names for D's persons, and erase one of them by a lawful order."""
-    t.put(
+    seeder.put(
         "conduct.record-deep-review",
         card(D),
         CLERK.actor(),
@@ -255,8 +255,8 @@ def names_of_persons(t: DemoSeeder) -> None:
         document=paper("Báo cáo kiểm điểm mẫu số 09-BC/UBKT ngày 30/11/2024"),
     )
     for person, name in (("n-001", "Nguyễn Văn Mẫu"), ("n-002", "Lê Thị Ví Dụ")):
-        t.put("person.name", f"{COUNCIL}/{person}", CLERK.actor(), name=name)
-    t.put(
+        seeder.put("person.name", f"{COUNCIL}/{person}", CLERK.actor(), name=name)
+    seeder.put(
         "person.erase",
         f"{COUNCIL}/n-002",
         CLERK.actor(),
@@ -267,9 +267,9 @@ def names_of_persons(t: DemoSeeder) -> None:
 
 
 @on("2025-03-05")
-def late_decision(t: DemoSeeder) -> None:
+def late_decision(seeder: DemoSeeder) -> None:
     """Grant B the flag of the City: the last act of the story."""
-    t.put(
+    seeder.put(
         "award.decide",
         card(B),
         CITY.actor(),

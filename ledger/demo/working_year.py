@@ -34,10 +34,10 @@ MODELS = {
 
 
 @on("2024-01-18")
-def models(t: DemoSeeder) -> None:
+def models(seeder: DemoSeeder) -> None:
     """Register models and topics in January; E tells the Head only (A.II.2.3.a)."""
     for unit, (kind, title) in MODELS.items():
-        t.put(
+        seeder.put(
             "year.register-model",
             OF_CLUSTER,
             member(unit),
@@ -49,9 +49,9 @@ def models(t: DemoSeeder) -> None:
 
 
 @on("2024-02-02")
-def reminded_of_models(t: DemoSeeder) -> None:
+def reminded_of_models(seeder: DemoSeeder) -> None:
     """Remind G, as the standing body, that January has passed (C.2-1)."""
-    t.put(
+    seeder.put(
         "year.remind",
         OF_CLUSTER,
         CLERK.actor(),
@@ -62,17 +62,17 @@ def reminded_of_models(t: DemoSeeder) -> None:
 
 
 @on("2024-02-20")
-def opinions(t: DemoSeeder) -> None:
+def opinions(seeder: DemoSeeder) -> None:
     """Take part in drafting: A on the rules, D on the scale (A.II.2.3.b)."""
     for unit, topic, content in (
         (A, "REGULATION", "Đề nghị ghi rõ hạn gửi điểm tự chấm trong quy chế"),
         (D, "SCALE", "Đề nghị tăng điểm giải phóng mặt bằng"),
     ):
-        t.put("year.give-opinion", OF_CLUSTER, member(unit), about=topic, content=content)
+        seeder.put("year.give-opinion", OF_CLUSTER, member(unit), about=topic, content=content)
 
 
 @on("2024-03-15")
-def papers(t: DemoSeeder) -> None:
+def papers(seeder: DemoSeeder) -> None:
     """Adopt rules and programme and sign the pledge at the conference (A.II.1.1, A.II.1.2)."""
     units = tuple(m.code for m in STORY.members)
     for kind, citation in (
@@ -80,7 +80,7 @@ def papers(t: DemoSeeder) -> None:
         ("PROGRAMME", "Chương trình mẫu số 02/CTr-CTĐ ngày 15/03/2024"),
         ("PLEDGE", "Bản giao ước thi đua mẫu năm 2024"),
     ):
-        t.put(
+        seeder.put(
             "year.adopt-document",
             OF_CLUSTER,
             HEAD,
@@ -91,10 +91,10 @@ def papers(t: DemoSeeder) -> None:
             self_score_due="2024-12-06" if kind == "REGULATION" else None,
         )
     _record_attendance(
-        t, SIGNING, {unit: BOTH for unit in units if unit != F} | {F: ("SECTION",)}, wrong=(F,)
+        seeder, SIGNING, {unit: BOTH for unit in units if unit != F} | {F: ("SECTION",)}, wrong=(F,)
     )
     _record_agenda(
-        t,
+        seeder,
         SIGNING,
         (
             "PLEDGE_SIGNED",
@@ -108,10 +108,10 @@ def papers(t: DemoSeeder) -> None:
 
 
 @on("2024-03-22")
-def other_rules(t: DemoSeeder) -> None:
+def other_rules(seeder: DemoSeeder) -> None:
     """Adopt the rules of the five other clusters (C.1-1)."""
     for cluster in CLUSTERS:
-        t.put(
+        seeder.put(
             "year.adopt-document",
             f"{SEASON}/{cluster.code}",
             led_by(cluster.head),
@@ -122,9 +122,9 @@ def other_rules(t: DemoSeeder) -> None:
 
 
 @on("2024-04-10")
-def plan(t: DemoSeeder) -> None:
+def plan(seeder: DemoSeeder) -> None:
     """Adopt the cluster's plan for the year, at no meeting."""
-    t.put(
+    seeder.put(
         "year.adopt-document",
         OF_CLUSTER,
         HEAD,
@@ -134,9 +134,9 @@ def plan(t: DemoSeeder) -> None:
 
 
 @on("2024-05-20")
-def activity(t: DemoSeeder) -> None:
+def activity(seeder: DemoSeeder) -> None:
     """Hold an activity that the council asked for; G is absent (A.II.3.N-1)."""
-    t.put(
+    seeder.put(
         "year.hold-activity",
         OF_CLUSTER,
         HEAD,
@@ -148,30 +148,30 @@ def activity(t: DemoSeeder) -> None:
 
 
 @on("2024-05-22")
-def urged(t: DemoSeeder) -> None:
+def urged(seeder: DemoSeeder) -> None:
     """Urge G, by the Head's helper section, to take part (A.II.2.4.b)."""
-    t.put("year.urge", OF_CLUSTER, HEAD, duty="ATTENDANCE", units=(G,))
+    seeder.put("year.urge", OF_CLUSTER, HEAD, duty="ATTENDANCE", units=(G,))
 
 
 @on("2024-06-28")
-def reminded_of_the_midyear(t: DemoSeeder) -> None:
+def reminded_of_the_midyear(seeder: DemoSeeder) -> None:
     """Remind the cluster, as the standing body, of the mid-year conference (C.2-1)."""
-    t.put("year.remind", OF_CLUSTER, CLERK.actor(), duty="MIDYEAR")
+    seeder.put("year.remind", OF_CLUSTER, CLERK.actor(), duty="MIDYEAR")
 
 
 # The mid-year conference: proposed for one day, held on another at the council's request
 
 
 @on("2024-07-01")
-def midyear_proposed(t: DemoSeeder) -> None:
+def midyear_proposed(seeder: DemoSeeder) -> None:
     """Report the mid-year conference to the council for 11/7 (A.II.3.N-3)."""
-    _propose(t, "2024-07-11")
+    _propose(seeder, "2024-07-11")
 
 
 @on("2024-07-03")
-def midyear_objected_to(t: DemoSeeder) -> None:
+def midyear_objected_to(seeder: DemoSeeder) -> None:
     """Ask, as the council, for another day (A.II.3.N-3)."""
-    t.put(
+    seeder.put(
         "meeting.withhold",
         f"{SEASON}/{MIDYEAR}",
         SECRETARY.actor(),
@@ -182,75 +182,77 @@ def midyear_objected_to(t: DemoSeeder) -> None:
 
 
 @on("2024-07-05")
-def midyear_proposed_again(t: DemoSeeder) -> None:
+def midyear_proposed_again(seeder: DemoSeeder) -> None:
     """Report it again for 18/7, hosted by D, with guests (A.II.3.2.c-2, A.II.3.N-2)."""
-    _propose(t, "2024-07-18")
-    t.put("meeting.arrange", f"{SEASON}/{MIDYEAR}", HEAD, host=D, guests=("VP", "TCKH"))
+    _propose(seeder, "2024-07-18")
+    seeder.put("meeting.arrange", f"{SEASON}/{MIDYEAR}", HEAD, host=D, guests=("VP", "TCKH"))
 
 
 @on("2024-07-08")
-def midyear_agreed(t: DemoSeeder) -> None:
+def midyear_agreed(seeder: DemoSeeder) -> None:
     """Agree to it, as the council."""
-    t.put("meeting.concur", f"{SEASON}/{MIDYEAR}", SECRETARY.actor(), on_day="2024-07-18")
+    seeder.put("meeting.concur", f"{SEASON}/{MIDYEAR}", SECRETARY.actor(), on_day="2024-07-18")
 
 
 @on("2024-07-18")
-def midyear_details(t: DemoSeeder) -> None:
+def midyear_details(seeder: DemoSeeder) -> None:
     """Record attendance and agenda; the host sends no leader (A.II.3.2.b, A.II.3.2.c-2)."""
     delegates: dict[str, tuple[Part, ...]] = dict.fromkeys((A, B, D, E, F), ("SECTION",))
-    _record_attendance(t, MIDYEAR, {**delegates, C: BOTH, G: ()}, wrong=(D,))
-    t.put(
+    _record_attendance(seeder, MIDYEAR, {**delegates, C: BOTH, G: ()}, wrong=(D,))
+    seeder.put(
         "meeting.explain-absence",
         f"{SEASON}/{MIDYEAR}",
         member(G),
         reason="Lãnh đạo và cán bộ phụ trách cùng trực phòng, chống bão",
     )
     _record_agenda(
-        t,
+        seeder,
         MIDYEAR,
         ("HALF_YEAR_REVIEWED", "PLEDGE_REVIEWED", "EXPERIENCE_SHARED", "MODELS_PRAISED"),
         "Sáu đơn vị đạt trên 50% chỉ tiêu giao ước, giới thiệu mô hình của phường Mẫu A",
     )
-    t.put(
+    seeder.put(
         "year.introduce-model",
         OF_CLUSTER,
         member(B),
-        model=_model_position(t, A),
+        model=_model_position(seeder, A),
         meeting=MIDYEAR,
     )
 
 
 @on("2024-07-22")
-def half_year_reports(t: DemoSeeder) -> None:
+def half_year_reports(seeder: DemoSeeder) -> None:
     """Report the first half of the year to the council (A.II.2.1.a)."""
-    _report(t, "HALF_YEAR")
+    _report(seeder, "HALF_YEAR")
 
 
 # From September on
 
 
 @on("2024-09-10")
-def spread(t: DemoSeeder) -> None:
+def spread(seeder: DemoSeeder) -> None:
     """Spread A's model to B and E (A.II.1.3)."""
-    t.put("year.spread-model", OF_CLUSTER, HEAD, model=_model_position(t, A), units=(B, E))
+    seeder.put(
+        "year.spread-model", OF_CLUSTER, HEAD, model=_model_position(seeder, A), units=(B, E)
+    )
 
 
 @on("2024-12-02")
-def urged_to_score(t: DemoSeeder) -> None:
+def urged_to_score(seeder: DemoSeeder) -> None:
     """Urge all units to send their self-scores by the date in the rules."""
     units = tuple(m.code for m in STORY.members)
-    t.put("year.urge", OF_CLUSTER, HEAD, duty="SELF_SCORE", units=units)
+    seeder.put("year.urge", OF_CLUSTER, HEAD, duty="SELF_SCORE", units=units)
 
 
 @on("2024-12-04")
-def evidence(t: DemoSeeder) -> None:
+def evidence(seeder: DemoSeeder) -> None:
     """Submit results of units, as three offices (C.3-1)."""
     for person, unit, criterion, subject, citation in (
         (FINANCE, A, "I.2", "Giải ngân đầu tư công đạt 96%", "Báo cáo mẫu số 88/BC-TCKH"),
         (OFFICER, A, "II.3", "Hai nhiệm vụ quận giao chậm hạn", "Báo cáo mẫu số 310/BC-VP"),
         (INSPECTORATE, E, None, "Kết quả giải quyết đơn thư năm 2024", "Báo cáo mẫu số 41/BC-TTQ"),
     ):
-        t.put(
+        seeder.put(
             "evidence.provide",
             card(unit),
             person.actor(),
@@ -261,15 +263,15 @@ def evidence(t: DemoSeeder) -> None:
 
 
 @on("2024-12-07")
-def urged_once_more(t: DemoSeeder) -> None:
+def urged_once_more(seeder: DemoSeeder) -> None:
     """Urge G again."""
-    t.put("year.urge", OF_CLUSTER, HEAD, duty="SELF_SCORE", units=(G,))
+    seeder.put("year.urge", OF_CLUSTER, HEAD, duty="SELF_SCORE", units=(G,))
 
 
 @on("2024-12-20")
-def appraisal(t: DemoSeeder) -> None:
+def appraisal(seeder: DemoSeeder) -> None:
     """Appraise the achievements of five units with the council (A.II.2.1.c)."""
-    t.put(
+    seeder.put(
         "year.appraise",
         OF_CLUSTER,
         HEAD,
@@ -280,9 +282,9 @@ def appraisal(t: DemoSeeder) -> None:
 
 
 @on("2024-12-22")
-def agreed_scores_reported(t: DemoSeeder) -> None:
+def agreed_scores_reported(seeder: DemoSeeder) -> None:
     """Report the agreed scores before the year-end conference (A.II.3.N-3)."""
-    t.put(
+    seeder.put(
         "year.report-agreed-scores",
         OF_CLUSTER,
         HEAD,
@@ -292,11 +294,11 @@ def agreed_scores_reported(t: DemoSeeder) -> None:
 
 
 @on("2024-12-24")
-def yearend_details(t: DemoSeeder) -> None:
+def yearend_details(seeder: DemoSeeder) -> None:
     """Record attendance and agenda of the year-end conference (A.II.3.3.b, A.II.3.3.c-2)."""
-    _record_attendance(t, YEAREND, dict.fromkeys((A, B, C, D, E, F), BOTH) | {G: ()})
+    _record_attendance(seeder, YEAREND, dict.fromkeys((A, B, C, D, E, F), BOTH) | {G: ()})
     _record_agenda(
-        t,
+        seeder,
         YEAREND,
         ("YEAR_ASSESSED", "AWARDS_DELIBERATED"),
         "Cụm hoàn thành chương trình năm; suy tôn năm đơn vị",
@@ -304,15 +306,15 @@ def yearend_details(t: DemoSeeder) -> None:
 
 
 @on("2024-12-28")
-def year_reports(t: DemoSeeder) -> None:
+def year_reports(seeder: DemoSeeder) -> None:
     """Report the year to the council (A.II.2.1.a)."""
-    _report(t, "YEAR")
+    _report(seeder, "YEAR")
 
 
 @on("2024-12-31")
-def results_reported(t: DemoSeeder) -> None:
+def results_reported(seeder: DemoSeeder) -> None:
     """Aggregate the results of all clusters and report them to the district (C.2-2)."""
-    t.put(
+    seeder.put(
         "season.report-results",
         SEASON,
         CLERK.actor(),

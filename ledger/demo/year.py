@@ -18,49 +18,49 @@ from ledger.kernel.actors import Actor
 
 
 @on("2024-01-03")
-def offices(t: DemoSeeder) -> None:
+def offices(seeder: DemoSeeder) -> None:
     """Let the standing body act, and register the bodies and who acts for them."""
     admin = ADMIN.actor()
-    _grant(t, admin, CLERK.id, CLERK.acting_as)
+    _grant(seeder, admin, CLERK.id, CLERK.acting_as)
     for office in OFFICES:
-        t.put(
+        seeder.put(
             "body.register",
             "",
             CLERK.actor(),
             code=office.code,
             name=office.name,
             kind=office.kind,
-            from_day=t.on,
+            from_day=seeder.on,
         )
     for person in OF_OFFICES:
         if person is not CLERK:
-            _grant(t, admin, person.id, person.acting_as)
+            _grant(seeder, admin, person.id, person.acting_as)
 
 
 @on("2024-01-05")
-def files(t: DemoSeeder) -> None:
+def files(seeder: DemoSeeder) -> None:
     """Load the files as they are in January, without self-scores."""
-    _load(t, self_scores=False)
+    _load(seeder, self_scores=False)
 
 
 @on("2024-01-08")
-def persons(t: DemoSeeder) -> None:
+def persons(seeder: DemoSeeder) -> None:
     """Link persons to their units; the Head of a cluster is also a member."""
     for person in OF_UNITS.values():
-        _grant(t, ADMIN.actor(), person.id, person.acting_as[-1:])
+        _grant(seeder, ADMIN.actor(), person.id, person.acting_as[-1:])
 
 
 @on("2024-01-10")
-def organisations(t: DemoSeeder) -> None:
+def organisations(seeder: DemoSeeder) -> None:
     """Register every unit's own party organisation."""
     decisions: list[Decision] = []
     for member in (m for cluster in ALL for m in cluster.members):
         stream = PartyOrganisation.stream_id(organisation(member.code))
         decisions += [
-            (PartyOrganisation, stream, _registration(t, member)),
-            (PartyOrganisation, stream, _covering(t, member)),
+            (PartyOrganisation, stream, _registration(seeder, member)),
+            (PartyOrganisation, stream, _covering(seeder, member)),
         ]
-    t.together("party-organisation.register", PARTY.actor(), decisions)
+    seeder.together("party-organisation.register", PARTY.actor(), decisions)
 
 
 def organisation(unit: str) -> str:
@@ -130,11 +130,11 @@ for _month in (1, 2, 3, 4, 5, 6, 7, 8, 10, 11, 12):
 
 
 @on("2024-11-28")
-def ratings(t: DemoSeeder) -> None:
+def ratings(seeder: DemoSeeder) -> None:
     """Record the ratings of the five clusters' party organisations (C.4)."""
     for member in (m for cluster in CLUSTERS for m in cluster.members):
         if member.rating:
-            t.put(
+            seeder.put(
                 "party-rating.record",
                 f"{SEASON}/{organisation(member.code)}",
                 PARTY.actor(),
@@ -148,6 +148,6 @@ def ratings(t: DemoSeeder) -> None:
 
 
 @on("2024-12-05")
-def self_scores(t: DemoSeeder) -> None:
+def self_scores(seeder: DemoSeeder) -> None:
     """Load the files again, now with the self-scores of the five clusters."""
-    _load(t, self_scores=True)
+    _load(seeder, self_scores=True)
