@@ -135,33 +135,33 @@ async def _acting(
 def acting(caller: Caller, acting_as: str) -> Actor:
     """Return the person who acts, with their body and role. NotAllowed: not their pass's role."""
     body, _, role = acting_as.partition(":")
-    by = Actor(person=caller.person, body=body, role=Role(role))
-    if caller.acting_pass and by != (own := caller.acting_pass.actor):
+    actor = Actor(person=caller.person, body=body, role=Role(role))
+    if caller.acting_pass and actor != (holder := caller.acting_pass.actor):
         raise NotAllowed(
             both(
-                f"khóa này chỉ dùng với «Acting-As: {own.body}:{own.role.value}»",
-                f"This pass works only with Acting-As: {own.body}:{own.role.value}.",
+                f"khóa này chỉ dùng với «Acting-As: {holder.body}:{holder.role.value}»",
+                f"This pass works only with Acting-As: {holder.body}:{holder.role.value}.",
             )
         )
-    return by
+    return actor
 
 
 Acting = Annotated[Actor, Depends(_acting)]
 
 
 def acting_in(request: Request) -> Actor | None:
-    """Return the same for a request with an unreadable body; None if it does not name them."""
-    given = request.headers.get("acting-as", "")
-    return acting(caller_of(request), given) if re.fullmatch(ROLE_OF_BODY, given) else None
+    """Return the actor of a request with an unreadable body; None without a valid Acting-As."""
+    header = request.headers.get("acting-as", "")
+    return acting(caller_of(request), header) if re.fullmatch(ROLE_OF_BODY, header) else None
 
 
-def _bare(given: object) -> object:
+def _unquote_key(key: object) -> object:
     """Return a key without the quotes of a structured field's string, and its parameters.
 
     draft-ietf-httpapi-idempotency-key-header has it so; the key is the same with and without.
     """
-    quoted = _QUOTED.fullmatch(given) if isinstance(given, str) else None
-    return quoted[1] if quoted else given
+    match = _QUOTED.fullmatch(key) if isinstance(key, str) else None
+    return match[1] if match else key
 
 
 def _versions(given: object) -> object:
@@ -195,7 +195,7 @@ IfMatch = Annotated[
 ]
 IdempotencyKey = Annotated[
     str,
-    BeforeValidator(_bare, json_schema_input_type=_KeyWritten),
+    BeforeValidator(_unquote_key, json_schema_input_type=_KeyWritten),
     Header(
         pattern=f"^{_KEY}$",
         description="Mã lệnh do người gửi đặt; gửi lại cùng mã thì nhận lại câu trả lời đầu.",

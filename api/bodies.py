@@ -57,7 +57,7 @@ class Route(APIRoute):
         model = field.field_info.annotation
 
         async def reading(request: Request) -> Response:
-            request = _CheckedRequest(request.scope, limited(request, BODY_BYTES))
+            request = _CheckedRequest(request.scope, limited_receive(request, BODY_BYTES))
             expect_type(request, _FORMS if form else {"application/json"})
             if not form and isinstance(model, type) and issubclass(model, BaseModel):
                 request.checked_json = await _read(model, await request.body())
@@ -90,7 +90,7 @@ async def limited_form(request: Request, limit: int, **limits: int) -> AsyncIter
 
     NotServed: it has more than `limit` bytes (413), or characters that no text has (422).
     """
-    async with Request(request.scope, limited(request, limit)).form(**limits) as form:
+    async with Request(request.scope, limited_receive(request, limit)).form(**limits) as form:
         _check_texts(form)
         yield form
 
@@ -115,19 +115,19 @@ async def _read(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 —
         return await run_in_threadpool(strict_json, model, body)
 
 
-def expect_type(request: Request, accepted: set[str] | frozenset[str]) -> str:
+def expect_type(request: Request, media_types: set[str] | frozenset[str]) -> str:
     """Return the body's media type. NotServed: another one, or compressed (415)."""
-    given, _, parameters = request.headers.get("content-type", "").lower().partition(";")
-    given = given.strip()
+    media_type, _, parameters = request.headers.get("content-type", "").lower().partition(";")
+    media_type = media_type.strip()
     charset = next(iter(_CHARSET.findall(parameters)), "utf-8")
-    if given not in accepted or charset != "utf-8":
+    if media_type not in media_types or charset != "utf-8":
         raise NotServed(
             415,
             both(
-                f"Content-Type phải là {', '.join(sorted(accepted))}, mã hóa UTF-8",
-                f"Content-Type must be {', '.join(sorted(accepted))}, in UTF-8.",
+                f"Content-Type phải là {', '.join(sorted(media_types))}, mã hóa UTF-8",
+                f"Content-Type must be {', '.join(sorted(media_types))}, in UTF-8.",
             ),
-            headers={"Accept": ", ".join(sorted(accepted))},
+            headers={"Accept": ", ".join(sorted(media_types))},
         )
     coding = request.headers.get("content-encoding", "").strip().lower()
     if coding not in {"", "identity"}:
@@ -136,23 +136,23 @@ def expect_type(request: Request, accepted: set[str] | frozenset[str]) -> str:
             f"nội dung phải gửi nguyên, không nén (Content-Encoding: {coding[:20]})",
             headers={"Accept-Encoding": "identity"},
         )
-    return given
+    return media_type
 
 
-def limited(request: Request, limit: int) -> Callable[[], Coroutine[Any, Any, Message]]:
+def limited_receive(request: Request, limit: int) -> Callable[[], Coroutine[Any, Any, Message]]:
     """Return the request's channel, which stops (413) when more than `limit` bytes come."""
-    announced = request.headers.get("content-length", "0")
-    seen = 0
+    content_length = request.headers.get("content-length", "0")
+    bytes_read = 0
 
     async def receive() -> Message:
-        nonlocal seen
-        announces = position_written(announced)
-        if announces is None or announces > limit:
+        nonlocal bytes_read
+        declared_bytes = position_written(content_length)
+        if declared_bytes is None or declared_bytes > limit:
             raise _too_large(limit)
         message = await request.receive()
         if message["type"] == "http.request":
-            seen += len(message.get("body", b""))
-            if seen > limit:
+            bytes_read += len(message.get("body", b""))
+            if bytes_read > limit:
                 raise _too_large(limit)
         return message
 
@@ -161,7 +161,7 @@ def limited(request: Request, limit: int) -> Callable[[], Coroutine[Any, Any, Me
 
 async def content(request: Request, limit: int) -> bytes:
     """Return a body's bytes. NotServed: there are more than `limit` (413)."""
-    return await Request(request.scope, limited(request, limit)).body()
+    return await Request(request.scope, limited_receive(request, limit)).body()
 
 
 def strict_json(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 — any JSON value
@@ -169,9 +169,9 @@ def strict_json(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 —
 
     PartlyReadError: it is sound JSON all the same.
     """
-    value = _parsed(body)
-    if found := faults_of_form(model, value, body.decode()):
-        details = [{**d, "loc": ("body", *d["loc"]), "fault": _helpful(model, d)} for d in found]
+    value = _parse_body(body)
+    if faults := faults_of_form(model, value, body.decode()):
+        details = [{**d, "loc": ("body", *d["loc"]), "fault": _helpful(model, d)} for d in faults]
         raise PartlyReadError(details, body=value)
     return value
 
@@ -204,7 +204,7 @@ class PartlyReadError(RequestValidationError):
     """A JSON body, kept in `body`, some parts of which cannot be read."""
 
 
-def _parsed(body: bytes) -> Any:  # noqa: ANN401 — any JSON value
+def _parse_body(body: bytes) -> Any:  # noqa: ANN401 — any JSON value
     twice: list[str] = []
     try:
         value = parse_json(body.decode(), twice, whole_number)

@@ -16,14 +16,16 @@ from ledger.kernel.refusals import Fault
 UNSTORABLE = re.compile(r"[\x00\ud800-\udfff]")
 
 
-def must_be_text(where: str, name: str, value: str | None) -> None:
+def must_be_text(location: str, name: str, value: str | None) -> None:
     """Refuse (422) a part of the path, the query or the body that has such a character."""
-    if found := UNSTORABLE.search(name) or UNSTORABLE.search(value or ""):
-        says = f"nội dung có ký tự điều khiển U+{ord(found[0]):04X}; hãy gõ lại"
-        at = pointer((where, shown(name)) if name else (where,))
+    if match := UNSTORABLE.search(name) or UNSTORABLE.search(value or ""):
+        says = f"nội dung có ký tự điều khiển U+{ord(match[0]):04X}; hãy gõ lại"
+        json_pointer = pointer((location, shown(name)) if name else (location,))
         place = f"trường {shown(name)}" if name else "địa chỉ"
         raise NotServed(
-            422, f"{place}: {says}", errors=[field_problem(Fault(says, code="invalid"), at)]
+            422,
+            f"{place}: {says}",
+            errors=[field_problem(Fault(says, code="invalid"), json_pointer)],
         )
 
 
@@ -44,6 +46,8 @@ class TextOnly:
                 for name, value in request.query_params.multi_items():
                     must_be_text("query", name, value)
             except NotServed as refused:
-                given = problem(refused.status_code, refused.detail, errors=refused.errors)
-                answer = await run_in_threadpool(respond, request, given)  # a page asks the ledger
+                refusal = problem(refused.status_code, refused.detail, errors=refused.errors)
+                answer = await run_in_threadpool(
+                    respond, request, refusal
+                )  # a page asks the ledger
         await answer(scope, receive, send)

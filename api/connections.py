@@ -69,18 +69,18 @@ PATIENCE = {
 class Connections(ServerState):
     """The connections of one server."""
 
-    def __init__(self, limit: int, refused: Callable[[str], None]) -> None:
+    def __init__(self, limit: int, report_refusal: Callable[[str], None]) -> None:
         """Take the limit, and the function that reports a refused connection."""
         super().__init__()
         self.limit = limit
-        self._refused = refused
+        self._refused = report_refusal
 
     def admit(self, new: PatientProtocol) -> None:
         """Close an idle connection for a new one; refuse the new one if all others are in use."""
         if len(self.connections) <= self.limit:
             return
-        held = cast("set[PatientProtocol]", self.connections)
-        waiting = [c for c in held if c is not new and c.may_be_dropped()]
+        connections = cast("set[PatientProtocol]", self.connections)
+        waiting = [c for c in connections if c is not new and c.may_be_dropped()]
         if waiting:
             min(waiting, key=lambda c: c.heard_at).drop()
         else:
@@ -106,14 +106,14 @@ class Accepting:
     def __init__(
         self,
         listening: socket.socket,
-        made: Callable[[], asyncio.Protocol],
-        held: Collection[object],
+        make_protocol: Callable[[], asyncio.Protocol],
+        connections: Collection[object],
     ) -> None:
         """Listen on a bound socket, in the running loop.
 
-        `made` returns the protocol of a connection, `held` are the connections of this process.
+        `make_protocol` returns the protocol of a connection; `connections` are this process's.
         """
-        self._listening, self._made, self._held = listening, made, held
+        self._listening, self._made, self._held = listening, make_protocol, connections
         self._loop = asyncio.get_running_loop()
         self._begun: set[asyncio.Task[Any]] = set()
         self._closed = False
@@ -132,8 +132,8 @@ class Accepting:
 
     def _after_pause(self, began: float) -> None:
         """Make up for the turns that a busy loop has missed, so that new clients wait less."""
-        missed = int((self._loop.time() - began) / SECONDS_MOST)
-        if self._closed or not self._accept(min(missed, AT_ONCE)):
+        missed_turns = int((self._loop.time() - began) / SECONDS_MOST)
+        if self._closed or not self._accept(min(missed_turns, AT_ONCE)):
             self._go_on()
 
     def _accept(self, most: int = 1) -> bool:
@@ -141,10 +141,10 @@ class Accepting:
         pause = None
         try:
             for _ in range(most):
-                taken, _ = self._listening.accept()
+                client, _ = self._listening.accept()
                 pause = min(len(self._held) * SECONDS_FOR_EACH, SECONDS_MOST)
-                taken.settimeout(0)
-                beginning = self._loop.connect_accepted_socket(self._made, taken)
+                client.settimeout(0)
+                beginning = self._loop.connect_accepted_socket(self._made, client)
                 task = self._loop.create_task(beginning)
                 self._begun.add(task)
                 task.add_done_callback(self._begun.discard)
@@ -178,8 +178,8 @@ class PatientProtocol(H11Protocol):
         """Take data; a body that comes fast enough is waited for."""
         self.heard_at = self.loop.time()
         if self.stage() is Waiting.BODY:
-            more = len(data) / BYTES_PER_SECOND
-            self.patience = min(self.patience + more, PATIENCE[Waiting.BODY])
+            extra_seconds = len(data) / BYTES_PER_SECOND
+            self.patience = min(self.patience + extra_seconds, PATIENCE[Waiting.BODY])
         super().data_received(data)
 
     def stage(self) -> Waiting:
@@ -198,9 +198,9 @@ class PatientProtocol(H11Protocol):
 
     def wait_on(self, seconds: float) -> None:
         """Check the time limit, and close the connection if the client exceeded it."""
-        at = self.stage(), self.cycle
-        if at != self._at:
-            self._at, self.patience = at, PATIENCE[at[0]]
+        phase = self.stage(), self.cycle
+        if phase != self._at:
+            self._at, self.patience = phase, PATIENCE[phase[0]]
             return
         self.patience -= seconds
         if self.patience <= 0:
@@ -233,5 +233,5 @@ def room() -> int:
     if soft < min(hard, OPEN_FILES):
         soft = min(hard, OPEN_FILES)
         resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
-    opened = sum(1 for _ in Path("/proc/self/fd").iterdir())
-    return max(FEWEST, min(MOST, soft - opened - SPARE_FILES))
+    open_files = sum(1 for _ in Path("/proc/self/fd").iterdir())
+    return max(FEWEST, min(MOST, soft - open_files - SPARE_FILES))

@@ -62,10 +62,14 @@ def describer(app: FastAPI) -> Callable[[], dict[str, Any]]:
     def describe() -> dict[str, Any]:
         if app.openapi_schema is None:
             description: dict[str, Any] = json.loads((files("api") / GENERATED).read_bytes())
-            listed = {o["operationId"] for at in description["paths"].values() for o in at.values()}
+            operation_ids = {
+                operation["operationId"]
+                for path in description["paths"].values()
+                for operation in path.values()
+            }
             routes = (route for route in app.routes if isinstance(route, APIRoute))
-            if listed != {route.unique_id for route in routes if route.include_in_schema}:
-                description = _described(app)
+            if operation_ids != {route.unique_id for route in routes if route.include_in_schema}:
+                description = _compute_description(app)
             if public := app.state.identity.public:
                 description["servers"] = [{"url": public}]
             app.openapi_schema = description
@@ -76,7 +80,7 @@ def describer(app: FastAPI) -> Callable[[], dict[str, Any]]:
 
 def description_text(app: FastAPI) -> str:
     """Compute the text of the file. Each operation and schema has one line, for short diffs."""
-    return _in_lines(_described(app), depth=3) + "\n"
+    return _in_lines(_compute_description(app), depth=3) + "\n"
 
 
 def _in_lines(value: object, depth: int) -> str:
@@ -86,7 +90,7 @@ def _in_lines(value: object, depth: int) -> str:
     return "{" + ",\n".join(members) + "}"
 
 
-def _described(app: FastAPI) -> dict[str, Any]:
+def _compute_description(app: FastAPI) -> dict[str, Any]:
     original = get_openapi(
         title=app.title, version=app.version, description=app.description, routes=app.routes
     )

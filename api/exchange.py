@@ -22,7 +22,7 @@ _CONDITIONS = frozenset({b"if-none-match", b"if-modified-since"})
 _OF_CONTENT = ("content-length", "content-type", "content-disposition", "content-encoding")
 
 
-def entity_tags(written: str) -> frozenset[str] | None:
+def entity_tags(header: str) -> frozenset[str] | None:
     """Return the tags that If-Match or If-None-Match writes; None for `*`, which is any.
 
     ValueError: it writes none.
@@ -30,12 +30,12 @@ def entity_tags(written: str) -> frozenset[str] | None:
     >>> sorted(entity_tags('"7", W/"8"')), entity_tags("*")
     (['"7"', 'W/"8"'], None)
     """
-    if not _TAGS.fullmatch(written):
+    if not _TAGS.fullmatch(header):
         raise ValueError("no list of entity tags")
-    return None if written.strip() == "*" else frozenset(re.findall(_TAG, written))
+    return None if header.strip() == "*" else frozenset(re.findall(_TAG, header))
 
 
-def versions(written: str) -> Container[int]:
+def versions(header: str) -> Container[int]:
     """Return the versions of a stream that If-Match names; a weak tag never matches (13.1.1).
 
     `*` names every version that there can be. The tag of a card goes on after its version, because
@@ -44,11 +44,11 @@ def versions(written: str) -> Container[int]:
     >>> versions('"7", W/"8", "x"'), versions('"7.0123456789abcdef"')
     (frozenset({7}), frozenset({7}))
     """
-    tags = entity_tags(written)
+    tags = entity_tags(header)
     if tags is None:
         return EVERY_VERSION
-    found = (re.fullmatch(r'"([0-9]{1,18})(?:\.[0-9a-f]{16})?"', tag) for tag in tags)
-    return frozenset(int(version[1]) for version in found if version)
+    matches = (re.fullmatch(r'"([0-9]{1,18})(?:\.[0-9a-f]{16})?"', tag) for tag in tags)
+    return frozenset(int(version[1]) for version in matches if version)
 
 
 def has_already(headers: Headers, tag: str | None) -> bool:
@@ -62,13 +62,13 @@ def has_already(headers: Headers, tag: str | None) -> bool:
     return tags is None or tag.removeprefix("W/") in {t.removeprefix("W/") for t in tags}
 
 
-def not_since(asked: Headers, modified: str | None) -> bool:
+def not_since(headers: Headers, last_modified: str | None) -> bool:
     """Return whether a client's content is current by date; a tag, if sent, decides alone."""
-    if modified is None or "if-none-match" in asked or "if-modified-since" not in asked:
+    if last_modified is None or "if-none-match" in headers or "if-modified-since" not in headers:
         return False
     try:
-        since = parsedate_to_datetime(asked["if-modified-since"])
-        return parsedate_to_datetime(modified) <= since
+        since = parsedate_to_datetime(headers["if-modified-since"])
+        return parsedate_to_datetime(last_modified) <= since
     except TypeError, ValueError:  # no date, or one without a zone: the header is ignored
         return False
 
@@ -82,9 +82,9 @@ class AbsoluteForm:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Pass the request on with its path alone, and with the host that its address names."""
-        whole = _ABSOLUTE.fullmatch(scope.get("raw_path") or b"") if "path" in scope else None
-        if whole is not None:
-            host, path = whole[1], whole[2] or b"/"
+        match = _ABSOLUTE.fullmatch(scope.get("raw_path") or b"") if "path" in scope else None
+        if match is not None:
+            host, path = match[1], match[2] or b"/"
             others = [(name, value) for name, value in scope["headers"] if name != b"host"]
             scope = {
                 **scope,
@@ -107,32 +107,32 @@ class Exchange:
         if scope["type"] != "http" or _unconditional_get(scope):
             await self.app(scope, receive, send)
             return
-        asked = Headers(scope=scope)
-        without = scope["method"] == "HEAD"
-        reads = without or scope["method"] == "GET"
+        request_headers = Headers(scope=scope)
+        omits_body = scope["method"] == "HEAD"
+        reads = omits_body or scope["method"] == "GET"
 
         async def answer(message: Message) -> None:
-            nonlocal without
+            nonlocal omits_body
             if message["type"] == "http.response.start":
                 headers = MutableHeaders(scope=message)
                 if (
                     reads
                     and message["status"] == _OK
                     and (
-                        has_already(asked, headers.get("etag"))
-                        or not_since(asked, headers.get("last-modified"))
+                        has_already(request_headers, headers.get("etag"))
+                        or not_since(request_headers, headers.get("last-modified"))
                     )
                 ):
-                    without, message["status"] = True, _NOT_MODIFIED
+                    omits_body, message["status"] = True, _NOT_MODIFIED
                     for name in _OF_CONTENT:
                         del headers[name]
-            elif without and message["type"] == "http.response.body":
+            elif omits_body and message["type"] == "http.response.body":
                 message = {**message, "body": b""}
             await send(message)
 
-        passed = {**scope, "method": "GET"} if without else scope
-        await self.app(passed, receive, answer)
-        scope["route"] = passed.get("route")  # by which the request is counted
+        inner_scope = {**scope, "method": "GET"} if omits_body else scope
+        await self.app(inner_scope, receive, answer)
+        scope["route"] = inner_scope.get("route")  # by which the request is counted
 
 
 def _unconditional_get(scope: Scope) -> bool:

@@ -57,18 +57,18 @@ class WorkQueue:
         """Wait for a turn; return what ends it. NotServed: there is none, unless `patient`."""
         if (turns := self._turns.get(None)) is None:
             self._turns.set(turns := Semaphore(self.at_once, fast_acquire=True))
-        with ExitStack() as held, move_on_after(math.inf if patient else WAIT_SECONDS):
+        with ExitStack() as stack, move_on_after(math.inf if patient else WAIT_SECONDS):
             if share is not None:
-                held.callback(await self._acquired(share.of(self), patient=patient))
-            in_process = held.enter_context(ExitStack())
-            in_process.callback(await self._acquired(turns, patient=patient))
+                stack.callback(await self._acquire(share.of(self), patient=patient))
+            in_process = stack.enter_context(ExitStack())
+            in_process.callback(await self._acquire(turns, patient=patient))
             if share is not None:
-                held.callback(get_running_loop().call_later(self.lapses, in_process.close).cancel)
-            held.enter_context(_own_thread())
-            return held.pop_all()
+                stack.callback(get_running_loop().call_later(self.lapses, in_process.close).cancel)
+            stack.enter_context(_own_thread())
+            return stack.pop_all()
         raise _busy()
 
-    async def _acquired(self, turns: Semaphore, *, patient: bool) -> Callable[[], None]:
+    async def _acquire(self, turns: Semaphore, *, patient: bool) -> Callable[[], None]:
         if not patient and turns.statistics().tasks_waiting >= self.waiting:
             raise _busy()
         await turns.acquire()
@@ -103,9 +103,9 @@ class _Seat:
 
     async def take(self, *, patient: bool = True) -> None:
         self.leave()
-        taken = await LIGHT.take(self.share, patient=patient)
+        turn = await LIGHT.take(self.share, patient=patient)
         self.leave()  # a streamed answer sends and receives at the same time
-        self._held = taken
+        self._held = turn
 
     def leave(self) -> None:
         self._held.close()
@@ -120,14 +120,14 @@ async def within_share(
     """Serve a request of one ledger among many. NotServed: it got no turn, and nothing was done."""
     seat = _Seat(share)
 
-    async def received() -> Message:
+    async def receive_in_turn() -> Message:
         seat.leave()
         message = await receive()
         if message["type"] == "http.request":
             await seat.take()
         return message
 
-    async def sent(message: Message) -> None:
+    async def send_in_turn(message: Message) -> None:
         seat.leave()
         await send(message)
         begins = message["type"] == "http.response.start"
@@ -137,7 +137,7 @@ async def within_share(
     await seat.take(patient=False)
     before = _SEAT.set(seat)
     try:
-        await app(scope, received, sent)
+        await app(scope, receive_in_turn, send_in_turn)
     finally:
         seat.leave()
         _SEAT.reset(before)
@@ -182,8 +182,10 @@ _QUEUES = {
 @cache
 def queue_of(method: str, path: str) -> WorkQueue | None:
     """Return the queue of a route; None if its work is light."""
-    asked = f"{method} {path}"
-    return next((queue for routes, queue in _QUEUES.items() if re.fullmatch(routes, asked)), None)
+    request_line = f"{method} {path}"
+    return next(
+        (queue for routes, queue in _QUEUES.items() if re.fullmatch(routes, request_line)), None
+    )
 
 
 async def in_turn(route: Route, scope: Scope, receive: Receive, send: Send) -> None:
@@ -202,26 +204,28 @@ async def in_turn(route: Route, scope: Scope, receive: Receive, send: Send) -> N
             READING_TURN.reset(before)
         return
     scope.setdefault("state", {})["came"] = monotonic()
-    async with AsyncExitStack() as held:
+    async with AsyncExitStack() as stack:
 
         async def wait() -> None:
             if seat := _SEAT.get():
                 seat.leave()
-            await held.enter_async_context(queue.turn())
+            await stack.enter_async_context(queue.turn())
 
-        async def received() -> Message:
+        async def receive_and_wait() -> Message:
             message = await receive()
             if message["type"] == "http.request" and not message.get("more_body"):
                 await wait()
             return message
 
-        async def sent(message: Message) -> None:
-            await held.aclose()
+        async def release_and_send(message: Message) -> None:
+            await stack.aclose()
             await send(message)
 
         if scope["method"] == "GET":
             await wait()
-        await route.handle(scope, receive if scope["method"] == "GET" else received, sent)
+        await route.handle(
+            scope, receive if scope["method"] == "GET" else receive_and_wait, release_and_send
+        )
 
 
 @contextmanager
@@ -231,11 +235,11 @@ def _turn_in_thread() -> Iterator[None]:
     with only_waiting() as may_wait:
         if not may_wait:
             raise _busy()
-        held = from_thread.run(FILES.take, seat.share if seat else None)
+        turn = from_thread.run(FILES.take, seat.share if seat else None)
     try:
         yield
     finally:
-        from_thread.run_sync(held.close)
+        from_thread.run_sync(turn.close)
 
 
 _WAITERS = BoundedSemaphore(50)
@@ -248,12 +252,12 @@ STOPPING = Event()
 def only_waiting() -> Iterator[bool]:
     """Let a request's thread wait without counting as at work; yield False if too many wait."""
     seat = _SEAT.get()
-    with ExitStack() as held:
-        if not _admitted(held, seat.share.waiters if seat else None, _WAITERS):
+    with ExitStack() as stack:
+        if not _try_admit(stack, seat.share.waiters if seat else None, _WAITERS):
             yield False
             return
         from_thread.run_sync(_add_threads, 1)
-        held.callback(from_thread.run_sync, _add_threads, -1)
+        stack.callback(from_thread.run_sync, _add_threads, -1)
         if seat:
             from_thread.run_sync(seat.leave)
         yield True
@@ -267,15 +271,15 @@ def following() -> Iterator[bool]:
     """
     if seat := _SEAT.get():
         seat.leave()
-    with ExitStack() as held:
-        yield _admitted(held, seat.share.followers if seat else None, _FOLLOWERS)
+    with ExitStack() as stack:
+        yield _try_admit(stack, seat.share.followers if seat else None, _FOLLOWERS)
 
 
-def _admitted(held: ExitStack, *limits: BoundedSemaphore | None) -> bool:
+def _try_admit(stack: ExitStack, *limits: BoundedSemaphore | None) -> bool:
     for waiters in filter(None, limits):
         if not waiters.acquire(blocking=False):
             return False
-        held.callback(waiters.release)
+        stack.callback(waiters.release)
     return True
 
 
@@ -289,5 +293,5 @@ def _own_thread() -> Iterator[None]:
         _add_threads(-1)
 
 
-def _add_threads(more: int) -> None:
-    to_thread.current_default_thread_limiter().total_tokens += more
+def _add_threads(count: int) -> None:
+    to_thread.current_default_thread_limiter().total_tokens += count

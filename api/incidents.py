@@ -88,20 +88,20 @@ class Incidents:
         `seen`: the parts that are looked at show whether it lasts.
         """
         if self._thread.is_alive():
-            self._note(name, cause, request, seen=seen, failed=1)
+            self._note(name, cause, request, is_checkable=seen, failures=1)
 
     def _note(
-        self, name: str, cause: Cause, request: str | None, *, seen: bool, failed: int
+        self, name: str, cause: Cause, request: str | None, *, is_checkable: bool, failures: int
     ) -> None:
         with self._lock:
             if name not in self._known:
                 if len(self._known) >= KINDS_MAX:
                     return
-                self._known[name] = _Incident(cause, seen, _now(), _now())
+                self._known[name] = _Incident(cause, is_checkable, _now(), _now())
                 self._news.set()
             incident = self._known[name]
             incident.last = _now()
-            incident.times += failed
+            incident.times += failures
             if request is not None:
                 incident.ids.append(request)
                 if not incident.named:
@@ -128,46 +128,46 @@ class Incidents:
         while not self._leaving:
             self._news.wait(max(0.0, look_at - time.monotonic()))
             self._news.clear()
-            self._tell_new()
+            self._report_new()
             if time.monotonic() >= look_at and not self._leaving:
                 self._look()
                 look_at = time.monotonic() + LOOK_SECONDS
-        self._tell_new()
+        self._report_new()
 
     def _look(self) -> None:
         """Check every part, and report new, continuing and finished incidents."""
-        found = self._faults()
-        for name, words in found.items():
-            self._note(name, _saying(words), None, seen=True, failed=0)
-        self._tell_new()
+        faults = self._faults()
+        for name, words in faults.items():
+            self._note(name, _saying(words), None, is_checkable=True, failures=0)
+        self._report_new()
         with self._lock:
-            known = [(name, one, one.times) for name, one in self._known.items()]
-        for name, incident, times in known:
+            snapshot = [(name, incident, incident.times) for name, incident in self._known.items()]
+        for name, incident, times in snapshot:
             patience = QUIET_SECONDS if incident.seen else FORGOTTEN_SECONDS
-            if name not in found and (_now() - incident.last).total_seconds() >= patience:
+            if name not in faults and (_now() - incident.last).total_seconds() >= patience:
                 self._end(name, incident, times)
             elif time.monotonic() >= incident.remind_at:
-                self._remind(name, incident, found.get(name))
+                self._remind(name, incident, faults.get(name))
 
-    def _tell_new(self) -> None:
+    def _report_new(self) -> None:
         """Report new causes, each with the first request that failed."""
         with self._lock:
             new = [
-                (name, one, next(iter(one.ids), None))
-                for name, one in self._known.items()
-                if one.words is None or (one.ids and not one.named)
+                (name, incident, next(iter(incident.ids), None))
+                for name, incident in self._known.items()
+                if incident.words is None or (incident.ids and not incident.named)
             ]
         for name, incident, request in new:
-            more = ""
+            details = ""
             if incident.words is None:
                 cause = self._clean(cause_said(incident.cause))
                 incident.cause = _saying(cause)  # what it was found from need not be kept
-                incident.words, _, more = cause.partition("\n")
+                incident.words, _, details = cause.partition("\n")
                 incident.remind_at = time.monotonic() + incident.interval
             incident.named = request is not None
             incident.reported_times = incident.times
-            asked = f" (yêu cầu {request})" if request else ""
-            _write(f"sự cố, {_named(name, incident)}{asked}", more and f"{more}\n")
+            request_note = f" (yêu cầu {request})" if request else ""
+            _write(f"sự cố, {_headline(name, incident)}{request_note}", details and f"{details}\n")
 
     def _remind(self, name: str, incident: _Incident, words: str | None) -> None:
         """Report that it continues, with its present cause, unless nothing has happened since."""
@@ -177,7 +177,7 @@ class Incidents:
             return
         incident.words = self._clean(words) if words else incident.words
         incident.reported_times = incident.times
-        _write(f"vẫn còn, {_named(name, incident)}{_counted(incident)}")
+        _write(f"vẫn còn, {_headline(name, incident)}{_summary(incident)}")
 
     def _end(self, name: str, incident: _Incident, times: int) -> None:
         """Report that it is over, if it failed at most this often."""
@@ -186,9 +186,9 @@ class Incidents:
                 return  # another request has just failed of it
             del self._known[name]
         if incident.seen:
-            _write(f"đã hết, {name}{_counted(incident)}")
+            _write(f"đã hết, {name}{_summary(incident)}")
         elif incident.times > 1:
-            _write(f"không lặp lại nữa, {name}{_counted(incident)}")
+            _write(f"không lặp lại nữa, {name}{_summary(incident)}")
 
 
 def cause_said(cause: Cause) -> str:
@@ -199,12 +199,12 @@ def cause_said(cause: Cause) -> str:
         return f"không rõ nguyên nhân ({type(error).__name__})"
 
 
-def _named(name: str, incident: _Incident) -> str:
+def _headline(name: str, incident: _Incident) -> str:
     return f"{name}: {incident.words}" if incident.words else name
 
 
-def _counted(incident: _Incident) -> str:
-    """Return since when it lasts, and how much failed of it."""
+def _summary(incident: _Incident) -> str:
+    """Return in Vietnamese how long an incident has lasted, and how many failures it caused."""
     since = f"; từ {incident.since:%H:%M:%S} đến {incident.last:%H:%M:%S}"
     if not incident.ids:
         return f"{since}, {incident.times} lần" if incident.times else since
@@ -225,10 +225,10 @@ class IncidentHandler(logging.Handler):
         words = record.getMessage().partition("\n")[0]
         if words.startswith(_REPORTED_ALREADY):
             return
-        kind, placed, _ = str(record.msg).partition("\n")[0].partition("%")
+        kind, placeholder, _ = str(record.msg).partition("\n")[0].partition("%")
         kind = kind[:80].rstrip(" :")
-        more = words[len(kind) :].strip(" :") if placed else ""
-        self._incidents.report(f"{record.name}: {kind}" if kind else record.name, _saying(more))
+        details = words[len(kind) :].strip(" :") if placeholder else ""
+        self._incidents.report(f"{record.name}: {kind}" if kind else record.name, _saying(details))
 
 
 _REPORTED_ALREADY = ("Exception in ASGI application", OLD_KEYS)
@@ -241,14 +241,14 @@ def reporting_to(incidents: Incidents) -> Iterator[None]:
     """Within a `with` block, report what libraries log, and errors that end a thread."""
     handler, before = IncidentHandler(incidents), threading.excepthook
 
-    def ended(args: threading.ExceptHookArgs) -> None:
+    def report_thread_error(args: threading.ExceptHookArgs) -> None:
         if args.exc_value is not None:
             name = args.thread.name if args.thread else "?"
             cause = partial(written, args.exc_value)
             incidents.report(f"lỗi của chương trình, luồng {name} đã dừng", cause)
 
     logging.getLogger().addHandler(handler)
-    threading.excepthook = ended
+    threading.excepthook = report_thread_error
     try:
         yield
     finally:
@@ -264,7 +264,7 @@ def _now() -> datetime:
     return datetime.now(VIETNAM)
 
 
-def _write(line: str, more: str = "") -> None:
+def _write(line: str, details: str = "") -> None:
     with suppress(OSError, ValueError):  # it is closed, or on the very disk that is full
-        sys.stderr.write(f"{_now().isoformat(timespec='seconds')} {line}\n{more}")
+        sys.stderr.write(f"{_now().isoformat(timespec='seconds')} {line}\n{details}")
         sys.stderr.flush()

@@ -98,14 +98,16 @@ class _Server(uvicorn.Server):
         """Start, and report it once requests are served."""
         to_thread.current_default_thread_limiter().total_tokens = THREADS
         await super().startup([])
-        made = partial(
+        make_protocol = partial(
             PatientProtocol,
             config=self.config,
             server_state=self.server_state,
             app_state=self.lifespan.state,
         )
-        held = self.connections.connections
-        self._accepting = [Accepting(listening, made, held) for listening in sockets or ()]
+        connections = self.connections.connections
+        self._accepting = [
+            Accepting(listening, make_protocol, connections) for listening in sockets or ()
+        ]
         if self.started:
             self.ready()
 
@@ -114,8 +116,8 @@ class _Server(uvicorn.Server):
         for accepting in self._accepting:
             accepting.close()
         await super().shutdown(sockets)
-        if cancelled := self.server_state.tasks:
-            await asyncio.wait(cancelled, timeout=1)
+        if tasks := self.server_state.tasks:
+            await asyncio.wait(tasks, timeout=1)
 
     def run(self, sockets: list[socket.socket] | None = None) -> None:
         """Serve until told to stop, and return even if a request never ends."""
@@ -151,12 +153,12 @@ def listening(host: str, port: int) -> socket.socket:
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     # asyncio switches Nagle's algorithm off only where the protocol is named; with it on, the body
     # of every answer waits some forty milliseconds for the client to acknowledge the head.
-    made = socket.socket(family, socket.SOCK_STREAM, socket.IPPROTO_TCP)
-    made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    listener = socket.socket(family, socket.SOCK_STREAM, socket.IPPROTO_TCP)
+    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     try:
-        made.bind((host, port))
+        listener.bind((host, port))
     except OSError as error:
-        made.close()
+        listener.close()
         english = (
             f"Cannot listen on {host}, port {port}: {error.strerror}. Set another HOST or PORT."
         )
@@ -165,12 +167,12 @@ def listening(host: str, port: int) -> socket.socket:
             errno.EACCES: f"không được phép dùng cổng {port} ở {host}",
         }.get(error.errno or 0, f"không nghe được ở {host}, cổng {port}: {why(error)}")
         raise CannotServe(both(f"{says}; hãy đặt HOST hoặc PORT khác", english)) from error
-    return made
+    return listener
 
 
-def address_of(made: socket.socket) -> str:
+def address_of(listener: socket.socket) -> str:
     """Return the address at which a browser finds a bound socket."""
-    host, port = made.getsockname()[:2]
+    host, port = listener.getsockname()[:2]
     return f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
 
 
@@ -305,27 +307,27 @@ def _serve(
     greet: Callable[[Ledger], str],
     demo_only: Callable[[Ledger], bool],
     worker: Sequence[str],
-    stopped: Callable[[], bool],
+    is_stopped: Callable[[], bool],
 ) -> None:
-    further = _further(settings, worker)
+    further = _extra_worker_count(settings, worker)
     people = believed(settings)
     people.choosing = people.choosing._replace(demo_only=demo_only)
     mail = mail_of(settings)
     with (
         _ending_in_time() as count_down,
-        contextlib.closing(listening(settings.host, settings.port)) as made,
-        addresses(settings) as where,
-        contextlib.closing(ServedLedger(settings, where.service, people)) as served,
+        contextlib.closing(listening(settings.host, settings.port)) as listener,
+        addresses(settings) as database,
+        contextlib.closing(ServedLedger(settings, database.service, people)) as served_ledger,
     ):
-        log = served.check(where, fill)
-        ledger, health = served.ledger, served.health
-        bound = settings.model_copy(update={"port": made.getsockname()[1]})  # PORT may be 0
+        log = served_ledger.check(database, fill)
+        ledger, health = served_ledger.ledger, served_ledger.health
+        bound = settings.model_copy(update={"port": listener.getsockname()[1]})  # PORT may be 0
         greeting = ""
         with contextlib.suppress(Damaged):
             greeting = in_chosen_language(greet(ledger)).replace(settings.address, bound.address)
         mail = mail._replace(address=bound.address) if mail else None
-        made.listen()
-        reports = _reports(settings, where, ledger, health)
+        listener.listen()
+        reports = _reports(settings, database, ledger, health)
         incidents = Incidents(
             lambda: {
                 **{part.value: cause for part, cause in health.faults().items()},
@@ -333,7 +335,11 @@ def _serve(
             },
             clean=settings.without_secrets,
         )
-        handed = {"settings": _dumped(settings), "service": where.service, "log": log is not None}
+        handover = {
+            "settings": _dump_settings(settings),
+            "service": database.service,
+            "log": log is not None,
+        }
 
         def unsent(error: Exception) -> None:
             incidents.report(UNSENT, partial(why_unsent, error))
@@ -345,28 +351,28 @@ def _serve(
             shared_counters(settings.data) if further else contextlib.nullcontext(),
             delivering(ledger, mail, unsent) if mail else contextlib.nullcontext(),
             reports or contextlib.nullcontext(),
-            BackgroundVerification(lambda: [(settings, where.owner)]),
-            Workers(further, worker, handed, made, incidents) as workers,
+            BackgroundVerification(lambda: [(settings, database.owner)]),
+            Workers(further, worker, handover, listener, incidents) as workers,
         ):
-            first = _First(settings, made, incidents, workers, count_down)
-            first.run(served.application(incidents), greeting, stopped)
+            first = _First(settings, listener, incidents, workers, count_down)
+            first.run(served_ledger.application(incidents), greeting, is_stopped)
 
 
-def _serve_many(settings: Settings, worker: Sequence[str], stopped: Callable[[], bool]) -> None:
-    further = _further(settings, worker)
+def _serve_many(settings: Settings, worker: Sequence[str], is_stopped: Callable[[], bool]) -> None:
+    further = _extra_worker_count(settings, worker)
     with (
         _ending_in_time() as count_down,
-        contextlib.closing(listening(settings.host, settings.port)) as made,
-        open_register(settings.model_copy(update={"port": made.getsockname()[1]})) as register,
+        contextlib.closing(listening(settings.host, settings.port)) as listener,
+        open_register(settings.model_copy(update={"port": listener.getsockname()[1]})) as register,
         contextlib.ExitStack() as running,
     ):
         mail_of(settings)  # a fault here would be every ledger's
-        made.listen()
+        listener.listen()
         if further:  # in a directory of this host: the register's may be shared with another
             running.enter_context(shared_counters(Path(tempfile.gettempdir())))
         app = Switchboard(register, limits=limits_of(further + 1, first=True))
-        handed = {
-            "settings": _dumped(register.service),
+        handover = {
+            "settings": _dump_settings(register.service),
             "server": register.server,
             "processes": further + 1,
         }
@@ -374,10 +380,12 @@ def _serve_many(settings: Settings, worker: Sequence[str], stopped: Callable[[],
             app,
             reporting_to(app.incidents),
             BackgroundVerification(app.ledgers.prepared),
-            Workers(further, worker, handed, made, app.incidents) as workers,
+            Workers(further, worker, handover, listener, app.incidents) as workers,
         ):
             greeting = f"{len(register.names())} sổ trong {register.directory}"
-            _First(settings, made, app.incidents, workers, count_down).run(app, greeting, stopped)
+            _First(settings, listener, app.incidents, workers, count_down).run(
+                app, greeting, is_stopped
+            )
 
 
 class _First(NamedTuple):
@@ -391,53 +399,53 @@ class _First(NamedTuple):
 
     def run(self, app: ASGIApp, greeting: str, stopped: Callable[[], bool]) -> None:
         """Answer requests until a signal comes."""
-        settings, at = self.settings, address_of(self.made)
+        settings, url = self.settings, address_of(self.made)
         ready_word = in_chosen_language(both("Sẵn sàng", "Ready"))
 
         def ready() -> None:
-            _say(f"{ready_word}: {at}\n{greeting}")
-            _notify(settings, f"READY=1\nSTATUS=Sẵn sàng: {at}")
+            _say(f"{ready_word}: {url}\n{greeting}")
+            _notify(settings, f"READY=1\nSTATUS=Sẵn sàng: {url}")
 
         def stopping() -> None:
             self.count_down()
             self.workers.stop()
 
-        def crowded(words: str) -> None:
+        def report_crowding(words: str) -> None:
             self.incidents.report("quá nhiều kết nối", lambda: words)
 
         alive = partial(_notify, settings, "WATCHDOG=1") if settings.watchdog else lambda: None
-        run(app, self.made, ready, crowded, stopped, alive=alive, stopping=stopping)
+        run(app, self.made, ready, report_crowding, stopped, alive=alive, stopping=stopping)
 
 
 def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
     """Answer requests as a further process of a service, until that tells it to stop."""
-    handed = handed_over()
-    settings = Settings(**handed["settings"])
+    handover = handed_over()
+    settings = Settings(**handover["settings"])
     app: ASGIApp
-    with _ending_in_time() as count_down, contextlib.ExitStack() as opened:
+    with _ending_in_time() as count_down, contextlib.ExitStack() as stack:
         if settings.ledgers is None:
             people = believed(settings)
             people.choosing = people.choosing._replace(demo_only=demo_only)
-            served = ServedLedger(settings, handed["service"], people)
-            opened.callback(served.close)
-            served.checked(has_log=handed["log"])
-            incidents = opened.enter_context(Reported(served.unwell))
-            app = served.application(incidents)
+            served_ledger = ServedLedger(settings, handover["service"], people)
+            stack.callback(served_ledger.close)
+            served_ledger.checked(has_log=handover["log"])
+            incidents = stack.enter_context(Reported(served_ledger.unwell))
+            app = served_ledger.application(incidents)
         else:
-            register = Register(settings, handed["server"])
+            register = Register(settings, handover["server"])
             incidents = Reported(frozenset)
-            limits = limits_of(handed["processes"], first=False)
-            app = opened.enter_context(Switchboard(register, reported=incidents, limits=limits))
-        inherited = socket.socket(fileno=handed["socket"])
+            limits = limits_of(handover["processes"], first=False)
+            app = stack.enter_context(Switchboard(register, reported=incidents, limits=limits))
+        listener = socket.socket(fileno=handover["socket"])
         with reporting_to(incidents):
-            run(app, inherited, alive=incidents.alive, stopping=count_down)
+            run(app, listener, alive=incidents.alive, stopping=count_down)
 
 
-def _further(settings: Settings, worker: Sequence[str]) -> int:
+def _extra_worker_count(settings: Settings, worker: Sequence[str]) -> int:
     return (settings.workers or cores()) - 1 if worker else 0
 
 
-def _dumped(settings: Settings) -> dict[str, Any]:
+def _dump_settings(settings: Settings) -> dict[str, Any]:
     return settings.model_dump(mode="json", exclude_unset=True)
 
 
@@ -448,8 +456,8 @@ def cores() -> int:
 
 def _lagging(people: Identity) -> dict[str, str]:
     """Return the error that an issuer's new keys are unavailable; its older ones still work."""
-    why = next((why for issuer in people.issuers if (why := issuer.lagging())), None)
-    return {NEW_KEYS: f"{OLD_KEYS}: {why}"} if why else {}
+    cause = next((cause for issuer in people.issuers if (cause := issuer.lagging())), None)
+    return {NEW_KEYS: f"{OLD_KEYS}: {cause}"} if cause else {}
 
 
 def _reports(
@@ -466,7 +474,7 @@ def _reports(
 
 
 def _notify(settings: Settings, state: str) -> None:
-    """Tell systemd how far the service is, by the protocol of sd_notify(3)."""
+    """Send the service's state to systemd, by the protocol of sd_notify(3)."""
     if settings.notify_socket is None:
         return
     address = settings.notify_socket

@@ -59,10 +59,10 @@ def shared_counters(data: Path) -> Iterator[None]:
             del os.environ[_SHARED]
 
 
-def _service() -> int:
+def _service_pid() -> int:
     """Return the process that all scrapes describe: the first one, whichever answers."""
-    shared = os.environ.get(_SHARED)
-    return int(Path(shared).name.split("-")[1]) if shared else os.getpid()
+    directory = os.environ.get(_SHARED)
+    return int(Path(directory).name.split("-")[1]) if directory else os.getpid()
 
 
 class Metrics:
@@ -108,7 +108,7 @@ class Metrics:
         for registry in (self.registry, self._other):
             if registry:
                 registry.register(about)
-                ProcessCollector(pid=_service, registry=registry)
+                ProcessCollector(pid=_service_pid, registry=registry)
 
     @cached_property
     def _by_ledger(self) -> Counter:
@@ -123,11 +123,11 @@ class Metrics:
         """Count a request."""
         method = method if method in METHODS else "other"
         if (key := (method, route, status)) not in self._series:
-            counted = self._requests.labels(method, route, str(status))
-            self._series[key] = counted, self._seconds.labels(route)
-        counted, timed = self._series[key]
-        counted.inc()
-        timed.observe(seconds)
+            counter = self._requests.labels(method, route, str(status))
+            self._series[key] = counter, self._seconds.labels(route)
+        counter, histogram = self._series[key]
+        counter.inc()
+        histogram.observe(seconds)
 
     def written(self, accept: str) -> tuple[bytes, str]:
         """Return all metrics and their media type, in the format that the reader asks for."""
@@ -167,14 +167,14 @@ class _OfLedger(Collector):
                 backup.age.total_seconds() if backup else math.inf,
             )
             if ledger.log is not None:
-                published = ledger.log.size()
+                log_size = ledger.log.size()
                 yield from _gauges(
                     _LOG,
                     {
                         "integrated": ledger.log.integrated(),
-                        "published": published,
-                        "lag_events": head - published,
-                        "lag_seconds": _waiting(ledger, published) if published < head else 0,
+                        "published": log_size,
+                        "lag_events": head - log_size,
+                        "lag_seconds": _log_lag_seconds(ledger, log_size) if log_size < head else 0,
                     },
                 )
 
@@ -187,9 +187,9 @@ def parts_up(unwell: Collection[str]) -> Metric:
     return parts
 
 
-def _waiting(ledger: Ledger, published: int) -> float:
+def _log_lag_seconds(ledger: Ledger, log_size: int) -> float:
     """Return for how long the oldest event that is not published yet has been waiting."""
-    recorded_at = ledger.cut(published + 1)[1].recorded_at
+    recorded_at = ledger.cut(log_size + 1)[1].recorded_at
     return max(0.0, (datetime.now(UTC) - recorded_at).total_seconds())
 
 
@@ -207,7 +207,7 @@ _LOG = {
 
 
 def _gauges(
-    named: Mapping[str, tuple[str, str]], values: Mapping[str, float]
+    definitions: Mapping[str, tuple[str, str]], values: Mapping[str, float]
 ) -> Iterator[GaugeMetricFamily]:
-    for key, (name, says) in named.items():
+    for key, (name, says) in definitions.items():
         yield GaugeMetricFamily(name, says, values[key])

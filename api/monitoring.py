@@ -55,8 +55,8 @@ def metrics(request: Request, ledger: Asked, accept: Annotated[str, Header()] = 
             raise NotServed(401, _WHO, headers={"WWW-Authenticate": 'Bearer realm="thidua"'})
         if not administers(ledger, caller.person):
             raise NotServed(403, _WHO)
-    kept: Metrics = request.app.state.metrics
-    content, media_type = kept.written(accept)
+    counters: Metrics = request.app.state.metrics
+    content, media_type = counters.written(accept)
     return Response(content, headers={"Content-Type": media_type})
 
 
@@ -66,12 +66,12 @@ _WHO = "số đo chỉ mở cho chương trình giám sát (THIDUA_MONITOR_SECRE
 def knows_secret(request: Request) -> bool:
     """Return whether a request shows the secret of the monitoring program."""
     secret: str | None = request.app.state.monitor_secret
-    scheme, _, given = request.headers.get("authorization", "").partition(" ")
-    shown = given.strip().encode() if scheme.lower() == "bearer" else b""
+    scheme, _, credentials = request.headers.get("authorization", "").partition(" ")
+    candidate = credentials.strip().encode() if scheme.lower() == "bearer" else b""
     if scheme.lower() == "basic":  # all that a browser can ask for
         with suppress(ValueError):
-            shown = b64decode(given).partition(b":")[2]
-    return secret is not None and hmac.compare_digest(shown, secret.encode())
+            candidate = b64decode(credentials).partition(b":")[2]
+    return secret is not None and hmac.compare_digest(candidate, secret.encode())
 
 
 def is_operator(request: Request) -> bool:

@@ -84,17 +84,17 @@ class ServedLedger:
         """Take the service's address of a migrated database. `since` as for `ServiceHealth`."""
         self.settings, self.people, self.mail = settings, people, mail_of(settings)
         self._keys = keyring(settings)
-        promised = promises(settings)
+        promise_journal = promises(settings)
         self.ledger = open_ledger(
             service,
             self._keys,
             pool=pool,
             log=log_view(settings),
-            promises=promised,
+            promises=promise_journal,
             certificates=settings.certificates,
         )
         self.health = ServiceHealth(
-            settings, service, self.ledger, self._keys, promised, since=since
+            settings, service, self.ledger, self._keys, promise_journal, since=since
         )
         self.health.checks[ServicePart.ISSUER] = _issuers(people, settings)
 
@@ -116,8 +116,8 @@ class ServedLedger:
             except LastEntryDiffers:
                 if not self._verify_last_events(addresses).tampering:
                     raise
-        if settings.database_url is None and (begun := begin_by_itself(ledger)):
-            warn(begun.events[0].facts.words())
+        if settings.database_url is None and (receipt := begin_by_itself(ledger)):
+            warn(receipt.events[0].facts.words())
         with suppress(Damaged):  # it is in the verdict now, and all else is served
             fill(addresses, ledger)
         findings = self._verify_last_events(addresses).result.findings
@@ -205,7 +205,7 @@ def why_unsent(error: Exception) -> str:
 def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
     """Return the exit status for an error of opening, and its words without secrets."""
     if isinstance(error, _TO_MEND):
-        return MEND_FIRST, _masked(message_of(error), settings)
+        return MEND_FIRST, _mask_secrets(message_of(error), settings)
     if isinstance(error, Damaged):
         return MEND_FIRST, with_advice(message_of(error))
     if isinstance(error, PermissionError):
@@ -215,11 +215,11 @@ def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
         says = in_words(error) if isinstance(error, OSError) else str(error)
         is_ours = isinstance(error, ServerUnavailable)  # the others' own messages are English
         english = english_of(message_of(error)) if is_ours else f"Cannot start: {error}"
-        return TRY_AGAIN, _masked(both(f"chưa chạy được: {says}", english), settings)
+        return TRY_AGAIN, _mask_secrets(both(f"chưa chạy được: {says}", english), settings)
     return FAULT, f"lỗi của chương trình: {written(error)}"
 
 
-def _masked(says: str, settings: Settings) -> str:
+def _mask_secrets(says: str, settings: Settings) -> str:
     """Return a message without secrets, in both of its languages."""
     english = english_of(says)
     return both(settings.without_secrets(says), english and settings.without_secrets(english))

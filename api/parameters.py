@@ -33,19 +33,23 @@ def check_parameters(route: BaseRoute, scope: Scope) -> None:
         return
     query = QueryParams(scope["query_string"])
     if route.include_in_schema:
-        taken = _taken(route)
-        unknown = [name for name in query if name not in taken]
-        twice = [n for n, is_list in taken.items() if not is_list and len({*query.getlist(n)}) > 1]
+        parameters = _query_parameters(route)
+        unknown = [name for name in query if name not in parameters]
+        twice = [
+            name
+            for name, is_list in parameters.items()
+            if not is_list and len({*query.getlist(name)}) > 1
+        ]
         if unknown or twice:
-            raise not_taken("địa chỉ này", unknown, twice, taken)
+            raise not_taken("địa chỉ này", unknown, twice, parameters)
     elif misspelt := [name for name in query if _is_misspelt_time(name[:_NAME_SHOWN])]:
-        taken = _taken(route)
-        unknown = [name for name in misspelt if name not in taken]
-        if unknown and (times := [name for name in _TIME_PARAMETERS if name in taken]):
+        parameters = _query_parameters(route)
+        unknown = [name for name in misspelt if name not in parameters]
+        if unknown and (times := [name for name in _TIME_PARAMETERS if name in parameters]):
             raise not_taken("trang này", unknown, (), times)
 
 
-def _taken(route: APIRoute) -> Mapping[str, bool]:
+def _query_parameters(route: APIRoute) -> Mapping[str, bool]:
     """Return the names of a route's query parameters, and whether each takes several values."""
     return {
         field.alias: get_origin(plain(field.field_info.annotation)) in {list, tuple, set, frozenset}
@@ -59,19 +63,19 @@ def _is_misspelt_time(name: str) -> bool:
     return _nearest(name, _TIME_PARAMETERS) not in {None, name}
 
 
-def _nearest(name: str, known: Collection[str]) -> str | None:
+def _nearest(name: str, names: Collection[str]) -> str | None:
     return next(
-        iter(get_close_matches(name.lower().replace("-", "_"), known, 1, _SIMILARITY)), None
+        iter(get_close_matches(name.lower().replace("-", "_"), names, 1, _SIMILARITY)), None
     )
 
 
 def not_taken(
-    what: str, unknown: Sequence[str], twice: Sequence[str], accepted: Collection[str]
+    subject: str, unknown: Sequence[str], twice: Sequence[str], valid_names: Collection[str]
 ) -> NotServed:
-    """Return the refusal of parameters that `what` does not take, or takes only once (422)."""
+    """Return the refusal of parameters that `subject` does not take, or takes only once (422)."""
     errors = [
-        field_problem(_unknown(what, name, accepted), pointer(("query", name))).model_copy(
-            update={"expected": tuple(accepted)}  # programs read it even if it is empty
+        field_problem(_unknown(subject, name, valid_names), pointer(("query", name))).model_copy(
+            update={"expected": tuple(valid_names)}  # programs read it even if it is empty
         )
         for name in dict.fromkeys(name[:_NAME_SHOWN] for name in unknown)
     ]
@@ -79,13 +83,13 @@ def not_taken(
         field_problem(Fault(f"{name} chỉ nhận một giá trị", code="duplicate"), f"/query/{name}")
         for name in twice
     ]
-    names = ", ".join(accepted) or "không có"
+    names = ", ".join(valid_names) or "không có"
     says = f"{together([error.says for error in errors])}; các tham số được nhận: {names}"
     return NotServed(422, says, errors=errors)
 
 
-def _unknown(what: str, name: str, accepted: Collection[str]) -> Fault:
-    says, english = f"{what} không nhận tham số {name}", f"There is no parameter {name} here."
-    if nearest := _nearest(name, accepted):
+def _unknown(subject: str, name: str, valid_names: Collection[str]) -> Fault:
+    says, english = f"{subject} không nhận tham số {name}", f"There is no parameter {name} here."
+    if nearest := _nearest(name, valid_names):
         says, english = f"{says} (gần giống: {nearest})", f"{english} Did you mean {nearest}?"
-    return Fault(both(says, english), code="not-taken", expected=tuple(accepted))
+    return Fault(both(says, english), code="not-taken", expected=tuple(valid_names))

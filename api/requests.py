@@ -44,12 +44,12 @@ GONE = 499
 def new_id() -> str:
     """Return the id of a request that came without one: day, time, and four letters by chance."""
     chance = "".join([_LETTERS[byte % len(_LETTERS)] for byte in secrets.token_bytes(4)])
-    return f"{_second(int(time.time()))}-{chance}"
+    return f"{_format_second(int(time.time()))}-{chance}"
 
 
 @lru_cache(maxsize=4)
-def _second(at: int) -> str:
-    return f"{datetime.fromtimestamp(at, VIETNAM):%m%d-%H%M%S}"
+def _format_second(timestamp: int) -> str:
+    return f"{datetime.fromtimestamp(timestamp, VIETNAM):%m%d-%H%M%S}"
 
 
 def _verdict_code(scope: Scope) -> str | None:
@@ -72,13 +72,13 @@ class Observed:
         if scope["type"] != "http":
             await self.app(scope, receive, send)
             return
-        given = Headers(scope=scope).get(HEADER, "")
-        id = given if _GIVEN.fullmatch(given) else new_id()  # noqa: A001 — the word that fits
+        client_id = Headers(scope=scope).get(HEADER, "")
+        id = client_id if _GIVEN.fullmatch(client_id) else new_id()  # noqa: A001 — the word that fits
         state = scope.setdefault("state", {})
         state["request_id"] = id
         began, status, broke = time.perf_counter(), 0, False
 
-        async def observed(message: Message) -> None:
+        async def send_with_headers(message: Message) -> None:
             nonlocal status
             if message["type"] == "http.response.start":
                 status = message["status"]
@@ -90,7 +90,7 @@ class Observed:
 
         try:
             with re.budget():
-                await self.app(scope, receive, observed)
+                await self.app(scope, receive, send_with_headers)
         except ClientDisconnect:
             status = GONE
         except Exception as error:
@@ -99,7 +99,7 @@ class Observed:
             if status:  # part of the answer is out: only a broken connection says that it is none
                 raise
             answer = await run_in_threadpool(self._failed, Request(scope), error)
-            await answer(scope, receive, observed)
+            await answer(scope, receive, send_with_headers)
         finally:
             if broke or status >= HTTPStatus.INTERNAL_SERVER_ERROR:
                 self._report(failure := state.get("failure"), id)
@@ -123,9 +123,9 @@ class Observed:
         return answer
 
     def _report(self, error: Exception | None, id: str) -> None:  # noqa: A002
-        """Tell the administrator, under the name of the part that failed or of the fault's place.
+        """Report a failure to the administrator, under the part that failed or its source line.
 
-        Without an error the answer itself is about the service, and its parts are looked at anyway.
+        Without an error the response itself is about the service, whose parts are checked anyway.
         """
         if isinstance(error, KeysAway):
             check = self.health.checks.get(ServicePart.ISSUER) if self.health else None
@@ -136,12 +136,12 @@ class Observed:
         elif isinstance(error, HTTPException):
             detail = str(error.detail)
             self.incidents.report("không trả lời được", lambda: detail, id)
-        elif error and self.health and (blamed := self.health.blamed(error)):
-            part, why = blamed
-            self.incidents.report(part.value, why, id, seen=True)
+        elif error and self.health and (blame := self.health.blamed(error)):
+            part, cause = blame
+            self.incidents.report(part.value, cause, id, seen=True)
         elif error:
-            where = f"lỗi của chương trình tại {place(error)}"
-            self.incidents.report(where, partial(written, error), id)
+            title = f"lỗi của chương trình tại {place(error)}"
+            self.incidents.report(title, partial(written, error), id)
 
 
 def remember_errors(app: Starlette) -> None:

@@ -23,22 +23,24 @@ def place(error: BaseException) -> str:
 
 def written(error: BaseException) -> str:
     """Return an error in one line, then its traceback and those of what it came from."""
-    return "\n".join([_named(error), *_traces(error)])
+    return "\n".join([_safe_summary(error), *_traces(error)])
 
 
 def _traces(error: BaseException) -> Iterator[str]:
-    seen: set[int] = set()
-    one: BaseException | None = error
-    while one is not None and id(one) not in seen:
-        seen.add(id(one))
-        yield "".join(traceback.format_tb(one.__traceback__)) + f"  {_named(one)}"
-        one = one.__cause__ or (None if one.__suppress_context__ else one.__context__)
-        if one is not None:
+    visited_ids: set[int] = set()
+    current: BaseException | None = error
+    while current is not None and id(current) not in visited_ids:
+        visited_ids.add(id(current))
+        yield "".join(traceback.format_tb(current.__traceback__)) + f"  {_safe_summary(current)}"
+        current = current.__cause__ or (
+            None if current.__suppress_context__ else current.__context__
+        )
+        if current is not None:
             yield "  do lỗi:"
 
 
-def _named(error: BaseException) -> str:
-    """Return an error's type, and of what it says only what is about the program."""
+def _safe_summary(error: BaseException) -> str:
+    """Return an error's type, and only those details that cannot contain personal data."""
     name = type(error).__name__
     if isinstance(error, _ABOUT_THE_PROGRAM):
         return f"{name}: {error}"
@@ -46,6 +48,6 @@ def _named(error: BaseException) -> str:
         return f"{name}: {error.strerror}"
     if state := getattr(error, "sqlstate", None):
         diag = getattr(error, "diag", None)
-        names = [str(found) for n in _OF_POSTGRESQL if (found := getattr(diag, n, None))]
+        names = [str(value) for n in _OF_POSTGRESQL if (value := getattr(diag, n, None))]
         return " ".join([f"{name}: {state}", *names])
     return name

@@ -45,21 +45,21 @@ class Workers:
         self,
         many: int,
         command: Sequence[str],
-        handed: dict[str, Any],
-        made: socket.socket,
+        handover: dict[str, Any],
+        listener: socket.socket,
         incidents: Incidents,
     ) -> None:
         """Take how many to start with which command.
 
-        `handed` is what they need to know; they also get the socket.
+        `handover` is what they need to know; they also get the socket.
         """
-        self._command, self._socket, self._incidents = command, made, incidents
-        self._handed = json.dumps({**handed, "socket": made.fileno()}).encode() + b"\n"
+        self._command, self._socket, self._incidents = command, listener, incidents
+        self._handed = json.dumps({**handover, "socket": listener.fileno()}).encode() + b"\n"
         self._leaving = threading.Event()
         self._killed_at = float("inf")
         """When workers that were told to stop are killed, by the monotonic clock."""
         self._threads = [
-            threading.Thread(target=self._keep, name=f"worker-{n + 1}") for n in range(many)
+            threading.Thread(target=self._keep, name=f"worker-{index + 1}") for index in range(many)
         ]
         self._running: set[subprocess.Popen[bytes]] = set()
 
@@ -70,7 +70,7 @@ class Workers:
         return self
 
     def stop(self) -> None:
-        """Tell them to stop; returns at once."""
+        """Signal the workers to stop, and return at once."""
         if self._killed_at < float("inf"):
             return
         self._killed_at = time.monotonic() + STOP_SECONDS
@@ -79,21 +79,21 @@ class Workers:
             worker.terminate()
 
     def __exit__(self, *_: object) -> None:
-        """Tell them to stop, and wait until they have finished their requests or were killed."""
+        """Stop the workers, and wait until they have finished their requests or were killed."""
         self.stop()
         for thread in self._threads:
             thread.join()
 
     def _keep(self) -> None:
         """Keep one worker running."""
-        failed = 0
+        failures = 0
         while not self._leaving.is_set():
             began = time.monotonic()
             status = self._run()
             if self._leaving.is_set():
                 return
-            failed = 0 if time.monotonic() - began > _LASTED_SECONDS else failed + 1
-            wait = _AGAIN_SECONDS[min(failed, len(_AGAIN_SECONDS) - 1)]
+            failures = 0 if time.monotonic() - began > _LASTED_SECONDS else failures + 1
+            wait = _AGAIN_SECONDS[min(failures, len(_AGAIN_SECONDS) - 1)]
             says = f"kết thúc với mã {status}; khởi động lại sau {wait:g} giây"
             self._incidents.report("một tiến trình phụ của dịch vụ", partial(str, says))
             self._leaving.wait(wait)
@@ -122,8 +122,8 @@ class Workers:
             worker.stdin.flush()
         try:
             for line in filter(None, self._lines(worker.stdout.fileno())):
-                name, words, request, seen = json.loads(line)
-                self._incidents.report(name, partial(str, words), request, seen=seen)
+                name, words, request, is_checkable = json.loads(line)
+                self._incidents.report(name, partial(str, words), request, seen=is_checkable)
             return worker.wait(min(STOP_SECONDS, self._killed_at - time.monotonic()))
         except TimeoutError, subprocess.TimeoutExpired:
             worker.kill()
@@ -141,8 +141,8 @@ class Workers:
         while patience > 0 and time.monotonic() < self._killed_at:
             if not poll.poll(1000):
                 patience -= 1
-            elif read := os.read(pipe, 65_536):
-                *lines, rest = (rest + read).split(b"\n")
+            elif chunk := os.read(pipe, 65_536):
+                *lines, rest = (rest + chunk).split(b"\n")
                 patience = HUNG_SECONDS if b"" in lines else patience
                 yield from lines
             else:
@@ -190,12 +190,12 @@ class Reported(Incidents):
 
     def _send(self) -> None:
         while (waiting := self._waiting.get()) is not None:
-            name, cause, request, seen = waiting
-            at, words = self._found.get(name, (0.0, ""))
-            if time.monotonic() - at > _CAUSE_SECONDS:
+            name, cause, request, is_checkable = waiting
+            found_at, words = self._found.get(name, (0.0, ""))
+            if time.monotonic() - found_at > _CAUSE_SECONDS:
                 words = cause_said(cause)
                 self._found[name] = time.monotonic(), words
-            self._write(json.dumps([name, words, request, seen]))
+            self._write(json.dumps([name, words, request, is_checkable]))
 
     def _write(self, line: str) -> None:
         with self._writing, contextlib.suppress(OSError):
@@ -205,12 +205,12 @@ class Reported(Incidents):
 
 def handed_over() -> dict[str, Any]:
     """Return what the service handed to this worker; when the service ends, so does the worker."""
-    with open(sys.stdin.fileno(), "rb", buffering=0, closefd=False) as given:
-        handed: dict[str, Any] = json.loads(given.readline())
+    with open(sys.stdin.fileno(), "rb", buffering=0, closefd=False) as stdin:
+        handover: dict[str, Any] = json.loads(stdin.readline())
 
     def watch() -> None:
         os.read(sys.stdin.fileno(), 1)  # the service writes nothing more: it ended
         os.kill(os.getpid(), signal.SIGTERM)
 
     threading.Thread(target=watch, name="service", daemon=True).start()
-    return handed
+    return handover

@@ -155,31 +155,31 @@ def write(
 
 
 def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
-    of, matter, once = (ledger, case, person), form.code("matter"), form.code("_once")
+    case_args, matter, once = (ledger, case, person), form.code("matter"), form.code("_once")
     match form.text("_do"):
         case "note":
-            remarks.write_note(*of, form.text("note"), matter=matter, once=once)
+            remarks.write_note(*case_args, form.text("note"), matter=matter, once=once)
         case "unnote":
-            remarks.remove_note(*of, form.code("which"))
+            remarks.remove_note(*case_args, form.code("which"))
         case "close":
             remarks.close_signal(
-                *of, matter, outcome=form.text("outcome"), reason=form.text("reason"),
+                *case_args, matter, outcome=form.text("outcome"), reason=form.text("reason"),
                 position=position_written(form.text("position")) or 0, once=once,
             )  # fmt: skip
         case "put":
             # Every role reads the command's id, so it looks like that of any form of the desk.
             command, marks = f"desk-{once or cases.random_id()}-1", form.text("_marks").split()
-            questioning.put_question(*of, _question_from(form), command=command, marks=marks)
+            questioning.put_question(*case_args, _question_from(form), command=command, marks=marks)
         case "unpin":
-            pinning.unpin(*of, matter)
+            pinning.unpin(*case_args, matter)
         case "describe":
             version = position_written(form.text("version")) or 0
             title, scope = form.text("title"), form.text("scope")
-            cases.describe_case(*of, title=title, scope=scope, version=version)
+            cases.describe_case(*case_args, title=title, scope=scope, version=version)
         case "add":
-            cases.add_inspector(*of, form.code("fellow"))
+            cases.add_inspector(*case_args, form.code("fellow"))
         case "remove":
-            cases.remove_inspector(*of, form.code("fellow"))
+            cases.remove_inspector(*case_args, form.code("fellow"))
         case _:
             raise NotServed(422, "biểu mẫu không có nút này")
 
