@@ -58,9 +58,11 @@ class StrictCommand(TyperCommand):
         """Parse the arguments. BadParameter: one of them would have no effect."""
         values, _, parameters = self.make_parser(ctx).parse_args([*args])
         rest = super().parse_args(ctx, args)  # `--help` ends the program here
-        given = [parameter for parameter in parameters if values[parameter.name or ""] is not None]
+        given_parameters = [
+            parameter for parameter in parameters if values[parameter.name or ""] is not None
+        ]
         command = ctx.command_path.removeprefix(ctx.find_root().command_path).strip()
-        for conflict in _conflicts(command, given):
+        for conflict in _conflicts(command, given_parameters):
             raise typer.BadParameter(conflict, ctx)
         return rest
 
@@ -75,20 +77,23 @@ def make_strict(app: typer.Typer) -> None:
             make_strict(group.typer_instance)
 
 
-def _conflicts(command: str, given: Sequence[Any]) -> Iterator[str]:
+def _conflicts(command: str, parameters: Sequence[Any]) -> Iterator[str]:
     """Yield what is wrong with the given parameters; a repeated one is listed each time."""
-    names = [p.opts[0] if p.opts[0][0] == "-" else (p.metavar or "").strip("[]") for p in given]
-    for name, parameter in zip(names, given, strict=True):
-        if given.count(parameter) > 1 and not (parameter.multiple or parameter.is_flag):
+    names = [
+        param.opts[0] if param.opts[0][0] == "-" else (param.metavar or "").strip("[]")
+        for param in parameters
+    ]
+    for name, parameter in zip(names, parameters, strict=True):
+        if parameters.count(parameter) > 1 and not (parameter.multiple or parameter.is_flag):
             yield both(f"{name} chỉ nhận một giá trị", f"{name} takes only one value.")
-        for mode, excluded in EXCLUDES.get(command, {}).items():
-            if name in excluded.split() and mode in names:
+        for mode, forbidden_names in EXCLUDES.get(command, {}).items():
+            if name in forbidden_names.split() and mode in names:
                 yield both(
                     f"{name} không dùng cùng {mode}",
                     f"{name} cannot be used with {_english(mode)}.",
                 )
-        for mode, enabled in ENABLES.get(command, {}).items():
-            if name in enabled.split() and mode not in names:
+        for mode, dependent_names in ENABLES.get(command, {}).items():
+            if name in dependent_names.split() and mode not in names:
                 yield both(f"{name} chỉ dùng cùng {mode}", f"{name} needs {_english(mode)}.")
 
 

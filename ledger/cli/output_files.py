@@ -1,6 +1,7 @@
-"""The one way in which commands write files for their user: whole, and over nothing unless told.
+"""Write a command's output files atomically, and overwrite none without `--replace`.
 
-Only a backup is too large for it, and is streamed under the same rule (`backup.taking.new_file`).
+Only a backup is too large for this, and is streamed under the same rule
+(`backup.taking.new_file`).
 """
 
 from collections.abc import Iterable, Mapping
@@ -22,8 +23,12 @@ Replace = Annotated[bool, typer.Option("--replace", help="Thay tệp đã có c�
 
 def write_files(files: Mapping[Path, bytes], *, replace: bool) -> None:
     """Write files atomically. CannotRun: a name is taken by other content; none was written."""
-    changed = [f for f, content in files.items() if not (f.is_file() and f.read_bytes() == content)]
-    expect_free(changed, replace=replace)
+    changed_files = [
+        file
+        for file, content in files.items()
+        if not (file.is_file() and file.read_bytes() == content)
+    ]
+    expect_free(changed_files, replace=replace)
     for file, content in files.items():
         try:
             durable.place(file, content, over=(lambda _: True) if replace else partial(eq, content))
@@ -33,15 +38,15 @@ def write_files(files: Mapping[Path, bytes], *, replace: bool) -> None:
 
 def expect_free(files: Iterable[Path], *, replace: bool) -> None:
     """Check that files can be written without a loss. CannotRun names all that are in the way."""
-    taken = []
+    existing = []
     for file in files:
         expect_writable(file)
         if file.exists() and not file.is_file():
             says = f"{file} không phải là tệp; hãy chọn tên khác"
             raise CannotRun(both(says, f"{file} is not a regular file. Choose another name."))
         if file.exists() and not replace:
-            taken.append(str(file))
-    if names := ", ".join(taken):
+            existing.append(str(file))
+    if names := ", ".join(existing):
         raise CannotRun(
             both(
                 f"đã có tệp {names}; chọn tên khác, hoặc thêm --replace để thay nó",

@@ -1,4 +1,4 @@
-"""Commands that are printed to be pasted: each names this program and this ledger."""
+"""Build shell commands for the user to paste; each names this program and this ledger."""
 
 import os
 import shlex
@@ -37,10 +37,10 @@ def _variables() -> Iterator[tuple[str, str]]:
 
 def program_name() -> str:
     """Return what starts this program in a shell."""
-    called = Path(sys.argv[0])
+    executable = Path(sys.argv[0])
     on_path = shutil.which("thidua")
-    is_found = on_path and Path(on_path).resolve() == called.resolve()
-    return "thidua" if called.name != "thidua" or is_found else shlex.quote(sys.argv[0])
+    is_found = on_path and Path(on_path).resolve() == executable.resolve()
+    return "thidua" if executable.name != "thidua" or is_found else shlex.quote(sys.argv[0])
 
 
 def pasteable(*words: str, data: Path | None = None, ledger: str | None = None) -> str:
@@ -53,5 +53,5 @@ def pasteable(*words: str, data: Path | None = None, ledger: str | None = None) 
 
 def again_with(*words: str) -> str:
     """Return the running command with further arguments."""
-    _, typed = split_options(sys.argv[1:])
-    return pasteable(*typed, *words)
+    _, arguments = split_options(sys.argv[1:])
+    return pasteable(*arguments, *words)

@@ -16,5 +16,5 @@ def progress_bar(label: str, *, quiet: bool = False) -> Iterator[Callable[[float
         length=100, label=in_chosen_language(label), fill_char="█", empty_char="░",
         file=sys.stderr, hidden=quiet or not sys.stderr.isatty(),
     ) as bar:  # fmt: skip
-        yield lambda done, whole: bar.update(round(100 * done / (whole or 1)) - bar.pos)
+        yield lambda progress, total: bar.update(round(100 * progress / (total or 1)) - bar.pos)
         bar.update(100 - bar.pos)

@@ -28,5 +28,5 @@ def consistency_command(
 ) -> None:
     """In bằng chứng rằng cây lớn là cây nhỏ viết tiếp, mỗi dòng một giá trị băm."""
     with opened() as ledger:
-        for one in consistency(ledger, old, new):
-            say(base64_of(one))
+        for node_hash in consistency(ledger, old, new):
+            say(base64_of(node_hash))

@@ -65,7 +65,7 @@ def record_command(
     """
     if attach and paths[1:]:
         raise typer.BadParameter("--attach chỉ dùng khi ghi một tệp")
-    signed = paper_file(attach) if attach else None
+    signed_copy = paper_file(attach) if attach else None
     tables = [path for path in paths if path.suffix.lower() != ".toml"]
     if (attach or choose or correct) and not tables:
         raise typer.BadParameter("--attach, --choose và --correct không dùng cho tệp .toml")
@@ -81,26 +81,30 @@ def record_command(
     )
     brief = is_brief(whole=whole or dry)
     with opened(rehearsing=True) if dry else recording(advice=_RUN_AGAIN) as ledger:
-        by, is_behind = actor(who, ledger), False
+        author, is_behind = actor(who, ledger), False
         for path, file in files:
             if not isinstance(file, WholeFile):
                 say(f"{path}: {len(file)} việc")
                 for entry in file:
                     is_behind |= _record_entry(
-                        ledger, by, entry, dry=dry, brief=brief, is_behind=is_behind
+                        ledger, author, entry, dry=dry, brief=brief, is_behind=is_behind
                     )
                 continue
             prefix = f"{path}:" if paths[1:] else ""
             say(f"{path}: {HOLDS.get(file.glance.kind, 'chưa rõ là bảng gì')}")
             try:
                 with reading_in_time(file.name):
-                    receipt = file.record(ledger, by, signed=signed, dry=dry)
+                    receipt = file.record(ledger, author, signed=signed_copy, dry=dry)
             except LedgerError:
                 _say_reading(file, prefix, options=True)
                 _say_registering(file, who)
-                more = [w for q in file.unanswered for w in ("--choose", f"{prefix}{q.name}=…")]
+                extra_options = [
+                    word
+                    for question in file.unanswered
+                    for word in ("--choose", f"{prefix}{question.name}=…")
+                ]
                 say(f"Chưa ghi {path}. Sửa hoặc trả lời, rồi chạy lại:", err=True)
-                say(f"  {again_with(*more)}", err=True)
+                say(f"  {again_with(*extra_options)}", err=True)
                 raise
             _say_reading(file, prefix, options=dry, brief=brief)
             if receipt is None:
@@ -118,7 +122,7 @@ def record_command(
 def _record_entry(
     ledger: Ledger, actor: Actor, entry: ActEntry, *, dry: bool, brief: bool, is_behind: bool
 ) -> bool:
-    """Record and print an entry of a file of acts; tell whether a dry run left it unrecorded.
+    """Record and print an entry of a file of acts; return whether a dry run skipped it.
 
     `is_behind`: the dry run skipped an earlier act, so a refusal proves nothing.
     """
@@ -141,35 +145,38 @@ def _record_entry(
 
 def _say_recorded(ledger: Ledger, receipt: Receipt, *, brief: bool, title: str = "") -> None:
     """Print the events, or `brief`ly their counts or the act's `title`; a correction in full."""
-    if not brief or not receipt.events or any(r.corrects for r in receipt.events):
+    if not brief or not receipt.events or any(event.corrects for event in receipt.events):
         say_receipt(ledger, receipt)
         return
     counts = Counter(
-        "bước sổ tự thêm" if vars(r.facts).get("implied") else r.facts.called_in_short
-        for r in receipt.events
+        "bước sổ tự thêm" if vars(event.facts).get("implied") else event.facts.called_in_short
+        for event in receipt.events
     )
     span = "–".join(map(str, sorted({receipt.events[0].position, receipt.events[-1].position})))
-    what = title or "; ".join(f"{name}: {many}" for name, many in counts.items())
-    done = f"đã ghi{' từ trước' if receipt.again else ''} (sự kiện {span}) {what}"
-    _say_points(done, *(f"chú ý: {notice}" for notice in receipt.notices))
+    summary = title or "; ".join(f"{name}: {many}" for name, many in counts.items())
+    line = f"đã ghi{' từ trước' if receipt.again else ''} (sự kiện {span}) {summary}"
+    _say_points(line, *(f"chú ý: {notice}" for notice in receipt.notices))
 
 
 def _say_reading_briefly(file: WholeFile) -> None:
     """Print how a file was understood; what is said alike of several units is said once."""
-    read = [(_FIGURE.sub("", line.partition(": ")[2] or line), line) for line in file.remarks]
-    assumed = [
-        ((_OF_UNIT.sub("", one.name), one.value if one.choices else ""), _answer(one))
-        for one in file.assumed
-        if one.name != KEEPS
+    remarks = [(_FIGURE.sub("", line.partition(": ")[2] or line), line) for line in file.remarks]
+    assumptions = [
+        ((_OF_UNIT.sub("", field.name), field.value if field.choices else ""), _answer(field))
+        for field in file.assumed
+        if field.name != KEEPS
     ]
-    for title, lines in ("đã đọc", _folded(read)), ("đã hiểu là", _folded(assumed)):
+    for title, lines in (
+        ("đã đọc", _fold_similar(remarks)),
+        ("đã hiểu là", _fold_similar(assumptions)),
+    ):
         if lines:
             _say_points(f"{title}: {' | '.join(lines)}")
     for says in file.differences:
         say(f"Khác với sổ: {says}")
 
 
-def _folded(lines: Sequence[tuple[object, str]]) -> list[str]:
+def _fold_similar(lines: Sequence[tuple[object, str]]) -> list[str]:
     """Return the first line of each kind, with the number of the others."""
     kinds: dict[object, list[str]] = {}
     for kind, line in lines:
@@ -189,16 +196,16 @@ def _answer(field: FormField) -> str:
     return f"{field.label}: {names.get(field.value, field.value)}"
 
 
-def _answers(paths: Sequence[Path], chosen: Sequence[str]) -> dict[Path, dict[str, str]]:
+def _answers(paths: Sequence[Path], choices: Sequence[str]) -> dict[Path, dict[str, str]]:
     """Return each file's answers; one that names no file is for all."""
     answers: dict[Path, dict[str, str]] = {path: {} for path in paths}
-    for key, value in map(name_and_value, chosen):
+    for key, value in map(name_and_value, choices):
         file, _, question = key.rpartition(":")
-        meant = [path for path in paths if file in {"", path.name} or Path(file) == path]
-        if not meant or value == "…":
-            why = "hãy thay «…» bằng câu trả lời" if meant else "lệnh không có tệp này"
-            raise typer.BadParameter(f"--choose {key}: {why}")
-        for path in meant:
+        targets = [path for path in paths if file in {"", path.name} or Path(file) == path]
+        if not targets or value == "…":
+            reason = "hãy thay «…» bằng câu trả lời" if targets else "lệnh không có tệp này"
+            raise typer.BadParameter(f"--choose {key}: {reason}")
+        for path in targets:
             answers[path][question] = value.strip()
     return answers
 
@@ -219,13 +226,15 @@ def _say_reading(file: WholeFile, prefix: str, *, options: bool, brief: bool = F
         say(f"Cần hỏi: {field.label} [{_option(field, prefix)}]", err=True)
 
 
-def _say_registering(file: WholeFile, who: str) -> None:
+def _say_registering(file: WholeFile, actor_option: str) -> None:
     """Print the command that registers a file's author, if the ledger lacks it."""
-    if any(one.name == "on_behalf_of" for one in file.unanswered) and (body := file.unregistered):
-        given = shlex.quote(json.dumps(body, ensure_ascii=False))
-        command = pasteable("act", "body.register", "-", "--as", who)
+    if any(field.name == "on_behalf_of" for field in file.unanswered) and (
+        body := file.unregistered
+    ):
+        payload = shlex.quote(json.dumps(body, ensure_ascii=False))
+        command = pasteable("act", "body.register", "-", "--as", actor_option)
         say(f"Đăng ký cơ quan đó{'' if body['name'] else ' (điền tên vào name)'}:", err=True)
-        say(f"  echo {given} | {command}", err=True)
+        say(f"  echo {payload} | {command}", err=True)
 
 
 def _option(field: FormField, prefix: str) -> str:

@@ -65,34 +65,34 @@ def copy_command(
                 text = ledger.regulations.text(source)
             except Unknown as unknown:
                 raise Unknown(f"{unknown.says}, {', '.join(examples())}") from None
-    own = code(new_id or f"{source[:55]}-ban-chep")
+    copy_id = code(new_id or f"{source[:55]}-ban-chep")
     rules = from_text(text) if text else regulation(source)
-    write_files({file: copy_of(rules, text, own).encode()}, replace=replace)
+    write_files({file: copy_of(rules, text, copy_id).encode()}, replace=replace)
     command = pasteable("regulation", "check", str(file))
     if is_brief():
-        say(f"Đã ghi {file}, mã {own}.\nSửa xong thì kiểm tra:\n  {command}")
+        say(f"Đã ghi {file}, mã {copy_id}.\nSửa xong thì kiểm tra:\n  {command}")
     else:
-        say(f"đã ghi {file}, mã {own}. Sửa xong thì kiểm tra: {command}")
+        say(f"đã ghi {file}, mã {copy_id}. Sửa xong thì kiểm tra: {command}")
 
 
 @commands.command("check")
 def check_command(file: _File, json: Json = False, *, whole: All = False) -> None:
     """Kiểm tra tệp quy định: mọi lỗi, bản tóm tắt, các trường hợp tính thử; không cần sổ cái."""
-    checked = file_checked(content_of(file, READ_BYTES))
+    report = file_checked(content_of(file, READ_BYTES))
     if json:
-        say_json(checked)
-    elif is_brief(whole=whole) and (checked.sound or sys.stderr.isatty()):
-        _show_checked(checked)  # a redirected standard error still gets every fault, below
+        say_json(report)
+    elif is_brief(whole=whole) and (report.sound or sys.stderr.isatty()):
+        _show_checked(report)  # a redirected standard error still gets every fault, below
     else:
-        _say_rules(checked.summary, checked.cases)
-        for note in checked.notes:
+        _say_rules(report.summary, report.cases)
+        for note in report.notes:
             say(f"Lưu ý: {note}")
-        _say_faults([RegulationFault(**dict(fault)) for fault in checked.faults])
-        if checked.sound:
+        _say_faults([RegulationFault(**dict(fault)) for fault in report.faults])
+        if report.sound:
             say("Tệp không có lỗi. Hãy đối chiếu bản tóm tắt với văn bản trước khi ban hành.")
-        if checked.sound and checked.cases:
-            say(f"Cả {len(checked.cases)} trường hợp tính thử ra đúng.")
-    if not checked.sound:
+        if report.sound and report.cases:
+            say(f"Cả {len(report.cases)} trường hợp tính thử ra đúng.")
+    if not report.sound:
         raise typer.Exit(1)
 
 
@@ -110,14 +110,14 @@ def issue_command(
     ] = None,
 ) -> None:
     """Ban hành quy định trong tệp, để các năm thi đua áp dụng được; không sửa lại được nữa."""
-    checked = check(content_of(file, READ_BYTES))
-    if not checked.sound:
-        _say_faults(checked.faults)
+    report = check(content_of(file, READ_BYTES))
+    if not report.sound:
+        _say_faults(report.faults)
         raise typer.Exit(1)
     with recording() as ledger:
         record_act(
             ledger, "regulation.issue", {}, actor(who, ledger),
-            text=checked.text, document={"printed": document}, council=council, on=day(on),
+            text=report.text, document={"printed": document}, council=council, on=day(on),
         )  # fmt: skip
 
 
@@ -170,28 +170,28 @@ def take_command(
             raise typer.BadParameter("tệp phải kèm --digest, mã kiểm mà nơi ban hành đã báo")
         file = content_of(Path(source))
     else:
-        published = publication_of(published_for(Settings()), source)
-        file, digest = published.text.encode(), digest or published.digest
-        taken_from, paper = taken_from or published.source, published.document
+        publication = publication_of(published_for(Settings()), source)
+        file, digest = publication.text.encode(), digest or publication.digest
+        taken_from, paper = taken_from or publication.source, publication.document
     if says := other_digest(file, digest := digest.strip().lower()):
         raise Refused(says)
-    checked = check(file)
-    if checked.rules is None or checked.faults:
-        _say_faults(checked.faults)
+    report = check(file)
+    if report.rules is None or report.faults:
+        _say_faults(report.faults)
         raise typer.Exit(1)
-    if stated := checked.rules.paper:
+    if stated_paper := report.rules.paper:
         taken_from, paper = (
-            taken_from or stated.issuer,
-            paper or DocumentRef(printed=stated.printed),
+            taken_from or stated_paper.issuer,
+            paper or DocumentRef(printed=stated_paper.printed),
         )
     with recording() as ledger:
         record_act(
             ledger, "regulation.issue", {}, actor(who, ledger),
-            text=checked.text, digest=digest, taken_from=taken_from, council=council,
+            text=report.text, digest=digest, taken_from=taken_from, council=council,
             document={"printed": document} if document else paper,
             on=ledger.today(),  # the day of taking over, not that of the other body's document
         )  # fmt: skip
-        names = ledger.regulations.by_id(checked.rules.id).names
+        names = ledger.regulations.by_id(report.rules.id).names
     say(f"mã kiểm SHA-256 {digest}; tên các cơ quan: {'; '.join(names.values()) or 'chưa có'}")
 
 
@@ -200,15 +200,18 @@ def list_command(json: Json = False) -> None:
     """Các quy định mà năm thi đua áp dụng được: kèm chương trình và đã ban hành."""
     with opened() as ledger:
         answer = regulation_list(ledger)
-        published = offered_regulations(ledger, published_for(Settings()))
+        offers = offered_regulations(ledger, published_for(Settings()))
     end_with_json(answer, wanted=json)
-    for listed in answer.regulations:
-        _say_listed(listed)
-    for one, corrects in published.sound:
+    for entry in answer.regulations:
+        _say_listed(entry)
+    for publication, corrects in offers.sound:
         instead = f", sửa {corrects}" if corrects else ""
-        say(f"Chưa tiếp nhận: {one.id}: {one.rules.title}, của {one.source}{instead}")
-    for damaged in published.damaged:
-        complain(f"Bản công bố {damaged} đã hỏng hoặc bị sửa; hãy công bố lại")
+        say(
+            f"Chưa tiếp nhận: {publication.id}: {publication.rules.title}, "
+            f"của {publication.source}{instead}"
+        )
+    for name in offers.damaged:
+        complain(f"Bản công bố {name} đã hỏng hoặc bị sửa; hãy công bố lại")
     say(f"Các ví dụ để chép: {', '.join(examples())}")
 
 
@@ -222,30 +225,30 @@ def show_command(regulation_id: _Id, json: Json = False) -> None:
     _say_rules(answer.summary, answer.cases)
 
 
-def _show_checked(checked: FileChecked) -> None:
+def _show_checked(report: FileChecked) -> None:
     """Print the verdict on a file, then its faults, or else the beginning of its summary."""
-    if not checked.sound:
-        rows = [f"· {RegulationFault(**dict(fault))}" for fault in checked.faults]
+    if not report.sound:
+        rows = [f"· {RegulationFault(**dict(fault))}" for fault in report.faults]
         head = [f"Tệp có {len(rows)} chỗ chưa đúng"]
-        show(head, rows, noun="chỗ chưa đúng", abridged=bool(checked.summary))
+        show(head, rows, noun="chỗ chưa đúng", abridged=bool(report.summary))
         return
-    cases = f"; cả {len(checked.cases)} trường hợp tính thử ra đúng" if checked.cases else ""
+    cases = f"; cả {len(report.cases)} trường hợp tính thử ra đúng" if report.cases else ""
     head = [f"Tệp không có lỗi{cases}.", "Hãy đối chiếu bản đầy đủ với văn bản trước khi ban hành."]
     rows = [
         f"· {subject.title}. {' '.join(line.says.rstrip('.;') + '.' for line in subject.lines)}"
-        for subject in checked.summary
+        for subject in report.summary
         if subject.lines
     ]
-    show(head, rows, [f"Lưu ý: {note}" for note in checked.notes], noun="mục")
+    show(head, rows, [f"Lưu ý: {note}" for note in report.notes], noun="mục")
 
 
-def _say_listed(listed: RegulationListed) -> None:
-    say(f"{listed.id}: {listed.title} ({listed.status})")
-    if event := listed.issued:
+def _say_listed(entry: RegulationListed) -> None:
+    say(f"{entry.id}: {entry.title} ({entry.status})")
+    if event := entry.issued:
         say(f"    {event.says}; {event.by.person} ghi, ngày {viet_day(event.on)}")
-        say(f"    mã kiểm SHA-256 {listed.digest}")
-    if listed.seasons:
-        say(f"    năm thi đua đã áp dụng: {', '.join(listed.seasons)}")
+        say(f"    mã kiểm SHA-256 {entry.digest}")
+    if entry.seasons:
+        say(f"    năm thi đua đã áp dụng: {', '.join(entry.seasons)}")
 
 
 def _say_rules(subjects: Sequence[SubjectInWords], cases: Sequence[CaseInWords]) -> None:

@@ -88,10 +88,10 @@ def show(
     top, bottom = wrapped(*head), wrapped(*foot)
     room = get_terminal_size().lines - len(top) - len(bottom) - 5  # gaps, count, hint and prompt
     body: list[str] = []
-    for shown, row in enumerate(rows):
+    for row_count, row in enumerate(rows):
         lines = wrapped(row)
-        if noun and shown >= _LEAST_ROWS and len(body) + len(lines) > room:
-            body += wrapped(tr("… và {count} {noun} nữa.", count=len(rows) - shown, noun=noun))
+        if noun and row_count >= _LEAST_ROWS and len(body) + len(lines) > room:
+            body += wrapped(tr("… và {count} {noun} nữa.", count=len(rows) - row_count, noun=noun))
             abridged = True
             break
         body += lines

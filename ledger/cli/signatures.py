@@ -38,26 +38,32 @@ def signatures_command(
     trust = trust_store(items)
     verdicts = set()
     faults += (
-        phrase("không dùng mục có dấu vân tay {id}: {why}", id=o.fingerprint, why=o.fault)
-        for o in items
-        if o.fault
+        phrase(
+            "không dùng mục có dấu vân tay {id}: {why}",
+            id=certificate.fingerprint,
+            why=certificate.fault,
+        )
+        for certificate in items
+        if certificate.fault
     )
     faults += (
         phrase(
             "chứng thư gốc có dấu vân tay {fingerprint} chưa được tin; nếu nơi cấp xác nhận, hãy "
             "lấy dấu đó làm tên tệp",
-            fingerprint=one.fingerprint,
+            fingerprint=certificate.fingerprint,
         )
-        for one in items
-        if one.kind == "ROOT" and one.fingerprint not in trust.roots and not one.fault
+        for certificate in items
+        if certificate.kind == "ROOT"
+        and certificate.fingerprint not in trust.roots
+        and not certificate.fault
     )
     if not items:
         faults.append(phrase("chưa có chứng thư nào: lệnh này chỉ đọc thư mục của --certificates"))
     for fault in faults:
         warn(fault)
-    with pdf_reader(trust) as read:
+    with pdf_reader(trust) as read_pdf:
         for path in files:
-            report = read(file := path.read_bytes())
+            report = read_pdf(file := path.read_bytes())
             answer = verdict_on(file, report)
             verdicts.add(answer.verdict)
             if json:

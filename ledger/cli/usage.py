@@ -56,12 +56,14 @@ class _Vietnamese(_Formatter):  # type: ignore[misc] # the library does not say 
 
     def section(self, name: str) -> AbstractContextManager[None]:
         """Begin a section of the page."""
-        begun: AbstractContextManager[None] = super().section(_HEADINGS.get(name, name))
-        return begun
+        context: AbstractContextManager[None] = super().section(_HEADINGS.get(name, name))
+        return context
 
-    def write_dl(self, rows: Sequence[tuple[str, str]], *more: int, **named: int) -> None:
+    def write_dl(self, rows: Sequence[tuple[str, str]], *args: int, **kwargs: int) -> None:
         """Write a list of arguments or options with their descriptions."""
-        super().write_dl([(name, _said(says, _OF_HELP)) for name, says in rows], *more, **named)
+        super().write_dl(
+            [(name, _translate(says, _OF_HELP)) for name, says in rows], *args, **kwargs
+        )
 
 
 class LocalisedContext(typer.Context):
@@ -116,10 +118,10 @@ def usage_error(error: Any) -> str:  # noqa: ANN401 — the library does not exp
         (detail, *_) = error.__cause__.errors(include_url=False)
         if detail["type"] != "value_error":
             says = says.replace(error.message, in_vietnamese(detail))
-    return f"{usage}Lỗi: {_said(says, _OF_ERRORS)}"
+    return f"{usage}Lỗi: {_translate(says, _OF_ERRORS)}"
 
 
-def _said(says: str, words: Sequence[tuple[str, str]]) -> str:
+def _translate(says: str, words: Sequence[tuple[str, str]]) -> str:
     for english, vietnamese in words:
         says = re.sub(english, vietnamese, says)
     return says

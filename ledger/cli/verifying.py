@@ -92,32 +92,32 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         expect_free([save], replace=replace)
     settings = Settings()
     try:
-        with addresses(settings, there=True, despite_damage=True) as where:
+        with addresses(settings, there=True, despite_damage=True) as urls:
             if quick:
                 apps = keyring(settings).known_apps()
-                request = Request(conninfo=where.owner, apps=apps, quick=True, every_form=True)
-                found = verify_and_note(settings, request).result
+                request = Request(conninfo=urls.owner, apps=apps, quick=True, every_form=True)
+                outcome = verify_and_note(settings, request).result
             else:
                 request = verification_request(
-                    settings, where.owner, policy, pin, since, signatures=not no_signatures
+                    settings, urls.owner, policy, pin, since, signatures=not no_signatures
                 )
-                found = _verify(settings, request, is_own=not (policy or pin), quiet=json)
+                outcome = _verify(settings, request, is_own=not (policy or pin), quiet=json)
     except (psycopg.Error, ServerUnavailable, OSError) as error:
         says = in_words(error) if isinstance(error, OSError) else error
         english = marked(message_of(error)) if isinstance(error, ServerUnavailable) else str(error)
         complain(both(f"không kiểm tra được: {says}", f"Not verified: {prefer_english(english)}"))
         raise typer.Exit(2) from None
     if not (quick or since or no_signatures):
-        note_verdict(settings, found)
+        note_verdict(settings, outcome)
     if json:
-        for finding in (*found.findings, *found.erased, *found.noted):
+        for finding in (*outcome.findings, *outcome.erased, *outcome.noted):
             say(finding.as_json())
     else:
-        say_lines(_lines(request, found, whole=not is_brief(whole=whole)))
-        _say_verdict(settings, found, is_own=not (policy or pin))
-    if save and found.code in {SOUND, ERASED}:
-        _save_checkpoint(save, found, replace=replace)
-    raise typer.Exit(found.code)
+        say_lines(_lines(request, outcome, show_all=not is_brief(whole=whole)))
+        _say_verdict(settings, outcome, is_own=not (policy or pin))
+    if save and outcome.code in {SOUND, ERASED}:
+        _save_checkpoint(save, outcome, replace=replace)
+    raise typer.Exit(outcome.code)
 
 
 def _save_checkpoint(file: Path, result: VerificationResult, *, replace: bool) -> None:
@@ -158,19 +158,19 @@ def note_verdict(settings: Settings, result: VerificationResult) -> None:
     note_outcome(settings.data, "verification", VERDICTS[result.code], good=good)
 
 
-def _lines(request: Request, result: VerificationResult, *, whole: bool) -> Iterator[str]:
+def _lines(request: Request, result: VerificationResult, *, show_all: bool) -> Iterator[str]:
     """Yield the findings, how far the checks went, and the verdict, which scripts read last.
 
-    Unless `whole`, each check shows only its first findings, so that it hides no other's.
+    Unless `show_all`, each check shows only its first findings, so that it hides no other's.
     """
     counts = Counter[str]()
     findings = (*result.findings, *result.erased, *result.noted)
     for finding in sorted(findings, key=lambda finding: GRAVEST_FIRST.index(finding.code)):
         counts[finding.check] += 1
-        if whole or counts[finding.check] <= _EXAMPLES:
+        if show_all or counts[finding.check] <= _EXAMPLES:
             yield f"· {in_chosen_language(marked(finding.line))}"
     yield from (f"· {in_chosen_language(marked(remark))}" for remark in result.remarks)
-    if not whole and max(counts.values(), default=0) > _EXAMPLES:
+    if not show_all and max(counts.values(), default=0) > _EXAMPLES:
         yield tr("Muốn xem mọi phát hiện thì thêm --all.")
     del counts[REMARK]
     for check, count in counts.items():

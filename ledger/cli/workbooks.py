@@ -33,15 +33,15 @@ def results_command(
         "-".join(["ket-qua-thi-dua", season, *([cluster] if cluster else [])]) + ".xlsx"
     )
     expect_writable(file)
-    at = moment(as_of)
+    point = moment(as_of)
     on = day(valid_on)
     with opened() as ledger:
         if cluster is None:
-            found = season_results(ledger, season, as_of=at, valid_on=on)
+            results = season_results(ledger, season, as_of=point, valid_on=on)
         else:
-            found = cluster_results(ledger, season, cluster, as_of=at, valid_on=on)
-    write_files({file: found.workbook()}, replace=replace)
-    say(f"đã ghi {file}, đến hết sự kiện số {found.as_of.position}")
+            results = cluster_results(ledger, season, cluster, as_of=point, valid_on=on)
+    write_files({file: results.workbook()}, replace=replace)
+    say(f"đã ghi {file}, đến hết sự kiện số {results.as_of.position}")
 
 
 @app.command("self-score-form")
@@ -63,13 +63,13 @@ def form_command(
     expect_writable(out / "x")
     with opened() as ledger:
         members = standings(ledger, season, cluster).rows if cluster is not None else ()
-        asked = [*(units or ()), *(row.unit for row in members if row.left_on is None)]
-        forms = [self_score_form(ledger, season, unit) for unit in dict.fromkeys(asked)]
+        unit_codes = [*(units or ()), *(row.unit for row in members if row.left_on is None)]
+        forms = [self_score_form(ledger, season, unit) for unit in dict.fromkeys(unit_codes)]
     files = {}
     for form in forms:
-        of = form.criteria
-        file = out / f"phieu-tu-cham-{of.season}-{of.unit}.xlsx"
-        files[file] = workbook([form], of.as_of)
+        criteria = form.criteria
+        file = out / f"phieu-tu-cham-{criteria.season}-{criteria.unit}.xlsx"
+        files[file] = workbook([form], criteria.as_of)
     write_files(files, replace=replace)
     for form, file in zip(forms, files, strict=True):
         say(f"đã ghi {file}: {form.unit_name}")

@@ -130,23 +130,23 @@ def act_command(
     except Invalid as invalid:
         raise typer.BadParameter(invalid.says) from None
     text = text_of(Path(request.file)) if request.file else request.body
-    placed = partial(_at_lines, name=action.name, text=text) if request.file else at_options
+    locate_errors = partial(_at_lines, name=action.name, text=text) if request.file else at_options
     try:
         body = judged(action.body, text)
     except FaultyInput as faulty:
         say_faults(faulty, as_options=not request.file)
         if isinstance(faulty, PartlyRead):
-            _say_refused_besides(action.name, request.path, faulty, placed, who)
+            _say_refused_besides(action.name, request.path, faulty, locate_errors, who)
         raise typer.Exit(2) from None
-    papers = [paper_file(Path(to), field) for field, to in map(name_and_value, attach or ())]
+    papers = [paper_file(Path(file), field) for field, file in map(name_and_value, attach or ())]
     body = with_files(body, papers)
     with recording() as ledger:
-        by, is_named = actor(who, ledger), request.file or dict(body)["on_behalf_of"]
-        only = None if is_named else only_body_to_name(ledger, action, by.role)
+        author, is_named = actor(who, ledger), request.file or dict(body)["on_behalf_of"]
+        only = None if is_named else only_body_to_name(ledger, action, author.role)
         body = body.model_copy(update={"on_behalf_of": only}) if only else body
-        with _advising(ledger, action, request.path, body, by, placed):
+        with _advising(ledger, action, request.path, body, author, locate_errors):
             receipt = submit(
-                ledger, action.name, request.path, body, papers, by=by, command=command
+                ledger, action.name, request.path, body, papers, by=author, command=command
             )
         say_receipt(ledger, receipt)
     if only:
@@ -162,7 +162,7 @@ def _advising(
     path: Mapping[str, str],
     body: BaseModel,
     actor: Actor,
-    placed: Callable[[LedgerError], LedgerError],
+    locate_errors: Callable[[LedgerError], LedgerError],
 ) -> Iterator[None]:
     """Make a refusal name its lines or options, and add to a denial what would work instead."""
     try:
@@ -171,9 +171,9 @@ def _advising(
         command = partial(pasteable, *("--lang", "en") * is_english())
         for line in remedies(ledger, action, path, body, actor, command):
             denial.add_note(line)
-        raise placed(denial) from None
+        raise locate_errors(denial) from None
     except LedgerError as answer:
-        raise placed(answer) from None
+        raise locate_errors(answer) from None
 
 
 def submit(
@@ -191,11 +191,11 @@ def submit(
     if not (papers or dry) or (command and ledger.journal.of_command(by.person, command)):
         return with_outdated(ledger, body, put(ledger, name, path, body, by=by, command=command))
     storing = ledger.expecting(paper.sha256 for paper in papers)
-    seen = rehearse(storing, name, path, body, by=by)
+    rehearsal = rehearse(storing, name, path, body, by=by)
     if dry:
-        return Receipt(tuple(seen.events), notices=tuple(seen.notices))
+        return Receipt(tuple(rehearsal.events), notices=tuple(rehearsal.notices))
     receipt = record_as_seen(
-        storing, name, path, body, by=by, command=command, marks=seen.marks,
+        storing, name, path, body, by=by, command=command, marks=rehearsal.marks,
         beside=[paper.storing for paper in papers],
     )  # fmt: skip
     return with_outdated(ledger, body, receipt)
@@ -225,8 +225,8 @@ def _with_file(part: object, steps: Sequence[str], paper: SentFile) -> Any:  # n
             )
         case BaseModel() as record, [name, *rest] if name in dict(record):
             return record.model_copy(update={name: _with_file(dict(record)[name], rest, paper)})
-        case tuple(rows), [step, *rest] if step.isdecimal() and (n := int(step)) < len(rows):
-            return (*rows[:n], _with_file(rows[n], rest, paper), *rows[n + 1 :])
+        case tuple(rows), [step, *rest] if step.isdecimal() and (index := int(step)) < len(rows):
+            return (*rows[:index], _with_file(rows[index], rest, paper), *rows[index + 1 :])
     raise typer.BadParameter(
         phrase("mục «{field}» không ghi văn bản nào, hoặc đã có tệp", field=paper.field)
     )
@@ -236,16 +236,16 @@ def _say_refused_besides(
     name: str,
     path: Mapping[str, str],
     partly: PartlyRead,
-    placed: Callable[[LedgerError], LedgerError],
-    who: str,
+    locate_errors: Callable[[LedgerError], LedgerError],
+    actor_option: str,
 ) -> None:
     with opened(rehearsing=True) as ledger:
-        by = actor(who, ledger)
-        refused = refused_besides(ledger, name, path, partly.value, partly.unread, by=by)
-        if refused:
-            cite_refusal(ledger, refused)
-    if refused:
-        for says in refusal_lines(placed(refused)):
+        author = actor(actor_option, ledger)
+        refusal = refused_besides(ledger, name, path, partly.value, partly.unread, by=author)
+        if refusal:
+            cite_refusal(ledger, refusal)
+    if refusal:
+        for says in refusal_lines(locate_errors(refusal)):
             complain(says)
 
 
@@ -259,12 +259,12 @@ def _at_lines(answer: LedgerError, name: str, text: str) -> LedgerError:
     return answer
 
 
-def name_and_value(given: str) -> tuple[str, str]:
+def name_and_value(option: str) -> tuple[str, str]:
     """Return both sides of an option such as `season=2024`."""
-    name, sign, value = given.partition("=")
+    name, sign, value = option.partition("=")
     if not sign:
         raise typer.BadParameter(
-            both(f"«{given}» phải có dạng tên=giá trị", f"«{given}» must be NAME=VALUE.")
+            both(f"«{option}» phải có dạng tên=giá trị", f"«{option}» must be NAME=VALUE.")
         )
     return name, value
 
@@ -283,8 +283,8 @@ def say_receipt(ledger: Ledger, receipt: Receipt) -> None:
             changes = "; ".join(event.corrects.changes)
             note = both(f"[đã sửa: {changes}]", "[corrected]") if changes else tr("[tính lại]")
         facts = listed(called(event), listed(*wording.facts(recorded.facts)), between=": ")
-        what = joined(" ", [both(event.says, facts), *([note] if note else [])])
-        say(joined("  ", (f"{event.position:>7}", event.stream, what)))
+        description = joined(" ", [both(event.says, facts), *([note] if note else [])])
+        say(joined("  ", (f"{event.position:>7}", event.stream, description)))
     if any(recorded.corrects for recorded in receipt.events):
         first = receipt.events[0].position
         say(tr("muốn trở lại như trước: bỏ cả lần ghi của sự kiện số {event}", event=first))
@@ -329,11 +329,11 @@ def season_load_command(  # noqa: PLR0913, PLR0917 — its options
     choose: Choose = None,
 ) -> None:
     """Nạp một năm thi đua từ tệp của cơ quan; có một lỗi thì không ghi gì."""
-    chosen = parse_choices(choose)
+    choices = parse_choices(choose)
     with recording() as ledger:
         summary = season_load(
             ledger, directory, by=actor(who, ledger), on=day(on),
-            answers=Answers(decimal, dates, str(year) if year else None, unit, chosen),
+            answers=Answers(decimal, dates, str(year) if year else None, unit, choices),
             correcting=correct,
         )  # fmt: skip
         signing_in = [] if json else how_to_sign_in(ledger, Settings())
@@ -356,10 +356,10 @@ def season_compare_command(
 ) -> None:
     """Đối chiếu bảng tổng hợp điểm của một cụm, khối với sổ cái; không ghi gì."""
     with opened() as ledger:
-        found = compare_summary(
+        comparison = compare_summary(
             ledger, season_code, cluster, file.name, content_of(file, READ_BYTES), Answers(decimal)
         )
-    say(found.words())
+    say(comparison.words())
 
 
 @season.command("sample")
@@ -381,8 +381,8 @@ def season_sample_command(
         raise typer.BadParameter(f"«{directory}» đã có tệp; hãy chọn một thư mục trống")
     with TemporaryDirectory() as scratch:
         write_example(Path(scratch), excel=excel, flat=flat)
-        made = [file for file in Path(scratch).rglob("*") if file.is_file()]
-        files = {directory / file.relative_to(scratch): file.read_bytes() for file in made}
+        sample_files = [file for file in Path(scratch).rglob("*") if file.is_file()]
+        files = {directory / file.relative_to(scratch): file.read_bytes() for file in sample_files}
     write_files(files, replace=False)
     names = ", ".join(sorted(file.name for file in directory.iterdir()))
     say(both(f"đã ghi {names}", f"Wrote {names}"))

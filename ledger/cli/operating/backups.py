@@ -116,12 +116,12 @@ def backup_command(
         expect_writable(file, made=False)
     settings = Settings()
     keys = keyring(settings)
-    summary, done = back_up(settings, file, move=move, replace=replace)
-    to_people = file == PIPE
+    summary, output = back_up(settings, file, move=move, replace=replace)
+    to_stderr = file == PIPE
     last = summary.position
-    written = f"{file}, {done.size} {tr('byte')}, SHA-256 {done.sha256}"
-    say(tr("đã sao lưu đến sự kiện số {n}: {file}", n=last, file=written), err=to_people)
-    say(_reminder(summary, keys), err=to_people)
+    description = f"{file}, {output.size} {tr('byte')}, SHA-256 {output.sha256}"
+    say(tr("đã sao lưu đến sự kiện số {n}: {file}", n=last, file=description), err=to_stderr)
+    say(_reminder(summary, keys), err=to_stderr)
     if file != PIPE and file.stat().st_mode & 0o044:
         say(tr("CHÚ Ý: đĩa này không giữ quyền của tệp, nên người khác cũng đọc được bản sao lưu"))
     if move:
@@ -130,13 +130,13 @@ def backup_command(
                 "Sổ ở đây đã đóng: chỉ còn xem được. Phục hồi bản này ở nơi mới, đúng một nơi. Nếu "
                 "việc chuyển không thành: hủy bản sao lưu này rồi chạy «thidua reopen»"
             ),
-            err=to_people,
+            err=to_stderr,
         )
-        for says in _to_settle(Settings()):
-            say(says, err=to_people)
+        for says in _remaining_ties(Settings()):
+            say(says, err=to_stderr)
 
 
-def _to_settle(settings: Settings) -> Iterator[str]:
+def _remaining_ties(settings: Settings) -> Iterator[str]:
     """Yield what still ties a ledger to the place that it leaves."""
     if settings.witness is not None:
         yield phrase(
@@ -158,17 +158,17 @@ def back_up(
     The ledger is verified first. Unless it passes, no file is replaced, since that may be the last
     true copy: the backup is written beside it, and then CannotRun is raised.
     """
-    keys, wanted = keyring(settings), file
+    keys, requested_file = keyring(settings), file
     with owned(settings, there=True) as owner:
         if missing := missing_events(settings, owner):
             warn(phrase("CHÚ Ý: cơ sở dữ liệu đang thiếu {missing}", missing=missing))
-            if replace and (held := _events_in(file)) > (recorded(owner) or 0):
+            if replace and (last_in_file := _events_in(file)) > (recorded(owner) or 0):
                 raise CannotRun(
                     phrase(
                         "không thay {file}: tệp đó có đến sự kiện số {held}, mà sổ đang thiếu "
                         "{missing}. Hãy phục hồi từ tệp đó, hoặc sao lưu vào nơi khác",
                         file=file,
-                        held=held,
+                        held=last_in_file,
                         missing=missing,
                     )
                 )
@@ -178,18 +178,25 @@ def back_up(
         if folder := settings.certificates:
             with closing(open_ledger(owner, None, pool=1, certificates=folder)) as ledger:
                 ledger.certificates.copy_folder()
-        with _closed(owner) if move else nullcontext(), _written(file, replace=replace) as written:
-            summary, done = take(
+        with (
+            _ledger_closed(owner) if move else nullcontext(),
+            _backup_output(file, replace=replace) as stream,
+        ):
+            summary, output = take(
                 LedgerPlace(owner, settings.data, keys.folder, settings.shared),
-                written,
+                stream,
                 origin=_origin(keys),
-                keys=_signing(settings, owner, keys),
+                keys=_signing_keys(settings, owner, keys),
                 last=move,
             )
-        if file != wanted or (is_tampered and not move):
-            kept = phrase("không thay {file}, mà ", file=wanted) if file != wanted else ""
-            done_so = phrase("{kept}đã ghi {file} làm chứng cứ", kept=kept, file=file)
-            says = phrase("Vì vậy {done}. Đừng xóa bản sao lưu cũ nào", done=done_so)
+        if file != requested_file or (is_tampered and not move):
+            not_replaced = (
+                phrase("không thay {file}, mà ", file=requested_file)
+                if file != requested_file
+                else ""
+            )
+            outcome = phrase("{kept}đã ghi {file} làm chứng cứ", kept=not_replaced, file=file)
+            says = phrase("Vì vậy {done}. Đừng xóa bản sao lưu cũ nào", done=outcome)
             raise CannotRun(joined(". ", filter(None, [doubt, says])))
         if doubt:
             warn(phrase("CHÚ Ý: {doubt}", doubt=doubt))
@@ -197,8 +204,8 @@ def back_up(
             note_backup(owner, summary)
         except psycopg.Error:  # as on a standby; the backup itself is good
             warn(phrase("cơ sở dữ liệu không cho ghi, nên trang đầu không biết có bản sao lưu này"))
-    note_outcome(settings.data, "backup", f"{done.size} byte", good=True)
-    return summary, done
+    note_outcome(settings.data, "backup", f"{output.size} byte", good=True)
+    return summary, output
 
 
 def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
@@ -218,8 +225,8 @@ def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
 def _events_in(file: Path) -> int:
     """Return the last position in a backup; 0 if the file is none."""
     if file.is_file():
-        with suppress(BackupUnusable), file.open("rb") as opened:
-            return read_summary(opened).position
+        with suppress(BackupUnusable), file.open("rb") as stream:
+            return read_summary(stream).position
     return 0
 
 
@@ -259,8 +266,8 @@ def restore_from(
 
     `asks`: somebody is at a terminal, so after a loss the command asks and does what is left.
     """
-    with open_backup(file) as opened, ExitStack() as held:
-        backup = checked(opened)
+    with open_backup(file) as stream, ExitStack() as stack:
+        backup = checked(stream)
         summary = backup.summary
         migrations_of(summary)
         made_at = datetime.fromisoformat(summary.made_at)
@@ -270,8 +277,8 @@ def restore_from(
             return
         settings = ask_place(settings) if asks else settings
         keys, asks = keyring(settings), asks and not (complete or without_keys)
-        lacking = _unmet(keys, backup)
-        waited = bool(lacking) and summary.origin in {*map(origin_of, keys.known_apps())}
+        lacking = _describe_missing_keys(keys, backup)
+        waited_for_keys = bool(lacking) and summary.origin in {*map(origin_of, keys.known_apps())}
         if asks and lacking and not saved_keys:
             saved_keys = ask_keys()
             without_keys = saved_keys is None
@@ -280,37 +287,48 @@ def restore_from(
                 _expect_same_ledger(settings.data.name, keys, summary)
             _bring_keys(saved_keys, keys, backup, without_keys=without_keys)
             if backup.is_dump:  # which does not name its log
-                named = summary.model_copy(update={"origin": _origin(keys)})
-                backup = backup._replace(summary=named)
-            owner = held.enter_context(owned(settings, restores=True))
+                with_origin = summary.model_copy(update={"origin": _origin(keys)})
+                backup = backup._replace(summary=with_origin)
+            owner = stack.enter_context(owned(settings, restores=True))
             place = LedgerPlace(owner, settings.data, keys.folder, settings.shared)
-            if not ((asks or saved_keys) and _is_restored(settings, owner, summary, waited=waited)):
-                done = restore(place, backup, complete=complete or summary.last, report=_progress)
+            if not (
+                (asks or saved_keys)
+                and _is_restored(settings, owner, summary, waited_for_keys=waited_for_keys)
+            ):
+                outcome = restore(
+                    place, backup, complete=complete or summary.last, report=_progress
+                )
                 _progress(tr("xong"), end="\n")
-                _say_restored(done, summary.position, made_at)
-                if done.log_elsewhere and not restored(first_log(settings)):
+                _say_restored(outcome, summary.position, made_at)
+                if outcome.log_elsewhere and not restored(first_log(settings)):
                     say(_LOG_ELSEWHERE)
         # A dump names only the application's key.
-        lost = backup.is_dump and not settings.database_url and lost_keys(settings, keys)
-        _go_on(settings, owner, made_at, asks=asks, has_keys=not (lost or _unmet(keys, backup)))
+        missing_keys = backup.is_dump and not settings.database_url and lost_keys(settings, keys)
+        _resume_after_restore(
+            settings,
+            owner,
+            made_at,
+            asks=asks,
+            has_keys=not (missing_keys or _describe_missing_keys(keys, backup)),
+        )
 
 
-def _go_on(
+def _resume_after_restore(
     settings: Settings, owner: str, made_at: datetime, *, asks: bool, has_keys: bool
 ) -> None:
     """Prepare a restored ledger for work; begin the successor log that it needs, or say how."""
-    left = prepare_restored(owner, settings)
+    unfinished_task = prepare_restored(owner, settings)
     mark = restored(first_log(settings))
     keyless = not has_keys and lost_keys(settings, keyring(settings)) - {APP}
-    behind = not left and (mark or keyless or missing_events(settings, owner))
+    behind = not unfinished_task and (mark or keyless or missing_events(settings, owner))
     if behind and asks:
         ask_to_go_on(settings, owner, made_at, lost_key=not has_keys)
         return
     if mark:
         say(mark.says())
-    if left:
+    if unfinished_task:
         says = phrase("Sổ đã phục hồi trọn vẹn; còn một việc trước khi mở dịch vụ")
-        raise CannotRun(joined(": ", [says, marked(left)]))
+        raise CannotRun(joined(": ", [says, marked(unfinished_task)]))
     if not has_keys:
         say(
             tr("Tìm được khóa thì chạy lại kèm --keys THƯ_MỤC. Lệnh sau chỉ dùng khi khóa mất hẳn.")
@@ -325,8 +343,8 @@ def _go_on(
 def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_keys: bool) -> None:
     """Copy saved keys in, if they are the backup's. KeyUnusable names each missing one."""
     folder = source / "keys" if source and (source / "keys").is_dir() else source
-    saved = Keyring(folder, keys.given, keys.origin) if folder else keys
-    if (lacking := _unmet(saved, backup)) and not without_keys:
+    saved_keys = Keyring(folder, keys.given, keys.origin) if folder else keys
+    if (lacking := _describe_missing_keys(saved_keys, backup)) and not without_keys:
         raise KeyUnusable(
             phrase(
                 "thiếu khóa ký {lacking}. Chưa ghi gì; hãy chép khóa từ nơi giữ riêng vào đúng chỗ "
@@ -338,7 +356,7 @@ def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_k
     is_nameless = backup.is_dump and not any(backup.signers.values())  # a later key may be ours
     if _are_foreign(keys, backup) and not (is_nameless and without_keys):
         raise _other_keys(keys)
-    if folder and _are_foreign(saved, backup):
+    if folder and _are_foreign(saved_keys, backup):
         say(tr("không dùng khóa trong {folder}: đó là khóa của sổ khác", folder=folder))
     elif folder:
         try:
@@ -365,21 +383,23 @@ def _other_keys(keys: Keyring) -> KeyUnusable:
 
 
 def _are_foreign(keys: Keyring, backup: Backup) -> bool:
-    """Say whether there are application keys, and all are another ledger's."""
+    """Return whether there are application keys, and all are another ledger's."""
     apps, origin = keys.known_apps(), backup.summary.origin
     origins = {origin, *(origin_of(app) for app in backup.signers.values() if app)}
     is_own = any(app.key_id.hex() in backup.signers or origin_of(app) in origins for app in apps)
     return bool(apps and (origin or backup.signers)) and not is_own
 
 
-def _is_restored(settings: Settings, owner: str, summary: Summary, *, waited: bool) -> bool:
-    """Say whether this backup is here already, and `waited` for keys or waits for its new log."""
+def _is_restored(
+    settings: Settings, owner: str, summary: Summary, *, waited_for_keys: bool
+) -> bool:
+    """Return whether this backup is restored already, and only lacked keys or a new log."""
     mark = restored(first_log(settings))
-    is_same = mark.made_at == summary.made_at if mark else waited
+    is_same = mark.made_at == summary.made_at if mark else waited_for_keys
     return is_same and recorded(owner) == summary.position
 
 
-def _say_restored(done: RestoreResult, position: int, made_at: datetime) -> None:
+def _say_restored(outcome: RestoreResult, position: int, made_at: datetime) -> None:
     """Say what was restored, and where it may differ from the ledger that was lost."""
     say(
         tr(
@@ -387,20 +407,20 @@ def _say_restored(done: RestoreResult, position: int, made_at: datetime) -> None
             "lệnh xóa có trong sổ: {parts} phần nội dung, {names} tên người, {accounts} tài khoản",
             position=position,
             at=made_at,
-            **done.erased._asdict(),
+            **outcome.erased._asdict(),
         )
     )
-    if any(done.erased):
+    if any(outcome.erased):
         say(tr("phần vừa xóa lại còn trong tệp dữ liệu cho đến khi chạy «thidua erasure reapply»"))
-    if done.absent:
+    if outcome.absent:
         say(
             tr(
                 "CHÚ Ý: tệp này không có các bảng {tables}, nên nội dung của chúng KHÔNG được phục "
                 "hồi. Có bản sao lưu đầy đủ thì hãy phục hồi bản đó vào nơi khác",
-                tables=", ".join(done.absent),
+                tables=", ".join(outcome.absent),
             )
         )
-    if done.rights_in_doubt:
+    if outcome.rights_in_doubt:
         say(
             tr(
                 "vai trò, mật khẩu, khóa đọc số liệu, khóa ghi sổ bị thu hồi sau lúc sao lưu nay "
@@ -408,7 +428,7 @@ def _say_restored(done: RestoreResult, position: int, made_at: datetime) -> None
                 "«thidua reading-pass list», «thidua acting-pass list»)"
             )
         )
-    if done.kept_log:
+    if outcome.kept_log:
         say(tr("nhật ký có sẵn trong thư mục dữ liệu được giữ nguyên, không thay bằng bản sao lưu"))
 
 
@@ -417,25 +437,25 @@ def reopen_command() -> None:
     """Mở lại sổ đã đóng bằng «thidua backup --move», khi việc chuyển đi không thành."""
     settings = Settings()
     with owned(settings, there=True) as owner:
-        opened = reopen(owner)
-    if not opened:
+        was_closed = reopen(owner)
+    if not was_closed:
         say("sổ không đóng; không có gì thay đổi")
         return
     say("sổ đã mở lại, ghi tiếp được; hãy hủy bản sao lưu chuyển máy, không phục hồi nó ở đâu nữa")
 
 
 @contextmanager
-def _closed(owner: str) -> Iterator[None]:
+def _ledger_closed(owner: str) -> Iterator[None]:
     """Close the ledger; open it again only if the block fails.
 
     If the process is killed, the ledger stays closed. Then the same command continues, or `thidua
     reopen` opens it.
     """
-    closed = close(owner)
+    was_open = close(owner)
     try:
         yield
     except BaseException:
-        if closed:
+        if was_open:
             reopen(owner)
         raise
 
@@ -449,41 +469,43 @@ def _reminder(summary: Summary, keys: Keyring) -> str:
         "bản sao của các khóa đó ở nơi khác, tách khỏi bản sao lưu này",
         names=names,
     )
-    lost = [str(keys.file(key.which)) for key in _lacking(keys, summary)]
-    warning = phrase("{reminder}. CHÚ Ý: ở đây đang thiếu {files}", reminder=says, files=lost)
-    return warning if lost else says
+    missing_files = [str(keys.file(key.which)) for key in _lacking(keys, summary)]
+    warning = phrase(
+        "{reminder}. CHÚ Ý: ở đây đang thiếu {files}", reminder=says, files=missing_files
+    )
+    return warning if missing_files else says
 
 
-def _signing(settings: Settings, owner: str, keys: Keyring) -> tuple[PublicKey, ...]:
+def _signing_keys(settings: Settings, owner: str, keys: Keyring) -> tuple[PublicKey, ...]:
     """Return the public keys that a restored ledger will need, even without private keys here.
 
     Those of lost keys are known from other files: the public keys that were stored when they signed
     here.
     """
-    found = {key.which: key.vkey for key in _needed(keys)}
+    vkeys = {key.which: key.vkey for key in _present_keys(keys)}
     if (app := signing_app(owner, keys)) is not None:
-        found[APP] = app.text()
+        vkeys[APP] = app.text()
     if is_there(policy_file(log_directory(settings))):  # otherwise they belong to another machine
-        for which in (LOG, WITNESS):
-            file = keys.folder / f"{which}.vkey"
-            if which not in found and is_there(file):
-                found[which] = file.read_text("utf-8").strip()
+        for kind in (LOG, WITNESS):
+            file = keys.folder / f"{kind}.vkey"
+            if kind not in vkeys and is_there(file):
+                vkeys[kind] = file.read_text("utf-8").strip()
     order = (APP, LOG, WITNESS)
-    return tuple(PublicKey(which=which, vkey=found[which]) for which in order if which in found)
+    return tuple(PublicKey(which=kind, vkey=vkeys[kind]) for kind in order if kind in vkeys)
 
 
-def _needed(keys: Keyring) -> tuple[PublicKey, ...]:
-    found = []
-    for which, given in ((APP, keys.app), (LOG, keys.log), (WITNESS, keys.witness)):
+def _present_keys(keys: Keyring) -> tuple[PublicKey, ...]:
+    public_keys = []
+    for kind, load_key in ((APP, keys.app), (LOG, keys.log), (WITNESS, keys.witness)):
         with suppress(KeyMissing):
-            found.append(PublicKey(which=which, vkey=given().vkey))
-    return tuple(found)
+            public_keys.append(PublicKey(which=kind, vkey=load_key().vkey))
+    return tuple(public_keys)
 
 
 def _expect_same_ledger(name: str, keys: Keyring, summary: Summary) -> None:
     """Refuse another ledger's backup for one of many, whose keys and log must stay. CannotRun."""
-    here = {origin_of(app) for app in keys.known_apps()}
-    if here and summary.origin and summary.origin not in here:
+    origins = {origin_of(app) for app in keys.known_apps()}
+    if origins and summary.origin and summary.origin not in origins:
         raise CannotRun(
             phrase(
                 "đây là bản sao lưu của một sổ khác: tệp thuộc nhật ký {origin}, còn khóa của sổ "
@@ -492,32 +514,32 @@ def _expect_same_ledger(name: str, keys: Keyring, summary: Summary) -> None:
                 "khóa của sổ kia",
                 origin=summary.origin,
                 name=name,
-                own=min(here),
+                own=min(origins),
             )
         )
 
 
-def _unmet(keys: Keyring, backup: Backup) -> str:
+def _describe_missing_keys(keys: Keyring, backup: Backup) -> str:
     """Name the keys that a backup needs and that are not here; empty if there is none.
 
     The application's key may have been replaced since; the old one is stored next to the new one.
     """
-    here = {key.which for key in _needed(keys)}
+    present_kinds = {key.which for key in _present_keys(keys)}
     lacking = {k.which: "+".join(k.vkey.split("+")[:2]) for k in _lacking(keys, backup.summary)}
-    if backup.is_dump and (APP not in here or _are_foreign(keys, backup)):
+    if backup.is_dump and (APP not in present_kinds or _are_foreign(keys, backup)):
         lacking[APP] = ", ".join(sorted(backup.signers)) or phrase("ứng dụng")
     files = []
-    for which, name in lacking.items():
-        other = phrase("; đang có một khóa khác") if which in here else ""
-        files.append(phrase("{file} (khóa {k}{other})", file=keys.file(which), k=name, other=other))
+    for kind, name in lacking.items():
+        other = phrase("; đang có một khóa khác") if kind in present_kinds else ""
+        files.append(phrase("{file} (khóa {k}{other})", file=keys.file(kind), k=name, other=other))
     return joined(", ", files)
 
 
 def _lacking(keys: Keyring, summary: Summary) -> list[PublicKey]:
     """Return the keys that a ledger needs and that are missing here."""
-    known = {key.vkey for key in _needed(keys)}
-    known |= {key.vkey for key in (*keys.former(), *keys.waiting())}
-    return [key for key in summary.keys if key.vkey not in known]
+    present_vkeys = {key.vkey for key in _present_keys(keys)}
+    present_vkeys |= {key.vkey for key in (*keys.former(), *keys.waiting())}
+    return [key for key in summary.keys if key.vkey not in present_vkeys]
 
 
 def _origin(keys: Keyring) -> str | None:
@@ -525,7 +547,7 @@ def _origin(keys: Keyring) -> str | None:
 
 
 @contextmanager
-def _written(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
+def _backup_output(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
     if file == PIPE:
         with suppress(OSError):  # the file is another account's, or its disk keeps no modes
             if stat.S_ISREG(os.fstat(output := sys.stdout.fileno()).st_mode):
@@ -533,26 +555,26 @@ def _written(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
         yield sys.stdout.buffer
         sys.stdout.buffer.flush()
     else:
-        with new_file(file.absolute(), replace=replace) as opened:
-            yield opened
+        with new_file(file.absolute(), replace=replace) as stream:
+            yield stream
 
 
 @contextmanager
 def open_backup(file: Path) -> Iterator[BinaryIO]:
     """Yield a backup; if it comes through a pipe, it is stored first and checked to its end."""
     if file == PIPE:
-        with tempfile.TemporaryFile(prefix="thidua-") as kept:
-            shutil.copyfileobj(sys.stdin.buffer, kept, 1 << 20)
-            yield kept
+        with tempfile.TemporaryFile(prefix="thidua-") as spool:
+            shutil.copyfileobj(sys.stdin.buffer, spool, 1 << 20)
+            yield spool
         return
     try:
-        opened = file.open("rb")
+        stream = file.open("rb")
     except OSError as error:
         raise CannotRun(
             both(f"không đọc được {file}: {why(error)}", f"Cannot read {file}: {error.strerror}.")
         ) from None
-    with opened:
-        yield opened
+    with stream:
+        yield stream
 
 
 def _progress(part: str, end: str = "") -> None:

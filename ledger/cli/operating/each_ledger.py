@@ -33,8 +33,8 @@ def existing_register() -> Iterator[Register]:
         raise CannotRun(f"chưa có sổ nào trong {directory}: lập sổ bằng «thidua ledgers add TÊN»")
     if service.database_url is None and not (directory / EMBEDDED).exists():
         raise CannotRun(f"thiếu DATABASE_URL, địa chỉ máy chủ PostgreSQL của các sổ ở {directory}")
-    with open_register(service) as opened:
-        yield opened
+    with open_register(service) as register:
+        yield register
 
 
 @contextmanager
@@ -43,8 +43,10 @@ def register_for(name: str, host: str | None) -> Iterator[Register]:
     if faults := name_faults(name, host):
         raise CannotRun("\n".join(faults))
     service = Settings()
-    with existing_register() if Register(service, "").names() else open_register(service) as opened:
-        yield opened
+    with (
+        existing_register() if Register(service, "").names() else open_register(service) as register
+    ):
+        yield register
 
 
 @contextmanager
@@ -57,20 +59,20 @@ def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
     except typer.Exit, BrokenPipeError, Hanging:
         raise
     except Exception as error:
-        known = names_in(directory)
+        all_names = names_in(directory)
         says = service.without_secrets(trouble_of(error))
-        if {*(names or ())} <= {*known}:  # a mistyped name is no failure of the others
-            for name in names or known:
+        if {*(names or ())} <= {*all_names}:  # a mistyped name is no failure of the others
+            for name in names or all_names:
                 note_outcome(directory / name, work, says, good=False)
         raise
 
 
 def chosen_names(register: Register, names: list[str] | None) -> list[str]:
     """Return the names given, or all. CannotRun: one is not in the register."""
-    known = register.names()
-    if strange := [name for name in names or [] if name not in known]:
-        raise CannotRun(f"không có sổ {', '.join(strange)}; xem «thidua ledgers list»")
-    return list(dict.fromkeys(names or known))
+    all_names = register.names()
+    if unknown_names := [name for name in names or [] if name not in all_names]:
+        raise CannotRun(f"không có sổ {', '.join(unknown_names)}; xem «thidua ledgers list»")
+    return list(dict.fromkeys(names or all_names))
 
 
 def for_each(
@@ -80,7 +82,7 @@ def for_each(
     work: Work | None = None,
 ) -> None:
     """Do a job for each ledger, also after one has failed; note an error as `work`'s outcome."""
-    failed = []
+    failures = []
     for number, name in enumerate(names, 1):
         settings = register.service
         try:
@@ -92,13 +94,13 @@ def for_each(
                 note_outcome(register.directory / name, work, says, good=False)
         say(f"[{number}/{len(names)}] {name}: {'' if good else 'LỖI: '}{says}")
         if not good:
-            failed.append(name)
-    sum_up(names, failed)
+            failures.append(name)
+    sum_up(names, failures)
 
 
-def sum_up(names: list[str], failed: list[str]) -> None:
+def sum_up(names: list[str], failures: list[str]) -> None:
     """Say which ledgers failed, and exit with 1 if any did."""
-    if failed:
-        complain(f"{len(failed)} trong {len(names)} sổ có lỗi: {', '.join(failed)}")
+    if failures:
+        complain(f"{len(failures)} trong {len(names)} sổ có lỗi: {', '.join(failures)}")
         raise typer.Exit(1)
     say(f"{len(names)} sổ, không sổ nào có lỗi")

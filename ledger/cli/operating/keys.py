@@ -59,16 +59,16 @@ def new_command(
     ] = None,
 ) -> None:
     """Tạo những khóa còn thiếu (THIDUA_KEYS, THIDUA_ORIGIN); không bao giờ ghi đè khóa đã có."""
-    settings, wanted = Settings(), {one.value for one in which or Which}
-    if APP in wanted.intersection(keyring(settings).missing()):
+    settings, kinds = Settings(), {kind.value for kind in which or Which}
+    if APP in kinds.intersection(keyring(settings).missing()):
         refuse_missing_owner(settings)
         refuse_stranger(settings, keyring(settings))
-    made = keyring(settings).make(*wanted)
-    for file in made:
+    new_files = keyring(settings).make(*kinds)
+    for file in new_files:
         say(tr("đã tạo {file}", file=file))
     say(
         tr("hãy sao lưu các khóa này ra nơi khác, tách khỏi bản sao lưu cơ sở dữ liệu")
-        if made
+        if new_files
         else phrase("không thiếu khóa nào; không có gì thay đổi")
     )
 
@@ -78,9 +78,9 @@ def show_command() -> None:
     """In khóa công khai: thứ trao cho người kiểm chứng, ngoài gói chứng cứ."""
     settings = Settings()
     keys = keyring(settings)
-    for given in (keys.app, partial(log_key, settings, keys), keys.witness):
+    for load_key in (keys.app, partial(log_key, settings, keys), keys.witness):
         try:
-            say(given().vkey)
+            say(load_key().vkey)
         except KeyMissing as missing:
             complain(message_of(missing))
 
@@ -105,9 +105,9 @@ def replace_command(who: As, reason: Grounds, document: Paper) -> None:
     settings = Settings()
     keys = keyring(settings)
     with recording() as ledger:
-        using = ledger.journal.app_key()
+        current_key = ledger.journal.app_key()
         new = keys.prepare()
-        if using != new.vkey:  # otherwise it was announced before a crash
+        if current_key != new.vkey:  # otherwise it was announced before a crash
             action = ACTIONS["app-key.replace"]
             body = action.body(app=new.vkey, document=DocumentRef(printed=document), reason=reason)
             receipt = put(ledger, action.name, {}, body, by=actor(who, ledger))
@@ -122,7 +122,7 @@ def replace_command(who: As, reason: Grounds, document: Paper) -> None:
                 )
             )
     keys.take_over()
-    _tell(settings, new)
+    _say_whom_to_notify(settings, new)
 
 
 @_keys.command("recover")
@@ -135,28 +135,28 @@ def recover_command(who: As, reason: Grounds, document: Paper) -> None:
     settings = Settings()
     keys = keyring(settings)
     paper = DocumentRef(printed=document)
-    with addresses(settings, there=True) as where:
-        lost = lost_keys(settings, keys)
+    with addresses(settings, there=True) as urls:
+        lost_kinds = lost_keys(settings, keys)
         mark = restored(first_log(settings))
-        if APP not in lost and not mark:
-            refuse_behind(settings, where.service, keys)
-        if mark or LOG in lost or lost == {WITNESS}:
-            command = next_command(settings, where.owner, AFTER_LOSS)
+        if APP not in lost_kinds and not mark:
+            refuse_behind(settings, urls.service, keys)
+        if mark or LOG in lost_kinds or lost_kinds == {WITNESS}:
+            command = next_command(settings, urls.owner, AFTER_LOSS)
             raise CannotRun(
                 phrase("Chưa ghi gì: sổ này cần cả nhật ký mới. {command}", command=command)
             )
-        with closing(open_ledger(where.owner, None, pool=1)) as ledger:
-            by = actor(who, ledger)
+        with closing(open_ledger(urls.owner, None, pool=1)) as ledger:
+            admin = actor(who, ledger)
         with keys_on_trial(keys):
-            replace_lost(keys, lost & {APP})
+            replace_lost(keys, lost_kinds & {APP})
             with recording(as_owner=True, recovers=True) as ledger:
-                receipt = recover(ledger, by, reason, paper)
+                receipt = recover(ledger, admin, reason, paper)
     say(receipt.events[-1].facts.words())
     keys.publish_app()
-    _tell(settings, keys.app())
+    _say_whom_to_notify(settings, keys.app())
 
 
-def _tell(settings: Settings, new: AppKey) -> None:
+def _say_whom_to_notify(settings: Settings, new: AppKey) -> None:
     """Print who must be informed of the new key, and how."""
     if APP in keyring(settings).given:
         say(

@@ -92,10 +92,12 @@ def _with_keys(register: Register, keys: Path, settings: Settings) -> Iterator[N
         raise KeyUnusable(f"{says}. Sổ đã thay khóa thì --keys phải là bản cất sau đó") from None
 
 
-def expect_as_listed(register: Register, name: str, host: str | None, own: dict[str, str]) -> None:
+def expect_as_listed(
+    register: Register, name: str, host: str | None, own_settings: dict[str, str]
+) -> None:
     """Raise CannotRun if a host or a setting is not the one in the ledger's listing."""
     listing = register.listing(name)
-    if (host and host.lower() != listing.host) or not own.items() <= listing.own.items():
+    if (host and host.lower() != listing.host) or not own_settings.items() <= listing.own.items():
         raise CannotRun(
             f"đã có sổ «{name}» tại {listing.host}; muốn đổi tên miền hay thiết lập của nó thì sửa "
             f"tệp {register.directory / name / LISTING}"
@@ -104,10 +106,16 @@ def expect_as_listed(register: Register, name: str, host: str | None, own: dict[
 
 def admit_new(register: Register, name: str) -> None:
     """Admit a ledger to the shared reporting database, if there is one; it stays if that fails."""
-    admitted = [each.name for each in register.listings() if each.own.get(VARIABLES["reports_url"])]
-    if register.service.reports_owner_url is not None or (admitted and name not in admitted):
+    reporting_ledgers = [
+        each.name for each in register.listings() if each.own.get(VARIABLES["reports_url"])
+    ]
+    if register.service.reports_owner_url is not None or (
+        reporting_ledgers and name not in reporting_ledgers
+    ):
         try:
             say(f"Sổ «{name}» {admit(register, name)}.")
         except (CannotRun, ServerUnavailable, *DATABASE_AWAY) as error:
-            why = register.service.without_secrets(trouble_of(error))
-            complain(f"chưa vào được kho báo cáo ({why}): hãy chạy «thidua ledgers reports {name}»")
+            reason = register.service.without_secrets(trouble_of(error))
+            complain(
+                f"chưa vào được kho báo cáo ({reason}): hãy chạy «thidua ledgers reports {name}»"
+            )

@@ -50,21 +50,24 @@ def backup_command(
 
     def backup(settings: Settings) -> tuple[bool, str]:
         name = settings.data.name
-        if state_of(opened, name).stage == "EMPTY":
+        if state_of(register, name).stage == "EMPTY":
             forget_failure(settings.data, "backup")
             return True, "còn trống, không có gì để sao lưu"
         file = folder / f"{name}.backup"
         if file.is_file() and not replace:  # not tried, so the last outcome stands
             return False, f"đã có tệp {file}; chọn thư mục khác, hoặc thêm --replace để thay nó"
-        summary, done = back_up(settings, file, replace=replace)
-        return True, f"đến sự kiện số {summary.position}, {done.size} byte, SHA-256 {done.sha256}"
+        summary, output = back_up(settings, file, replace=replace)
+        return (
+            True,
+            f"đến sự kiện số {summary.position}, {output.size} byte, SHA-256 {output.sha256}",
+        )
 
-    with noting_failure("backup", names), existing_register() as opened:
-        chosen = chosen_names(opened, names)
+    with noting_failure("backup", names), existing_register() as register:
+        ledger_names = chosen_names(register, names)
         expect_writable(folder / "file")
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         say("Khóa ký KHÔNG nằm trong các tệp này; hãy cất riêng bằng «thidua ledgers save-keys».")
-        for_each(opened, chosen, backup, "backup")
+        for_each(register, ledger_names, backup, "backup")
 
 
 @commands.command("verify")
@@ -72,16 +75,16 @@ def verify_command(names: Names = None) -> None:
     """Kiểm chứng các sổ; sai lệch của một sổ xem bằng «thidua --ledger TÊN verify»."""
 
     def verify(settings: Settings) -> tuple[bool, str]:
-        with addresses(settings, there=True, despite_damage=True) as where:
-            result = verify_and_note(settings, verification_request(settings, where.owner)).result
+        with addresses(settings, there=True, despite_damage=True) as urls:
+            result = verify_and_note(settings, verification_request(settings, urls.owner)).result
         note_verdict(settings, result)
         good, says = result.code in {SOUND, ERASED}, VERDICTS[result.code]
         if good and (waiting := result.events - log_view(settings).size()) > 0:
             says += f"; riêng {waiting} sự kiện cuối chưa có điểm kiểm"
         return good, f"{result.events} sự kiện; {says}"
 
-    with noting_failure("verification", names), existing_register() as opened:
-        for_each(opened, chosen_names(opened, names), verify, "verification")
+    with noting_failure("verification", names), existing_register() as register:
+        for_each(register, chosen_names(register, names), verify, "verification")
 
 
 @commands.command("save-keys")
@@ -91,14 +94,14 @@ def save_keys_command(
     """Cất khóa ký và thiết lập riêng của mọi sổ; không xóa khóa nào đã cất."""
 
     def save(settings: Settings) -> tuple[bool, str]:
-        if cause := state_of(opened, settings.data.name).unwell.get(ServicePart.KEYS):
+        if cause := state_of(register, settings.data.name).unwell.get(ServicePart.KEYS):
             return False, f"{cause}. Bản đã cất được giữ nguyên"
         save_keys(settings, folder / settings.data.name)
         return True, "đã cất khóa ký và thiết lập"
 
-    with existing_register() as opened:
+    with existing_register() as register:
         place = folder.resolve()
-        ledgers = opened.directory.resolve()
+        ledgers = register.directory.resolve()
         if place.is_relative_to(ledgers) or ledgers.is_relative_to(place):
             raise CannotRun(f"nơi cất khóa phải tách khỏi thư mục các sổ, {ledgers}")
         expect_writable(folder / "file", made=False)  # or a disk that is not mounted would pass
@@ -108,9 +111,9 @@ def save_keys_command(
             say(f"CHÚ Ý: {folder} ở cùng đĩa với các sổ; hãy chuyển nó ra khỏi máy này.")
         if (witness := ledgers / APPOINTMENT).exists():
             durable.replace(folder / APPOINTMENT, witness.read_bytes(), mode=0o600)
-        for removed in ledgers.glob(f"*/{REMOVED}"):
-            retire_copy(folder / removed.parent.name)
-        for_each(opened, opened.names(), save)
+        for removal_mark in ledgers.glob(f"*/{REMOVED}"):
+            retire_copy(folder / removal_mark.parent.name)
+        for_each(register, register.names(), save)
 
 
 @commands.command("restore-all")
@@ -137,18 +140,18 @@ def restore_all_command(
     if keys and (keys / LISTING).exists():
         parent = quote(str(keys.resolve().parent))
         raise CannotRun(f"{keys} chỉ có khóa của một sổ: hãy ghi --keys {parent}")
-    names, failed = sorted({*backed_up, *names_in(ledgers), *names_in(keys or ledgers)}), []
-    with register_for(names[0], None) as opened:
-        if keys and (keys / APPOINTMENT).exists() and not opened.names():
+    names, failures = sorted({*backed_up, *names_in(ledgers), *names_in(keys or ledgers)}), []
+    with register_for(names[0], None) as register:
+        if keys and (keys / APPOINTMENT).exists() and not register.names():
             durable.replace(ledgers / APPOINTMENT, (keys / APPOINTMENT).read_bytes(), mode=0o600)
         for number, name in enumerate(names, 1):
             say(f"[{number}/{len(names)}] {name}")
             try:
-                _restore_if_lost(opened, name, folder / f"{name}.backup", keys, complete=complete)
+                _restore_if_lost(register, name, folder / f"{name}.backup", keys, complete=complete)
             except Exception as error:  # noqa: BLE001 — one damaged ledger must not stop the others
-                say(f"LỖI: {opened.service.without_secrets(trouble_of(error))}")
-                failed.append(name)
-    sum_up(names, failed)
+                say(f"LỖI: {register.service.without_secrets(trouble_of(error))}")
+                failures.append(name)
+    sum_up(names, failures)
 
 
 def _restore_if_lost(
@@ -173,9 +176,9 @@ def _restore_if_lost(
     elif keys is None or not (copy := keys / name).is_dir():
         raise CannotRun("thiếu khóa ký: --keys phải là nơi «save-keys» đã cất khóa của sổ này")
     else:
-        saved = read_listing(copy)
+        listing = read_listing(copy)
         restore_ledger(
-            register, name, file, keys=copy / "keys", host=saved.host, own={**saved.own},
+            register, name, file, keys=copy / "keys", host=listing.host, own={**listing.own},
             complete=complete,
         )  # fmt: skip
         note_saved(register.settings_of(name), copy)

@@ -23,9 +23,9 @@ commands = typer.Typer()
 @commands.command("list")
 def list_command(names: Names = None) -> None:
     """Liệt kê các sổ: tình trạng, lần sao lưu, kiểm chứng và làm chứng gần nhất."""
-    with existing_register() as opened:
-        chosen, failed = chosen_names(opened, names), []
-        for state in states_of(opened, chosen):
+    with existing_register() as register:
+        ledger_names, failures = chosen_names(register, names), []
+        for state in states_of(register, ledger_names):
             say("\n    ".join(_lines(state)))
             needs = [*needs_of(state, datetime.now(UTC))]
             for need in needs:
@@ -33,8 +33,8 @@ def list_command(names: Names = None) -> None:
                     cause = f": {need.says}" if need.kind == "REPORTS_STALE" else ""
                     say(f"    CHÚ Ý: {remedy.says}{cause}")
             if any(REMEDIES[need.kind].grave for need in needs):
-                failed.append(state.name)
-    sum_up(chosen, failed)
+                failures.append(state.name)
+    sum_up(ledger_names, failures)
 
 
 def _lines(state: LedgerState) -> Iterator[str]:
@@ -42,15 +42,16 @@ def _lines(state: LedgerState) -> Iterator[str]:
     yield from (f"LỖI: {fault}" for fault in state.faults)
     witness = "chưa có"
     if cosigner := state.last_witness:
-        who = "tại chỗ" if cosigner.here else cosigner.called or cosigner.name
-        witness = f"{viet_moment(cosigner.at)}, {who}"
+        witness_name = "tại chỗ" if cosigner.here else cosigner.called or cosigner.name
+        witness = f"{viet_moment(cosigner.at)}, {witness_name}"
     yield (
-        f"sao lưu: {_told(state.last_backup)} · kiểm chứng: {_told(state.last_verification)} · "
+        f"sao lưu: {_describe_run(state.last_backup)} · "
+        f"kiểm chứng: {_describe_run(state.last_verification)} · "
         f"làm chứng: {witness}"
     )
 
 
-def _told(outcome: LastRun | None) -> str:
+def _describe_run(outcome: LastRun | None) -> str:
     if outcome is None:
         return "chưa có"
     if outcome.good:

@@ -59,29 +59,29 @@ def add_command(name: Name, host: Host = None, own: Own = None) -> None:
 
     Chạy lại khi sổ còn trống thì in địa chỉ mới; địa chỉ cũ hết dùng được.
     """
-    given = _own(own)
-    with register_for(name, host) as opened:
-        if name in opened.names():
-            expect_as_listed(opened, name, host, given)
-            state = state_of(opened, name)
+    own_settings = _parse_own_settings(own)
+    with register_for(name, host) as register:
+        if name in register.names():
+            expect_as_listed(register, name, host, own_settings)
+            state = state_of(register, name)
             if state.stage != "EMPTY":
-                how = "; ".join(state.faults) if state.stage is None else STAGES[state.stage]
-                raise CannotRun(f"đã có sổ «{name}» ({how}): hãy chọn tên khác")
-            settings = opened.settings_of(name)
+                status = "; ".join(state.faults) if state.stage is None else STAGES[state.stage]
+                raise CannotRun(f"đã có sổ «{name}» ({status}): hãy chọn tên khác")
+            settings = register.settings_of(name)
             say(f"Sổ «{name}» đã có và còn trống; địa chỉ in lần trước hết dùng được.")
         else:
-            settings = add_ledger(opened, name, host=host, own=given)
+            settings = add_ledger(register, name, host=host, own=own_settings)
             say(f"Đã lập sổ «{name}», nhật ký {keyring(settings).app().origin}.")
         say(
             "Trao địa chỉ sau cho người quản trị đầu tiên của sổ. Địa chỉ dùng một lần; đừng đưa "
             f"cho ai khác:\n\n    {settings.address}{new_address(settings.data)}\n"
         )
-        _say_what_to_keep(opened, name)
-        admit_new(opened, name)
+        _say_what_to_keep(register, name)
+        admit_new(register, name)
 
 
-def _own(given: list[str] | None) -> dict[str, str]:
-    parts = [each.partition("=") for each in given or []]
+def _parse_own_settings(options: list[str] | None) -> dict[str, str]:
+    parts = [each.partition("=") for each in options or []]
     if not all(variable and sign for variable, sign, _ in parts):
         raise typer.BadParameter("--set phải có dạng BIẾN=GIÁ_TRỊ")
     return {variable: value for variable, _, value in parts}
@@ -93,8 +93,8 @@ def _say_what_to_keep(register: Register, name: str) -> None:
         f"Hãy cất khóa ({keyring(settings).folder}) bằng «thidua ledgers save-keys THƯ_MỤC». "
         f"Lệnh khác cho sổ này bắt đầu bằng «thidua --ledger {name}»."
     )
-    if shared := shared_secrets(register.service, settings):
-        say(f"Sổ này dùng chung với các sổ khác: {', '.join(shared)}.")
+    if common_secrets := shared_secrets(register.service, settings):
+        say(f"Sổ này dùng chung với các sổ khác: {', '.join(common_secrets)}.")
 
 
 @ledgers.command("migrate")
@@ -108,8 +108,8 @@ def migrate_command(names: Names = None) -> None:
             ensure_read_models(owner, configured_read_check(settings))
         return True, f"đã chạy {', '.join(ran)}" if ran else "đã ở cấu trúc mới nhất"
 
-    with existing_register() as opened:
-        for_each(opened, chosen_names(opened, names), migrate)
+    with existing_register() as register:
+        for_each(register, chosen_names(register, names), migrate)
 
 
 @ledgers.command("witness")
@@ -123,20 +123,22 @@ def witness_command(
 ) -> None:
     """Đặt một nhân chứng cho mọi sổ, kể cả các sổ lập sau; không phải khởi động lại dịch vụ."""
     appointment = Appointment.parse(content_of(invitation), str(invitation))
-    with existing_register() as opened:
-        appoint(opened, appointment)
-        whose = "độc lập với" if appointment.independent else "cũng là"
-        say(f"Nhân chứng của {appointment.called}; các trang ghi đó {whose} nơi vận hành sổ.")
-        for_each(opened, opened.names(), lambda settings: (True, have_witnessed(settings)))
+    with existing_register() as register:
+        appoint(register, appointment)
+        relation = "độc lập với" if appointment.independent else "cũng là"
+        say(f"Nhân chứng của {appointment.called}; các trang ghi đó {relation} nơi vận hành sổ.")
+        for_each(register, register.names(), lambda settings: (True, have_witnessed(settings)))
 
 
 @ledgers.command("reports")
 def reports_command(names: Names = None) -> None:
     """Cho các sổ chỗ trong kho báo cáo chung; sổ nào đồng ý thì số liệu của sổ đó mới sang."""
-    with existing_register() as opened:
-        if opened.service.reports_owner_url is None:
+    with existing_register() as register:
+        if register.service.reports_owner_url is None:
             raise CannotRun(NO_OWNER)
-        for_each(opened, chosen_names(opened, names), lambda s: (True, admit(opened, s.data.name)))
+        for_each(
+            register, chosen_names(register, names), lambda s: (True, admit(register, s.data.name))
+        )
 
 
 @ledgers.command("restore")
@@ -155,21 +157,21 @@ def restore_command(
     without_keys: WithoutKeys = False,
 ) -> None:
     """Nhận một sổ chuyển đến từ tệp sao lưu của nó, hoặc phục hồi một sổ đã mất cơ sở dữ liệu."""
-    given = _own(own)
-    with register_for(name, host) as opened:
+    own_settings = _parse_own_settings(own)
+    with register_for(name, host) as register:
         restore_ledger(
-            opened,
+            register,
             name,
             file,
             keys=keys,
             host=host,
-            own=given,
+            own=own_settings,
             complete=complete,
             without_keys=without_keys,
         )
-        say(f"Sổ «{name}» ở địa chỉ {opened.settings_of(name).address}")
-        _say_what_to_keep(opened, name)
-        admit_new(opened, name)
+        say(f"Sổ «{name}» ở địa chỉ {register.settings_of(name).address}")
+        _say_what_to_keep(register, name)
+        admit_new(register, name)
 
 
 @ledgers.command("remove")
@@ -180,10 +182,10 @@ def remove_command(
     ] = False,
 ) -> None:
     """Đưa một sổ đã chuyển đi, hoặc còn trống, ra khỏi danh sách và kho báo cáo chung."""
-    with existing_register() as opened:
-        for note in remove_ledger(opened, name, anyway=anyway):
+    with existing_register() as register:
+        for note in remove_ledger(register, name, anyway=anyway):
             say(note)
     say(
         f"Đã đưa sổ «{name}» ra khỏi danh sách. Cơ sở dữ liệu, khóa và nhật ký của nó còn nguyên; "
-        f"muốn đưa trở lại thì đổi tên {opened.directory / name / REMOVED} thành {LISTING}."
+        f"muốn đưa trở lại thì đổi tên {register.directory / name / REMOVED} thành {LISTING}."
     )

@@ -110,20 +110,20 @@ def succeed_command(
     """
     settings = Settings()
     keys = keyring(settings)
-    with addresses(settings, there=True) as where:
+    with addresses(settings, there=True) as urls:
         if who is None:
-            made = adopt(settings, where, keys, log)
+            new_log = adopt(settings, urls, keys, log)
             say(
-                tr("đã lập nhật ký {log}", log=made)
-                if made
+                tr("đã lập nhật ký {log}", log=new_log)
+                if new_log
                 else phrase("nhật ký của sổ đã ở đây; không có gì thay đổi")
             )
         else:
-            with closing(open_ledger(where.service, None, pool=1)) as ledger:
-                by = actor(who, ledger)
+            with closing(open_ledger(urls.service, None, pool=1)) as ledger:
+                admin = actor(who, ledger)
             receipt = succeed(
-                settings, where, keys,
-                by=by, reason=reason,
+                settings, urls, keys,
+                by=admin, reason=reason,
                 document=DocumentRef(printed=document) if document else None,
                 seen=seen or (), lost_key=lost_key, log=log,
             )  # fmt: skip
@@ -165,8 +165,8 @@ def clock_command(
     Chỉnh đồng hồ trước. Không kèm --as: chỉ xem giờ của sổ và những sự kiện mang giờ sai.
     """
     settings = Settings()
-    with addresses(settings, there=True) as where:
-        request = verification_request(settings, where.owner, signatures=False)
+    with addresses(settings, there=True) as urls:
+        request = verification_request(settings, urls.owner, signatures=False)
         if ruled_out := verify_ledger(request).mistimed:
             says = f"Sự kiện số {ruled_out[0]} đến số {ruled_out[-1]} mang giờ trái với giờ đã ký."
             say(says)
@@ -183,7 +183,7 @@ def clock_command(
             receipt = put(ledger.setting_back(), action.name, {}, body, by=actor(who, ledger))
         for says in (receipt.events[0].facts.words(), *receipt.notices):
             say(says)
-        if log := open_log(settings, where.service, keyring(settings)):
+        if log := open_log(settings, urls.service, keyring(settings)):
             log.catch_up()  # only a cosignature that is earlier takes back a false one
 
 
@@ -210,22 +210,22 @@ def status_command() -> None:
     if follows := name_of(view.directory):
         say(f"nhật ký {follows}, nối tiếp một nhật ký cũ")
     try:
-        published = view.published()
+        latest = view.published()
     except MerkleError as error:
-        published = None
+        latest = None
         say(f"điểm kiểm đã công bố không dùng được: {error}")
-    if published is None:
+    if latest is None:
         say("chưa công bố điểm kiểm nào")
     else:
-        by = ", ".join(f"{w.name} lúc {viet_moment(w.at)}" for w in view.witnesses(published))
-        say(f"đã công bố: {published.checkpoint.size} sự kiện; đồng ký: {by or 'không ai'}")
+        cosigners = ", ".join(f"{w.name} lúc {viet_moment(w.at)}" for w in view.witnesses(latest))
+        say(f"đã công bố: {latest.checkpoint.size} sự kiện; đồng ký: {cosigners or 'không ai'}")
     if alarm := view.alarm():
         say(f"BÁO ĐỘNG: {alarm}")
         raise typer.Exit(1)
     troubles = []
     with suppress(FileNotFoundError):
         troubles = json.loads((log_directory(settings) / "status.json").read_bytes())
-    troubles += _seen(settings, view, {trouble["code"] for trouble in troubles})
+    troubles += _unreported_troubles(settings, view, {trouble["code"] for trouble in troubles})
     for trouble in troubles:
         say(f"{trouble['code']}: {trouble['words']}")
     if troubles:
@@ -237,7 +237,9 @@ def _answering(settings: Settings) -> LogView:
     return log_view(settings)
 
 
-def _seen(settings: Settings, view: LogView, shown: set[str]) -> Iterator[dict[str, str]]:
+def _unreported_troubles(
+    settings: Settings, view: LogView, reported_codes: set[str]
+) -> Iterator[dict[str, str]]:
     """Return problems that the log could not report itself, or because it is not running."""
     address = settings.app_url or settings.database_url or running_at(settings.data)
     health = LedgerHealth(settings, address)
@@ -248,13 +250,13 @@ def _seen(settings: Settings, view: LogView, shown: set[str]) -> Iterator[dict[s
         code, says = _CODES.get(part, part.name), f"{part.value}: {cause}"
         if part is ServicePart.DISK and full_disk(settings.log_home, ROOM_BYTES):
             code, says = "DISK_FULL", f"{cause}. {TROUBLES['DISK_FULL']}"
-        if code not in shown and not (shown and part is ServicePart.LOG):
+        if code not in reported_codes and not (reported_codes and part is ServicePart.LOG):
             yield {"code": code, "words": settings.without_secrets(says)}
-            shown.add(code)
+            reported_codes.add(code)
     # Without a database, or before the log's first round, only the promises show what waits.
     promises = promise_file(settings)
     waiting = last_promised(promises) - view.integrated()
-    if waiting > 0 and not shown and time.time() - promises.stat().st_mtime > LATE_SECONDS:
+    if waiting > 0 and not reported_codes and time.time() - promises.stat().st_mtime > LATE_SECONDS:
         says = f"{waiting} sự kiện đã ghi mà chưa vào nhật ký"
         ask = "xem dịch vụ, hoặc «thidua log run», có đang chạy không"
         yield {"code": "WAITING", "words": f"{says}; {ask}"}
@@ -345,5 +347,5 @@ def _service(settings: Settings) -> Iterator[str]:
         settle_log(settings, settings.app_url)
         yield settings.app_url
     else:
-        with addresses(settings, there=True) as where:
-            yield where.service
+        with addresses(settings, there=True) as urls:
+            yield urls.service

@@ -62,9 +62,9 @@ def list_command(
 ) -> None:
     """In các khóa đã cấp: số, tên, thời hạn, lần dùng gần nhất."""
     with opened() as ledger:
-        who = actor(by, ledger)
-        own = _is_acting(context) and who.role is not Role.ADMIN
-        rows = own_passes(ledger, who.person) if own else listed(ledger, by=who)
+        viewer = actor(by, ledger)
+        only_own = _is_acting(context) and viewer.role is not Role.ADMIN
+        rows = own_passes(ledger, viewer.person) if only_own else listed(ledger, by=viewer)
     for row in rows:
         say(row.model_dump_json() if json else _line(row))
     if not rows and not json:
@@ -80,12 +80,12 @@ def revoke_command(
 ) -> None:
     """Thu hồi một khóa; có hiệu lực ngay, và không lấy lại được."""
     with recording() as ledger:
-        who = actor(by, ledger)
-        if _is_acting(context) and who.role is not Role.ADMIN:
-            revoke_own(ledger, number, who.person)
+        author = actor(by, ledger)
+        if _is_acting(context) and author.role is not Role.ADMIN:
+            revoke_own(ledger, number, author.person)
             say(tr("Đã thu hồi khóa số {number}", number=number))
         else:
-            record_act(ledger, "reading-pass.revoke", {}, who, pass_number=number)
+            record_act(ledger, "reading-pass.revoke", {}, author, pass_number=number)
 
 
 def _line(row: ListedPass) -> str:
@@ -94,8 +94,13 @@ def _line(row: ListedPass) -> str:
         end = tr("đã thu hồi lúc {at}", at=row.revoked_at)
     elif row.lapsed:
         end = tr("hết hiệu lực vì vai trò hoặc tài khoản đã đổi")
-    used = tr("dùng gần nhất lúc {at}", at=row.last_used) if row.last_used else tr("chưa dùng")
-    left = [tr("người cấp không còn là quản trị")] if row.valid and row.issuer_left else []
-    if who := row.acts_as:
-        left = [tr("ghi sổ nhân danh {actor}", actor=f"{who.person}:{who.body}:{who.role.value}")]
-    return "\t".join([str(row.number), row.name or tr("(tên đã xóa)"), end, used, *left])
+    last_use = tr("dùng gần nhất lúc {at}", at=row.last_used) if row.last_used else tr("chưa dùng")
+    remarks = [tr("người cấp không còn là quản trị")] if row.valid and row.issuer_left else []
+    if principal := row.acts_as:
+        remarks = [
+            tr(
+                "ghi sổ nhân danh {actor}",
+                actor=f"{principal.person}:{principal.body}:{principal.role.value}",
+            )
+        ]
+    return "\t".join([str(row.number), row.name or tr("(tên đã xóa)"), end, last_use, *remarks])

@@ -30,22 +30,22 @@ def rebuild_command(
     ] = False,
 ) -> None:
     """Dựng lại các bảng đọc từ sự kiện, trong khi mọi người vẫn làm việc."""
-    known = {p.name for p in PROJECTIONS}
-    if strange := [n for n in names or [] if n not in known]:
+    all_names = {p.name for p in PROJECTIONS}
+    if unknown_names := [n for n in names or [] if n not in all_names]:
         raise typer.BadParameter(
             both(
-                f"không có bảng đọc {', '.join(strange)}; có: {', '.join(sorted(known))}",
-                f"There is no read model {', '.join(strange)}. Accepted: "
-                f"{', '.join(sorted(known))}",
+                f"không có bảng đọc {', '.join(unknown_names)}; có: {', '.join(sorted(all_names))}",
+                f"There is no read model {', '.join(unknown_names)}. Accepted: "
+                f"{', '.join(sorted(all_names))}",
             )
         )
     settings = Settings()
     with (
-        addresses(settings, there=True, despite_damage=True) as where,
+        addresses(settings, there=True, despite_damage=True) as urls,
         progress_bar(both("Đang dựng lại", "Rebuilding")) as show,
     ):
         position = rebuild(
-            where.owner, list(names or []), show,
+            urls.owner, list(names or []), show,
             checked=configured_read_check(settings), without_damaged=without_damaged,
         )  # fmt: skip
     say(both(f"đã dựng lại đến sự kiện số {position}", f"Rebuilt up to event {position}."))

@@ -57,18 +57,18 @@ def repair_command(
             param_hint="--reason",
         )
     settings = Settings()
-    with addresses(settings, there=True, despite_damage=True) as where:
+    with addresses(settings, there=True, despite_damage=True) as urls:
         if file is not None:
-            _repair(settings, where.owner, file)
+            _repair(settings, urls.owner, file)
         else:
-            _accept(settings, where.owner, accept_loss or [], reason or "")
+            _accept(settings, urls.owner, accept_loss or [], reason or "")
 
 
 def _repair(settings: Settings, owner: str, file: Path) -> None:
-    with open_backup(file) as opened:
-        restored, evidence, withheld, remaining = repair(settings, owner, checked(opened))
-    if restored:
-        rows = joined(", ", (both(f"{n} {_ROWS[t]}", f"{n} in {t}") for t, n in restored.items()))
+    with open_backup(file) as stream:
+        row_counts, evidence, withheld, remaining = repair(settings, owner, checked(stream))
+    if row_counts:
+        rows = joined(", ", (both(f"{n} {_ROWS[t]}", f"{n} in {t}") for t, n in row_counts.items()))
         say(both(f"Đã chép lại: {rows}.", f"Rows restored: {english_of(rows)}."))
         say(
             both(

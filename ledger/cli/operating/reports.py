@@ -43,13 +43,13 @@ def run_command(
     """Chép số liệu mới của sổ sang reports, không cần dịch vụ."""
     settings = Settings()
     with (
-        addresses(settings, there=True) as where,
+        addresses(settings, there=True) as urls,
         closing(
             open_ledger(
-                where.service, None, pool=3, log=log_view(settings), named_by=keyring(settings)
+                urls.service, None, pool=3, log=log_view(settings), named_by=keyring(settings)
             )
         ) as ledger,
-        closing(report_keeper(settings, where, ledger)) as keeper,
+        closing(report_keeper(settings, urls, ledger)) as keeper,
     ):
         if refill or not follow:
             try:
@@ -69,12 +69,12 @@ def run_command(
 
 
 def _follow(keeper: ReportKeeper) -> None:
-    stop, told = threading.Event(), None
+    stop, last_trouble = threading.Event(), None
     with stopped_by_signals(stop), keeper:
         while not stop.wait(_LOOK_SECONDS):
-            if (trouble := keeper.trouble()) != told:
+            if (trouble := keeper.trouble()) != last_trouble:
                 complain(trouble or "đã chép tiếp được")
-                told = trouble
+                last_trouble = trouble
 
 
 @reports.command("agree")
@@ -112,7 +112,7 @@ def admit_command(
     password = access.admit(owner, log, role)
     say(f"sổ {log} được ghi các dòng của mình; hãy đặt cho sổ đó:")
     say(f"THIDUA_REPORTS_URL={quote(address_for(owner, role, password))}")
-    say(_about(password))
+    say(_password_note(password))
     for obstacle in extend(owner):
         complain(f"chưa thêm được, hãy chạy lại sau: {obstacle}")
 
@@ -134,27 +134,32 @@ def reader_command(
 ) -> None:
     """Lập một vai trò PostgreSQL chỉ đọc được reports, và in cách kết nối."""
     settings = Settings()
-    shared = settings.reports_owner_url
+    shared_url = settings.reports_owner_url
     # A ledger may have readers of its own, though it inherits the shared database's address.
-    if revoke and shared and settings.database_url and not settings.ledgers:
-        shared = shared if access.is_reader(shared, role) else None
-    if settings.reports_url and not shared and not revoke:
+    if revoke and shared_url and settings.database_url and not settings.ledgers:
+        shared_url = shared_url if access.is_reader(shared_url, role) else None
+    if settings.reports_url and not shared_url and not revoke:
         raise CannotRun(access.NO_OWNER)
     with ExitStack() as stack:
-        owner = shared or stack.enter_context(addresses(settings, there=True)).owner
+        owner = shared_url or stack.enter_context(addresses(settings, there=True)).owner
         if revoke:
             access.revoke_reader(owner, role)
-            say(f"vai trò {role} thôi đọc reports của {'kho báo cáo chung' if shared else 'sổ'}")
+            say(
+                f"vai trò {role} thôi đọc reports của {'kho báo cáo chung' if shared_url else 'sổ'}"
+            )
             return
-        password, embedded = access.make_reader(owner, role), not (shared or settings.database_url)
+        password, is_embedded = (
+            access.make_reader(owner, role),
+            not (shared_url or settings.database_url),
+        )
         say(f"vai trò {role} được đọc lược đồ reports; địa chỉ để kết nối:")
-        say(address_for(owner, role, None if embedded else password))
-    say(_EMBEDDED if embedded else _about(password))
-    if shared:
+        say(address_for(owner, role, None if is_embedded else password))
+    say(_EMBEDDED if is_embedded else _password_note(password))
+    if shared_url:
         say("CHÚ Ý: đây là kho báo cáo chung; vai trò này đọc được số liệu của MỌI sổ gửi vào đó")
 
 
-def _about(password: str | None) -> str:
+def _password_note(password: str | None) -> str:
     if password is None:
         return (
             "vai trò này đã có: mật khẩu và các quyền khác của nó giữ nguyên, không in ở đây. Ai "

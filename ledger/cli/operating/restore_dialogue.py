@@ -35,8 +35,8 @@ _AGREES |= dict.fromkeys(("không", "khong", "k", "no", "n"), False)
 
 def ask_place(settings: Settings) -> Settings:
     """Return the settings to restore with. If they name no place, `start` would look elsewhere."""
-    named = settings.database_url is not None or "data" in settings.model_fields_set
-    if named or not _agrees(tr("Đây là sổ của cơ quan, vẫn mở bằng «thidua start»?")):
+    has_own_data = settings.database_url is not None or "data" in settings.model_fields_set
+    if has_own_data or not _agrees(tr("Đây là sổ của cơ quan, vẫn mở bằng «thidua start»?")):
         return settings
     return settings.model_copy(update={"data": office_data_directory()})
 
@@ -44,12 +44,12 @@ def ask_place(settings: Settings) -> Settings:
 def ask_keys() -> Path | None:
     """Return the folder of the saved keys, quoted or not; None: they are lost."""
     while True:
-        typed = _ask(tr("Thư mục khóa (keys) đã cất riêng nằm ở đâu? (Mất hẳn thì gõ «mất»)"))
-        if known_as(typed) in {"mất", "mat", "lost"}:
+        answer = _ask(tr("Thư mục khóa (keys) đã cất riêng nằm ở đâu? (Mất hẳn thì gõ «mất»)"))
+        if known_as(answer) in {"mất", "mat", "lost"}:
             return None
-        readings = [typed]
+        readings = [answer]
         with suppress(ValueError):
-            readings.append(" ".join(shlex.split(typed)))
+            readings.append(" ".join(shlex.split(answer)))
         for reading in readings:
             with suppress(RuntimeError):  # an unknown ~user
                 if (folder := Path(reading).expanduser()).is_dir():
@@ -70,24 +70,29 @@ def ask_to_go_on(
             at=made_at,
         )
     )
-    admins, begun = _administrators(owner), None
+    admins, receipt = _administrators(owner), None
     try:
         if not admins or not _agrees(tr("Từ nay ghi tiếp sổ ở máy này?")):
             return
-        by = _ask_who(admins)
+        admin = _ask_who(admins)
         reason = _ask(tr("Vì sao phải phục hồi?"), as_recorded(_REASON))
         paper = DocumentRef(printed=_ask(tr("Theo văn bản nào?"), as_recorded(_NO_PAPER)))
-        with addresses(settings, there=True) as where:
+        with addresses(settings, there=True) as urls:
             keys = keyring(settings)
-            begun = succeed(
-                settings, where, keys, by=by, reason=reason, document=paper, lost_key=lost_key
+            receipt = succeed(
+                settings, urls, keys, by=admin, reason=reason, document=paper, lost_key=lost_key
             )
     finally:
-        if begun is None:
-            again = tr("Chạy lại lệnh vừa rồi để trả lời lại.")
-            say(f"\n{tr('Sổ đã phục hồi nhưng chưa ghi tiếp được.')} {again}")
+        if receipt is None:
+            retry_hint = tr("Chạy lại lệnh vừa rồi để trả lời lại.")
+            say(f"\n{tr('Sổ đã phục hồi nhưng chưa ghi tiếp được.')} {retry_hint}")
             say(next_command(settings, owner, AFTER_LOSS if lost_key else "log succeed"))
-    say(tr("\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.", at=begun.position))
+    say(
+        tr(
+            "\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.",
+            at=receipt.position,
+        )
+    )
     say_new_key(settings, lost_key=lost_key)
     say(tr("\nSổ đã ghi tiếp được. {how}", how=how_to_open(settings, owner)))
 
@@ -107,12 +112,14 @@ def how_to_open(settings: Settings, owner: str) -> str:
 
 def next_command(settings: Settings, owner: str, command: str = "log succeed") -> str:
     """Return the command that lets the ledger record again, in full, for each administrator."""
-    actors = [f"{login}:{by.body}:ADMIN" for by, login in _administrators(owner).items()]
+    actors = [f"{login}:{admin.body}:ADMIN" for admin, login in _administrators(owner).items()]
     words = [*["--lang", "en"] * is_english(), *command.split()]
-    why = "--reason", as_recorded(_REASON), "--document", as_recorded(_NO_PAPER)
+    grounds = "--reason", as_recorded(_REASON), "--document", as_recorded(_NO_PAPER)
     heading = phrase("Lệnh để ghi tiếp (sửa lý do, văn bản cho đúng):")
     actors = actors or [tr("NGƯỜI:CƠ_QUAN:ADMIN")]
-    return joined("\n  ", [heading, *(_command(settings, *words, "--as", a, *why) for a in actors)])
+    return joined(
+        "\n  ", [heading, *(_command(settings, *words, "--as", a, *grounds) for a in actors)]
+    )
 
 
 def _administrators(owner: str) -> dict[Actor, str]:
@@ -123,16 +130,16 @@ def _administrators(owner: str) -> dict[Actor, str]:
             for person, account in local_accounts(ledger).items()
             if account.name and person_called(ledger, account.name) == person
         }
-        return {by: logins.get(by.person, by.person) for by in administrators(ledger)}
+        return {admin: logins.get(admin.person, admin.person) for admin in administrators(ledger)}
 
 
 def _ask_who(admins: dict[Actor, str]) -> Actor:
     while True:
         say(tr("Người quản trị của sổ: {logins}.", logins=[*dict.fromkeys(admins.values())]))
-        typed = known_as(_ask(tr("Tên đăng nhập của bạn?")))
-        for by, login in admins.items():
-            if typed == known_as(login):
-                return by
+        answer = known_as(_ask(tr("Tên đăng nhập của bạn?")))
+        for admin, login in admins.items():
+            if answer == known_as(login):
+                return admin
         say(tr("Đó không phải tên đăng nhập của một người quản trị."))
 
 

@@ -84,13 +84,13 @@ def witness_command(
     secret = secret_file(log_directory(settings))
     if logs is None and invite is None and not (is_there(secret) or clock_is_right):
         raise CannotRun("cần --logs, hoặc in lời mời trước bằng «thidua witness --invite ĐỊA_CHỈ»")
-    known = [] if logs is None else _logs(content_of(logs), str(logs))
+    log_keys = [] if logs is None else _logs(content_of(logs), str(logs))
     key = _key(keys, file, name)
     if name not in {None, key.name}:
         raise CannotRun(f"--name: nhân chứng ở đây đã có tên {key.name}, không đổi được")
     if begin and not is_there(file):
         Witness.begin(file)
-    witness = Witness(file, key, known, posix_seconds, complain)
+    witness = Witness(file, key, log_keys, posix_seconds, complain)
     if clock_is_right:
         witness.trust_clock()
         return say(f"nhân chứng đồng ký tiếp từ {viet_moment(datetime.now(UTC))}")
@@ -162,35 +162,36 @@ def _logs(content: bytes, place: str) -> list[VerifierKey]:
 
     A key with an unsupported signature type is skipped with a warning, as in a policy.
     """
-    found = []
+    log_keys = []
     for number, line in enumerate(content.decode("utf-8", "replace").splitlines(), start=1):
         words = line.split()
         if len(words) == 1 and not line.startswith("#"):
             words = ["log", *words]
         if words[:1] == ["log"] and len(words) > 1:
-            at = f"{place}, {at_line(number)}"
-            if (other := other_key(words[1], at)) is not None:
+            location = f"{place}, {at_line(number)}"
+            if (other := other_key(words[1], location)) is not None:
                 say(
-                    f"{at}: bỏ qua khóa {other}, vì chương trình này chưa kiểm được loại chữ ký "
+                    f"{location}: bỏ qua khóa {other}, "
+                    "vì chương trình này chưa kiểm được loại chữ ký "
                     "đó; nhật ký ấy không được đồng ký",
                     err=True,
                 )
                 continue
-            key = VerifierKey.parse(words[1], at)
+            key = VerifierKey.parse(words[1], location)
             if key.algorithm != ED25519:
-                raise MalformedText(at, "không phải khóa của nhật ký")
-            found.append(key)
-    if not found:
+                raise MalformedText(location, "không phải khóa của nhật ký")
+            log_keys.append(key)
+    if not log_keys:
         raise MalformedText(place, "không có khóa của nhật ký nào")
-    return found
+    return log_keys
 
 
-def _serve(settings: Settings, app: Starlette, what: str) -> None:
+def _serve(settings: Settings, app: Starlette, title: str) -> None:
     from api.main import CannotServe, address_of, listening, run  # noqa: PLC0415 — as `serve` does
 
     try:
-        made = listening(settings.host, settings.port)
+        listener = listening(settings.host, settings.port)
     except CannotServe as reason:
         raise CannotRun(str(reason)) from None
-    made.listen()
-    run(app, made, lambda: say(f"{what}\nSẵn sàng: {address_of(made)}"))
+    listener.listen()
+    run(app, listener, lambda: say(f"{title}\nSẵn sàng: {address_of(listener)}"))

@@ -124,8 +124,8 @@ class Book:
     ) -> float:
         """Write a title and a subtitle in the first `TOP` rows; return their height.
 
-        `repeated_widths` are the widths of the columns that are repeated on every page; the subtitle
-        wraps within them.
+        `repeated_widths` are the widths of the columns that are repeated on every page; the
+        subtitle wraps within them.
         """
         plain = {"border": 0, "text_wrap": False}
         page.write_string(0, 0, title, self.look(**plain, bold=True, font_size=14))
