@@ -486,7 +486,7 @@ def _names_a_cluster(cells: Mapping[str, str]) -> bool:
 def _cluster_name(text: str, heading: str) -> str:
     """Return a cluster's name without the number of its units; a bare number gets its word.
 
-    >>> _cluster_name("Cụm 1 (5 đơn vị)", "Cụm"), _cluster("2", "Khối thi đua")
+    >>> _cluster_name("Cụm 1 (5 đơn vị)", "Cụm"), _cluster_name("2", "Khối thi đua")
     ('Cụm 1', 'Khối thi đua số 2')
     """
     if re.fullmatch(r"\d+|[IVX]+", text):
