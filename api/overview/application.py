@@ -44,7 +44,7 @@ def operator_app(register: Register) -> Starlette:
             return _refusal(request, 503, f"Không đọc được danh sách sổ: {in_words(error)}", {})
         if _is_json(request):
             return Response(answer.model_dump_json(), 200, SAFE_HEADERS, "application/json")
-        return HTMLResponse(_drawn(answer=answer), 200, SAFE_HEADERS)
+        return HTMLResponse(_render(answer=answer), 200, SAFE_HEADERS)
 
     static = StaticFiles(directory=str(files("api.pages") / "static"))
     routes = [Route("/", ledgers), Route("/ledgers.json", ledgers), Mount("/static", static)]
@@ -60,10 +60,10 @@ def _is_json(request: Request) -> bool:
 def _refusal(request: Request, status: int, says: str, headers: dict[str, str]) -> Response:
     if _is_json(request):
         return answered(problem(status, says), SAFE_HEADERS | headers)
-    return HTMLResponse(_drawn(refusal=says), status, SAFE_HEADERS | headers)
+    return HTMLResponse(_render(refusal=says), status, SAFE_HEADERS | headers)
 
 
-def _drawn(**given: object) -> str:
+def _render(**context: object) -> str:
     return ENVIRONMENT.get_template("overview.html").render(
         in_address=(),
         page=Page("Vận hành"),
@@ -72,5 +72,5 @@ def _drawn(**given: object) -> str:
         backup_days=BACKUP_DAYS,
         verification_days=VERIFICATION_DAYS,
         **dict.fromkeys(("menu", "caller", "tour", "offers", "invented", "proof", "refusal"))
-        | given,
+        | context,
     )

@@ -1,4 +1,7 @@
-"""The point in time that a request asked for, as it was typed: an error page offers it again."""
+"""The point in time that a request asked for, as typed, so an error page can show it again.
+
+For example, `?valid_on=31/02/2024` gets a page with that text in its field, and a hint beside it.
+"""
 
 from datetime import datetime
 from typing import NamedTuple
@@ -33,7 +36,10 @@ class AskedCut(NamedTuple):
 
 
 def asked_cut(request: Request, problem: Problem) -> AskedCut | None:
-    """Return what a page was asked for that answers with a problem; None if it was for now."""
+    """Return the point in time of a request that got 404 or 422; None if it named none.
+
+    Other statuses also give None.
+    """
     query = request.query_params
     if problem.status not in {404, 422} or not any(query.get(name) for name in _FIELDS):
         return None
@@ -42,9 +48,13 @@ def asked_cut(request: Request, problem: Problem) -> AskedCut | None:
     for error in problem.errors or ():
         for name in _FIELDS:
             if error.pointer == f"/query/{name}":
-                faults[name] = _ACCEPTED[name] if _unreadable(query.get(name, "")) else error.says
-    refused = {
-        e.pointer.removeprefix("/query/") for e in problem.errors or () if e.code == "not-taken"
+                faults[name] = (
+                    _ACCEPTED[name] if _is_unreadable(query.get(name, "")) else error.says
+                )
+    refused_names = {
+        fault.pointer.removeprefix("/query/")
+        for fault in problem.errors or ()
+        if fault.code == "not-taken"
     }
     return AskedCut(
         request.url.path,
@@ -52,25 +62,27 @@ def asked_cut(request: Request, problem: Problem) -> AskedCut | None:
         valid_on,
         faults,
         tuple(
-            (name, value) for name, value in query.multi_items() if name not in {*_FIELDS, *refused}
+            (name, value)
+            for name, value in query.multi_items()
+            if name not in {*_FIELDS, *refused_names}
         ),
-        as_of if problem.status == 404 and not valid_on and _day(as_of) else "",  # noqa: PLR2004
+        as_of if problem.status == 404 and not valid_on and _is_day(as_of) else "",  # noqa: PLR2004
     )
 
 
-def _unreadable(typed: str) -> bool:
+def _is_unreadable(text: str) -> bool:
     """Return whether a text is neither an event's number, nor a day, nor an instant."""
-    if position_written(typed.strip()) is not None or _day(typed.strip()):
+    if position_written(text.strip()) is not None or _is_day(text.strip()):
         return False
     try:
-        datetime.fromisoformat(typed)
+        datetime.fromisoformat(text)
     except ValueError:
         return True
     return False
 
 
-def _day(typed: str) -> bool:
+def _is_day(text: str) -> bool:
     try:
-        return day_written(typed) is not None
+        return day_written(text) is not None
     except ValueError:
         return False

@@ -29,11 +29,11 @@ def hearing_file_page(
 ) -> Response:
     """Return the hearing file of a disagreement's last report, compared with the journal."""
     answer = hearing_file(ledger, season, dispute, **cut._asdict())
-    whole = whole_dispute(ledger, season, dispute, as_of=answer.as_of.position)
+    full_dispute = whole_dispute(ledger, season, dispute, as_of=answer.as_of.position)
     path = f"/seasons/{season}/disputes/{dispute}/hearing-file"
     names = names_in_season(ledger, season, **cut._asdict())
-    whose = called(whole.matter.raised_by, names)
-    title = f"Hồ sơ giải quyết ý kiến của {whose}, số {dispute}, năm {season}"
+    raiser_name = called(full_dispute.matter.raised_by, names)
+    title = f"Hồ sơ giải quyết ý kiến của {raiser_name}, số {dispute}, năm {season}"
     return render(
         request,
         "hearing.html",
@@ -42,12 +42,12 @@ def hearing_file_page(
             *cut,
             trail=(
                 ("Ý kiến khác nhau", f"/seasons/{season}/disputes"),
-                (f"Ý kiến của {whose}", path.removesuffix("-file")),
+                (f"Ý kiến của {raiser_name}", path.removesuffix("-file")),
                 ("Hồ sơ", path),
             ),
         ),
         answer=answer,
-        dispute=whole,
+        dispute=full_dispute,
         names=names,
         events={event.position: event for event in answer.referred},
     )

@@ -1,4 +1,8 @@
-"""A hat (tư cách): a role at work, its rooms, and the addresses of its pages."""
+"""A hat (tư cách): the role in which a person is working, and the links for that role.
+
+A person may have several roles. Each has its own pages (its "desk", such as `/desk/PC:HEAD`) and
+shortcuts to the pages that it uses most (its "rooms").
+"""
 
 from collections.abc import Mapping
 from typing import NamedTuple
@@ -105,8 +109,10 @@ class Hat(NamedTuple):
     ) -> Hat:
         """Return the hat of a role that works in some seasons, on a page about one or none."""
         scopes = scopes_of(ledger, actor, [season]) if season else present_scopes(ledger, actor)
-        shown = [scope.season for scope in scopes if scope.season and scope.season_state]
-        is_former = bool(shown) and all(is_former_standing_body(ledger, actor, s) for s in shown)
+        page_seasons = [scope.season for scope in scopes if scope.season and scope.season_state]
+        is_former = bool(page_seasons) and all(
+            is_former_standing_body(ledger, actor, code) for code in page_seasons
+        )
         return cls(actor, title, seasons, scopes=scopes, is_former=is_former).about(season)
 
     @property
@@ -137,34 +143,36 @@ class Hat(NamedTuple):
     def rooms(self) -> tuple[tuple[str, str], ...]:
         """Return the pages on which this role does most of its work: name and address."""
         rooms = ROOMS.get(self.actor.role, ())
-        return tuple((says, self.room(to)) for says, to in rooms if self._has_room(to))
+        return tuple((says, self.room(target)) for says, target in rooms if self._has_room(target))
 
-    def _has_room(self, to: str) -> bool:
-        act = to.removeprefix("/loads/")
+    def _has_room(self, target: str) -> bool:
+        act = target.removeprefix("/loads/")
         if act.startswith("/"):
             return True
         may = act in ACTIONS and self.may(act) and not self.is_former
         is_usual = offer_of(act).usual
         return may and any(is_asked(s.rules, act) and is_usual(s.rules) for s in self.scopes)
 
-    def room(self, to: str) -> str:
+    def room(self, target: str) -> str:
         """Return the address of a page or of an act's form, without leaving the season."""
-        if not to.startswith("/"):
-            return self.form_of(to, season=self.season)
-        if self.season and to in _OF_SEASON:
-            return self.in_season(to)
-        asks = self.season and to.startswith(("/loads/", "/unit-list"))
-        return self.link(to) + (f"?{urlencode({'season': self.season})}" if asks else "")
+        if not target.startswith("/"):
+            return self.form_of(target, season=self.season)
+        if self.season and target in _OF_SEASON:
+            return self.in_season(target)
+        asks = self.season and target.startswith(("/loads/", "/unit-list"))
+        return self.link(target) + (f"?{urlencode({'season': self.season})}" if asks else "")
 
-    def offer(self, ledger: Ledger, act: str, /, **given: object) -> str | None:
+    def offer(self, ledger: Ledger, act: str, /, **fields: object) -> str | None:
         """Return the address of an act's form; None if its guard would refuse this role now."""
         # A clerk who has yet to say for whom is held only to the stage.
-        will_name = "on_behalf_of" not in given and self.enters(act) and is_open(ledger, act, given)
-        is_allowed = will_name or allows(ledger, self.actor, act, given)
-        return self.form_of(act, **given) if is_allowed else None
+        will_name = (
+            "on_behalf_of" not in fields and self.enters(act) and is_open(ledger, act, fields)
+        )
+        is_allowed = will_name or allows(ledger, self.actor, act, fields)
+        return self.form_of(act, **fields) if is_allowed else None
 
-    def form_of(self, act: str, **given: object) -> str:
+    def form_of(self, act: str, **fields: object) -> str:
         """Return the address of an act's form in this role, with what is known of it filled in."""
-        known = {name: value for name, value in given.items() if value}
-        query = urlencode(known, doseq=True)
+        filled_fields = {name: value for name, value in fields.items() if value}
+        query = urlencode(filled_fields, doseq=True)
         return self.link(f"/acts/{act}") + (f"?{query}" if query else "")

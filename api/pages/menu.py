@@ -71,52 +71,52 @@ def season_asked(request: Request) -> str | None:
     """Return the season that a link has carried to this page; None if it is not a known one."""
     code = request.query_params.get("season")
     seasons = directory(request.app.state.ledger).seasons if code else ()
-    return code if any(listed.season == code for listed in seasons) else None
+    return code if any(entry.season == code for entry in seasons) else None
 
 
 def usual_season(ledger: Ledger, running: str | None, day: date | None) -> str | None:
     """Return the season for a page that names none: the running one, if it had begun by `day`."""
     if day is None:
         return running
-    begun = [listed.season for listed in directory(ledger).seasons if listed.starts_on <= day]
-    return running if running in begun or not begun else begun[0]
+    begun_seasons = [entry.season for entry in directory(ledger).seasons if entry.starts_on <= day]
+    return running if running in begun_seasons or not begun_seasons else begun_seasons[0]
 
 
 def menu_of(
-    request: Request, at: AtWork, own_season: str | None = None, day: date | None = None
+    request: Request, working: AtWork, own_season: str | None = None, day: date | None = None
 ) -> Menu | None:
     """Return the menu for a request, given its reader's roles; None for people who have none.
 
     `own_season` is that of the event or case on the page, and `day` the one that the reader chose.
     """
     ledger: Ledger = request.app.state.ledger
-    roles, running = at
+    roles, running = working
     if not roles:
         return None
     path: str = request.scope["path"]
-    named = _OF_SEASON.match(path)
-    about = named[1] if named else season_asked(request) or own_season
+    season_match = _OF_SEASON.match(path)
+    page_season = season_match[1] if season_match else season_asked(request) or own_season
     usual = usual_season(ledger, running, day)
-    season = about or usual
-    called = season_in_words(ledger, season, "Năm") if season else ""
+    season = page_season or usual
+    season_name = season_in_words(ledger, season, "Năm") if season else ""
     places, further = _pages(season, log=ledger.log is not None)
     if season and not rules_at_hand(ledger, season).awards:
         places = [(name, path) for name, path in places if name != _AWARDS]
     if any(role.role in INSPECTING for role in roles):
         further = [CASES, *further]
-    here = _place_of(path[named.end(1) :] if named else path)
+    current_place = _place_of(path[season_match.end(1) :] if season_match else path)
     desks = {desk(role): role for role in roles if role.role not in READERS}
     caller: Caller | None = getattr(request.state, "caller", None)
-    own = official_names(ledger).get(caller.person) if caller else None
+    official = official_names(ledger).get(caller.person) if caller else None
     return Menu(
-        tuple(MenuLink(n, p, p == path or n == here) for n, p in places),
+        tuple(MenuLink(name, href, href == path or name == current_place) for name, href in places),
         tuple(
-            MenuLink(role.viet, board_of(role, roles, season), f"{path}/".startswith(f"{p}/"))
-            for p, role in sorted(desks.items(), key=lambda one: one[1].role is Role.ADMIN)
+            MenuLink(role.viet, board_of(role, roles, season), f"{path}/".startswith(f"{href}/"))
+            for href, role in sorted(desks.items(), key=lambda pair: pair[1].role is Role.ADMIN)
         ),
-        own.name if own else roles[0].title,
-        MenuLink(called, f"/seasons/{about}") if about else None,
-        tuple(MenuLink(n, p) for n, p in further),
+        official.name if official else roles[0].title,
+        MenuLink(season_name, f"/seasons/{page_season}") if page_season else None,
+        tuple(MenuLink(name, href) for name, href in further),
         season,
         season != usual,
     )
@@ -142,8 +142,8 @@ def checking_role(roles: Sequence[PresentRole]) -> PresentRole:
 def board_of(role: PresentRole, roles: Sequence[PresentRole], season: str | None) -> str:
     """Return the address of a role's board; it names the season if the role has several."""
     seasons = seasons_of(roles, role.body, role.role)
-    named = season in seasons and len(seasons) > 1
-    return f"{desk(role)}/seasons/{season}/work" if named else f"{desk(role)}/work"
+    names_season = season in seasons and len(seasons) > 1
+    return f"{desk(role)}/seasons/{season}/work" if names_season else f"{desk(role)}/work"
 
 
 _Links = list[tuple[str, str]]
@@ -155,12 +155,15 @@ def _pages(season: str | None, *, log: bool) -> tuple[_Links, _Links]:
     checking = (SUMMARY_CHECK, "/summary-check")
     if season is None:
         return of_ledger, [checking]
-    at = f"/seasons/{season}"
-    places = [("Tổng quan", at), *((name, at + paths[0]) for name, paths in _PLACES.items())]
+    season_path = f"/seasons/{season}"
+    places = [
+        ("Tổng quan", season_path),
+        *((name, season_path + paths[0]) for name, paths in _PLACES.items()),
+    ]
     further = [
-        ("Việc quá hạn", f"{at}/duties"),
-        ("Văn bản, biểu mẫu", f"{at}/papers"),
-        ("Các việc đã ghi", f"{at}/events"),
+        ("Việc quá hạn", f"{season_path}/duties"),
+        ("Văn bản, biểu mẫu", f"{season_path}/papers"),
+        ("Các việc đã ghi", f"{season_path}/events"),
     ]
     return places, [*further, checking, *of_ledger]
 

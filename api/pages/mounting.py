@@ -61,7 +61,7 @@ def _problem_page(request: Request, problem: Problem) -> Response:
     caller, confirmers = getattr(request.state, "caller", None), None
     if problem.title == CLOCK.title:  # the database is well
         everybody = administrators(request.app.state.ledger)
-        confirmers = [one for one in everybody if caller and one.person == caller.person]
+        confirmers = [admin for admin in everybody if caller and admin.person == caller.person]
     return render(
         request,
         "problem.html",

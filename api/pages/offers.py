@@ -1,7 +1,7 @@
-"""Offers (việc liên quan): what somebody may do about the thing that a page shows.
+"""Offers (việc liên quan): links to the commands that apply to what a page shows.
 
-A page need not say what it shows: the names in its address do, such as a season and a unit. Acts
-that name an earlier event are offered on the page of such an event.
+The page's path parameters, such as a season and a unit, identify its subject. A command that refers
+to an earlier event is offered on the page of such an event.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -35,11 +35,11 @@ class Offer(NamedTuple):
     role: str
 
 
-def offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer]:
+def offers(ledger: Ledger, person: str, path_params: Mapping[str, str]) -> list[Offer]:
     """Return the acts that a person may submit about what a page shows, role by role."""
-    about = {name: str(code) for name, code in shown.items() if name in THINGS}
-    key = ("offers", person, ledger.today(), *sorted(about.items()))
-    return ledger.kept.cached(key, lambda: _offers(ledger, person, about))
+    subject = {name: str(code) for name, code in path_params.items() if name in THINGS}
+    key = ("offers", person, ledger.today(), *sorted(subject.items()))
+    return ledger.kept.cached(key, lambda: _offers(ledger, person, subject))
 
 
 def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, str]:
@@ -56,49 +56,53 @@ def debt_forms(
 ) -> Iterator[tuple[str, str]]:
     """Yield the name and filled form of each way that somebody can take, or enter for its body."""
     office = standing_bodies(ledger, ledger.today()).get(council_of(ledger, season))
-    clerk = next((by for by in roles if (by.body, by.role) == (office, Role.STANDING_BODY)), None)
+    clerk = next(
+        (actor for actor in roles if (actor.body, actor.role) == (office, Role.STANDING_BODY)), None
+    )
     for way in debt.ways:
-        owed = way.by or debt.debtor
+        debtor = way.by or debt.debtor
         action = ACTIONS[way.act]
-        asked = {"season": season, **way.asked}
-        by = next(filter(owed.is_owed_by, roles), None)
+        fields = {"season": season, **way.asked}
+        actor = next(filter(debtor.is_owed_by, roles), None)
         says = action.says
         says = "Trả lời Hội đồng" if way.act == "dispute.state-position" else says
         says = names_now(ledger).within(way.label) if way.label else says
-        if not by and clerk and owed.code:
-            by = clerk
-            if owed.role != Role.COUNCIL or STANDING_BODY not in action.may:
-                stead = f"{owed.code}:{owed.role}" if owed.role == Role.MEMBER else owed.code
-                says, asked["on_behalf_of"] = f"Ghi thay: {says}", stead
-        if by and allows(ledger, by, way.act, {"cluster": debt.cluster, **asked}):
-            yield says, f"/desk/{by.body}:{by.role.value}/acts/{way.act}?{urlencode(asked)}"
+        if not actor and clerk and debtor.code:
+            actor = clerk
+            if debtor.role != Role.COUNCIL or STANDING_BODY not in action.may:
+                stead = (
+                    f"{debtor.code}:{debtor.role}" if debtor.role == Role.MEMBER else debtor.code
+                )
+                says, fields["on_behalf_of"] = f"Ghi thay: {says}", stead
+        if actor and allows(ledger, actor, way.act, {"cluster": debt.cluster, **fields}):
+            yield says, f"/desk/{actor.body}:{actor.role.value}/acts/{way.act}?{urlencode(fields)}"
 
 
-def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer]:
-    about = dict(shown)
-    present = at_work(ledger, person, ledger.today(), about.get("season")).roles
+def _offers(ledger: Ledger, person: str, subject: Mapping[str, str]) -> list[Offer]:
+    codes = dict(subject)
+    present = at_work(ledger, person, ledger.today(), codes.get("season")).roles
     roles = [r for r in present if r.role not in READERS]
-    if not about.keys() - {"season"} or not roles:
+    if not codes.keys() - {"season"} or not roles:
         return []
     topic, as_head = "", False
-    if "position" in about:
-        scope, topic, criterion, as_head = event_subject(ledger, int(about["position"]))
-        named = {"season": scope.season, "cluster": scope.cluster, "unit": scope.unit}
-        about |= {name: code for name, code in named.items() if code}
-        about["criterion"] = criterion
-    found, possible = [], [*_about(about, topic)]
+    if "position" in codes:
+        scope, topic, criterion, as_head = event_subject(ledger, int(codes["position"]))
+        scope_codes = {"season": scope.season, "cluster": scope.cluster, "unit": scope.unit}
+        codes |= {name: code for name, code in scope_codes.items() if code}
+        codes["criterion"] = criterion
+    allowed_offers, possible = [], [*_acts_concerning(codes, topic)]
     for role in roles:
-        by = role.actor(person)
+        actor = role.actor(person)
         for action, query in possible:
             is_answer = bool(topic) and action.name == "inquiry.answer"
             if is_answer and role.role is not Role.MEMBER:
                 continue
-            if allows(ledger, by, action.name, about | query):
+            if allows(ledger, actor, action.name, codes | query):
                 # A question to the head is answered as head, also after the term.
                 worn = _as_head(role, scope) if is_answer and as_head else role
                 path = f"{desk(worn)}/acts/{action.name}?{urlencode(query)}"
-                found.append(Offer(action.says, path, worn.viet))
-    return sorted(found, key=attrgetter("role"))
+                allowed_offers.append(Offer(action.says, path, worn.viet))
+    return sorted(allowed_offers, key=attrgetter("role"))
 
 
 def _as_head(member: PresentRole, scope: Scope) -> PresentRole:
@@ -106,23 +110,25 @@ def _as_head(member: PresentRole, scope: Scope) -> PresentRole:
     return member._replace(role=Role.HEAD, title=title)
 
 
-def _about(about: Mapping[str, str], topic: str) -> Iterator[tuple[Action, dict[str, str]]]:
+def _acts_concerning(
+    codes: Mapping[str, str], topic: str
+) -> Iterator[tuple[Action, dict[str, str]]]:
     """Yield the acts that concern the thing, with what their forms are to begin with."""
     for action in ACTIONS.values():
-        if not (path := set(action.parameters)) <= about.keys():
+        if not (path := set(action.parameters)) <= codes.keys():
             continue
-        query = {name: about[name] for name in action.parameters}
+        query = {name: codes[name] for name in action.parameters}
         if topic:
-            named = _naming(action, topic)
-            if named == "disputed" and about["criterion"] and "unit" in about:
-                query |= {"kind": "SCORE", "unit": about["unit"], "criterion": about["criterion"]}
-            if named:
-                yield action, query | {named: about["position"]}
+            event_field = _field_for_topic(action, topic)
+            if event_field == "disputed" and codes["criterion"] and "unit" in codes:
+                query |= {"kind": "SCORE", "unit": codes["unit"], "criterion": codes["criterion"]}
+            if event_field:
+                yield action, query | {event_field: codes["position"]}
         elif path - {"season"}:
             yield action, query
 
 
-def _naming(action: Action, topic: str) -> str:
+def _field_for_topic(action: Action, topic: str) -> str:
     """Return the field of an act that can name an event of this topic; empty if it has none."""
     for name, field in action.body.model_fields.items():
         for topics in marks_of(field, Topics):

@@ -112,17 +112,19 @@ class Page(NamedTuple):
     season: str | None = None
     """The season of what the page shows, if its address names none."""
 
-    def link(self, path: str, fragment: str = "", **asked: str) -> str:
+    def link(self, path: str, fragment: str = "", **params: str) -> str:
         """Return an address with the same point in time, and with what else it asks for.
 
         >>> Page("", as_of=12).link("/seasons/2024/units/A/scorecard", "I.3")
         '/seasons/2024/units/A/scorecard?as_of=12#I.3'
         """
-        asked |= self.time
-        found = address(path)
-        if asked and (query := urlencode({name: value for name, value in asked.items() if value})):
-            found += f"?{query}"
-        return f"{found}#{fragment}" if fragment else found
+        params |= self.time
+        url = address(path)
+        if params and (
+            query := urlencode({name: value for name, value in params.items() if value})
+        ):
+            url += f"?{query}"
+        return f"{url}#{fragment}" if fragment else url
 
     @property
     def time(self) -> dict[str, str]:
@@ -174,7 +176,7 @@ class Page(NamedTuple):
 
     @property
     def moment_typed(self) -> str:
-        """Return the same as people type it: a day as 20/12/2024.
+        """Return `as_of` as people type it: a day as 20/12/2024.
 
         >>> Page("", as_of=end_of_day(date(2024, 12, 20))).moment_typed
         '20/12/2024'
@@ -183,10 +185,10 @@ class Page(NamedTuple):
         return self.moment if day is None else viet_day(day)
 
 
-def _whole_day(at: datetime) -> date | None:
+def _whole_day(moment: datetime) -> date | None:
     """Return the day that ends at an instant; None if it is another instant."""
-    day = at.astimezone(VIETNAM).date()
-    return day if at == end_of_day(day) else None
+    day = moment.astimezone(VIETNAM).date()
+    return day if moment == end_of_day(day) else None
 
 
 class PageCut(NamedTuple):
@@ -215,7 +217,7 @@ CutAsked = Annotated[PageCut, Depends(_cut)]
 
 
 def render(
-    request: Request, template: str, page: Page, *, status: int = 200, **given: object
+    request: Request, template: str, page: Page, *, status: int = 200, **context: object
 ) -> HTMLResponse:
     """Return a page; an answer's cut goes into `Ledger-Position`, and its proof under the page.
 
@@ -223,16 +225,16 @@ def render(
     """
     caller: Caller | None = getattr(request.state, "caller", None)
     ledger: Ledger = request.app.state.ledger
-    failed = status >= _ERRORS and template in _ERROR_PAGES  # not a form with faults in it
+    is_error_page = status >= _ERRORS and template in _ERROR_PAGES  # not a form with faults in it
     menu = menu_of_error(status, caller)
     to_do: list[Offer] = []
-    answer = given.get("answer")
+    answer = context.get("answer")
     card = answer if isinstance(answer, Explanation) else None
     is_refused_as_damaged = status == HTTPStatus.LOCKED  # such a page says so itself
-    chosen = Page("", *time_asked(request.query_params)) if not failed else page
-    if not failed:
+    chosen_time = Page("", *time_asked(request.query_params)) if not is_error_page else page
+    if not is_error_page:
         menu, to_do = (
-            _for_reader(request, caller, page.season, chosen.day) if caller else (None, [])
+            _for_reader(request, caller, page.season, chosen_time.day) if caller else (None, [])
         )
     elif is_refused_as_damaged and caller:
         with suppress(Damaged):
@@ -243,44 +245,46 @@ def render(
     if proof is None and position is not None:
         proof = proof_view(request.app.state.ledger, position)
     query = request.scope["query_string"].decode("latin-1")
-    place = getattr(given.get("form"), "place", {})
+    place = getattr(context.get("form"), "place", {})
     season = request.path_params.get("season") or place.get("season")
-    if season and not failed:
+    if season and not is_error_page:
         page = _with_season_named(page, request.app.state.ledger, season)
-    named = {**place, **request.path_params}
-    about = tuple(named[name] for name in ("unit", "cluster") if name in named)
-    invented = not failed and _is_invented(request)
+    path_codes = {**place, **request.path_params}
+    subjects = tuple(path_codes[name] for name in ("unit", "cluster") if name in path_codes)
+    is_invented = not is_error_page and _is_invented(request)
     if isinstance(event := getattr(answer, "event", None), EventTold):
-        about = _concerned(event)
-    _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, given, about))
+        subjects = _subjects_of(event)
+    _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, context, subjects))
     rules = (
-        _DRAWN.get().rules if invented and season and menu and not is_refused_as_damaged else None
+        _DRAWN.get().rules
+        if is_invented and season and menu and not is_refused_as_damaged
+        else None
     )
     body = ENVIRONMENT.get_template(template).render(
         page=page,
-        chosen_time=chosen,
+        chosen_time=chosen_time,
         shown_at=request.scope["path"] + (f"?{query}" if query else ""),
         in_address=request.query_params.multi_items(),
         caller=caller,
         menu=menu,
         proof=proof,
         offers=to_do,
-        invented=invented,
+        invented=is_invented,
         example_rules=rules if rules and rules.paper and rules.paper.example else None,
         ledger_warning=caller
         and not is_refused_as_damaged
         and ledger.checked.verdicts.last.warning,
         day_in_use=None if template.startswith("guide/") else ledger.today(),
-        tour=strip(request, template, given) if invented and caller else None,
-        **given,
+        tour=strip(request, template, context) if is_invented and caller else None,
+        **context,
     )
-    if caller and caller.reads and not failed:
+    if caller and caller.reads and not is_error_page:
         body = _with_objections(_DRAWN.get(), body)
     body = _with_verdicts(ledger, body)
-    if menu and not failed:
-        ignores_as_of = chosen.as_of is not None and page.as_of is None
+    if menu and not is_error_page:
+        ignores_as_of = chosen_time.as_of is not None and page.as_of is None
         path = request.scope["path"]
-        viewpoint = Viewpoint(path, chosen.time, menu.shown, menu.names_season, ignores_as_of)
+        viewpoint = Viewpoint(path, chosen_time.time, menu.shown, menu.names_season, ignores_as_of)
         body = viewpoint.kept_in(ledger, body)
     response = HTMLResponse(body, status)
     if position is not None:
@@ -294,8 +298,10 @@ _EVENT_LINK = re.compile(r'(<a (?:class="[^"]*" )?href="/events/(\d+)[?#"].*?)</
 def _waiting_files(body: str) -> list[list[DroppedFile]]:
     """Return the files that the reader has dropped as the clerk of a body."""
     drawing = _DRAWN.get()
-    by = drawing.caller and Actor(person=drawing.caller.person, body=body, role=Role.STANDING_BODY)
-    return waiting_files(drawing.ledger, by) if by else []
+    clerk = drawing.caller and Actor(
+        person=drawing.caller.person, body=body, role=Role.STANDING_BODY
+    )
+    return waiting_files(drawing.ledger, clerk) if clerk else []
 
 
 def _desk_for(act: str, **place: str) -> str | None:
@@ -308,25 +314,29 @@ def _with_objections(drawing: _Drawing, body: str) -> str:
     """Mark each link to a contested event, and put the objections to a page's events at its top."""
     ledger, page = drawing.ledger, drawing.page
     is_past = page.as_of is not None or page.valid_on
-    every = objections_at(ledger, ledger.cut(page.as_of, page.valid_on)[0] if is_past else None)
-    if not every:
+    objections = objections_at(
+        ledger, ledger.cut(page.as_of, page.valid_on)[0] if is_past else None
+    )
+    if not objections:
         return body
-    contested = {position for one in every for position in one.events}
+    contested_events = {position for objection in objections for position in objection.events}
 
-    def marked(link: re.Match[str]) -> str:
+    def mark_link(link: re.Match[str]) -> str:
         drawing.shown.add(position := int(link[2]))
-        is_marked = position in contested and "<text" not in link[1]  # a chart has no room
+        is_marked = position in contested_events and "<text" not in link[1]  # a chart has no room
         is_marked = is_marked and f" {CONTESTED}" not in link[1]
         return f'{link[1]} <mark class="contested">{CONTESTED}</mark></a>' if is_marked else link[0]
 
     top, _, main = body.partition("<!--objections-->")
-    main = _EVENT_LINK.sub(marked, main)
+    main = _EVENT_LINK.sub(mark_link, main)
     names = names_over_time(ledger, page.as_of, page.valid_on)
-    said = (with_events(one.words(names)) for one in concerning(every, drawing.shown))
-    banners = [f'<p class="warn">{one}</p>' for one in said]
-    if more := banners[2:]:
-        summary = f"<summary>Còn {len(more)} phản đối nữa</summary>"
-        banners[2:] = ['<details class="fold">', summary, *more, "</details>"]
+    sentences = (
+        with_events(objection.words(names)) for objection in concerning(objections, drawing.shown)
+    )
+    banners = [f'<p class="warn">{text}</p>' for text in sentences]
+    if folded_banners := banners[2:]:
+        summary = f"<summary>Còn {len(folded_banners)} phản đối nữa</summary>"
+        banners[2:] = ['<details class="fold">', summary, *folded_banners, "</details>"]
     return "".join([top, *banners, main])
 
 
@@ -349,9 +359,9 @@ def _with_verdicts(ledger: Ledger, body: str) -> str:
     answers = signatures_of(ledger, (file for _, file in marks))
 
     def line(mark: re.Match[str]) -> str:
-        answer, whole = answers.get(mark[2]), mark[1] == "verdict"
-        is_told = answer and (whole or answer.verdict in FAULTY)
-        return f" · {draw(answer, whole=whole)}" if is_told else ""
+        answer, is_full = answers.get(mark[2]), mark[1] == "verdict"
+        is_told = answer and (is_full or answer.verdict in FAULTY)
+        return f" · {draw(answer, whole=is_full)}" if is_told else ""
 
     return _VERDICT.sub(line, body)
 
@@ -359,19 +369,19 @@ def _with_verdicts(ledger: Ledger, body: str) -> str:
 def _is_invented(request: Request) -> bool:
     """Return whether the ledger holds the demo and nothing else."""
     ledger: Ledger = request.app.state.ledger
-    invented = request.app.state.identity.choosing.is_invented
-    return ledger.kept.cached("invented", lambda: bool(invented(ledger)))
+    holds_only_demo = request.app.state.identity.choosing.is_invented
+    return ledger.kept.cached("invented", lambda: bool(holds_only_demo(ledger)))
 
 
 def _with_season_named(page: Page, ledger: Ledger, season: str) -> Page:
     """Return a page whose title and trail call a school year by its years, not by its code."""
-    coded, named = f"năm {season}", season_in_words(ledger, season)
+    by_code, by_years = f"năm {season}", season_in_words(ledger, season)
 
-    def said(text: str) -> str:
-        return text.removesuffix(coded) + named if text.endswith(coded) else text
+    def rename(text: str) -> str:
+        return text.removesuffix(by_code) + by_years if text.endswith(by_code) else text
 
-    trail = tuple((said(name), path) for name, path in page.trail)
-    return page._replace(title=said(page.title), trail=trail)
+    trail = tuple((rename(name), path) for name, path in page.trail)
+    return page._replace(title=rename(page.title), trail=trail)
 
 
 def _for_reader(
@@ -399,12 +409,12 @@ def address(path: str) -> str:
 _UNCHANGED = re.compile(r"[A-Za-z0-9/+:._-]*")
 
 
-def instant(at: datetime) -> str:
+def instant(moment: datetime) -> str:
     """Return an instant in the format of RFC 3339, in UTC."""
-    return at.astimezone(UTC).isoformat().replace("+00:00", "Z")
+    return moment.astimezone(UTC).isoformat().replace("+00:00", "Z")
 
 
-def said(code: str | None, names: Mapping[str, str]) -> str:
+def name_of_code(code: str | None, names: Mapping[str, str]) -> str:
     """Return the name of a code, a dash for None, and the code itself if it has no name."""
     return "—" if code is None else names.get(code, code)
 
@@ -434,19 +444,19 @@ def reports_lacking(season: str, page: Page) -> list[tuple[PaperKind, str | None
 
 def layer_said(code: str | None) -> str:
     """Return the name of a layer of figures under the regulation of the page."""
-    return said(code, with_last_layer(layer_names(rules_of().scoring), rules_of()))
+    return name_of_code(code, with_last_layer(layer_names(rules_of().scoring), rules_of()))
 
 
 def stage_said(code: str | None) -> str:
     """Return the name of a scorecard's stage under the regulation of the page."""
-    return said(code, stages_under(rules_of()))
+    return name_of_code(code, stages_under(rules_of()))
 
 
-def award_said(code: str | None, under: str | None = None) -> str:
+def award_said(code: str | None, regulation_id: str | None = None) -> str:
     """Return the short name of an award under a regulation; without one, under that of the page."""
     if code is None:
         return "—"
-    rules = rules_of(under)
+    rules = rules_of(regulation_id)
     drawing = _DRAWN.get(None)
     return award_named(drawing.ledger, code, rules) if drawing else rules.award_label(code)
 
@@ -477,19 +487,19 @@ def clause_link(clause: str | None, under: str | None = None) -> Markup:
     Markup('<a class="clause" href="/clauses/B.II.2">điều khoản B.II.2</a>')
     """
     rules = rules_of(under)
-    own = rules.cite(clause)
+    citation = rules.cite(clause)
     return (
-        _linked(own, rules.id, clause_said(own, rules))
-        if own
+        _clause_anchor(citation, rules.id, clause_said(citation, rules))
+        if citation
         else Markup("không có điều khoản riêng")
     )
 
 
 @lru_cache(maxsize=4_096)
-def _linked(clause: str, under: str, says: str) -> Markup:
+def _clause_anchor(clause: str, regulation_id: str, says: str) -> Markup:
     """Return the link to a clause. It is drawn once: a regulation has few, and pages many links."""
-    asked = {"regulation": under} if under != DEFAULT else {}
-    return _CLAUSE.format("clause", address(f"/clauses/{clause}"), _query(asked), says)
+    params = {"regulation": regulation_id} if regulation_id != DEFAULT else {}
+    return _CLAUSE.format("clause", address(f"/clauses/{clause}"), _query(params), says)
 
 
 def event_clause(event: EventTold, before: str = "") -> Markup:
@@ -499,18 +509,18 @@ def event_clause(event: EventTold, before: str = "") -> Markup:
 
 
 def reading_link(
-    rule: str | None, clause: str | None, under: str | None = None, before: str = ""
+    rule: str | None, clause: str | None, regulation_id: str | None = None, before: str = ""
 ) -> Markup:
     """Return the link to how the ledger understands a clause; only shipped ones have readings.
 
     >>> reading_link("R-17", "B.II.2")
     Markup('<a class="plain" href="/clauses/B.II.2?reading=R-17#readings">cách hiểu của sổ</a>')
     """
-    rules = rules_of(under)
+    rules = rules_of(regulation_id)
     if not (rule and clause and rules.is_shipped):
         return Markup()
-    asked = {"regulation": rules.id} if rules.id != DEFAULT else {}
-    query = f"{_query({**asked, 'reading': rule})}#readings"
+    params = {"regulation": rules.id} if rules.id != DEFAULT else {}
+    query = f"{_query({**params, 'reading': rule})}#readings"
     path = address(f"/clauses/{clause}")
     return before + _CLAUSE.format("plain", path, query, "cách hiểu của sổ")
 
@@ -518,8 +528,8 @@ def reading_link(
 _CLAUSE = Markup('<a class="{}" href="{}{}">{}</a>')
 
 
-def _query(asked: Mapping[str, str]) -> str:
-    return f"?{urlencode(asked)}" if asked else ""
+def _query(params: Mapping[str, str]) -> str:
+    return f"?{urlencode(params)}" if params else ""
 
 
 def called(code: str | None, names: Mapping[str, str], on: date | None = None) -> str:
@@ -550,11 +560,12 @@ def sentence_about(event: EventTold, names: Mapping[str, str]) -> str:
         return words.attributed(event)
     papers = [paper.printed for paper in event.documents]
     return for_officials(
-        words.attributed(event), names, event.on, about=_concerned(event), keep=papers
+        words.attributed(event), names, event.on, about=_subjects_of(event), keep=papers
     )
 
 
-def _concerned(event: EventTold) -> tuple[str, ...]:
+def _subjects_of(event: EventTold) -> tuple[str, ...]:
+    """Return the codes in an event's stream id, and the code of its author's organisation."""
     return (*event.stream.split("/")[1:], event.author.body)
 
 
@@ -600,15 +611,15 @@ def role_said(code: str) -> str:
 
 
 def official_said(person: str, *, apart: bool = False) -> str:
-    """Return what the page's reader is told in place of an official's code.
+    """Return how to describe an official to the page's reader, instead of by their code.
 
-    `apart`: the page says their role and place itself, so only what it does not say.
+    With `apart`, leave out the role and organisation, because the page already shows them.
     """
     drawing = _DRAWN.get(None)
     if drawing is None or drawing.caller is None:
         return ""
-    said = official_apart if apart else official_called
-    return said(drawing.ledger, person, drawing.caller.person)
+    describe = official_apart if apart else official_called
+    return describe(drawing.ledger, person, drawing.caller.person)
 
 
 def reader_inspects() -> bool:
@@ -620,9 +631,10 @@ def reader_inspects() -> bool:
 def mend_link(
     event: EventTold | int | None, says: str = "Sửa sai", *, whole: bool = False
 ) -> Markup:
-    """Return the link to the correction of an event, for a reader who may make it; else nothing.
+    """Return the link to correct an event; empty if the reader may not correct it.
 
-    `whole` means all that its act recorded. That of a void event leads to restoring it.
+    With `whole`, the link corrects all events of the same command. The link of a voided event leads
+    to restoring it.
     """
     drawing = _DRAWN.get()
     if not event or drawing.caller is None or drawing.page.as_of is not None:
@@ -630,22 +642,22 @@ def mend_link(
     ledger, position = drawing.ledger, event if isinstance(event, int) else event.position
     person, restorer = drawing.caller.person, None
     if isinstance(event, int):
-        topic, stream, by = origin_of(ledger, position)
+        topic, stream, author = origin_of(ledger, position)
     else:
-        topic, stream, by = event.topic, event.stream, event.by
+        topic, stream, author = event.topic, event.stream, event.by
         takes_back = topic == EnteredInError.topic and not meant_by(ledger, position)[1]
         is_void = bool(event.voided_by) and not replacement(ledger, event.voided_by)
         says = "Khôi phục" if is_void != takes_back else says
         says += " lần sửa" if takes_back and not is_void and undone_by(ledger, position) else ""
         if is_void != takes_back:
             restorer = role_to_restore(ledger, person, event.voided_by or position)
-    role = role_to_mend(ledger, person, stream, by) or restorer
+    role = role_to_mend(ledger, person, stream, author) or restorer
     if topic in COMPUTED or not role or is_locked_for(ledger, role.role, stream, topic):
         return Markup()
     if (
         says == "Sửa sai"
         and topic != EnteredInError.topic
-        and may_only_void(ledger, person, stream, by)
+        and may_only_void(ledger, person, stream, author)
     ):
         says = "Bỏ nếu ghi sai"
     return _MEND.format(position, "?whole=1" if whole else "", says)
@@ -665,8 +677,8 @@ def debt_links(season: str, debt: Debt) -> list[tuple[str, str]]:
     if drawing.caller is None or drawing.page.as_of is not None or drawing.page.valid_on:
         return []
     ledger, person = drawing.ledger, drawing.caller.person
-    held = at_work(ledger, person, ledger.today(), season).roles
-    roles = [role.actor(person) for role in held]
+    present_roles = at_work(ledger, person, ledger.today(), season).roles
+    roles = [role.actor(person) for role in present_roles]
     return [*debt_forms(ledger, season, debt, roles)]
 
 
@@ -676,8 +688,8 @@ def with_events(text: str) -> Markup:
     >>> with_events("đã ghi lại ở sự kiện số 12")
     Markup('đã ghi lại ở <a class="event" href="/events/12">sự kiện số 12</a>')
     """
-    linked = r'<a class="event" href="/events/\1">\g<0></a>'
-    return Markup(re.sub(r"sự kiện số (\d+)", linked, str(escape(text))))  # noqa: S704 — escaped
+    link_template = r'<a class="event" href="/events/\1">\g<0></a>'
+    return Markup(re.sub(r"sự kiện số (\d+)", link_template, str(escape(text))))  # noqa: S704 — escaped
 
 
 @dataclass
@@ -740,12 +752,12 @@ def _environment() -> Environment:
         counted=counted,
         day=viet_day,
         moment=viet_moment,
-        local_day=lambda at: at.astimezone(VIETNAM).date(),
+        local_day=lambda moment: moment.astimezone(VIETNAM).date(),
         instant=instant,
         signed=signed,
         whole=viet_whole,
         uncapped=lambda text: text[:1].lower() + text[1:],
-        said=said,
+        said=name_of_code,
         award=award_said,
         layer=layer_said,
         season=season_said,
@@ -777,7 +789,7 @@ def _environment() -> Environment:
         page=_DrawnPage(),
         waiting_files=_waiting_files,
         desk_for=_desk_for,
-        offered=lambda hat, act, /, **given: hat and hat.offer(_DRAWN.get().ledger, act, **given),
+        offered=lambda hat, act, /, **fields: hat and hat.offer(_DRAWN.get().ledger, act, **fields),
         given_to_page=lambda: _DRAWN.get().given,
         reader_inspects=reader_inspects,
         rules_of=rules_of,
@@ -794,7 +806,7 @@ def _environment() -> Environment:
         corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),
         replacement=lambda event: replacement(_DRAWN.get().ledger, event.voided_by),
         doubted_by=lambda position: doubted_by(_DRAWN.get().ledger, position),
-        set_back_by=lambda position, at: set_back_by(_DRAWN.get().ledger, position, at),
+        set_back_by=lambda position, moment: set_back_by(_DRAWN.get().ledger, position, moment),
         entry_of=lambda stream, **facts: entry_of(_DRAWN.get().ledger, stream, **facts),
         undone_by=lambda position: undone_by(_DRAWN.get().ledger, position),
         meant_by=lambda position: meant_by(_DRAWN.get().ledger, position),

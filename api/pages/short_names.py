@@ -21,13 +21,13 @@ def short_names(codes: Iterable[str], names: Mapping[str, str]) -> dict[str, str
     >>> short_names("AB", {"A": "Cụm thi đua số 6, các xã", "B": "Khối thi đua các phòng, ban"})
     {'A': 'Cụm 6', 'B': 'Phòng, ban'}
     """
-    whole = {code: names.get(code, code) for code in codes}
+    full_names = {code: names.get(code, code) for code in codes}
     short: dict[str, str] = {}
     units: dict[str, list[str]] = {}
     clusters: dict[str, list[str]] = {}
-    for code, name in whole.items():
-        if numbered := _NUMBERED.match(name):
-            short[code] = f"{numbered[1]} {numbered[2]}"
+    for code, name in full_names.items():
+        if number_match := _NUMBERED.match(name):
+            short[code] = f"{number_match[1]} {number_match[2]}"
         elif cluster := _CLUSTER.match(name):
             clusters[code] = (cluster[1][0].upper() + cluster[1][1:]).split()
         elif name.startswith(("Cụm ", "Khối ")):
@@ -39,29 +39,31 @@ def short_names(codes: Iterable[str], names: Mapping[str, str]) -> dict[str, str
     end = _shared_place(list(clusters.values()))
     short |= {code: " ".join(words[: len(words) - end]) for code, words in clusters.items()}
     uses = Counter(short.values())
-    return {code: short[code] if uses[short[code]] == 1 else name for code, name in whole.items()}
+    return {
+        code: short[code] if uses[short[code]] == 1 else name for code, name in full_names.items()
+    }
 
 
 def _shared_kind(names: Sequence[Sequence[str]]) -> int:
     """Return how many first words all names share before their proper names begin."""
-    found = 0
-    for n in range(1, min(map(len, names)) if len(names) > 1 else 0):
-        word = names[0][n - 1]
-        if any(name[n - 1] != word for name in names):
+    shared_count = 0
+    for count in range(1, min(map(len, names)) if len(names) > 1 else 0):
+        word = names[0][count - 1]
+        if any(name[count - 1] != word for name in names):
             break
-        ends_kind = word.islower() or word.isupper() or (n == 1 and word in _KINDS)
-        if ends_kind and all(name[n][0].isupper() and len(name[n]) > 1 for name in names):
-            found = n
-    return found
+        ends_kind = word.islower() or word.isupper() or (count == 1 and word in _KINDS)
+        if ends_kind and all(name[count][0].isupper() and len(name[count]) > 1 for name in names):
+            shared_count = count
+    return shared_count
 
 
 def _shared_place(names: Sequence[Sequence[str]]) -> int:
     """Return how many last words all names share, if they are the name of a place."""
-    found = 0
-    for n in range(1, min(map(len, names)) if len(names) > 1 else 0):
-        word = names[0][-n]
-        if not word.istitle() or any(name[-n] != word for name in names):
+    shared_count = 0
+    for count in range(1, min(map(len, names)) if len(names) > 1 else 0):
+        word = names[0][-count]
+        if not word.istitle() or any(name[-count] != word for name in names):
             break
-        if not any(name[-n - 1] in {"xã", "phường", "tỉnh", "phố"} for name in names):
-            found = n
-    return found
+        if not any(name[-count - 1] in {"xã", "phường", "tỉnh", "phố"} for name in names):
+            shared_count = count
+    return shared_count

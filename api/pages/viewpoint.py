@@ -67,8 +67,10 @@ class Viewpoint(NamedTuple):
             return html
         foreign_events: set[str] = set()
         if self.season and self.names_season:
-            linked = {int(position) for position in _EVENT_LINK.findall(html)}
-            foreign_events = {f"/events/{p}" for p in events_outside(ledger, self.season, linked)}
+            positions = {int(position) for position in _EVENT_LINK.findall(html)}
+            foreign_events = {
+                f"/events/{position}" for position in events_outside(ledger, self.season, positions)
+            }
         html = _LINK.sub(lambda link: self._link(link, foreign_events), html)
         return _SEARCH_FORM.sub(self._form, html)
 
@@ -80,15 +82,15 @@ class Viewpoint(NamedTuple):
         query = dict(parse_qsl(target.query))
         own_time = {name: query[name] for name in TIME_PARAMETERS if name in query}
         names_other_time = 'class="today"' in before or not own_time.items() <= self.time.items()
-        added: dict[str, str] = {}
+        params: dict[str, str] = {}
         if self.time and not own_time and not names_other_time and self._leaves(target.path, query):
             after += _LEAVES
             text += "" if 'class="brand"' in before else " (hôm nay)"
         elif not names_other_time:
-            added |= self.time
+            params |= self.time
         if target.path in foreign_events or not target.path.startswith("/events/"):
-            added |= self._season_for(target.path)
-        missing = urlencode({name: value for name, value in added.items() if name not in query})
+            params |= self._season_for(target.path)
+        missing = urlencode({name: value for name, value in params.items() if name not in query})
         target = target._replace(query="&".join(filter(None, (target.query, missing))))
         return f'<a {before}href="{escape(target.geturl())}"{after}>{text}</a>'
 
@@ -112,10 +114,10 @@ class Viewpoint(NamedTuple):
         action = tag.partition('action="')[2].partition('"')[0]
         if _OF_THE_PRESENT.match(action):
             return form[0]
-        kept = {**self.time, **self._season_for(action or self.path)}
+        params = {**self.time, **self._season_for(action or self.path)}
         hidden = (
             f'<input type="hidden" name="{name}" value="{escape(value)}">'
-            for name, value in kept.items()
+            for name, value in params.items()
             if f'name="{name}"' not in fields
         )
         return "".join((tag, *hidden, fields))

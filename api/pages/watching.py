@@ -1,4 +1,4 @@
-"""Lets many people watch a busy season without holding up those who record (ADR 56)."""
+"""Share one query result among a busy season's viewers, so they don't slow writers (ADR 56)."""
 
 from collections.abc import Callable, Hashable
 from time import monotonic, sleep
@@ -24,8 +24,8 @@ def watched[T](ledger: Ledger, key: Hashable, came: float, ask: Callable[[], T])
         sleep(max(pauses_until - monotonic(), 0))
     began, head = monotonic(), ledger.journal.head()[0]
     answer = ask()
-    ended = monotonic()
+    ended_at = monotonic()
     is_busy = ledger.journal.head()[0] - head >= _BUSY
-    pause = min(_PAUSE * (ended - began), _LONGEST_PAUSE) if is_busy else 0
-    last[key] = answer, began, ended + pause
+    pause = min(_PAUSE * (ended_at - began), _LONGEST_PAUSE) if is_busy else 0
+    last[key] = answer, began, ended_at + pause
     return answer

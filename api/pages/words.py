@@ -61,8 +61,8 @@ def is_own_decision(event: EventTold) -> bool:
 def attributed(event: EventTold) -> str:
     """Return an event's sentence, without naming the head for what others did."""
     if event.topic in {SelfScoreMissing.topic, ScorecardReturned.topic, ExplanationAnswered.topic}:
-        by = event.author  # `for_officials` chooses between a head's two titles
-        title = by.role_name if by.role == "STANDING_BODY" else "Cụm, khối trưởng"
+        author = event.author  # `for_officials` chooses between a head's two titles
+        title = author.role_name if author.role == "STANDING_BODY" else "Cụm, khối trưởng"
         return event.says.replace("Cụm trưởng", title, 1)
     return as_nominated(event)
 

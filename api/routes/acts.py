@@ -93,26 +93,28 @@ class ActRoute(Route):
             try:
                 return await handle(request)
             except PartlyReadError as partly:
-                besides = await run_in_threadpool(_besides, request, str(self.operation_id), partly)
+                besides = await run_in_threadpool(
+                    _rule_violations, request, str(self.operation_id), partly
+                )
                 raise RequestValidationError([*partly.errors(), *besides]) from None
 
         return telling
 
 
-def _besides(request: Request, name: str, partly: PartlyReadError) -> list[dict[str, Any]]:
+def _rule_violations(request: Request, name: str, partly: PartlyReadError) -> list[dict[str, Any]]:
     """Check the well-formed fields of a partly malformed request against the business rules.
 
     Return the violations of the command `name` in FastAPI's validation error format. The list is
     empty if the request has no identified author.
     """
-    if (by := acting_in(request)) is None:
+    if (actor := acting_in(request)) is None:
         return []
     unread = [d["loc"][1:] for d in partly.errors()]
     path = request.path_params
-    refused = refused_besides(ledger_of(request), name, path, partly.body, unread, by=by)
+    refusal = refused_besides(ledger_of(request), name, path, partly.body, unread, by=actor)
     return [
-        {"type": "invalid", "loc": ("body", *f.path), "msg": f.says, "fault": f}
-        for f in (refused.errors if refused else ())
+        {"type": "invalid", "loc": ("body", *fault.path), "msg": fault.says, "fault": fault}
+        for fault in (refusal.errors if refusal else ())
     ]
 
 
@@ -172,10 +174,10 @@ def _endpoint(action: Action) -> Callable[..., Recorded]:
         by: Acting,
         idempotency_key: IdempotencyKey,
         wait: Wait = None,
-        **given: Any,  # noqa: ANN401 — the types come from the command's signature
+        **arguments: Any,  # noqa: ANN401 — the types come from the command's signature
     ) -> Recorded:
-        body, version = given.pop("sent"), given.pop("if_match", None)
-        path = {name: str(value) for name, value in given.items()}
+        body, version = arguments.pop("sent"), arguments.pop("if_match", None)
+        path = {name: str(value) for name, value in arguments.items()}
         receipt = _put(
             lambda: put(
                 ledger,
@@ -195,17 +197,19 @@ def _endpoint(action: Action) -> Callable[..., Recorded]:
             answer = _with_awaited_proof(request, ledger, answer)
         response.headers["Ledger-Position"] = str(answer.position)
         if receipt.events:
-            response.headers["ETag"] = etag(_shown(action, path, receipt).version)
+            response.headers["ETag"] = etag(_etag_event(action, path, receipt).version)
             response.headers["Location"] = f"/v1/events/{answer.position}"
         return answer
 
     parameters = [
-        p for p in inspect.signature(endpoint).parameters.values() if p.kind is not p.VAR_KEYWORD
+        param
+        for param in inspect.signature(endpoint).parameters.values()
+        if param.kind is not param.VAR_KEYWORD
     ]
-    own: dict[str, Any] = {n: Annotated[action.hints[n], Path()] for n in action.parameters}
-    own["sent"] = action.body
+    extra_types: dict[str, Any] = {n: Annotated[action.hints[n], Path()] for n in action.parameters}
+    extra_types["sent"] = action.body
     if action.stream is not None:
-        own["if_match"] = IfMatch
+        extra_types["if_match"] = IfMatch
     endpoint.__signature__ = inspect.Signature(  # type: ignore[attr-defined]
         [
             *parameters,
@@ -216,7 +220,7 @@ def _endpoint(action: Action) -> Callable[..., Recorded]:
                     annotation=kind,
                     default=None if name == "if_match" else inspect.Parameter.empty,
                 )
-                for name, kind in own.items()
+                for name, kind in extra_types.items()
             ),
         ]
     )
@@ -231,15 +235,15 @@ def recorded(receipt: Receipt, head: int) -> Recorded:
     return Recorded(
         events=tuple(
             EventRecorded(
-                position=e.position,
-                stream=e.stream,
-                version=e.version,
-                topic=e.topic,
-                recorded_at=e.recorded_at,
-                on=e.on.isoformat(),
-                says=e.facts.words(),
+                position=event.position,
+                stream=event.stream,
+                version=event.version,
+                topic=event.topic,
+                recorded_at=event.recorded_at,
+                on=event.on.isoformat(),
+                says=event.facts.words(),
             )
-            for e in receipt.events
+            for event in receipt.events
         ),
         position=receipt.position if receipt.events else head,
         again=receipt.again,
@@ -261,11 +265,11 @@ def _with_awaited_proof(request: Request, ledger: Ledger, answer: Recorded) -> R
         with suppress(PromisesBroken):  # the next command fails on this, and explains the fix
             ledger.journal.wait_promised(answer.position, seconds)
         proof = awaited(ledger, answer.position, seconds, has_left=has_left)
-    written = None
+    proof_text = None
     if proof.state is Proven.WITNESSED and ledger.log is not None:
-        found = ledger.log.proof(answer.position)
-        written = found.text() if found else None
-    return answer.model_copy(update={"proof": proof, "tlog_proof": written})
+        inclusion = ledger.log.proof(answer.position)
+        proof_text = inclusion.text() if inclusion else None
+    return answer.model_copy(update={"proof": proof, "tlog_proof": proof_text})
 
 
 def _put(act: Callable[[], Receipt]) -> Receipt:
@@ -280,7 +284,7 @@ def _put(act: Callable[[], Receipt]) -> Receipt:
         raise invalid from None
 
 
-def _shown(action: Action, path: dict[str, str], receipt: Receipt) -> AnyRecorded:
+def _etag_event(action: Action, path: dict[str, str], receipt: Receipt) -> AnyRecorded:
     """Return the recorded event whose stream version becomes the response's ETag.
 
     This is the command's last event on the stream that If-Match refers to. If there is no such

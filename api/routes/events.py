@@ -160,12 +160,12 @@ def events(  # noqa: PLR0913 — as the route
     if answer.resume:
         response.headers["Ledger-Resume"] = answer.resume
     if answer.next is not None:
-        kept = {
+        carried_params = {
             "as_of": None if cut.as_of is None else answer.as_of.position, "valid_on": cut.valid_on,
             **only._asdict(), "facts": facts and "true", "resume": answer.resume,
         }  # fmt: skip
-        asked = {name: value for name, value in kept.items() if value}
-        link_next(response, "/v1/events", after=answer.next, limit=limit, **asked)
+        params = {name: value for name, value in carried_params.items() if value}
+        link_next(response, "/v1/events", after=answer.next, limit=limit, **params)
     return marked(response, answer)
 
 

@@ -72,7 +72,7 @@ _FORMS_ASKED = {
 FeedName = StrEnum("FeedName", {name.upper(): name for name in SERVED})  # type: ignore[misc]
 
 
-async def _sent(request: Request) -> QueryParams:
+async def _query_params(request: Request) -> QueryParams:
     return request.query_params
 
 
@@ -161,7 +161,7 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     unverified: Annotated[
         bool, Query(description="Vẫn lấy số liệu khi sổ không qua kiểm chứng.")
     ] = False,
-    sent: Annotated[QueryParams | None, Depends(_sent)] = None,
+    sent: Annotated[QueryParams | None, Depends(_query_params)] = None,
 ) -> Response:
     """Return a feed's next rows in order of last change, and the point in time they reflect.
 
@@ -179,28 +179,28 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     In `eligibility`, the `headline` ELIGIBLE means eligible for some award, perhaps one below
     `requested`. `requested_met` says whether the unit may get the requested award itself.
     """
-    asked = FeedRequest(
+    feed_request = FeedRequest(
         feed.value, season, cluster, as_of, valid_on, after or None, resume, cursor, limit, live,
         unverified,
     )  # fmt: skip
-    _check_parameters(sent or QueryParams(), asked)
+    _check_parameters(sent or QueryParams(), feed_request)
     form = _form(format, accept, comma=decimal == "comma")
     if form.media_type != JSON and limit is None and cursor is None:
-        response = _whole(ledger, asked, form, _media(form, accept))
+        response = _whole_feed(ledger, feed_request, form, _media(form, accept))
     else:
-        page = read_page(ledger, asked)
+        page = read_page(ledger, feed_request)
         text = _page_text(form, page)
         response = Response(text, media_type=_media(form, accept), headers=_resuming(page.resume))
         marked(response, page)
         if page.next is not None:
-            kept = {
+            carried_params = {
                 "cursor": page.next, "limit": limit or LIMIT,
                 "as_of": None if as_of is None else page.as_of.position,
                 "format": format, "decimal": decimal, "season": season, "cluster": cluster,
                 "resume": page.resume, "live": "true" if live else None,
                 "unverified": "true" if unverified else None,
             }  # fmt: skip
-            query = {name: value for name, value in kept.items() if value is not None}
+            query = {name: value for name, value in carried_params.items() if value is not None}
             link_next(response, f"/v1/feeds/{feed.value}", **query)
     response.headers["Vary"] = "Accept"
     return response
@@ -208,12 +208,14 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
 
 def _check_parameters(query: QueryParams, feed_request: FeedRequest) -> None:
     """Raise NotServed (422) for parameters of the route that this request has no use for."""
-    accepted = (*feed_request.accepted, "format", "decimal")
-    unused = [name for name in query if name not in accepted]
-    if feed_request.after is None and "after" in unused:  # generated clients send 0 to every feed
-        unused.remove("after")
-    if unused:
-        raise not_taken(f"luồng {feed_request.name}", unused, (), accepted)
+    accepted_names = (*feed_request.accepted, "format", "decimal")
+    unused_names = [name for name in query if name not in accepted_names]
+    if (
+        feed_request.after is None and "after" in unused_names
+    ):  # generated clients send 0 to every feed
+        unused_names.remove("after")
+    if unused_names:
+        raise not_taken(f"luồng {feed_request.name}", unused_names, (), accepted_names)
 
 
 def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
@@ -222,29 +224,33 @@ def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
     Decimal commas imply CSV whatever the header says, because spreadsheets accept any media type.
     """
     if not comma:
-        return _FORMS_ASKED[named] if named else FeedFormat(chosen(accept))
+        return _FORMS_ASKED[named] if named else FeedFormat(preferred_media_type(accept))
     expect_csv(named)
     return FeedFormat(CSV, comma=True)
 
 
-def expect_csv(named: str | None) -> None:
+def expect_csv(format_name: str | None) -> None:
     """Raise NotServed (422) if a request for decimal commas names a format other than CSV."""
-    if named not in {None, Format.CSV}:
+    if format_name not in {None, Format.CSV}:
         says = "decimal=comma chỉ dùng với format=csv"
         raise NotServed(
             422, says, errors=[field_problem(Fault(says, code="invalid"), "/query/decimal")]
         )
 
 
-def _whole(ledger: Ledger, feed_request: FeedRequest, form: FeedFormat, media: str) -> Response:
+def _whole_feed(
+    ledger: Ledger, feed_request: FeedRequest, form: FeedFormat, media: str
+) -> Response:
     """Return a whole feed as a file download.
 
     The file is written to disk before anything is sent. So a failure gives an error status instead
     of a truncated file, the length is known, and a slow client holds no database connection.
     """
-    with read_whole(ledger, feed_request) as whole:
-        file = kept_file(text_of(form, whole.columns, whole.rows, decimals_of(feed_request.name)))
-    position = whole.at.position
+    with read_whole(ledger, feed_request) as snapshot:
+        file = kept_file(
+            text_of(form, snapshot.columns, snapshot.rows, decimals_of(feed_request.name))
+        )
+    position = snapshot.at.position
     try:
         token = resume_after(ledger, feed_request, position)
     except BaseException:
@@ -270,31 +276,31 @@ def _resuming(token: str | None) -> dict[str, str]:
 
 def _media(form: FeedFormat, accept: str) -> str:
     """Return the response's content type, using the older JSON Lines name if the client did."""
-    named = accept.lower()
-    older = form.media_type == LINES and OLDER_LINES in named and LINES not in named
+    header = accept.lower()
+    older = form.media_type == LINES and OLDER_LINES in header and LINES not in header
     return MEDIA[form.media_type].replace(LINES, OLDER_LINES) if older else MEDIA[form.media_type]
 
 
-def chosen(accept: str) -> str:
+def preferred_media_type(accept: str) -> str:
     """Return the supported media type that an Accept header prefers.
 
     Raises NotServed (406) if the header accepts none of them.
 
-    >>> chosen("text/csv;q=0.9, application/*;q=0.5"), chosen("*/*")
+    >>> preferred_media_type("text/csv;q=0.9, application/*;q=0.5"), chosen("*/*")
     ('text/csv', 'application/json')
     """
-    liked = [_liking(form, accept.strip() or "*/*") for form in FORMS]
-    best = max(range(len(FORMS)), key=lambda n: (liked[n], -n))
-    if liked[best] <= 0:
+    qualities = [_quality_of(form, accept.strip() or "*/*") for form in FORMS]
+    best = max(range(len(FORMS)), key=lambda n: (qualities[n], -n))
+    if qualities[best] <= 0:
         raise NotServed(406, f"các dạng có được: {', '.join(FORMS)}")
     return FORMS[best]
 
 
-def _liking(form: str, accept: str) -> float:
+def _quality_of(form: str, accept: str) -> float:
     """Return a media type's q-value (0 to 1) in an Accept header; the most specific range wins."""
     best = (-1, 0.0)
-    for given in accept.split(","):
-        kind, *parameters = (part.strip() for part in given.lower().split(";"))
+    for media_range in accept.split(","):
+        kind, *parameters = (part.strip() for part in media_range.lower().split(";"))
         kind = LINES if kind == OLDER_LINES else kind
         ranges = ("*/*", form.partition("/")[0] + "/*", form)
         exactness = ranges.index(kind) if kind in ranges else -1

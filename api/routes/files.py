@@ -61,12 +61,12 @@ async def _paper(request: Request) -> tuple[str, bytes]:
 def _kind_of(body: bytes) -> str:
     """Return which of `KINDS` a file is, by its content. NotServed: none (415)."""
     last = max(_MAIN_PARTS, key=body.rfind)  # a zip file's own names come after what it embeds
-    zipped = _MAIN_PARTS[last] if last in body else None
+    zip_ending = _MAIN_PARTS[last] if last in body else None
     for kind, (ending, begins) in KINDS.items():
         if (
             _MARKS.get(ending, b"") in body
             and is_of_kind(body, kind)
-            and (begins != ZIP or ending == zipped)
+            and (begins != ZIP or ending == zip_ending)
         ):
             return kind
     raise NotServed(415, f"chỉ nhận các loại tệp: {', '.join(end for end, _ in KINDS.values())}")
@@ -106,10 +106,10 @@ def keep(
     if not acts_as(ledger, by, ledger.today()):
         raise NotAllowed(f"người này không giữ vai trò {by.role.viet} của {by.body}")
     media_type, body = paper
-    kept = ledger.keep_file(body, media_type, by=by, command=idempotency_key)
-    response.status_code = 200 if kept.again else 201
-    response.headers["Location"] = f"/v1/files/{kept.sha256}"
-    return FileKept(**kept._asdict(), bytes=len(body))
+    stored_file = ledger.keep_file(body, media_type, by=by, command=idempotency_key)
+    response.status_code = 200 if stored_file.again else 201
+    response.headers["Location"] = f"/v1/files/{stored_file.sha256}"
+    return FileKept(**stored_file._asdict(), bytes=len(body))
 
 
 @router.get(

@@ -69,12 +69,12 @@ async def _wanted(  # noqa: PLR0913 — each is a filter
         bool, Query(description="Chỉ việc làm đổi điểm mà không ghi lý do hay văn bản.")
     ] = False,
 ) -> Wanted:
-    more = {
+    more_filters = {
         "since": since, "until": until, "change": change, "late": late,
         "without_setup": without_setup,
         "after_notice": after_notice, "own_unit": own_unit, "unexplained": unexplained,
     }  # fmt: skip
-    return about.model_copy(update=more)
+    return about.model_copy(update=more_filters)
 
 
 async def _page(

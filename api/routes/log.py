@@ -40,16 +40,16 @@ def _answers(media_type: str, says: str) -> dict[int | str, dict[str, Any]]:
     }
 
 
-def read_log[R](read: Callable[[], R]) -> R:
+def read_log[R](read_files: Callable[[], R]) -> R:
     """Return the content of the log's files; 503 if they are damaged."""
     try:
-        return read()
+        return read_files()
     except MerkleError as error:
         raise NotServed(503, f"nhật ký minh bạch không đọc được: {error}") from None
 
 
-def _sent(content: bytes | str, media_type: str, cache: str, **more: str) -> Response:
-    headers = {"Cache-Control": cache, "Content-Type": media_type, **more}
+def _response(content: bytes | str, media_type: str, cache: str, **extra_headers: str) -> Response:
+    headers = {"Cache-Control": cache, "Content-Type": media_type, **extra_headers}
     return Response(content, headers=headers)
 
 
@@ -62,10 +62,10 @@ def _sent(content: bytes | str, media_type: str, cache: str, **more: str) -> Res
 )
 def checkpoint(ledger: Asked) -> Response:
     """Return the newest checkpoint that the witness policy accepts."""
-    published = read_log(published_log(ledger).published)
-    if published is None:
+    latest = read_log(published_log(ledger).published)
+    if latest is None:
         raise NotServed(404, "chưa có điểm kiểm nào được công bố")
-    return _sent(published.note.bytes(), TEXT, _BRIEFLY, **_OPEN_TO_ALL)
+    return _response(latest.note.bytes(), TEXT, _BRIEFLY, **_OPEN_TO_ALL)
 
 
 @router.get(
@@ -77,10 +77,10 @@ def checkpoint(ledger: Asked) -> Response:
 )
 def policy(ledger: Asked) -> Response:
     """Return the policy the log publishes under; trust in it must come from elsewhere."""
-    written = published_log(ledger).policy_text()
-    if written is None:
+    text = published_log(ledger).policy_text()
+    if text is None:
         raise NotServed(404, "nhật ký minh bạch chưa bắt đầu")
-    return _sent(written, TEXT, "no-cache", **_OPEN_TO_ALL)
+    return _response(text, TEXT, "no-cache", **_OPEN_TO_ALL)
 
 
 @router.get(
@@ -103,13 +103,13 @@ def tile(
     """Return a tile or a bundle of entries, which never changes once it is there."""
     log = published_log(ledger)
     try:
-        named = read_path(f"tile/{path}")
+        tile_id = read_path(f"tile/{path}")
     except MalformedText as error:
         raise NotServed(404, f"không có mảnh như vậy: {error.reason}") from None
-    content = log.file(named)
+    content = log.file(tile_id)
     if content is None:
         raise NotServed(404, f"nhật ký không có tile/{path}")
-    return _sent(content, _BYTES, _FOREVER, **_OPEN_TO_ALL)
+    return _response(content, _BYTES, _FOREVER, **_OPEN_TO_ALL)
 
 
 @proofs.get(
@@ -140,7 +140,7 @@ def event_proof(
     """Return the proof of an event's entry under the newest published checkpoint."""
     answer = read_log(lambda: proof(ledger, position))
     name = f"{position:06d}.tlog-proof"
-    return _sent(
+    return _response(
         answer.text(), TEXT, "no-store", **{"Content-Disposition": f'inline; filename="{name}"'}
     )
 
@@ -162,7 +162,7 @@ def consistency(
 ) -> Response:
     """Return the consistency proof between two sizes, both at most the published one."""
     hashes = read_log(lambda: proven_consistency(ledger, old, new))
-    return _sent("".join(f"{base64_of(one)}\n" for one in hashes), TEXT, "no-store")
+    return _response("".join(f"{base64_of(digest)}\n" for digest in hashes), TEXT, "no-store")
 
 
 @proofs.get(
@@ -174,10 +174,10 @@ def consistency(
 )
 def old_checkpoint(ledger: Asked, size: Annotated[int, Path(ge=1, le=LARGEST)]) -> Response:
     """Return the checkpoint published at a size, as it was then."""
-    written = published_log(ledger).checkpoint_text(size)
-    if written is None:
+    text = published_log(ledger).checkpoint_text(size)
+    if text is None:
         raise NotServed(404, f"không công bố điểm kiểm nào ở cỡ {size}")
-    return _sent(written, TEXT, "no-store")
+    return _response(text, TEXT, "no-store")
 
 
 @proofs.get(
@@ -195,4 +195,4 @@ def timestamp(ledger: Asked, size: Annotated[int, Path(ge=1, le=LARGEST)]) -> Re
     content = published_log(ledger).timestamp(size)
     if content is None:
         raise NotServed(404, f"không có dấu thời gian trên điểm kiểm ở cỡ {size}")
-    return _sent(content, "application/timestamp-reply", "no-store")
+    return _response(content, "application/timestamp-reply", "no-store")

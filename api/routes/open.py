@@ -71,16 +71,18 @@ def readyz(request: Request, ledger: Asked) -> Readiness | Response:
         ledger.journal.head()
     parts = health.known() if health else {}
     reasons = health.unchecked if health else {}
-    unwell = unchecked = None
+    unwell = skipped_checks = None
     if (parts or reasons) and may_see_parts(request):
         unwell = tuple(Unwell(part=part.code, says=part.value) for part in parts) or None
-        unchecked = tuple(Unwell(part=code, says=says) for code, says in reasons.items()) or None
+        skipped_checks = (
+            tuple(Unwell(part=code, says=says) for code, says in reasons.items()) or None
+        )
     if not any(part.needed for part in parts):
-        return Readiness(unwell=unwell, unchecked=unchecked)
-    names = ": " + ", ".join(one.says for one in unwell) if unwell else ""
+        return Readiness(unwell=unwell, unchecked=skipped_checks)
+    names = ": " + ", ".join(part.says for part in unwell) if unwell else ""
     says = f"Sổ cái đang bận, chưa phục vụ được{names}. Nguyên nhân ở đầu ra lỗi của dịch vụ."
-    given = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)
-    return respond(request, given, {"Retry-After": str(RETRY_AFTER_SECONDS)})
+    not_ready = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)
+    return respond(request, not_ready, {"Retry-After": str(RETRY_AFTER_SECONDS)})
 
 
 async def _issued(
@@ -132,8 +134,8 @@ def assess(
     """Return the verdict on a case, with every finding and its clause."""
     rules = issued or shipped(regulation)
     try:
-        given = body.model_dump(mode="json", exclude_unset=True)
-        return assess_request(AssessmentRequest.model_validate(given, context=rules), rules)
+        fields = body.model_dump(mode="json", exclude_unset=True)
+        return assess_request(AssessmentRequest.model_validate(fields, context=rules), rules)
     except ValidationError as error:
         faults = [{**fault, "loc": ("body", *fault["loc"])} for fault in error.errors()]
         raise RequestValidationError(faults) from None

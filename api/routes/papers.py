@@ -137,8 +137,8 @@ def draft(
 ) -> Response:
     """Return a draft: number and day are open."""
     drawing = papers.drawing(ledger, season, **cut._asdict(), reader=caller.person)
-    wanted = WantedPaper(paper, about)
-    return paper_file(drawing, wanted, drawing.paper(wanted), as_)
+    paper_request = WantedPaper(paper, about)
+    return paper_file(drawing, paper_request, drawing.paper(paper_request), as_)
 
 
 @router.post(
@@ -158,10 +158,10 @@ def draft_for_act(
     as_: As = "pdf",
 ) -> Response:
     """Return a draft as it would be after an act; nothing is recorded or kept."""
-    wanted = WantedPaper(paper, about)
-    coming = _coming(ledger, season, wanted, body, by)
+    paper_request = WantedPaper(paper, about)
+    coming = _coming(ledger, season, paper_request, body, by)
     drawing = papers.drawing(ledger, season, coming=coming, reader=by.person)
-    return paper_file(drawing, wanted, drawing.paper(wanted, body.typed), as_)
+    return paper_file(drawing, paper_request, drawing.paper(paper_request, body.typed), as_)
 
 
 def _coming(
@@ -175,7 +175,7 @@ def _coming(
     try:
         body = model.model_validate(strict_json(model, text.encode()))
     except RequestValidationError as error:
-        wrong = [{**one, "loc": ("body", "act", *one["loc"][1:])} for one in error.errors()]
+        wrong = [{**fault, "loc": ("body", "act", *fault["loc"][1:])} for fault in error.errors()]
         raise RequestValidationError(wrong) from None
     try:
         return paper_drafts.drafted_as(ledger, season, paper_request, body, actor)
@@ -210,7 +210,7 @@ def issue(
 
     The same key gets the same paper. With other content it is refused, as it is with acts.
     """
-    wanted = WantedPaper(paper, about)
+    paper_request = WantedPaper(paper, about)
     if body.act is not None and (cut.as_of is not None or cut.valid_on):
         raise Refused(
             "văn bản soạn theo việc chưa ghi thì không lập cho một mốc đã qua", field="act"
@@ -222,13 +222,13 @@ def issue(
     mandate = Mandate(by=by, on=ledger.today(), command=command)
     ledger.journal.first_answer(mandate, content)  # refuses a key that served other content
     id_ = _id_of(key + content)
-    if known := papers.issued_before(ledger, id_, season, wanted, body.typed):
-        return known  # its act may be recorded by now, and could not be rehearsed again
-    coming = _coming(ledger, season, wanted, body, by)
+    if earlier := papers.issued_before(ledger, id_, season, paper_request, body.typed):
+        return earlier  # its act may be recorded by now, and could not be rehearsed again
+    coming = _coming(ledger, season, paper_request, body, by)
     return papers.issue(
         ledger,
         season,
-        wanted,
+        paper_request,
         body.typed,
         by=by,
         id=id_,
@@ -250,8 +250,8 @@ def _id_of(request: bytes) -> str:
 )
 def signed(ledger: Asked, id: Id, by: Acting, body: SignedFile) -> IssuedPaper:  # noqa: A002
     """Remember the signed file of a paper; acts then name the paper with it."""
-    added = Particulars(number=body.number, date=body.date)
-    return papers.keep_signed(ledger, papers.issued_paper(ledger, id), body.file, by, added)
+    particulars = Particulars(number=body.number, date=body.date)
+    return papers.keep_signed(ledger, papers.issued_paper(ledger, id), body.file, by, particulars)
 
 
 @router.delete(
@@ -292,8 +292,10 @@ def folder(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -> Re
 )
 def letterhead(ledger: Asked, office: Office) -> LetterheadView:
     """Return what an office typed for its papers."""
-    stored = letterheads.letterhead(ledger, office)
-    return LetterheadView(office=office, version=stored.version, settings=stored.settings)
+    saved_version = letterheads.letterhead(ledger, office)
+    return LetterheadView(
+        office=office, version=saved_version.version, settings=saved_version.settings
+    )
 
 
 @router.post(
@@ -307,8 +309,10 @@ def save_letterhead(
     ledger: Asked, office: Office, by: Acting, body: OfficeSettings
 ) -> LetterheadView:
     """Store a new version; papers that were issued keep theirs."""
-    stored = letterheads.save(ledger, office, body, by)
-    return LetterheadView(office=office, version=stored.version, settings=stored.settings)
+    saved_version = letterheads.save(ledger, office, body, by)
+    return LetterheadView(
+        office=office, version=saved_version.version, settings=saved_version.settings
+    )
 
 
 def paper_file(

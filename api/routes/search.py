@@ -1,4 +1,4 @@
-"""Routes that find things by their words, and tell what is recorded of what was found."""
+"""Routes for the text search, and for the documents, persons and organisations it finds."""
 
 from typing import Annotated
 

@@ -55,13 +55,15 @@ def one_report(
     if comma:
         expect_csv(format)
     answer = season_report(ledger, season, report.value, **cut._asdict())
-    name, at = dated_name(f"bao-cao-{season}-{answer.report}.{form}", *cut), answer.as_of
+    name, as_of = dated_name(f"bao-cao-{season}-{answer.report}.{form}", *cut), answer.as_of
     if form != "json":
         ledger.expect_verified()
     if form == "csv":
-        return download(report_csv(answer.report, answer.rows, comma=comma), CSV, name, at)
+        return download(report_csv(answer.report, answer.rows, comma=comma), CSV, name, as_of)
     if form == "xlsx":
-        return download(workbook([report_sheet(answer.report, answer.rows)], at), XLSX, name, at)
+        return download(
+            workbook([report_sheet(answer.report, answer.rows)], as_of), XLSX, name, as_of
+        )
     response = Response(answer.model_dump_json(), media_type="application/json")
     marked(response, answer)
     return response

@@ -48,8 +48,8 @@ def of_season(ledger: Asked, season: Season, cut: AskedFor) -> Response:
 )
 def of_cluster(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -> Response:
     """Return the results of a cluster as a workbook."""
-    found = cluster_results(ledger, season, cluster, **cut._asdict())
-    return given_results(found, cut, season, cluster)
+    results = cluster_results(ledger, season, cluster, **cut._asdict())
+    return given_results(results, cut, season, cluster)
 
 
 @router.get(
@@ -64,14 +64,14 @@ def form_of_unit(ledger: Asked, season: Season, unit: Unit) -> Response:
     return given_form(self_score_form(ledger, season, unit))
 
 
-def given_results(found: Results, cut: tuple[Moment, date | None], *of: str) -> Response:
+def given_results(results: Results, cut: tuple[Moment, date | None], *codes: str) -> Response:
     """Return results as a file that is named after the season, and the cluster if it is of one."""
-    name = "-".join(["ket-qua-thi-dua", *of])
-    return download(found.workbook(), XLSX, dated_name(f"{name}.xlsx", *cut), found.as_of)
+    name = "-".join(["ket-qua-thi-dua", *codes])
+    return download(results.workbook(), XLSX, dated_name(f"{name}.xlsx", *cut), results.as_of)
 
 
 def given_form(form: SelfScoreForm) -> Response:
     """Return a self-scoring form as a file that is named after the season and the unit."""
-    of = form.criteria
-    name = f"phieu-tu-cham-{of.season}-{of.unit}.xlsx"
-    return download(workbook([form], of.as_of), XLSX, name, of.as_of)
+    criteria = form.criteria
+    name = f"phieu-tu-cham-{criteria.season}-{criteria.unit}.xlsx"
+    return download(workbook([form], criteria.as_of), XLSX, name, criteria.as_of)

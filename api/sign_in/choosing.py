@@ -55,7 +55,7 @@ class Choosing(NamedTuple):
     loopback_only: bool = False
     """Whether the service must have been asked for by a name of this machine."""
     demo_only: Callable[[Ledger], bool] = lambda _: False
-    """Tells whether a ledger holds only the demo's seasons, and tables that its visitors kept."""
+    """Returns whether a ledger holds only the demo's seasons, and tables that its visitors kept."""
     tokens: TokenReach = "NO_PROXY"
     """From where any other ledger takes the demo's tokens, which choose a person too."""
 
@@ -74,7 +74,7 @@ class Choosing(NamedTuple):
         return ledger.kept.cached("demo", lambda: self.demo_only(ledger), source=self.demo_only)
 
     def is_invented(self, ledger: Ledger) -> bool:
-        """Tell whether a ledger holds the demo's seasons and no other, so nothing can be harmed."""
+        """Return whether a ledger holds only the demo's seasons, so nothing can be harmed."""
         return self.demo_only(ledger) and not person_choice.kept_on_trial(ledger)
 
     def refusal(self, request: Request, ledger: Ledger) -> str:
@@ -92,8 +92,8 @@ class Choosing(NamedTuple):
             return _PROXIED
         # nginx, as installed, names this machine as the host and adds nothing. But no proxy passes
         # on the Connection header, in which every browser asks to keep its connection.
-        kept = "keep-alive" in headers.get("connection", "").lower()
-        return "" if kept or self.is_invented(ledger) else _PROXIED
+        keeps_alive = "keep-alive" in headers.get("connection", "").lower()
+        return "" if keeps_alive or self.is_invented(ledger) else _PROXIED
 
 
 def proxied(request: Request) -> bool:

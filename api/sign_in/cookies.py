@@ -21,6 +21,6 @@ def own_cookies(request: Request) -> Mapping[str, str]:
     """Return a request's cookies; over TLS, only those that this host has set."""
     if not over_tls(request):
         return request.cookies
-    sent = ";".join(request.headers.getlist("cookie")).split(";")
+    pairs = ";".join(request.headers.getlist("cookie")).split(";")
     # Starlette strips a no-break space before a name too; to a browser that name has no prefix.
-    return cookie_parser(";".join(one for one in sent if one.lstrip(" ").startswith(OWN)))
+    return cookie_parser(";".join(pair for pair in pairs if pair.lstrip(" ").startswith(OWN)))

@@ -1,4 +1,4 @@
-"""Entering and leaving: what every way of signing in does with the session's cookie."""
+"""Beginning and ending a browser session, shared by every way of signing in."""
 
 from starlette.datastructures import URL
 from starlette.requests import Request
@@ -17,7 +17,7 @@ LEFT = "/sign-in?left=1"
 _OUR_OWN = re.compile(r"/(?![/\\])[^\\\x00-\x20\x7f]*")
 
 
-def own_path(to: str) -> str:
+def own_path(target: str) -> str:
     r"""Return an address if it is one of our own pages, else the start page.
 
     Browsers read a backslash as a slash and drop tabs and line breaks, so none may stand in it.
@@ -27,8 +27,8 @@ def own_path(to: str) -> str:
     >>> own_path("https://ke-gian.example"), own_path("/sign-in?to=/x")
     ('/', '/')
     """
-    ours = _OUR_OWN.fullmatch(to) and not re.match(r"/sign-in(?=[/?#]|$)", to)
-    return to if ours else "/"
+    is_ours = _OUR_OWN.fullmatch(target) and not re.match(r"/sign-in(?=[/?#]|$)", target)
+    return target if is_ours else "/"
 
 
 def enter(
@@ -61,14 +61,14 @@ def leave(request: Request) -> Response:
     open_session = session_id(own_cookies(request))
     id_token = identity.sessions.end(open_session) if open_session else ""
     provider = identity.provider if id_token else None
-    there = provider.leaving(id_token, callback(request)) if provider else None
+    logout_url = provider.leaving(id_token, callback(request)) if provider else None
     answer: Response = RedirectResponse("/", 303)
-    if provider and there:
+    if provider and logout_url:
         # Our policy lets no form lead elsewhere, not even by a redirect; a page may. The address
         # stands in its text: as a header it would outgrow the 4 kB that nginx keeps for them all.
         request.state.caller = None
         page = Page("Đang đăng xuất")
-        answer = render(request, "sign_in/leaving.html", page, there=there, host=provider.host)
+        answer = render(request, "sign_in/leaving.html", page, there=logout_url, host=provider.host)
     for name in (COOKIE, SECURE_COOKIE):
         if name in request.cookies:
             answer.delete_cookie(name, secure=over_tls(request), httponly=True, samesite="lax")

@@ -1,4 +1,4 @@
-"""The page at the one-time address that a start prints.
+"""The first-run page, at the one-time address that the service prints when it starts.
 
 An empty ledger asks for the office, then its bodies and its first person (mở sổ). A founded ledger
 whose administrators have no account leads one of them to an invitation.
@@ -56,7 +56,7 @@ def _administrators(request: Request, ledger: Ledger, secret: str) -> list[Actor
     return admitted_by(ledger, identity.data, secret) if identity.data else []
 
 
-async def _typed(request: Request) -> dict[str, str]:
+async def _form_fields(request: Request) -> dict[str, str]:
     """Return the fields of the form, which the route has read within its limits."""
     form = await request.form()
     return {name: value for name, value in form.items() if isinstance(value, str)}
@@ -79,7 +79,7 @@ def found(
     request: Request,
     ledger: Asked,
     secret: Annotated[str, Path()],
-    typed: Annotated[dict[str, str], Depends(_typed)],
+    typed: Annotated[dict[str, str], Depends(_form_fields)],
     step: Typed = "",
 ) -> Response:
     """Propose the bodies of the office; when they come back, found the ledger and sign in.
@@ -105,8 +105,8 @@ def found(
     if step != "founding":
         first = proposed_first_day(kind, today)
         first = min(first, first.replace(year=int(year[0]))) if year and year[0] else first
-        proposed = {"from_day": viet_day(first), "kept_from": viet_day(today), "standing": "1"}
-        return _page(request, "founding", typed | proposed | proposed_names(office, kind))
+        defaults = {"from_day": viet_day(first), "kept_from": viet_day(today), "standing": "1"}
+        return _page(request, "founding", typed | defaults | proposed_names(office, kind))
     try:
         person = found_office(ledger, kind, typed)
     except (Refused, Conflict) as refused:

@@ -71,7 +71,7 @@ SAFE_HEADERS = {
 
 
 _WRITTEN = [(name.lower().encode(), value.encode()) for name, value in SAFE_HEADERS.items()]
-"""The same as a response has them."""
+"""`SAFE_HEADERS`, encoded as the raw headers of an ASGI response."""
 _WRITTEN_OVER_TLS = [*_WRITTEN, (b"strict-transport-security", b"max-age=31536000")]
 
 
@@ -96,7 +96,7 @@ class Guard:
         # Without credentials no thread is needed; all may be waiting for the database.
         for_anybody = freely and path not in _TELLING_WHO and request.method in SAFE
         if _names_somebody(request) and (not for_anybody or offers_acting_pass(request)):
-            caller, refusal = await run_in_threadpool(self._recognised, request, monotonic())
+            caller, refusal = await run_in_threadpool(self._identify, request, monotonic())
         away = refusal.status == 503 and request.method in SAFE  # noqa: PLR2004 — as HTTP has it
         if caller is None and not freely and refusal is _UNNAMED and _opens_page(request):
             await self.app(_signing_in(scope), receive, send)
@@ -124,14 +124,14 @@ class Guard:
 
     def _sends_form(self, request: Request) -> bool:
         """Return whether one of our own pages sends what somebody typed for an act."""
-        typed = request.method == "POST" and request.scope["path"].startswith(_TYPED_BELOW)
+        is_form = request.method == "POST" and request.scope["path"].startswith(_TYPED_BELOW)
         return (
-            typed
+            is_form
             and wants_page(request)
             and not _from_elsewhere(request, None, self.identity.public)
         )
 
-    def _recognised(self, request: Request, came: float) -> tuple[Caller | None, _Refusal]:
+    def _identify(self, request: Request, came: float) -> tuple[Caller | None, _Refusal]:
         """Return the caller, and the refusal if the path requires one and there is none."""
         wrong = {"WWW-Authenticate": f'{_CHALLENGE}, error="invalid_token"'}
         try:
@@ -205,14 +205,16 @@ def _program(request: Request, ledger: Ledger, secret: str, came: float) -> Call
     acting = offers_acting_pass(request)
     if reading or acting:
         ledger.kept.look(came)
-        if issued := admitted(ledger, secret, reading=reading, acting=acting):
-            facts, by = issued.facts, issued.by
+        if issue_event := admitted(ledger, secret, reading=reading, acting=acting):
+            facts, issuer = issue_event.facts, issue_event.by
             if not facts.acting:
                 # No person's code has a space, so a program has no role and sees no names.
                 return Caller(f"pass {facts.number}", by_session=False, reads=True)
-            caller = Caller(by.person, by_session=False, chosen=bool(facts.on_trial), reads=True)
+            caller = Caller(
+                issuer.person, by_session=False, chosen=bool(facts.on_trial), reads=True
+            )
             if not request.app.state.identity.outlasted(caller, request, ledger):
-                return caller._replace(acting_pass=ActingPass(facts.number, by))
+                return caller._replace(acting_pass=ActingPass(facts.number, issuer))
     if not reading:
         raise Unauthenticated(_NOT_FOR_PASSES if secret.startswith(PREFIX) else NOT_BEARER)
     if session_id(own_cookies(request)) is None:
@@ -234,11 +236,11 @@ def _opens_page(request: Request) -> bool:
 
 def _signing_in(scope: Scope) -> Scope:
     """Return the request for the sign-in page in place of a closed page, to which it leads on."""
-    asked = scope.get("raw_path") or quote(scope["path"]).encode()
+    target = scope.get("raw_path") or quote(scope["path"]).encode()
     if scope["query_string"]:
-        asked += b"?" + scope["query_string"]
+        target += b"?" + scope["query_string"]
     state = {**scope.get("state", {}), "caller": None, "turned_away": True}
-    query = urlencode({"to": asked}).encode()
+    query = urlencode({"to": target}).encode()
     return {
         **scope,
         "path": "/sign-in",
@@ -250,8 +252,8 @@ def _signing_in(scope: Scope) -> Scope:
 
 def _holding(scope: Scope) -> Scope:
     """Return the request for the page that gives back what was sent, to be sent again."""
-    there = quote(scope["path"], safe="/:+")
-    state = {**scope.get("state", {}), "caller": None, "unsent_to": there}
+    target = quote(scope["path"], safe="/:+")
+    state = {**scope.get("state", {}), "caller": None, "unsent_to": target}
     return {**scope, "path": UNSENT, "raw_path": UNSENT.encode(), "state": state}
 
 
@@ -281,13 +283,13 @@ class SecurityHeaders:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Pass the request on, and add the headers to its response."""
 
-        async def sealed(message: Message) -> None:
+        async def send_with_headers(message: Message) -> None:
             if message["type"] == "http.response.start":
-                given = {name for name, _ in message["headers"]}
+                present = {name for name, _ in message["headers"]}
                 secure = scope["scheme"] == "https" or scope["app"].state.identity.secure
-                ours = _WRITTEN_OVER_TLS if secure else _WRITTEN
-                more = [header for header in ours if header[0] not in given]
-                message["headers"] = [*message["headers"], *more]
+                defaults = _WRITTEN_OVER_TLS if secure else _WRITTEN
+                missing = [header for header in defaults if header[0] not in present]
+                message["headers"] = [*message["headers"], *missing]
             await send(message)
 
-        await self.app(scope, receive, sealed if scope["type"] == "http" else send)
+        await self.app(scope, receive, send_with_headers if scope["type"] == "http" else send)

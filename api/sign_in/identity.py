@@ -130,8 +130,8 @@ class Identity:
             return None
         if self._is_demo(issuer):
             return subject if accounts.opens_by_code(ledger, subject) else None
-        linked = accounts.account_of(ledger, issuer, subject)
-        return linked.person if linked else None
+        account = accounts.account_of(ledger, issuer, subject)
+        return account.person if account else None
 
     def token_holder(
         self, request: Request, ledger: Ledger, issuer: str, subject: str
@@ -234,12 +234,12 @@ def identity(settings: Settings) -> Identity:
 
 def _choosing(settings: Settings) -> Choosing:
     """Return the settings for choosing a person while the demo's issuer is trusted."""
-    barred = ""
+    obstacle = ""
     if settings.issuer or settings.host not in LOOPBACK:
-        barred = _NOT_A_TRIAL
+        obstacle = _NOT_A_TRIAL
     elif settings.public_url:
-        barred = _ISSUER_MISSING
-    return Choosing(settings.demo, barred, loopback_only=True, tokens=_token_reach(settings))
+        obstacle = _ISSUER_MISSING
+    return Choosing(settings.demo, obstacle, loopback_only=True, tokens=_token_reach(settings))
 
 
 def _token_reach(settings: Settings) -> TokenReach:

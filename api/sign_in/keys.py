@@ -79,15 +79,15 @@ class IssuerKeys:
 
     def lagging(self) -> str | None:
         """Return why the last fetch failed while an older set is in use; None: it did not."""
-        why = self._why_not
-        return None if why is None or self._keys is None else str(why)
+        error = self._why_not
+        return None if error is None or self._keys is None else str(error)
 
     def _due(self, kid: str | None) -> bool:
         now = self._clock()
         unknown = not self._knows(kid)
         new = unknown and kid is not None and kid not in self._lacked
-        wanted = now - self._read_at >= CACHE_SECONDS or unknown
-        return wanted and now - self._tried_at >= (NEW_KEY_SECONDS if new else REFETCH_SECONDS)
+        needs_fetch = now - self._read_at >= CACHE_SECONDS or unknown
+        return needs_fetch and now - self._tried_at >= (NEW_KEY_SECONDS if new else REFETCH_SECONDS)
 
     def _knows(self, kid: str | None) -> bool:
         keys = self._keys.keys if self._keys else []
@@ -108,7 +108,11 @@ class IssuerKeys:
             self._keys, self._why_not = None, ValueError("bộ khóa không có khóa nào dùng được")
             return
         self._keys, self._read_at, self._why_not = keys, now, None
-        recent = {k: at for k, at in self._lacked.items() if now - at < REFETCH_SECONDS}
+        recent = {
+            key_id: lacked_at
+            for key_id, lacked_at in self._lacked.items()
+            if now - lacked_at < REFETCH_SECONDS
+        }
         self._lacked = recent if self._knows(kid) else {**recent, kid: now}
 
 
@@ -127,18 +131,18 @@ def key_set(content: bytes) -> KeySet:
         raise ValueError(_NO_SET) from error
     if not isinstance(members, list):
         raise ValueError(_NO_SET)  # noqa: TRY004 — what was fetched, not a caller's mistake
-    return KeySet([key for key in map(_understood, members) if key is not None])
+    return KeySet([key for key in map(_usable_key, members) if key is not None])
 
 
-def _understood(member: object) -> Key | None:
+def _usable_key(member: object) -> Key | None:
     """Return a public key that may verify signatures; None: it is another, or malformed."""
     if not isinstance(member, dict) or member.get("use", "sig") != "sig":
         return None
     # EdDSA is the older name of Ed25519 (RFC 9864), and a key may use another than its tokens.
     is_edwards = member.get("kty") == "OKP" and str(member.get("alg")) in {"EdDSA", "Ed25519"}
-    wanted = _MEMBERS - {"alg"} if is_edwards else _MEMBERS
+    fields = _MEMBERS - {"alg"} if is_edwards else _MEMBERS
     try:
-        key = import_key({k: v for k, v in member.items() if k in wanted})
+        key = import_key({k: v for k, v in member.items() if k in fields})
         key.ensure_kid()
         return key if isinstance(key.kid, str) else None
     except JoseError, ValueError, TypeError, LookupError, AttributeError, UnsupportedAlgorithm:

@@ -46,14 +46,14 @@ def listed(request: Request, ledger: Asked, by: By, ended: str = "") -> Response
     """Return the caller's open sessions; for an administrator, those of all others as well."""
     present = session_id(own_cookies(request))
     everybody = sessions.listed(ledger) if _administers(ledger, by.person) else []
-    others = [one for one in everybody if one.person != by.person]
+    others = [row for row in everybody if row.person != by.person]
     return render(
         request,
         "sign_in/sessions.html",
         Page("Phiên đăng nhập"),
         own=sessions.listed(ledger, by.person),
         others=others,
-        roles={p: at_work(ledger, p, ledger.today())[0] for p in {one.person for one in others}},
+        roles={p: at_work(ledger, p, ledger.today())[0] for p in {row.person for row in others}},
         present=sessions.mark_of(present) if present else "",
         ended=bool(ended),
         browser_said=browser_said,
@@ -73,13 +73,13 @@ def end(
     """End one session, or all of the caller's but this one; one that has ended stays so."""
     if all_others:
         present = session_id(own_cookies(request))
-        kept = sessions.mark_of(present) if present else ""
-        marks = [one.mark for one in sessions.listed(ledger, by.person) if one.mark != kept]
+        own_mark = sessions.mark_of(present) if present else ""
+        marks = [row.mark for row in sessions.listed(ledger, by.person) if row.mark != own_mark]
     else:
         marks = [mark]
-    whose = None if _administers(ledger, by.person) else by.person
-    for one in marks:
-        sessions.end_marked(ledger, one, whose)
+    owner = None if _administers(ledger, by.person) else by.person
+    for session_mark in marks:
+        sessions.end_marked(ledger, session_mark, owner)
     ledger.journal.wait_replicated()  # a repeated request finds none left, and writes nothing
     return RedirectResponse("/sessions?ended=1", 303)
 
@@ -93,12 +93,12 @@ def browser_said(agent: str) -> str:
     'trình duyệt khác'
     """
     browser, system = (
-        next((name for name, sign in known.items() if re.search(sign, agent)), "")
-        for known in (_BROWSERS, _SYSTEMS)
+        next((name for name, sign in signs.items() if re.search(sign, agent)), "")
+        for signs in (_BROWSERS, _SYSTEMS)
     )
     return " trên ".join(filter(None, (browser or "trình duyệt khác", system)))
 
 
 def _administers(ledger: Ledger, person: str) -> bool:
     roles, _ = at_work(ledger, person, ledger.today())
-    return any(held.role is Role.ADMIN for held in roles)
+    return any(role.role is Role.ADMIN for role in roles)

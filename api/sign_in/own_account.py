@@ -94,14 +94,14 @@ def codes(
     off: Typed = "",
 ) -> Response:
     """Switch one-time codes on, once the app has shown that it makes them; or off."""
-    given = one_time_codes.read_key(key) or one_time_codes.new_key()
+    code_key = one_time_codes.read_key(key) or one_time_codes.new_key()
     try:
         if off:
             local_accounts.ask_no_codes(ledger, by.person, now=now)
         else:
-            local_accounts.ask_codes(ledger, by.person, now=now, key=given, code=code)
+            local_accounts.ask_codes(ledger, by.person, now=now, key=code_key, code=code)
     except (Refused, TooSoon) as answer:
-        return _page(request, ledger, by.person, form="codes", answer=answer, key=given)
+        return _page(request, ledger, by.person, form="codes", answer=answer, key=code_key)
     return enter(request, by.person, f"/account?done={'no-' if off else ''}codes")
 
 
@@ -119,18 +119,18 @@ def _page(  # noqa: PLR0913 — what each of its forms gives back
 ) -> Response:
     account = local_accounts.own(ledger, person)
     key = key or one_time_codes.new_key()
-    given: dict[str, Any] = {"account": account, "done": done, "form": form, "faults": {}}
-    given["email"] = local_accounts.email_of(ledger, person) if email is None else email
-    given["gets_letters"] = person not in letters.without_letters(ledger)
-    given["passes"] = [row for row in own_passes(ledger, person) if row.valid]
-    given["keep"] = keep
+    context: dict[str, Any] = {"account": account, "done": done, "form": form, "faults": {}}
+    context["email"] = local_accounts.email_of(ledger, person) if email is None else email
+    context["gets_letters"] = person not in letters.without_letters(ledger)
+    context["passes"] = [row for row in own_passes(ledger, person) if row.valid]
+    context["keep"] = keep
     if isinstance(answer, Refused):
-        given["faults"] = faults_of(answer)
+        context["faults"] = faults_of(answer)
     elif answer:
-        given["faults"] = {"now": str(answer)}
+        context["faults"] = {"now": str(answer)}
     if account and account.name and not account.asks_codes:
         address = one_time_codes.address(key, account.name)
-        given["picture"] = qr_picture(address)
-        given |= {"key": one_time_codes.written(key), "address": address}
+        context["picture"] = qr_picture(address)
+        context |= {"key": one_time_codes.written(key), "address": address}
     status = {Refused: 422, TooSoon: 429}.get(type(answer), 200) if answer else 200
-    return render(request, "sign_in/own_account.html", Page("Tài khoản"), status=status, **given)
+    return render(request, "sign_in/own_account.html", Page("Tài khoản"), status=status, **context)

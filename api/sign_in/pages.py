@@ -54,10 +54,10 @@ def begin(request: Request, ledger: Asked, to: To = "/", again: str = "") -> Res
     to = own_path(to)
     attempt = Attempt.begin(to if len(to) <= _TO_LENGTH else "/")
     try:
-        there = _provider(request).address(attempt, callback(request), again=bool(again))
+        provider_url = _provider(request).address(attempt, callback(request), again=bool(again))
     except ProviderAway as away:
         return _page(request, ledger, to, wrong=str(away), status=503)
-    answer = RedirectResponse(there, 303)
+    answer = RedirectResponse(provider_url, 303)
     _keep(request, answer, attempt.state, attempt.written(), ATTEMPT_SECONDS)
     return answer
 
@@ -76,19 +76,19 @@ def come_back(request: Request, ledger: Asked) -> Response:
         )
         return _page(request, ledger, "/", wrong=says, status=400)
     try:
-        found = _provider(request).signed_in(attempt, callback(request), answer)
+        sign_in = _provider(request).signed_in(attempt, callback(request), answer)
     except NotSignedIn as error:
         response = _page(request, ledger, attempt.to, wrong=str(error), status=403)
     except ProviderAway as away:
         response = _page(request, ledger, attempt.to, wrong=str(away), status=503)
     else:
         identity: Identity = request.app.state.identity
-        person = identity.person(ledger, *found.subject)
+        person = identity.person(ledger, *sign_in.subject)
         if person is None:
-            account = found.subject.subject
+            account = sign_in.subject.subject
             response = _page(request, ledger, attempt.to, unlinked=account, status=403)
         else:
-            response = enter(request, person, attempt.to, id_token=found.id_token)
+            response = enter(request, person, attempt.to, id_token=sign_in.id_token)
     _keep(request, response, attempt.state, "", 0)
     return response
 
@@ -105,9 +105,9 @@ def _page(
 ) -> Response:
     """Return the sign-in page; under the address of a closed page it has status 401."""
     identity: Identity = request.app.state.identity
-    closed = identity.no_choice(request, ledger)
-    known = None if closed else directory(ledger)
-    names = names_now(ledger) if known else {}
+    no_choice = identity.no_choice(request, ledger)
+    season_list = None if no_choice else directory(ledger)
+    names = names_now(ledger) if season_list else {}
     turned_away = getattr(request.state, "turned_away", False)
     response = render(
         request,
@@ -121,8 +121,8 @@ def _page(
         unlinked=unlinked,
         provider=identity.provider,
         passwords=local_accounts.in_use(ledger),
-        closed=closed if identity.demo else "",
-        groups=groups(people(ledger), known, names) if known else (),
+        closed=no_choice if identity.demo else "",
+        groups=groups(people(ledger), season_list, names) if season_list else (),
     )
     if turned_away:
         response.headers["WWW-Authenticate"] = 'Bearer realm="thidua"'

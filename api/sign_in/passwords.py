@@ -35,9 +35,9 @@ _USED = (
 )
 
 
-def faults_of(refused: Refused) -> dict[str, str]:
+def faults_of(refusal: Refused) -> dict[str, str]:
     """Return what is wrong with each field of a form."""
-    return {str(fault.path[0]): fault.says for fault in refused.errors}
+    return {str(fault.path[0]): fault.says for fault in refusal.errors}
 
 
 @router.get("/password")
@@ -57,24 +57,28 @@ def sign_in(
 ) -> Response:
     """Sign a person in; the answer never tells whether an account has that name."""
     try:
-        found = local_accounts.signed_in(
-            ledger, name, password, code, browser=request.cookies.get(_known(request), "")
+        login = local_accounts.signed_in(
+            ledger,
+            name,
+            password,
+            code,
+            browser=request.cookies.get(_browser_cookie_name(request), ""),
         )
     except TooSoon as soon:
         answer = _form(request, 429, wrong=f"Đ{str(soon)[1:]}.", name=name, to=to)
         answer.headers["Retry-After"] = str(soon.seconds)
         return answer
-    if found is None:
+    if login is None:
         return _form(request, 403, wrong=_WRONG, name=name, to=to)
-    response = enter(request, found.person, to)
+    response = enter(request, login.person, to)
     response.set_cookie(
-        _known(request),
-        found.browser,
+        _browser_cookie_name(request),
+        login.browser,
         max_age=KNOWN_DAYS * 24 * 3600,
         path="/sign-in",
         httponly=True,
         samesite="lax",
-        secure=_known(request) != _KNOWN,
+        secure=_browser_cookie_name(request) != _KNOWN,
     )
     return response
 
@@ -87,8 +91,8 @@ def invited(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> 
         raise Unknown(_USED)
     person = local_accounts.invited_person(ledger, account)
     email = local_accounts.email_of(ledger, person)
-    typed = {"name": account.name or email, "email": email}
-    return _invitation(request, ledger, account, typed, {})
+    inputs = {"name": account.name or email, "email": email}
+    return _invitation(request, ledger, account, inputs, {})
 
 
 @router.post("/invitations/{secret}")
@@ -106,15 +110,15 @@ def accept(
     account = local_accounts.invited(ledger, secret)
     if account is None:
         raise Unknown(_USED)
-    typed = {"name": name, "email": email}
+    inputs = {"name": name, "email": email}
     try:
         person = local_accounts.accept(
             ledger, secret, name=name, password=password, again=again, email=email, code=code
         )
     except Refused as refused:
-        return _invitation(request, ledger, account, typed, faults_of(refused))
+        return _invitation(request, ledger, account, inputs, faults_of(refused))
     except TooSoon as soon:
-        answer = _invitation(request, ledger, account, typed, {"code": str(soon)})
+        answer = _invitation(request, ledger, account, inputs, {"code": str(soon)})
         answer.status_code, answer.headers["Retry-After"] = 429, str(soon.seconds)
         return answer
     if person is None:
@@ -122,8 +126,8 @@ def accept(
     return enter(request, person)
 
 
-def _known(request: Request) -> str:
-    """Return the name of that cookie; under https no page without TLS can set it."""
+def _browser_cookie_name(request: Request) -> str:
+    """Return the name of the known-browser cookie; under https, only TLS pages can set it."""
     return f"__Secure-{_KNOWN}" if over_tls(request) else _KNOWN
 
 
@@ -145,7 +149,7 @@ def _invitation(
     request: Request,
     ledger: Ledger,
     account: local_accounts.LocalAccount,
-    typed: dict[str, str],
+    inputs: dict[str, str],
     faults: dict[str, str],
 ) -> Response:
     guest = local_accounts.invited_person(ledger, account)
@@ -156,6 +160,6 @@ def _invitation(
         status=422 if faults else 200,
         guest=official_called(ledger, guest, guest),
         asks_code=account.asks_codes,
-        typed=typed,
+        typed=inputs,
         faults=faults,
     )

@@ -1,4 +1,4 @@
-"""Programs with a pass: what it opens, and how it is sent and asked for.
+"""API keys ("passes") for programs: which paths accept them, and how they are sent.
 
 Only the paths that a reading pass opens send the challenge `Basic`, and not to a browser that
 follows a link. Power Query asks for credentials after a 401, but would follow a redirect to a page.
@@ -23,8 +23,8 @@ def pass_opens(method: str, path: str) -> bool:
 
 def offers_acting_pass(request: Request) -> bool:
     """Return whether a pass comes as an acting one must: as a Bearer token, under `/v1`."""
-    given = request.headers.get("authorization", "")
-    is_bearer = given.lower().startswith("bearer ") and pass_in(given) is not None
+    header = request.headers.get("authorization", "")
+    is_bearer = header.lower().startswith("bearer ") and pass_in(header) is not None
     return is_bearer and request.scope["path"].startswith("/v1/")
 
 
@@ -34,12 +34,14 @@ def pass_in(authorization: str) -> str | None:
     >>> pass_in("Bearer thidua_1"), pass_in("Basic YWk6dGhpZHVhXzE="), pass_in("Bearer a.b.c")
     ('thidua_1', 'thidua_1', None)
     """
-    scheme, _, given = authorization.partition(" ")
-    given = given.strip()
+    scheme, _, credentials = authorization.partition(" ")
+    credentials = credentials.strip()
     if scheme.lower() != "basic":
-        return given if scheme.lower() == "bearer" and given.startswith(PREFIX) else None
+        return (
+            credentials if scheme.lower() == "bearer" and credentials.startswith(PREFIX) else None
+        )
     try:
-        return b64decode(given).rpartition(b":")[2].decode("ascii").strip()
+        return b64decode(credentials).rpartition(b":")[2].decode("ascii").strip()
     except ValueError:
         return ""
 

@@ -65,23 +65,23 @@ class Attempt(NamedTuple):
     to: str
 
     @classmethod
-    def begin(cls, to: str) -> Attempt:
+    def begin(cls, target: str) -> Attempt:
         """Return a new attempt, which nobody can guess.
 
         >>> Attempt.begin("/search?q=an").to, Attempt.begin("/search?q=" + "&" * 1200).to
         ('/search?q=an', '/')
         """
         state, nonce, verifier = (secrets.token_urlsafe(32) for _ in range(3))
-        return cls(state, nonce, verifier, to if len(quote(to)) <= _TO_BYTES else "/")
+        return cls(state, nonce, verifier, target if len(quote(target)) <= _TO_BYTES else "/")
 
     @classmethod
-    def read(cls, written: str) -> Attempt | None:
+    def read(cls, cookie: str) -> Attempt | None:
         """Return an attempt as a cookie has it; None if it is none."""
-        parts = written.split("|")
+        parts = cookie.split("|")
         if len(parts) != len(cls._fields):
             return None
-        state, nonce, verifier, to = parts
-        return cls(state, nonce, verifier, unquote(to))
+        state, nonce, verifier, target = parts
+        return cls(state, nonce, verifier, unquote(target))
 
     def written(self) -> str:
         """Return the attempt for a cookie."""
@@ -146,7 +146,7 @@ class Provider:
         if answer.get("iss", self.issuer) != self.issuer:  # RFC 9207
             raise NotSignedIn("câu trả lời đến từ một nơi cấp danh tính khác")
         try:
-            token = self._exchanged(answer.get("code", ""), attempt, callback)
+            token = self._exchange_code(answer.get("code", ""), attempt, callback)
         except OAuthError as error:
             _LOGGER.warning("không đổi được mã lấy thẻ: %.60r", error.error)
             raise NotSignedIn(_refusal(str(error.error))) from error
@@ -171,12 +171,12 @@ class Provider:
             _safe(end)
         except ProviderAway, ValueError:
             return None  # signed out here in any case
-        asked = {"client_id": self._client, "post_logout_redirect_uri": callback}
+        params = {"client_id": self._client, "post_logout_redirect_uri": callback}
         if len(id_token) <= HINT_LENGTH:
-            asked["id_token_hint"] = id_token
-        return f"{end}{'&' if '?' in end else '?'}{urlencode(asked)}"
+            params["id_token_hint"] = id_token
+        return f"{end}{'&' if '?' in end else '?'}{urlencode(params)}"
 
-    def _exchanged(self, code: str, attempt: Attempt, callback: str) -> Mapping[str, Any]:
+    def _exchange_code(self, code: str, attempt: Attempt, callback: str) -> Mapping[str, Any]:
         """Return the token endpoint's answer to a code. OAuthError: it is a refusal.
 
         In a Basic header, id and secret are form-encoded (RFC 6749, 2.3.1). Some providers do not
@@ -194,11 +194,11 @@ class Provider:
             if client.token_endpoint_auth_method != "client_secret_basic":  # noqa: S105 — a method
                 return exchange()
             plain = self._client, self._secret or ""
-            encoded = tuple(map(quote_plus, plain))
+            form_encoded = tuple(map(quote_plus, plain))
             try:
-                return exchange(auth=encoded)
+                return exchange(auth=form_encoded)
             except (OAuthError, httpx2.HTTPStatusError) as error:
-                if encoded == plain or not _refuses_client(error):
+                if form_encoded == plain or not _refuses_client(error):
                     raise
             return exchange(auth=plain)
 
@@ -258,17 +258,19 @@ class Provider:
             raise ProviderAway(_AWAY) from error
 
     def _description(self) -> Mapping[str, Any]:
-        now, known = self._clock(), self._described
-        if known is not None and now - known[0] < DESCRIPTION_SECONDS:
-            return known[1]
+        now, cache = self._clock(), self._described
+        if cache is not None and now - cache[0] < DESCRIPTION_SECONDS:
+            return cache[1]
         try:
-            found = _description(fetched(f"{self.issuer.rstrip('/')}{DESCRIPTION}"), self.issuer)
+            description = _description(
+                fetched(f"{self.issuer.rstrip('/')}{DESCRIPTION}"), self.issuer
+            )
         except OSError, ValueError:
-            if known is None:
+            if cache is None:
                 raise
-            found = known[1]
-        self._described = now, found
-        return found
+            description = cache[1]
+        self._described = now, description
+        return description
 
 
 _NEEDED = {"authorization_endpoint", "token_endpoint", "jwks_uri"}
@@ -285,14 +287,14 @@ def _refuses_client(error: Exception) -> bool:
 
 def _description(content: bytes, issuer: str) -> Mapping[str, Any]:
     """Return what a provider says of itself. ValueError: it is another, or lacks something."""
-    found = json.loads(content)
-    if not isinstance(found, dict) or found.get("issuer") != issuer:
+    description = json.loads(content)
+    if not isinstance(description, dict) or description.get("issuer") != issuer:
         raise ValueError("nơi cấp danh tính tự xưng tên khác với THIDUA_ISSUER")
-    if lacking := _NEEDED - found.keys():
+    if lacking := _NEEDED - description.keys():
         raise ValueError(f"nơi cấp danh tính không nêu {', '.join(sorted(lacking))}")
-    _safe(found["authorization_endpoint"])
-    _safe(found["token_endpoint"])
-    return found
+    _safe(description["authorization_endpoint"])
+    _safe(description["token_endpoint"])
+    return description
 
 
 def _refusal(error: str) -> str:

@@ -24,5 +24,7 @@ def stop(request: Request, ledger: Asked, secret: str) -> Response:
         raise Unknown("thư này đã cũ; hãy đăng nhập rồi ngừng nhận thư ở trang tài khoản")
     if request.method == "POST":
         letters.choose(ledger, person, wanted=False)
-    stopped = person in letters.without_letters(ledger)
-    return render(request, "sign_in/stopping_letters.html", Page("Thư nhắc việc"), stopped=stopped)
+    has_stopped = person in letters.without_letters(ledger)
+    return render(
+        request, "sign_in/stopping_letters.html", Page("Thư nhắc việc"), stopped=has_stopped
+    )

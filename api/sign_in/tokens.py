@@ -122,22 +122,22 @@ class Issuer:
             raise Unauthenticated("thẻ không ghi người được cấp (sub)")
         if len(subject) > SUBJECT_LENGTH:
             raise Unauthenticated(f"người được cấp (sub) dài quá {SUBJECT_LENGTH} ký tự")
-        believed = _Believed(Subject(self.name, subject), kid, keys, claims["exp"])
+        entry = _Believed(Subject(self.name, subject), kid, keys, claims["exp"])
         if len(self._believed) >= BELIEVED_MOST:
             self._believed = {}
-        self._believed[_mark(token)] = believed
-        return believed.subject
+        self._believed[_mark(token)] = entry
+        return entry.subject
 
     def again(self, token: str) -> Subject | None:
-        """Return the person of a token that was believed before; None: it must be looked at.
+        """Return the person of a token that was verified before; None if it must be verified now.
 
-        Its signature and its words are the same as then. So only its expiry counts, and whether the
-        issuer's keys are still those that it was verified with.
+        Its signature and claims cannot have changed. So this checks only its expiry, and whether
+        the issuer's keys are still those that it was verified with.
         """
-        believed = self._believed.get(_mark(token))
-        if believed is None or self._keys.holding(believed.kid) is not believed.keys:
+        entry = self._believed.get(_mark(token))
+        if entry is None or self._keys.holding(entry.kid) is not entry.keys:
             return None
-        return believed.subject if self._clock() < believed.expires + LEEWAY_SECONDS else None
+        return entry.subject if self._clock() < entry.expires + LEEWAY_SECONDS else None
 
     def ready(self) -> None:
         """Check that its keys are available; otherwise raise the error of `holding`."""
@@ -173,14 +173,14 @@ class Issuer:
         raise Unauthenticated("chữ ký của thẻ không đúng")
 
     def _check_audience_and_times(self, claims: Mapping[str, Any]) -> None:
-        checked = {name: claims[name] for name in _CHECKED_CLAIMS if claims.get(name) is not None}
+        to_check = {name: claims[name] for name in _CHECKED_CLAIMS if claims.get(name) is not None}
         try:
             jwt.JWTClaimsRegistry(
                 int(self._clock()),
                 LEEWAY_SECONDS,
                 aud={"essential": True, "values": [self._audience]},
                 exp={"essential": True},
-            ).validate(checked)
+            ).validate(to_check)
         except ClaimError as error:
             raise Unauthenticated(self._refusal(error)) from error
 
@@ -207,8 +207,8 @@ class Issuer:
 def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
     """Return the person of a token. Unauthenticated: no trusted issuer signed it."""
     for issuer in issuers:
-        if (known := issuer.again(token)) is not None:
-            return known
+        if (subject := issuer.again(token)) is not None:
+            return subject
     header, claims = unverified(token)
     _refuse_other_algorithms(header)
     if _type(header) not in (*TYPES, *GENERAL_TYPES):
@@ -238,8 +238,8 @@ def _refuse_other_algorithms(header: Mapping[str, Any]) -> None:
 
 def _type(header: Mapping[str, Any]) -> str | None:
     """Return the type in lower case: media types are compared so. None: it is no text."""
-    given = header.get("typ", "")
-    return given.lower() if isinstance(given, str) else None
+    token_type = header.get("typ", "")
+    return token_type.lower() if isinstance(token_type, str) else None
 
 
 def _refuse_other_kinds(header: Mapping[str, Any], claims: Mapping[str, Any]) -> None:
@@ -252,18 +252,22 @@ def _refuse_other_kinds(header: Mapping[str, Any], claims: Mapping[str, Any]) ->
     A program that asks for itself (client credentials) gets a token without a scope from Entra and
     Auth0; those are known by claims that only such tokens have.
     """
-    declared = claims.get("typ", claims.get("token_use"))
-    if isinstance(declared, str) and declared.lower() not in {"bearer", "access", "at+jwt"}:
-        other = f"thẻ loại «{declared[:20]}» không phải là thẻ truy cập"
-        raise Unauthenticated(_FOR_SIGN_IN if declared.lower() == "id" else other)
-    if declared is not None or _type(header) in TYPES:
+    declared_type = claims.get("typ", claims.get("token_use"))
+    if isinstance(declared_type, str) and declared_type.lower() not in {
+        "bearer",
+        "access",
+        "at+jwt",
+    }:
+        other = f"thẻ loại «{declared_type[:20]}» không phải là thẻ truy cập"
+        raise Unauthenticated(_FOR_SIGN_IN if declared_type.lower() == "id" else other)
+    if declared_type is not None or _type(header) in TYPES:
         return
     if any(name in claims for name in _ONLY_IN_ID_TOKENS):
         raise Unauthenticated(_FOR_SIGN_IN)
     audience, client = claims.get("aud"), claims.get("client_id")
     alone = audience in (client, [client])
-    scoped = "scope" in claims or "scp" in claims or (client is not None and not alone)
-    if not scoped and not _of_a_program(claims):
+    has_scope = "scope" in claims or "scp" in claims or (client is not None and not alone)
+    if not has_scope and not _of_a_program(claims):
         raise Unauthenticated(
             "không phân biệt được thẻ này với thẻ định danh (ID token): hãy cho nơi cấp danh tính "
             "ghi loại at+jwt vào phần đầu của thẻ truy cập (RFC 9068), hoặc ghi phạm vi (scope)"

@@ -24,20 +24,20 @@ router = APIRouter(include_in_schema=False)
 @router.post(UNSENT)
 async def hold(request: Request) -> Response:
     """Return what was sent in a page from which it can be sent again after signing in."""
-    there = getattr(request.state, "unsent_to", None)
-    if there is None:  # nobody was turned away: this address has no page of its own
+    target = getattr(request.state, "unsent_to", None)
+    if target is None:  # nobody was turned away: this address has no page of its own
         raise NotServed(404, "không có địa chỉ này")
     async with limited_form(request, SENT_BYTES, max_files=100, max_fields=FIELDS) as form:
-        sent = form.multi_items()
+        fields = form.multi_items()
     response = await run_in_threadpool(
         render,
         request,
         "sign_in/unsent.html",
         Page("Chưa gửi được: phiên làm việc đã hết"),
         status=401,
-        there=there,
-        typed=[(name, value) for name, value in sent if isinstance(value, str)],
-        files=[(name, f.filename) for name, f in sent if not isinstance(f, str) and f.filename],
+        there=target,
+        typed=[(name, value) for name, value in fields if isinstance(value, str)],
+        files=[(name, f.filename) for name, f in fields if not isinstance(f, str) and f.filename],
     )
     response.headers["WWW-Authenticate"] = 'Bearer realm="thidua"'
     return response

@@ -1,4 +1,4 @@
-"""The application of many ledgers: it hands each request to the ledger that its host name names."""
+"""The ASGI application for many ledgers, which routes each request by its host name."""
 
 import time
 from asyncio import wait_for, wrap_future
@@ -71,7 +71,7 @@ def limits_of(processes: int, *, first: bool) -> Limits:
 
 
 def _is_bound(host: str, scope: Scope) -> bool:
-    """Say whether a host is the numeric address at which the request arrived."""
+    """Return whether a host is the numeric address at which the request arrived."""
     return host == (scope.get("server") or "?")[0] and not HOST.fullmatch(host)
 
 
@@ -147,11 +147,11 @@ class Switchboard:
 
         # An unknown host costs a look at every ledger's file; other requests must not wait.
         register = self._register
-        for threads, by in (
+        for threads, lookup in (
             (self._looking, register.known_at),
             (self._searching, register.name_at),
         ):
-            if slot := await wait_for(wrap_future(threads.submit(find, by)), HANGING_SECONDS):
+            if slot := await wait_for(wrap_future(threads.submit(find, lookup)), HANGING_SECONDS):
                 return slot
         return None
 
@@ -189,13 +189,13 @@ class Switchboard:
 
     def _faults(self) -> dict[str, str]:
         """Return what is wrong; if all ledgers lack a part, only that."""
-        if shared := self._parts.faults():  # no other incident is known to be over
+        if shared_faults := self._parts.faults():  # no other incident is known to be over
             self._was_unwell = True
-            return dict.fromkeys(self.incidents.unwell(), "") | shared
+            return dict.fromkeys(self.incidents.unwell(), "") | shared_faults
         if self._was_unwell and self._rounds:
             self._rounds.catch_up()
         self._was_unwell = False
-        told = self.ledgers.faults() | (self._rounds.faults() if self._rounds else {})
+        causes = self.ledgers.faults() | (self._rounds.faults() if self._rounds else {})
         lasting = self.incidents.unwell()
         of_ledgers = self._parts.of_ledgers()
         # A request may know more than the last survey, so an incident ends only after a new look.
@@ -212,9 +212,9 @@ class Switchboard:
                 self._rounds.catch_up(name)  # its events wait for no known reason
             for part, cause in faults.items():
                 # One line for a cause: what keeps a ledger from opening is told when that is tried.
-                at_opening = cause == NOT_SERVED or not_opened(name) in told
+                at_opening = cause == NOT_SERVED or not_opened(name) in causes
                 if part is ServicePart.KEYS:  # a process that has the key may still be recording
                     at_opening = name not in self.ledgers.ever_checked
                 if (incident := about(name, part.value)) in lasting or not at_opening:
-                    told[incident] = cause
-        return told
+                    causes[incident] = cause
+        return causes

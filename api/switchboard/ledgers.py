@@ -119,11 +119,14 @@ class OpenLedgers:
         """Return the application of a ledger that is being used, and open it first. NotOpened."""
         with self._trying(slot):
             if slot.app is None:
-                known = slot.checked
-                recent = known and time.monotonic() - known.at < self.limits.idle
-                served = self._served(slot, known if recent else None)
-                incidents = _Named(slot.listing.name, self._incidents, served)
-                slot.served, slot.app = served, served.application(incidents, self._metrics)
+                last_check = slot.checked
+                recent = last_check and time.monotonic() - last_check.at < self.limits.idle
+                served_ledger = self._served(slot, last_check if recent else None)
+                incidents = _Named(slot.listing.name, self._incidents, served_ledger)
+                slot.served, slot.app = (
+                    served_ledger,
+                    served_ledger.application(incidents, self._metrics),
+                )
             return slot.app
 
     def check(self, slot: Slot) -> None:
@@ -140,8 +143,8 @@ class OpenLedgers:
     def prepared(self) -> list[tuple[Settings, str]]:
         """Return the settings and the owner's address of each ledger that has been checked."""
         with self._lock:
-            checked = [slot.checked for slot in self._slots.values()]
-        return [(ledger.settings, ledger.where.owner) for ledger in checked if ledger]
+            checks = [slot.checked for slot in self._slots.values()]
+        return [(ledger.settings, ledger.where.owner) for ledger in checks if ledger]
 
     def faults(self) -> dict[str, str]:
         """Return why ledgers could not be opened, by the names of their incidents."""
@@ -195,23 +198,27 @@ class OpenLedgers:
             return self.register.settings_of(name)
         return self.register.service
 
-    def _served(self, slot: Slot, known: CheckedLedger | None) -> ServedLedger:
+    def _served(self, slot: Slot, last_check: CheckedLedger | None) -> ServedLedger:
         """Open a ledger; check it, unless it is known to be sound."""
         settings = self.register.settings_of(slot.listing.name)
-        where = known.where if known else upgraded_addresses(settings)
+        addresses = last_check.where if last_check else upgraded_addresses(settings)
         pool = min(max(self.limits.connections // 4, 4), 8)
         with ExitStack() as failing:
             # The log's rounds go on while a ledger is closed, so its status is never outdated.
-            served = ServedLedger(settings, where.service, believed(settings), pool=pool, since=0)
-            failing.enter_context(closing(served))
-            if known:
-                served.checked(has_log=known.has_log)
+            served_ledger = ServedLedger(
+                settings, addresses.service, believed(settings), pool=pool, since=0
+            )
+            failing.enter_context(closing(served_ledger))
+            if last_check:
+                served_ledger.checked(has_log=last_check.has_log)
             else:
-                log = served.check(where, lambda _, ledger: forget_used(ledger, settings.data))
-                slot.checked = CheckedLedger(settings, where, log is not None, time.monotonic())
+                log = served_ledger.check(
+                    addresses, lambda _, ledger: forget_used(ledger, settings.data)
+                )
+                slot.checked = CheckedLedger(settings, addresses, log is not None, time.monotonic())
                 self.ever_checked.add(slot.listing.name)
             failing.pop_all()
-        return served
+        return served_ledger
 
     def _run(self) -> None:
         while not self._leaving.wait(self.limits.tick):
@@ -220,17 +227,17 @@ class OpenLedgers:
                 gc.collect()  # an application's parts refer to each other
 
     def _is_current(self, slot: Slot) -> bool:
-        """Say whether a ledger is still listed alike and, if open, has not begun another log."""
+        """Return whether a ledger's listing is unchanged and, if open, its log is the same."""
         with suppress(CannotRun, OSError):
-            served = slot.served
-            view = served and served.ledger.log
-            if served and view and view.directory != log_directory(served.settings):
+            served_ledger = slot.served
+            view = served_ledger and served_ledger.ledger.log
+            if served_ledger and view and view.directory != log_directory(served_ledger.settings):
                 return False
             return self.register.listing(slot.listing.name) == slot.listing
         return False
 
     def _close_unwanted(self) -> bool:
-        """Close the ledgers that are idle, too many, changed or gone; say whether any was."""
+        """Close the ledgers that are idle, too many, changed or gone; return whether any was."""
         for name, slot in list(self._slots.items()):
             if not self._is_current(slot):
                 with self._lock:
@@ -239,29 +246,31 @@ class OpenLedgers:
         idle_before = time.monotonic() - self.limits.idle
         keyless = [slot for slot in list(self._slots.values()) if _lacks_key_file(slot)]
         with self._lock:
-            opened = sorted((s for s in self._slots.values() if s.app), key=lambda s: -s.used_at)
-            unwanted = [
+            open_slots = sorted(
+                (s for s in self._slots.values() if s.app), key=lambda s: -s.used_at
+            )
+            surplus = [
                 slot
-                for rank, slot in enumerate(opened)
+                for rank, slot in enumerate(open_slots)
                 if (rank >= self.limits.open or slot.used_at < idle_before) and slot not in keyless
             ]
-            closed = []
-            for slot in (*unwanted, *self._former):
+            to_close = []
+            for slot in (*surplus, *self._former):
                 if slot.served and not slot.users:
-                    closed.append(slot.served)
+                    to_close.append(slot.served)
                     slot.served = slot.app = None
             self._former = [slot for slot in self._former if slot.users]
-        for served in closed:
+        for served_ledger in to_close:
             with suppress(OSError):
-                served.close()
-        return bool(closed)
+                served_ledger.close()
+        return bool(to_close)
 
 
 def _lacks_key_file(slot: Slot) -> bool:
-    """Say whether closing a ledger may lose the last copy of its signing key."""
+    """Return whether closing a ledger may lose the last copy of its signing key."""
     with suppress(KeyUnusable, OSError):
-        served = slot.served
-        return served is not None and APP in keyring(served.settings).missing()
+        served_ledger = slot.served
+        return served_ledger is not None and APP in keyring(served_ledger.settings).missing()
     return False
 
 
@@ -278,9 +287,9 @@ def not_opened(name: str) -> str:
 class _Named(Incidents):
     """The incidents of one ledger, reported to the service's under its name."""
 
-    def __init__(self, name: str, service: Incidents, served: ServedLedger) -> None:
+    def __init__(self, name: str, service: Incidents, ledger: ServedLedger) -> None:
         super().__init__()
-        self._name, self._service, self._served = name, service, served
+        self._name, self._service, self._served = name, service, ledger
 
     def report(
         self,

@@ -75,14 +75,14 @@ class SharedParts:
         """Return the faults of each ledger; the last known ones if its answer takes long."""
         with suppress(Hanging, OSError):
             within(FRESH_SECONDS, self, self._ask_ledgers)
-        return {name: own | self._found for name, own in self._of_ledgers.items()}
+        return {name: faults | self._found for name, faults in self._of_ledgers.items()}
 
     def unwell(self) -> list[ServicePart]:
         """Return the parts that are not well for one ledger or more."""
-        found = {*self.shared()}.union(*self.of_ledgers().values())
+        failing = {*self.shared()}.union(*self.of_ledgers().values())
         if self._reports_fail:
-            found.add(ServicePart.REPORTS)
-        return [part for part in ServicePart if part in found]
+            failing.add(ServicePart.REPORTS)
+        return [part for part in ServicePart if part in failing]
 
     def _ask_ledgers(self) -> None:
         states = self._survey.states(self.shared())
@@ -136,26 +136,26 @@ async def healthz(_: Request) -> Response:
     return JSONResponse({"status": "ok"})
 
 
-def own_host(register: Register, parts: SharedParts, counted: Metrics, rest: ASGIApp) -> ASGIApp:
+def own_host(register: Register, parts: SharedParts, counters: Metrics, rest: ASGIApp) -> ASGIApp:
     """Return the application of the service's own host; `rest` answers all other paths."""
 
     @set_apart
     def readyz(request: Request) -> Response:
         """Say whether a proxy may send requests here; one ledger's damage is no reason not to."""
-        named = parts.unwell() if is_operator(request) else ()
-        unwell = tuple(Unwell(part=part.code, says=part.value) for part in named) or None
+        failing = parts.unwell() if is_operator(request) else ()
+        unwell = tuple(Unwell(part=part.code, says=part.value) for part in failing) or None
         if not (ServicePart.DATABASE in parts.shared() or parts.is_unreadable):
             return JSONResponse(Readiness(unwell=unwell).model_dump(exclude_none=True))
         says = "Dịch vụ chưa phục vụ được. Nguyên nhân ở đầu ra lỗi của dịch vụ."
-        given = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)
-        return answered(given, {"Retry-After": str(RETRY_SECONDS)})
+        not_ready = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)
+        return answered(not_ready, {"Retry-After": str(RETRY_SECONDS)})
 
     @set_apart
     def metrics(request: Request) -> Response:
         if not knows_secret(request):
             says = "số đo chỉ mở cho chương trình giám sát (THIDUA_MONITOR_SECRET)"
             return answered(problem(401, says), {"WWW-Authenticate": 'Bearer realm="thidua"'})
-        content, media_type = counted.written(request.headers.get("accept", ""))
+        content, media_type = counters.written(request.headers.get("accept", ""))
         return Response(content, headers={"Content-Type": media_type})
 
     routes = [Route("/healthz", healthz), Route("/readyz", readyz), Route("/metrics", metrics)]

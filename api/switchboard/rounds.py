@@ -113,25 +113,29 @@ class _Tended:
             if not self._promises:
                 return
             # An act that was answered with an error may be recorded, and has no promise.
-            size, failed = self._promises.stat().st_size, failed_act(self._promises)
-            if (size, failed) != (self._size, self._failed):
-                self._size, self._failed, self.active_until = size, failed, now + ACTIVE_SECONDS
+            size, last_failure = self._promises.stat().st_size, failed_act(self._promises)
+            if (size, last_failure) != (self._size, self._failed):
+                self._size, self._failed, self.active_until = (
+                    size,
+                    last_failure,
+                    now + ACTIVE_SECONDS,
+                )
                 for job in self.jobs.values():
                     job.due = min(job.due, max(now, job.ended + job.pause * self._tick))
 
     def may_begin(self, kind: str) -> bool:
-        """Say whether a job is the check of an unchecked ledger, or work for a checked one."""
+        """Return whether a job may start: the check if the ledger is unchecked, else any other."""
         return self.jobs[kind].began is None and (kind == _CHECK) == (self.slot.checked is None)
 
     def equip(self) -> None:
         """Open what the jobs share; no connection is made yet."""
-        if self.tools is None and (checked := self.slot.checked):
-            settings = checked.settings
+        if self.tools is None and (last_check := self.slot.checked):
+            settings = last_check.settings
             view = log_view(settings)
             keys = keyring(settings)
-            ledger = open_ledger(checked.where.service, None, pool=3, log=view, named_by=keys)
+            ledger = open_ledger(last_check.where.service, None, pool=3, log=view, named_by=keys)
             self._promises = promise_file(settings)
-            self.tools = _Tools(checked, ledger)
+            self.tools = _Tools(last_check, ledger)
 
     def release(self) -> None:
         """Give back connections and memory, unless a job is running."""
@@ -152,13 +156,13 @@ class _Tended:
         except DATABASE_AWAY:
             self._check_again()  # which tells why
         except Exception as error:  # noqa: BLE001 — it is told, and tried again
-            known = self.tools.checked.settings if self.tools else self._ledgers.register.service
-            job.trouble = why_not_opened(error, known)[1]
+            settings = self.tools.checked.settings if self.tools else self._ledgers.register.service
+            job.trouble = why_not_opened(error, settings)[1]
         job.ended, visit = time.monotonic(), self._ledgers.limits.visit
         job.failures = 0 if complete else min(job.failures + 1, 10)
-        again = max(job.pause, 1) * self._tick * 2 ** (job.failures - 1)
+        backoff = max(job.pause, 1) * self._tick * 2 ** (job.failures - 1)
         job.due = min(
-            job.due, job.ended + (visit if complete else min(again, visit, AGAIN_SECONDS))
+            job.due, job.ended + (visit if complete else min(backoff, visit, AGAIN_SECONDS))
         )
         job.slow = job.ended - (job.began or job.ended) > SLOW_SECONDS
         job.began = None
@@ -168,7 +172,7 @@ class _Tended:
         return self._ledgers.limits.tick
 
     @property
-    def _equipped(self) -> _Tools:
+    def _open_tools(self) -> _Tools:
         if self.tools is None:
             raise NotOpened
         return self.tools
@@ -181,10 +185,14 @@ class _Tended:
         return True
 
     def _sign(self) -> bool:
-        (settings, where, has_log, _), ledger = self._equipped
+        """Bring the ledger's transparency log up to date; return whether that is complete."""
+        (settings, addresses, has_log, _), ledger = self._open_tools
         # Not compared with the tools, which may be older: a busy ledger does not release them.
-        checked, current = self.slot.checked, self._ledgers.register.settings_of(settings.data.name)
-        if checked and checked.settings != current:
+        last_check, current = (
+            self.slot.checked,
+            self._ledgers.register.settings_of(settings.data.name),
+        )
+        if last_check and last_check.settings != current:
             self._check_again()
             return False
         job, view = self.jobs[_LOG], log_view(settings)
@@ -194,7 +202,7 @@ class _Tended:
             quiet = not (unwell or settings.tsa) and ledger.journal.head()[0] == view.size()
             if quiet or not has_log:
                 return True
-        self._log = log = self._log or open_log(settings, where.service, keyring(settings))
+        self._log = log = self._log or open_log(settings, addresses.service, keyring(settings))
         if log is None:
             return True
         complete = log.catch_up()
@@ -203,10 +211,10 @@ class _Tended:
         return complete
 
     def _report(self) -> bool:
-        (settings, where, _, _), ledger = self._equipped
+        (settings, addresses, _, _), ledger = self._open_tools
         if not settings.reports:
             return True
-        self._keeper = keeper = self._keeper or report_keeper(settings, where, ledger)
+        self._keeper = keeper = self._keeper or report_keeper(settings, addresses, ledger)
         try:
             keeper.catch_up()
             says = keeper.trouble()
@@ -217,7 +225,7 @@ class _Tended:
         return says is None
 
     def _post(self) -> bool:
-        (settings, _, _, _), ledger = self._equipped
+        (settings, _, _, _), ledger = self._open_tools
         failures: list[Exception] = []
         if mail := mail_of(settings):
             post(ledger, mail, failures.append, self._leaving.is_set)
@@ -242,18 +250,18 @@ class Rounds:
         """Return what is in the way of each ledger's work, by the names of the incidents."""
         return self._unlisted | {
             about(name, kind): job.trouble
-            for name, tended in self._tended.items()
-            for kind, job in tended.jobs.items()
+            for name, ledger in self._tended.items()
+            for kind, job in ledger.jobs.items()
             if job.trouble
         }
 
     def catch_up(self, only: str | None = None) -> None:
         """Look for unproven events in one ledger, or in all as after a fault that they shared."""
-        for name, tended in self._tended.items():
+        for name, ledger in self._tended.items():
             if only in {None, name}:
-                tended.jobs[_LOG].due = time.monotonic()
+                ledger.jobs[_LOG].due = time.monotonic()
             if only == name:  # the log waits for the check, if there has been none
-                tended.jobs[_CHECK].due = time.monotonic()
+                ledger.jobs[_CHECK].due = time.monotonic()
 
     def __enter__(self) -> Self:
         """Start."""
@@ -268,15 +276,19 @@ class Rounds:
         self._look()
         everyone = [*self._tended.values(), *self._former]
         until = time.monotonic() + LEAVING_SECONDS
-        recording = [one for one in self._tended.values() if one.active_until > time.monotonic()]
+        recording = [
+            ledger for ledger in self._tended.values() if ledger.active_until > time.monotonic()
+        ]
         while time.monotonic() < until:
             self._ended.clear()
-            running = any(job.began is not None for one in everyone for job in one.jobs.values())
+            running = any(
+                job.began is not None for ledger in everyone for job in ledger.jobs.values()
+            )
             if not self._begin(recording, (_CHECK, _LOG)) and not running:
                 break
             self._ended.wait(0.1)
-        for tended in everyone:
-            tended.release()
+        for ledger in everyone:
+            ledger.release()
 
     def _run(self) -> None:
         look_at = 0.0
@@ -286,16 +298,16 @@ class Rounds:
                 look_at = now + self._ledgers.limits.tick
                 self._look()
             self._begin(list(self._tended.values()), (_CHECK, _LOG, _REPORTS, UNSENT))
-            for tended in self._tended.values():
-                stale = tended.tools and tended.tools.checked is not tended.slot.checked
-                if stale or now > tended.active_until:
-                    tended.release()
+            for ledger in self._tended.values():
+                stale = ledger.tools and ledger.tools.checked is not ledger.slot.checked
+                if stale or now > ledger.active_until:
+                    ledger.release()
             if not self._leaving.is_set():
                 self._ended.wait(look_at - time.monotonic())
 
     def _look(self) -> None:
         """Follow the register, and find the ledgers that have new events."""
-        listed, unlisted, now = {}, {}, time.monotonic()
+        current, unreadable, now = {}, {}, time.monotonic()
         try:
             names = self._ledgers.register.names()
         except OSError:
@@ -304,41 +316,47 @@ class Rounds:
             try:
                 slot = self._ledgers.slot(name)
             except (CannotRun, OSError) as damaged:
-                unlisted[not_opened(name)] = str(damaged)
+                unreadable[not_opened(name)] = str(damaged)
                 continue
-            tended = self._tended.get(name)
-            if tended is None or tended.slot is not slot:
-                tended = _Tended(slot, self._ledgers, self._leaving)
-            listed[name] = tended
-            tended.look(now)
-        self._former += [one for name, one in self._tended.items() if listed.get(name) is not one]
-        self._tended, self._unlisted = listed, unlisted
-        for tended in self._former:
-            tended.release()
-        self._former = [tended for tended in self._former if tended.tools]
+            ledger = self._tended.get(name)
+            if ledger is None or ledger.slot is not slot:
+                ledger = _Tended(slot, self._ledgers, self._leaving)
+            current[name] = ledger
+            ledger.look(now)
+        self._former += [
+            ledger for name, ledger in self._tended.items() if current.get(name) is not ledger
+        ]
+        self._tended, self._unlisted = current, unreadable
+        for ledger in self._former:
+            ledger.release()
+        self._former = [ledger for ledger in self._former if ledger.tools]
 
     def _begin(self, ledgers: list[_Tended], kinds: tuple[str, ...]) -> bool:
-        """Start the due jobs that have room, those with new events first; say whether any began."""
-        now, begun = time.monotonic(), False
+        """Start the due jobs that have room, those with new events first; True if any began."""
+        now, any_began = time.monotonic(), False
         for kind in kinds:
-            jobs = [tended.jobs[kind] for tended in ledgers]
+            jobs = [ledger.jobs[kind] for ledger in ledgers]
             running = [(job.slow, now - began) for job in jobs if (began := job.began) is not None]
-            due = [one for one in ledgers if one.jobs[kind].due <= now and one.may_begin(kind)]
-            due.sort(key=lambda one: (one.active_until < now, one.jobs[kind].due))
-            for tended in due:
-                job = tended.jobs[kind]
-                alike = sum(
+            due = [
+                ledger
+                for ledger in ledgers
+                if ledger.jobs[kind].due <= now and ledger.may_begin(kind)
+            ]
+            due.sort(key=lambda ledger: (ledger.active_until < now, ledger.jobs[kind].due))
+            for ledger in due:
+                job = ledger.jobs[kind]
+                competing = sum(
                     slow if job.slow else not slow and age < SLOW_SECONDS for slow, age in running
                 )
-                if len(running) >= MOST or alike >= (SLOW_AT_ONCE if job.slow else AT_ONCE):
+                if len(running) >= MOST or competing >= (SLOW_AT_ONCE if job.slow else AT_ONCE):
                     continue
                 running.append((job.slow, 0.0))
-                job.began, job.due, begun = now, _NEVER, True
+                job.began, job.due, any_began = now, _NEVER, True
                 with suppress(Exception):  # without its tools the job is tried again
-                    tended.equip()
-                threading.Thread(target=self._do, args=(tended, kind), daemon=True).start()
-        return begun
+                    ledger.equip()
+                threading.Thread(target=self._do, args=(ledger, kind), daemon=True).start()
+        return any_began
 
-    def _do(self, tended: _Tended, kind: str) -> None:
-        tended.run(kind)
+    def _do(self, ledger: _Tended, kind: str) -> None:
+        ledger.run(kind)
         self._ended.set()

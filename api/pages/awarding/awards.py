@@ -1,4 +1,4 @@
-"""The page of a season's award register: the way of the awards, and what is wrong with any."""
+"""The page of a season's award register: each award's progress, and its rule violations."""
 
 from typing import Annotated
 

@@ -1,4 +1,4 @@
-"""The page of the awards that rest on a figure which has changed since."""
+"""The page of the awards that were based on points which have changed since."""
 
 from starlette.requests import Request
 from starlette.responses import Response
@@ -16,16 +16,16 @@ router = page_router()
 @router.get("/seasons/{season}/awards/changed")
 def changed_awards_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return each such award with the figure then and now, and what changed it."""
-    listed = season_listed(ledger, season)
+    season_info = season_listed(ledger, season)
     title = "Khen thưởng dựa trên số điểm đã thay đổi"
-    at = f"/seasons/{season}"
-    trail = (("Sổ khen thưởng", f"{at}/awards"), (title, f"{at}/awards/changed"))
+    season_path = f"/seasons/{season}"
+    trail = (("Sổ khen thưởng", f"{season_path}/awards"), (title, f"{season_path}/awards/changed"))
     return render(
         request,
         "changed_awards.html",
-        Page(f"{title}: {listed.name}", *cut, trail=trail),
+        Page(f"{title}: {season_info.name}", *cut, trail=trail),
         answer=changed_awards(ledger, season, **cut._asdict()),
         owed=debts(ledger.reckoning(ledger.cut(*cut)[0]), season, ledger.today()),
-        season=listed,
+        season=season_info,
         names=names_in_season(ledger, season, **cut._asdict()),
     )

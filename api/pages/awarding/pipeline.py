@@ -1,4 +1,4 @@
-"""The way of a season's awards as a chart: a column for each award, a row for each step."""
+"""The progress of a season's awards as a chart: a column per award, a row per stage."""
 
 from collections.abc import Sequence
 from itertools import groupby
@@ -75,16 +75,16 @@ class Pipeline(NamedTuple):
 
 def marks_of(award: AwardTold, rules: Regulation, *, files: bool) -> dict[str, Mark]:
     """Return the mark of each step of an award. `files`: dossiers are asked for."""
-    granted, proposed = award.status == "GRANTED", bool(award.proposed_by)
+    is_granted, is_proposed = award.status == "GRANTED", bool(award.proposed_by)
     met = {
         "NOMINATED": award.nominated or None,
-        "CONDITIONS": (award.nominated and not award.dropped) or proposed or granted or None,
+        "CONDITIONS": (award.nominated and not award.dropped) or is_proposed or is_granted or None,
         "FILE": award.file == "COMPLETE" if award.file else None,
         "STANDARDS": award.standards_met,
         "PUBLISHED": True if award.published_from else None,
         "BALLOT": award.ballot_met,
-        "PROPOSED": proposed or None,
-        "GRANTED": granted or None,
+        "PROPOSED": is_proposed or None,
+        "GRANTED": is_granted or None,
     }
     faults = {_STEP_OF.get(c.code, "CONDITIONS") for c in award.faults if c.code != MENDED}
     rule = rules.award(award.level)
@@ -94,7 +94,7 @@ def marks_of(award: AwardTold, rules: Regulation, *, files: bool) -> dict[str, M
     has_ended = award.dropped or award.ended
     if has_ended or award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
         ahead = set()
-    elif proposed:
+    elif is_proposed:
         ahead.discard("NOMINATED")
 
     def mark(step: str) -> Mark:
@@ -108,37 +108,37 @@ def marks_of(award: AwardTold, rules: Regulation, *, files: bool) -> dict[str, M
 def pipeline_of(register: AwardRegister, rules: Regulation) -> Pipeline:
     """Return the chart of a register's awards, the furthest first, without steps that none has."""
     files = asks_for_files(register, rules)
-    marked = [(award, marks_of(award, rules, files=files)) for award in register.awards]
+    award_marks = [(award, marks_of(award, rules, files=files)) for award in register.awards]
     rows = []
     for step, name in STEPS.items():
-        marks = [of[step] for _, of in marked]
+        marks = [by_step[step] for _, by_step in award_marks]
         row = PipelineRow(
             step, name, marks.count("done"), marks.count("fault"), marks.count("todo")
         )
         if row.done or row.fault or row.todo:
             rows.append(row)
-    return Pipeline(_columns(marked), tuple(rows), len(marked) > _COLUMNS)
+    return Pipeline(_columns(award_marks), tuple(rows), len(award_marks) > _COLUMNS)
 
 
-def _columns(marked: Sequence[tuple[AwardTold, dict[str, Mark]]]) -> tuple[AwardColumn, ...]:
+def _columns(award_marks: Sequence[tuple[AwardTold, dict[str, Mark]]]) -> tuple[AwardColumn, ...]:
     """Return the columns; a single award among hundreds keeps the width that a cross needs."""
 
     def way(pair: tuple[AwardTold, dict[str, Mark]]) -> tuple[int, ...]:
         marks = [*pair[1].values()]
         return (marks.count("todo"), marks.count("fault"), *map(_ORDER.index, reversed(marks)))
 
-    ordered = sorted(marked, key=way)
-    if len(marked) > _COLUMNS:
-        groups = [[*same] for _, same in groupby(ordered, way)]
+    furthest_first = sorted(award_marks, key=way)
+    if len(award_marks) > _COLUMNS:
+        groups = [[*group] for _, group in groupby(furthest_first, way)]
     else:
-        groups = [[pair] for pair in ordered]
-    weights = [max(len(group), len(marked) / _COLUMNS) for group in groups]
-    whole = max(sum(weights), 4)
-    gap = min(weights, default=0) * 22 / whole
-    columns, x = [], 0.0
+        groups = [[pair] for pair in furthest_first]
+    weights = [max(len(group), len(award_marks) / _COLUMNS) for group in groups]
+    total_weight = max(sum(weights), 4)
+    gap = min(weights, default=0) * 22 / total_weight
+    columns, left_edge = [], 0.0
     for group, weight in zip(groups, weights, strict=True):
-        width = weight * 100 / whole
+        width = weight * 100 / total_weight
         awards = tuple(award for award, _ in group)
-        columns.append(AwardColumn(round(x, 2), round(width - gap, 2), awards, group[0][1]))
-        x += width
+        columns.append(AwardColumn(round(left_edge, 2), round(width - gap, 2), awards, group[0][1]))
+        left_edge += width
     return tuple(columns)

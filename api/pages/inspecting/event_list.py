@@ -1,4 +1,7 @@
-"""Pages of the list of events: what is asked stands in the address, so every state is a link."""
+"""The pages that list a season's events.
+
+Filters, order and page number are query parameters, so every state of the list can be linked to.
+"""
 
 from calendar import monthrange
 from collections.abc import Mapping
@@ -91,27 +94,30 @@ def asked_in(query: Mapping[str, str]) -> ListAsked:
 
     With a month as the first day and no last day, the list ends with that month.
     """
-    typed = {name: query[name].strip() for name in FIELDS if query.get(name, "").strip()}
-    since = typed.get("since", "")
-    if _MONTH.fullmatch(since) and isinstance(_read("since", since), date):
-        typed.setdefault("until", since)
-    given: dict[str, Any] = {name: _read(name, value) for name, value in typed.items()}
+    inputs = {name: query[name].strip() for name in FIELDS if query.get(name, "").strip()}
+    since = inputs.get("since", "")
+    if _MONTH.fullmatch(since) and isinstance(_parse_filter("since", since), date):
+        inputs.setdefault("until", since)
+    values: dict[str, Any] = {name: _parse_filter(name, value) for name, value in inputs.items()}
     faults = {}
     try:
-        wanted = Wanted.model_validate({**given, "without_setup": "late" in given})
+        event_filter = Wanted.model_validate({**values, "without_setup": "late" in values})
     except ValidationError as error:
         faults = {str(d["loc"][0]): in_vietnamese(dict(d)) for d in error.errors()}
         faults |= dict.fromkeys(faults.keys() & {"since", "until"}, _NO_DAY)
-        wanted = Wanted()
-    by = query.get("sort", "")
-    sorting = Sorting(by if by in ORDERS else "RECORDED", query.get("order") != "asc")  # type: ignore[arg-type]
+        event_filter = Wanted()
+    sort_key = query.get("sort", "")
+    sorting = Sorting(sort_key if sort_key in ORDERS else "RECORDED", query.get("order") != "asc")  # type: ignore[arg-type]
     page = query.get("page", "")
     number = int(page) if re.fullmatch(r"[1-9]\d{0,5}", page) else 1
-    return ListAsked(typed, wanted, sorting, number, faults)
+    return ListAsked(inputs, event_filter, sorting, number, faults)
 
 
-def _read(name: str, value: str) -> object:
-    """Return a day as JSON has it, a tick as true, and all else as it was typed."""
+def _parse_filter(name: str, value: str) -> object:
+    """Convert a filter's text: a date for `since` and `until`, True for a checkbox.
+
+    Any other text, and a date that cannot be parsed, is returned as it was typed.
+    """
     if name in _TICKS:
         return True
     if name not in {"since", "until"}:
@@ -144,31 +150,31 @@ def _last_of_month(first: date) -> date:
 class ListLinks:
     """Addresses of the same list, changed in one respect."""
 
-    def __init__(self, path: str, asked: ListAsked, cut: PageCut) -> None:
+    def __init__(self, path: str, list_query: ListAsked, cut: PageCut) -> None:
         """Take what the present page was asked for."""
         page = Page("", *cut)
         self.path = path
-        self._now: dict[str, str] = dict(asked.typed)
+        self._now: dict[str, str] = dict(list_query.typed)
         self._now |= {"as_of": page.moment} if page.moment else {}
         self._now |= {"valid_on": cut.valid_on.isoformat()} if cut.valid_on else {}
-        if (asked.sorting.by, asked.sorting.descending) != ("RECORDED", True):
-            self._now["sort"] = asked.sorting.by
-            self._now["order"] = "desc" if asked.sorting.descending else "asc"
-        self._sorting = asked.sorting
+        if (list_query.sorting.by, list_query.sorting.descending) != ("RECORDED", True):
+            self._now["sort"] = list_query.sorting.by
+            self._now["order"] = "desc" if list_query.sorting.descending else "asc"
+        self._sorting = list_query.sorting
 
-    def to(self, leaf: str = "", **changed: str) -> str:
+    def to(self, leaf: str = "", **changes: str) -> str:
         """Return the address with some values changed; an empty value is left out."""
-        query = {name: value for name, value in (self._now | changed).items() if value}
+        query = {name: value for name, value in (self._now | changes).items() if value}
         return address(self.path + leaf) + (f"?{urlencode(query)}" if query else "")
 
-    def sorted(self, by: str) -> str:
+    def sorted(self, sort_key: str) -> str:
         """Return the address of the list sorted by something; the other way round if it is now."""
-        descending = not self._sorting.descending if self._sorting.by == by else True
-        return self.to(sort=by, order="desc" if descending else "asc")
+        descending = not self._sorting.descending if self._sorting.by == sort_key else True
+        return self.to(sort=sort_key, order="desc" if descending else "asc")
 
-    def direction(self, by: str) -> str | None:
+    def direction(self, sort_key: str) -> str | None:
         """Return in which direction the list is sorted by something; None if it is not."""
-        if self._sorting.by != by:
+        if self._sorting.by != sort_key:
             return None
         return "descending" if self._sorting.descending else "ascending"
 
@@ -176,96 +182,108 @@ class ListLinks:
 @router.get("/seasons/{season}/events")
 def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return a page of the events of a season that an address asks for."""
-    asked = asked_in(request.query_params)
+    list_query = asked_in(request.query_params)
     names = names_in_season(ledger, season, **cut._asdict())
-    listed = season_listed(ledger, season)
+    season_info = season_listed(ledger, season)
     answer = event_list(
-        ledger, season, asked.wanted, asked.sorting, page=asked.page, size=_ROWS, **cut._asdict()
+        ledger,
+        season,
+        list_query.wanted,
+        list_query.sorting,
+        page=list_query.page,
+        size=_ROWS,
+        **cut._asdict(),
     )
     path = f"/seasons/{season}/events"
     caller = getattr(request.state, "caller", None)
-    choices = _choices(ledger, listed, names, caller.person if caller else "")
+    choices = _choices(ledger, season_info, names, caller.person if caller else "")
     for name in (
-        choices.keys() & asked.typed.keys()
+        choices.keys() & list_query.typed.keys()
     ):  # a unit that left may be asked for all the same
-        choices[name].setdefault(asked.typed[name], names.get(asked.typed[name], asked.typed[name]))
+        choices[name].setdefault(
+            list_query.typed[name], names.get(list_query.typed[name], list_query.typed[name])
+        )
     return render(
         request,
         "event_list.html",
-        Page(f"Các việc đã ghi: {listed.name}", *cut, trail=_trail(season, asked, names)),
-        status=422 if asked.faults else 200,
+        Page(f"Các việc đã ghi: {season_info.name}", *cut, trail=_trail(season, list_query, names)),
+        status=422 if list_query.faults else 200,
         answer=answer,
-        season=listed,
+        season=season_info,
         names=names,
-        asked=asked,
-        links=ListLinks(path, asked, cut),
+        asked=list_query,
+        links=ListLinks(path, list_query, cut),
         fields=FIELDS,
         ticks=_TICKS,
         orders=ORDERS,
         choices=choices,
-        chosen=_chosen(asked.typed, choices),
+        chosen=_describe_filters(list_query.typed, choices),
     )
 
 
 @router.get("/seasons/{season}/events.xlsx")
 def events_as_workbook(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return all events that an address asks for as a spreadsheet."""
-    sheet, at = _sheet(request, ledger, season, cut)
+    sheet, as_of = _sheet(request, ledger, season, cut)
     ledger.expect_verified()
     return download(
-        workbook([sheet], at), XLSX, dated_name(f"cac-viec-da-ghi-{season}.xlsx", *cut), at
+        workbook([sheet], as_of), XLSX, dated_name(f"cac-viec-da-ghi-{season}.xlsx", *cut), as_of
     )
 
 
 @router.get("/seasons/{season}/events.csv")
 def events_as_csv(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return all events that an address asks for as CSV."""
-    sheet, at = _sheet(request, ledger, season, cut)
+    sheet, as_of = _sheet(request, ledger, season, cut)
     ledger.expect_verified()
-    return download(csv_text(sheet), CSV, dated_name(f"cac-viec-da-ghi-{season}.csv", *cut), at)
+    return download(csv_text(sheet), CSV, dated_name(f"cac-viec-da-ghi-{season}.csv", *cut), as_of)
 
 
 def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple[Tab, CutTold]:
-    asked = asked_in(request.query_params)
-    if asked.faults:
-        raise Invalid("; ".join(f"{FIELDS[name]}: {says}" for name, says in asked.faults.items()))
-    answer = whole_list(ledger, season, asked.wanted, asked.sorting, **cut._asdict())
+    list_query = asked_in(request.query_params)
+    if list_query.faults:
+        raise Invalid(
+            "; ".join(f"{FIELDS[name]}: {says}" for name, says in list_query.faults.items())
+        )
+    answer = whole_list(ledger, season, list_query.wanted, list_query.sorting, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    shipped = rules_at_hand(ledger, season).is_shipped
-    clauses = None if shipped else event_clauses(ledger, answer.events)
+    is_shipped = rules_at_hand(ledger, season).is_shipped
+    clauses = None if is_shipped else event_clauses(ledger, answer.events)
     return sheet_of_events(with_objections(ledger, answer), names, clauses), answer.as_of
 
 
-def _chosen(typed: Mapping[str, str], choices: Mapping[str, Mapping[str, str]]) -> list[str]:
+def _describe_filters(
+    inputs: Mapping[str, str], choices: Mapping[str, Mapping[str, str]]
+) -> list[str]:
     """Return the filters in words, as they stand in a sentence."""
-    since, until = typed.get("since", ""), typed.get("until", "")
+    since, until = inputs.get("since", ""), inputs.get("until", "")
     if not _MONTH.fullmatch(since) or since != until:
-        return [_one_chosen(name, value, choices) for name, value in typed.items()]
+        return [_describe_filter(name, value, choices) for name, value in inputs.items()]
     days = {"since", "until"}
-    others = [_one_chosen(name, typed[name], choices) for name in typed if name not in days]
+    others = [_describe_filter(name, inputs[name], choices) for name in inputs if name not in days]
     return [*others, f"trong tháng {since}"]
 
 
-def _one_chosen(name: str, value: str, choices: Mapping[str, Mapping[str, str]]) -> str:
+def _describe_filter(name: str, value: str, choices: Mapping[str, Mapping[str, str]]) -> str:
     label = FIELDS[name][0].lower() + FIELDS[name][1:]
     if name in _TICKS:
         return label
     if name in {"since", "until"} and _MONTH.fullmatch(value):
         label = label.replace("ngày", "tháng")
-    said = choices.get(name, {}).get(value, value)
+    choice_name = choices.get(name, {}).get(value, value)
     if name in {"change", "kind"}:
-        return said[0].lower() + said[1:]
-    return said if name == "cluster" else f"{label} {said}"
+        return choice_name[0].lower() + choice_name[1:]
+    return choice_name if name == "cluster" else f"{label} {choice_name}"
 
 
-def _trail(season: str, asked: ListAsked, names: NamesView) -> tuple[tuple[str, str], ...]:
-    at = f"/seasons/{season}"
+def _trail(season: str, list_query: ListAsked, names: NamesView) -> tuple[tuple[str, str], ...]:
+    season_path = f"/seasons/{season}"
     trail = []
-    if cluster := asked.wanted.cluster:
-        trail.append((names.get(cluster, cluster), f"{at}/clusters/{cluster}/standings"))
-    if unit := asked.wanted.unit:
-        trail.append((names.get(unit, unit), f"{at}/units/{unit}/scorecard"))
-    return (*trail, ("Các việc đã ghi", f"{at}/events"))
+    if cluster := list_query.wanted.cluster:
+        trail.append((names.get(cluster, cluster), f"{season_path}/clusters/{cluster}/standings"))
+    if unit := list_query.wanted.unit:
+        trail.append((names.get(unit, unit), f"{season_path}/units/{unit}/scorecard"))
+    return (*trail, ("Các việc đã ghi", f"{season_path}/events"))
 
 
 def _choices(
@@ -274,21 +292,21 @@ def _choices(
     """Return what can be chosen in each field: names by code."""
     clusters = {c.cluster: c.name for c in season.clusters}
     persons = {
-        p.person: "; ".join(
-            dict.fromkeys(role_at(r.role.viet, names.get(r.body, r.body)) for r in p.roles)
+        person.person: "; ".join(
+            dict.fromkeys(role_at(r.role.viet, names.get(r.body, r.body)) for r in person.roles)
         )
-        for p in people(ledger)
+        for person in people(ledger)
     }
     rules = rules_at_hand(ledger, season.season)
     members = units_in_season(ledger, season.season)
-    units = {unit: names.get(unit, unit) for of in members.values() for unit in of}
+    units = {unit: names.get(unit, unit) for codes in members.values() for unit in codes}
     return {
         "cluster": clusters,
         "unit": dict(sorted(units.items(), key=lambda unit: unit[1])),
         "entered_for": {code: names.get(code, code) for code in bodies_entered_for(ledger)},
         "person": {
-            p: with_official(ledger, what, p, reader)
-            for p, what in sorted(persons.items(), key=lambda p: p[1])
+            person: with_official(ledger, roles_text, person, reader)
+            for person, roles_text in sorted(persons.items(), key=lambda pair: pair[1])
         },
         "role": {
             role.value: role.called(rules.names)

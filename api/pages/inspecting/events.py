@@ -55,33 +55,33 @@ def event_page(
     try:
         return _event_page(request, ledger, position, cut, to)
     except Damaged as damage:
-        if (stored := raw_event(ledger, position)) is None:
+        if (stored_event := raw_event(ledger, position)) is None:
             raise
         page = Page(f"Sự kiện số {position}")
-        given = {"stored": stored, "damage": str(damage)}
-        return render(request, "stored_event.html", page, status=HTTPStatus.LOCKED, **given)
+        context = {"stored": stored_event, "damage": str(damage)}
+        return render(request, "stored_event.html", page, status=HTTPStatus.LOCKED, **context)
 
 
 def _event_page(
-    request: Request, ledger: Ledger, position: int, cut: PageCut, to: Seer
+    request: Request, ledger: Ledger, position: int, cut: PageCut, seer: Seer
 ) -> Response:
     if cut.valid_on and not is_in_effect(ledger, position, cut.valid_on):
         cut = cut._replace(valid_on=None)  # a later event; the layout says that the day is passed
-    answer = event(ledger, position, **cut._asdict(), to=to)
-    happened = answer.event
+    answer = event(ledger, position, **cut._asdict(), to=seer)
+    recorded = answer.event
     title = f"Sự kiện số {position}"
-    facts = event_of(happened.topic, answer.facts)
-    rules = ledger.regulations.by_id(happened.regulation or DEFAULT)
-    is_open = happened.on_behalf_of and not happened.voided_by and cut.as_of is None
+    facts = event_of(recorded.topic, answer.facts)
+    rules = ledger.regulations.by_id(recorded.regulation or DEFAULT)
+    is_open = recorded.on_behalf_of and not recorded.voided_by and cut.as_of is None
     disagreeing, units = None, units_concerned(ledger, position)
-    if happened.topic.startswith(OUTSIDE_FACTS) and not happened.voided_by and cut == (None, None):
-        season = happened.stream.split("/")[1]
+    if recorded.topic.startswith(OUTSIDE_FACTS) and not recorded.voided_by and cut == (None, None):
+        season = recorded.stream.split("/")[1]
         disagreeing = raising(request, ledger, season, "ELIGIBILITY", units)
     return render(
         request,
         "event.html",
         Page(
-            title, *cut, trail=((title, f"/events/{position}"),), season=season_of(happened.stream)
+            title, *cut, trail=((title, f"/events/{position}"),), season=season_of(recorded.stream)
         ),
         answer=answer,
         names=names_over_time(ledger, **cut._asdict()),
@@ -93,13 +93,13 @@ def _event_page(
         apart=SHOWN_APART,
         codes=OPEN_NAMES if rules.scoring.self else OPEN_NAMES | {"SELF": "nơi chấm điểm đơn vị"},
         stored=entry(ledger, position, **cut._asdict()),
-        rule=_rule(ledger, happened),
-        voids={happened.voided_by: event(ledger, happened.voided_by).event.reason}
-        if happened.voided_by
+        rule=_rule(ledger, recorded),
+        voids={recorded.voided_by: event(ledger, recorded.voided_by).event.reason}
+        if recorded.voided_by
         else {},
-        stream_name=viet_stream(happened.stream),
-        card=_card(happened.stream),
-        units={unit: _unit_page(happened.stream, unit) for unit in units},
+        stream_name=viet_stream(recorded.stream),
+        card=_card(recorded.stream),
+        units={unit: _unit_page(recorded.stream, unit) for unit in units},
     )
 
 
@@ -116,7 +116,7 @@ def clause_page(
     """
     rules = ledger_of(request).regulations.by_id(under)
     rule = clause_of(id, rules)
-    covered = coverage(rules.id) if rules.is_shipped else _NO_COVERAGE
+    clause_coverage = coverage(rules.id) if rules.is_shipped else _NO_COVERAGE
     title = f"Điều khoản {id}" if rules.is_shipped else rules.cited(id)
     return render(
         request,
@@ -125,9 +125,9 @@ def clause_page(
         rule=rule,
         rules=rules,
         title=rules.title,
-        carried_out=covered.carried_out.get(id),
-        no_code=covered.needs_no_code.get(id),
-        not_yet=covered.not_yet.get(id),
+        carried_out=clause_coverage.carried_out.get(id),
+        no_code=clause_coverage.needs_no_code.get(id),
+        not_yet=clause_coverage.not_yet.get(id),
         readings=readings_of(rules, id, reading),
         reading=reading,
     )
@@ -159,7 +159,7 @@ def _unit_page(stream: str, unit: str) -> str:
 def _moves(facts: Event) -> Iterator[tuple[str, LineMovement]]:
     """Yield the changes of points that an event makes, each with the name of its line."""
     figures = (facts, *vars(facts).get("lines", ())) if lines_set(facts) else ()
-    groups = {vars(one)["criterion"] for one in figures if vars(one).get("covers")}
+    groups = {vars(figure)["criterion"] for figure in figures if vars(figure).get("covers")}
     for move in lines_set(facts):
         code = move.criterion
         if move.before not in {None, move.after} and not restated(facts, code):

@@ -73,12 +73,12 @@ def rows(
     facts: Value, *, without: frozenset[str] = frozenset(), names: Mapping[str, str] = OPEN_NAMES
 ) -> tuple[FactRow, ...]:
     """Return the fields that have a value, in the order of the event."""
-    if isinstance(facts, EventOnAwards) and (own := facts.wording):
-        names = {**names, **{one.code: one.name for one in (*own.bodies, *own.awards)}}
+    if isinstance(facts, EventOnAwards) and (wording := facts.wording):
+        names = {**names, **{term.code: term.name for term in (*wording.bodies, *wording.awards)}}
     without |= facts.stand_ins if isinstance(facts, Event) else frozenset()
     return tuple(
         FactRow(label_of(type(facts), name), _field(type(facts), name, value, names))
-        for name, value in _said(facts)
+        for name, value in _visible_fields(facts)
         if name not in without
     )
 
@@ -123,7 +123,7 @@ def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnVa
         return DrawnValue("text", codes.named(text))
     if STREAM in marks_of(field, type(STREAM)):
         return DrawnValue("sentence", viet_stream(text))
-    if any(of.kinds == ("season",) for of in marks_of(field, CodeOf)):
+    if any(mark.kinds == ("season",) for mark in marks_of(field, CodeOf)):
         return DrawnValue("sentence", f"năm {text}")
     names = {TOTAL_LINE: TOTAL_NAME, TARIFF_LINE: TARIFF_NAME}
     names |= names_of(field.annotation) or open_names
@@ -134,7 +134,8 @@ def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnVa
     return DrawnValue("code" if _TECHNICAL.fullmatch(text) else "text", batch_named(text))
 
 
-def _said(facts: Value) -> Iterator[tuple[str, Any]]:
+def _visible_fields(facts: Value) -> Iterator[tuple[str, Any]]:
+    """Yield the name and value of each field that is set, not assumed, and meant for people."""
     hidden = {*fields_with(type(facts), FOR_PROGRAMS), *(vars(facts).get("assumed") or ())}
     for name in type(facts).model_fields:
         value = getattr(facts, name)
@@ -143,13 +144,20 @@ def _said(facts: Value) -> Iterator[tuple[str, Any]]:
 
 
 def _grid(records: tuple[Value, ...], open_names: Mapping[str, str]) -> Grid:
-    said = [dict(_said(record)) for record in records]
-    names = [n for n in type(records[0]).model_fields if any(n in t for t in said)]
+    record_values = [dict(_visible_fields(record)) for record in records]
+    names = [
+        name
+        for name in type(records[0]).model_fields
+        if any(name in values for values in record_values)
+    ]
     kind = type(records[0])
     return Grid(
-        tuple(label_of(kind, n) for n in names),
+        tuple(label_of(kind, name) for name in names),
         tuple(
-            tuple(_field(kind, n, t[n], open_names) if n in t else None for n in names)
-            for t in said
+            tuple(
+                _field(kind, name, values[name], open_names) if name in values else None
+                for name in names
+            )
+            for values in record_values
         ),
     )

@@ -30,11 +30,11 @@ def outcomes_page(
     since: BaselineKind = "FIRST_SCORE",
 ) -> Response:
     """Return the units whose outcome differs from that at a baseline, each with its causes."""
-    asked = SeasonOutcomes(ledger, season, *cut, cluster or None)
-    moved = asked.moved(since)
-    clusters = sorted({unit.history.cluster for unit in moved})
+    outcomes = SeasonOutcomes(ledger, season, *cut, cluster or None)
+    moved_units = outcomes.moved(since)
+    clusters = sorted({unit.history.cluster for unit in moved_units})
     is_long = len(clusters) > _CLUSTERS_AT_ONCE
-    rows = [] if is_long else asked.rows(moved)
+    rows = [] if is_long else outcomes.rows(moved_units)
     return render(
         request,
         "outcomes.html",
@@ -43,13 +43,13 @@ def outcomes_page(
         cluster=cluster,
         since=since,
         baselines=BASELINES,
-        answer=asked.answer,
-        heading=moved_said(len(moved), since),
+        answer=outcomes.answer,
+        heading=moved_said(len(moved_units), since),
         lead=winners_and_losers(rows),
         rows={row.unit: row for row in rows},
-        losers=asked.table(row for row in rows if not row.gained),
-        gainers=asked.table(row for row in rows if row.gained),
+        losers=outcomes.table(row for row in rows if not row.gained),
+        gainers=outcomes.table(row for row in rows if row.gained),
         clusters=clusters if is_long else (),
-        undone=asked.undone(),
+        undone=outcomes.undone(),
         names=names_in_season(ledger, season, *cut),
     )

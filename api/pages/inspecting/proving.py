@@ -61,13 +61,16 @@ def evidence_page(
     """Return how a unit's score is proven to outsiders, with the bundles made so far."""
     answer = bundles_made(ledger, season, unit, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    whose, at = f"{names.get(unit, unit)}, năm {season}", f"/seasons/{season}/units/{unit}"
-    trail = ((whose, f"{at}/scorecard"), ("Chứng minh điểm", f"{at}/evidence"))
+    unit_title, unit_path = (
+        f"{names.get(unit, unit)}, năm {season}",
+        f"/seasons/{season}/units/{unit}",
+    )
+    trail = ((unit_title, f"{unit_path}/scorecard"), ("Chứng minh điểm", f"{unit_path}/evidence"))
     council = resolve(ledger, {"season": season}, ledger.today(), strict=False).council
     return render(
         request,
         "evidence.html",
-        Page(f"Chứng minh điểm: {whose}", *cut, trail=trail),
+        Page(f"Chứng minh điểm: {unit_title}", *cut, trail=trail),
         answer=answer,
         names=names,
         makers=makers(ledger, by.person, season, unit),
@@ -92,16 +95,16 @@ async def check(request: Request, ledger: Asked) -> Response:
             if not isinstance(bundle, UploadFile) or not bundle.filename:
                 return await to_thread.run_sync(_check_page, request, None, "Chưa chọn tệp nào.")
             data = await bundle.read()
-            trusted = await policy.read() if isinstance(policy, UploadFile) else b""
+            sent_policy = await policy.read() if isinstance(policy, UploadFile) else b""
             name = bundle.filename
     except MultiPartException:
         fault = "Không đọc được nội dung gửi lên; hãy chọn lại tệp rồi gửi lại."
         return await to_thread.run_sync(_check_page, request, None, fault)
-    own = (ledger.log.policy_text() if ledger.log else None) or b""
-    asked = VerifierInput(trusted or own, now=int(time.time()))
-    findings = await to_thread.run_sync(check_bundle, data, asked)
-    checked = Checked(name, findings, own_policy=not trusted)
-    return await to_thread.run_sync(_check_page, request, checked)
+    own_policy = (ledger.log.policy_text() if ledger.log else None) or b""
+    verifier_input = VerifierInput(sent_policy or own_policy, now=int(time.time()))
+    findings = await to_thread.run_sync(check_bundle, data, verifier_input)
+    report = Checked(name, findings, own_policy=not sent_policy)
+    return await to_thread.run_sync(_check_page, request, report)
 
 
 @router.get("/evidence/verify.py")
@@ -121,14 +124,14 @@ def makers(ledger: Ledger, person: str, season: str, unit: str) -> list[PresentR
     ]
 
 
-def _check_page(request: Request, checked: Checked | None = None, fault: str = "") -> Response:
+def _check_page(request: Request, report: Checked | None = None, fault: str = "") -> Response:
     title = "Kiểm tra gói chứng cứ"
     return render(
         request,
         "check_bundle.html",
         Page(title, trail=((title, "/evidence"),)),
-        checked=checked,
-        account=account_of(checked.findings, glossary()) if checked else (),
+        checked=report,
+        account=account_of(report.findings, glossary()) if report else (),
         fault=fault,
         megabytes=SENT_BYTES // 1_000_000,
     )

@@ -75,7 +75,7 @@ def search_page(
 def ways(hit: Hit) -> list[Way]:
     """Return the pages of what was found, the most useful one first."""
     season, code = f"/seasons/{hit.season}", hit.code
-    own = {
+    seasonless = {
         "person": [Way("Vai trò và việc đã ghi", f"/persons/{code}")],
         "paper": [Way("Các việc dựa trên văn bản này", f"/documents/{code}")],
         "reason": [Way("Việc có lý do này", f"/events/{hit.at}")],
@@ -104,7 +104,7 @@ def ways(hit: Hit) -> list[Way]:
     if hit.is_void:
         return [Way("Lần ghi nhầm", f"/events/{hit.at}")]
     body = [Way("Tên gọi, người làm việc", f"/bodies/{code}")]
-    return own.get(hit.kind) or (of_season.get(hit.kind) if hit.season else None) or body
+    return seasonless.get(hit.kind) or (of_season.get(hit.kind) if hit.season else None) or body
 
 
 @router.get("/documents/{code}")
@@ -154,8 +154,8 @@ def person_page(request: Request, ledger: Asked, who: Code, cut: CutAsked, to: S
     """Return a person by code, with their roles and the way to what they recorded."""
     answer = person(ledger, who, as_of=cut.as_of, to=to)
     caller = getattr(request.state, "caller", None)
-    called = official_called(ledger, who, caller.person if caller else "")
-    title = called or "Người không có vai trò trong sổ"
+    official_title = official_called(ledger, who, caller.person if caller else "")
+    title = official_title or "Người không có vai trò trong sổ"
     title = f"{title}: tên {ERASED}" if answer.name == ERASED else answer.name or title
     return render(
         request,
@@ -165,9 +165,9 @@ def person_page(request: Request, ledger: Asked, who: Code, cut: CutAsked, to: S
         names=names_over_time(ledger, None, None),
         seasons=_seasons(ledger),
         led={
-            held.body: terms_led(ledger, held.body)
-            for held in answer.roles
-            if held.role is Role.MEMBER
+            role.body: terms_led(ledger, role.body)
+            for role in answer.roles
+            if role.role is Role.MEMBER
         },
     )
 

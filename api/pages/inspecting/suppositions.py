@@ -51,14 +51,14 @@ class SupposedPoints(NamedTuple):
 @router.get("/seasons/{season}/disputes/{dispute}/what-if")
 def upheld(request: Request, ledger: Asked, season: Code, dispute: Code, cut: CutAsked) -> Response:
     """Return what would follow if the council gave a unit the points that it claims."""
-    about = dispute_of(ledger, season, dispute, **cut._asdict())
-    unit, criterion = about.matter.unit, about.matter.criterion
-    if unit is None or criterion is None or about.claimed is None:
+    disagreement = dispute_of(ledger, season, dispute, **cut._asdict())
+    unit, criterion = disagreement.matter.unit, disagreement.matter.criterion
+    if unit is None or criterion is None or disagreement.claimed is None:
         raise Refused(f"ý kiến {dispute} không đề nghị một số điểm cụ thể nên không tính thử được")
     decision = UpholdDisagreement(kind="UPHOLD_DISAGREEMENT", disagreement=dispute)
-    answer = _supposed(ledger, season, decision, cut)
+    answer = _simulate(ledger, season, decision, cut)
     title = plainly(f"Nếu ý kiến về tiêu chí {criterion} được chấp nhận")
-    question = _question(ledger, season, unit, criterion, cut, viet(about.claimed))
+    question = _question(ledger, season, unit, criterion, cut, viet(disagreement.claimed))
     return _page(request, ledger, title, season, unit, cut, question, answer)
 
 
@@ -80,7 +80,7 @@ def other_points(
             line = SetLine(
                 kind="SET_LINE", unit=unit, criterion=criterion, points=points(question.typed)
             )
-            answer = _supposed(ledger, season, line, cut)
+            answer = _simulate(ledger, season, line, cut)
             question = question._replace(typed=viet(line.points))
         except (Invalid, Refused) as fault:
             question = question._replace(fault=fault.says)
@@ -93,17 +93,23 @@ def other_regulation(
     request: Request, ledger: Asked, season: Code, cut: CutAsked, regulation: Code | None = None
 ) -> Response:
     """Return what would follow for a season's units under another regulation."""
-    listed = next((one for one in directory(ledger).seasons if one.season == season), None)
-    if listed is None:
+    season_info = next(
+        (entry for entry in directory(ledger).seasons if entry.season == season), None
+    )
+    if season_info is None:
         raise unknown_season(ledger, season)
-    rules = rules_at_hand(ledger, season, cut.valid_on or listed.ends_on)
+    rules = rules_at_hand(ledger, season, cut.valid_on or season_info.ends_on)
     scenario = Scenario(season=season, regulation=regulation, **cut._asdict())
     answer = what_if(ledger, scenario) if regulation else None
-    title, at = "Nếu xét theo quy định khác", f"/seasons/{season}"
+    title, season_path = "Nếu xét theo quy định khác", f"/seasons/{season}"
     return render(
         request,
         "what_if.html",
-        Page(f"{title}: {listed.name}", *cut, trail=((listed.name, at), (title, f"{at}/what-if"))),
+        Page(
+            f"{title}: {season_info.name}",
+            *cut,
+            trail=((season_info.name, season_path), (title, f"{season_path}/what-if")),
+        ),
         title=title,
         season=season,
         question=None,
@@ -135,8 +141,10 @@ def without_events(
     amounts = (item.rpartition(":") for item in deduct.split(",") if item)
     try:
         deductions = tuple(
-            DeductReprimand(kind="DEDUCT_REPRIMAND", unit=unit or "", criterion=c, points=points(n))
-            for c, _, n in amounts
+            DeductReprimand(
+                kind="DEDUCT_REPRIMAND", unit=unit or "", criterion=code, points=points(amount)
+            )
+            for code, _, amount in amounts
         )
     except ValidationError:
         raise Refused("chưa rõ trừ điểm của đơn vị nào, ở tiêu chí nào", field="deduct") from None
@@ -167,12 +175,13 @@ def _effect(ledger: Ledger, answer: Supposition | None) -> dict[str, Any]:
     return {"table": table, "heading": supposed_heading(table)} if table else {}
 
 
-def _supposed(ledger: Ledger, season: str, decision: Supposed, cut: PageCut) -> Supposition:
+def _simulate(ledger: Ledger, season: str, decision: Supposed, cut: PageCut) -> Supposition:
+    """Return what would follow from one supposed decision."""
     return what_if(ledger, Scenario(season=season, decisions=(decision,), **cut._asdict()))
 
 
 def _question(
-    ledger: Ledger, season: str, unit: str, criterion: str, cut: PageCut, typed: str
+    ledger: Ledger, season: str, unit: str, criterion: str, cut: PageCut, typed_points: str
 ) -> SupposedPoints:
     """Return the criterion asked about with its present points."""
     line = scored_line(ledger, season, unit, criterion, ledger.cut(*cut)[0])
@@ -180,7 +189,7 @@ def _question(
         raise Refused(f"phiếu của đơn vị không có tiêu chí {criterion}", field="criterion")
     layers = (line.council, line.agreed, line.review, line.own)
     now = next((figure for figure in layers if figure is not None), None)
-    return SupposedPoints(criterion, line.name, now, typed)
+    return SupposedPoints(criterion, line.name, now, typed_points)
 
 
 def _page(
@@ -195,11 +204,11 @@ def _page(
 ) -> Response:
     names = names_in_season(ledger, season, **cut._asdict())
     card = f"/seasons/{season}/units/{unit}/scorecard"
-    whose = f"{names.get(unit, unit)}, năm {season}"
+    unit_title = f"{names.get(unit, unit)}, năm {season}"
     return render(
         request,
         "what_if.html",
-        Page(f"{title}: {whose}", *cut, trail=((whose, card),)),
+        Page(f"{title}: {unit_title}", *cut, trail=((unit_title, card),)),
         title=title,
         season=season,
         unit=unit,

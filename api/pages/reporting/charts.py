@@ -81,8 +81,8 @@ class Measure(NamedTuple):
         """Return a figure as it is printed."""
         if figure is None:
             return "—"
-        said = signed(figure) if self.change else viet(figure)
-        return said if self.scale else f"{said}\N{NO-BREAK SPACE}%"
+        text = signed(figure) if self.change else viet(figure)
+        return text if self.scale else f"{text}\N{NO-BREAK SPACE}%"
 
     def tone(self, figure: Decimal | None) -> str:
         """Return the class of a figure: a gain, a loss, or neither."""
@@ -97,84 +97,106 @@ class ReportCharts:
         self._at, self._names, self._link = f"/seasons/{season}", names, link
 
     def clusters(
-        self, rows: Sequence[ClusterYears], units: Sequence[UnitYears], by: Measure, before: str
+        self,
+        rows: Sequence[ClusterYears],
+        units: Sequence[UnitYears],
+        measure: Measure,
+        before: str,
     ) -> ReportChart:
         """Return a dot for each unit and the mean, by cluster. `before` names the last season."""
-        title = f"Tăng, giảm so với {before}" if by.change else "Điểm trung bình từng cụm, khối"
+        title = (
+            f"Tăng, giảm so với {before}" if measure.change else "Điểm trung bình từng cụm, khối"
+        )
         short = short_names([row.cluster or "" for row in rows], self._names)
-        scored = sorted((r for r in rows if by.of(r) is not None), key=lambda r: -(by.of(r) or 0))
-        shown = _ends(scored, MOST_ROWS)
-        if not shown:
+        scored_rows = sorted(
+            (row for row in rows if measure.of(row) is not None),
+            key=lambda row: -(measure.of(row) or 0),
+        )
+        shown_rows = _ends(scored_rows, MOST_ROWS)
+        if not shown_rows:
             return ReportChart(title, ())
-        dots: dict[str | None, list[tuple[Decimal, UnitYears]]] = {r.cluster: [] for r in shown}
+        dots: dict[str | None, list[tuple[Decimal, UnitYears]]] = {
+            row.cluster: [] for row in shown_rows
+        }
         for unit in units:
-            if unit.cluster in dots and (figure := by.of(unit)) is not None:
+            if unit.cluster in dots and (figure := measure.of(unit)) is not None:
                 dots[unit.cluster].append((figure, unit))
-        figures = [figure for of in dots.values() for figure, _ in of]
-        axis = _around([*figures, Decimal(0)] if by.change else figures)
-        found = []
-        for row in shown:
-            mean, counted = by.of(row) or Decimal(0), len(dots[row.cluster])
+        figures = [figure for pairs in dots.values() for figure, _ in pairs]
+        axis = _around([*figures, Decimal(0)] if measure.change else figures)
+        chart_rows = []
+        for row in shown_rows:
+            mean, unit_count = measure.of(row) or Decimal(0), len(dots[row.cluster])
             marks, height = _in_lanes(
                 Mark(
                     "dot",
                     "open" if unit.provisional or unit.previous_provisional else "",
                     axis.place(figure),
-                    says=f"{unit.unit_name}: {by.says(figure)}",
+                    says=f"{unit.unit_name}: {measure.says(figure)}",
                     link=self._card(unit),
                 )
                 for figure, unit in dots[row.cluster]
             )
-            found.append(
+            chart_rows.append(
                 ChartRow(
                     short[row.cluster or ""],
                     self._link(f"{self._at}/clusters/{row.cluster}/standings"),
                     [Mark("mean", "", axis.place(mean)), *marks],
-                    by.says(mean),
-                    note=f"{counted} đơn vị",
-                    tone=by.tone(mean),
+                    measure.says(mean),
+                    note=f"{unit_count} đơn vị",
+                    tone=measure.tone(mean),
                     height=height,
                 )
             )
-        waiting = [short[row.cluster or ""] for row in rows if by.of(row) is None]
-        which = f"{len(waiting)} cụm, khối" if waiting[3:] else "; ".join(waiting)
-        note = f"Chưa có điểm{' để so sánh' if by.change else ''}: {which}. " if waiting else ""
-        if len(scored) > len(shown):
-            note += f"Hình chỉ có {len(shown)} cụm, khối cao nhất và thấp nhất trong {len(scored)}."
+        waiting = [short[row.cluster or ""] for row in rows if measure.of(row) is None]
+        waiting_text = f"{len(waiting)} cụm, khối" if waiting[3:] else "; ".join(waiting)
+        note = (
+            f"Chưa có điểm{' để so sánh' if measure.change else ''}: {waiting_text}. "
+            if waiting
+            else ""
+        )
+        if len(scored_rows) > len(shown_rows):
+            note += (
+                f"Hình chỉ có {len(shown_rows)} cụm, khối cao nhất và thấp nhất "
+                f"trong {len(scored_rows)}."
+            )
         meanings = {
             ("dot", ""): "chính thức",
             ("dot", "open"): "chưa ghi nhận thẩm định",
             ("mean", ""): "trung bình",
         }
-        return ReportChart(title, found, note, _grid(axis, by), _legend(found, meanings))
+        return ReportChart(
+            title, chart_rows, note, _grid(axis, measure), _legend(chart_rows, meanings)
+        )
 
-    def units(self, units: Sequence[UnitYears], by: Measure, whole: ClusterYears) -> ReportChart:
+    def units(
+        self, units: Sequence[UnitYears], measure: Measure, overall: ClusterYears
+    ) -> ReportChart:
         """Return the units that rose and fell most; without a change, the highest and lowest."""
-        title = "Tăng, giảm nhiều nhất" if by.change else "Cao nhất, thấp nhất"
-        figures = [(figure, unit) for unit in units if (figure := by.of(unit)) is not None]
-        shown = _ends(sorted(figures, key=lambda pair: -pair[0]), _MOST_UNITS)
-        if not shown:
+        title = "Tăng, giảm nhiều nhất" if measure.change else "Cao nhất, thấp nhất"
+        figures = [(figure, unit) for unit in units if (figure := measure.of(unit)) is not None]
+        shown_units = _ends(sorted(figures, key=lambda pair: -pair[0]), _MOST_UNITS)
+        if not shown_units:
             return ReportChart(title, ())
-        base = Decimal(0) if by.change else by.of(whole) or Decimal(0)
-        axis = _around([base, *(figure for figure, _ in shown)])
+        base = Decimal(0) if measure.change else measure.of(overall) or Decimal(0)
+        axis = _around([base, *(figure for figure, _ in shown_units)])
         rows = []
-        for figure, unit in shown:
+        for figure, unit in shown_units:
             first, last = sorted((axis.place(base), axis.place(figure)))
-            bar = Mark("bar", by.tone(figure), first, last)
+            bar = Mark("bar", measure.tone(figure), first, last)
             rows.append(
                 ChartRow(
                     unit.unit_name,
                     self._card(unit),
                     [bar],
-                    by.says(figure),
+                    measure.says(figure),
                     tone=bar.tone,
                     height=16,
                 )
             )
-        note = "" if by.change else "Vạch giữa là điểm trung bình."
-        named = {figure for figure, _ in shown}
-        if tied := sum(figure in named for figure, _ in figures) - len(shown):
-            note = f"{note} Còn {tied} đơn vị cùng mức: xem bảng.".strip()
+        note = "" if measure.change else "Vạch giữa là điểm trung bình."
+        shown_figures = {figure for figure, _ in shown_units}
+        if hidden_ties := sum(figure in shown_figures for figure, _ in figures) - len(shown_units):
+            note = f"{note} Còn {hidden_ties} đơn vị cùng mức: xem bảng.".strip()
         return ReportChart(title, rows, note, [AxisLine(axis.place(base), "", "base")])
 
     def losses(self, rows: Sequence[CriterionLoss]) -> ReportChart:
@@ -183,10 +205,12 @@ class ReportCharts:
         for row in rows:
             if row.lost:
                 worst.setdefault((row.cluster, row.criteria_set), row)
-        shown = sorted(worst.values(), key=lambda r: -r.lost / r.units / r.out_of)[:_MOST_CRITERIA]
+        shown_rows = sorted(worst.values(), key=lambda r: -r.lost / r.units / r.out_of)[
+            :_MOST_CRITERIA
+        ]
         short = short_names({row.cluster or "" for row in rows}, self._names)
-        shares = [row.lost / row.units / row.out_of for row in shown]
-        found = [
+        shares = [row.lost / row.units / row.out_of for row in shown_rows]
+        chart_rows = [
             ChartRow(
                 f"{before_name(row.criterion)}{row.criterion_name}",
                 self.loss(row),
@@ -196,14 +220,14 @@ class ReportCharts:
                 aside=f"/{brief(row.max)}" if row.max else "",
                 tone="down",
             )
-            for row, share in zip(shown, shares, strict=True)
+            for row, share in zip(shown_rows, shares, strict=True)
         ]
         note = "Số điểm trung bình một đơn vị bị mất, trên điểm tối đa của tiêu chí."
-        if len(worst) > len(shown):
-            note += f" Hình chỉ có {len(shown)} trong {len(worst)} bộ tiêu chí."
-        if len({row.out_of for row in shown}) > 1:
+        if len(worst) > len(shown_rows):
+            note += f" Hình chỉ có {len(shown_rows)} trong {len(worst)} bộ tiêu chí."
+        if len({row.out_of for row in shown_rows}) > 1:
             note += " Thanh dài theo tỷ lệ với thang điểm."
-        return ReportChart("Mỗi cụm, khối mất điểm nhiều nhất ở đâu", found, note)
+        return ReportChart("Mỗi cụm, khối mất điểm nhiều nhất ở đâu", chart_rows, note)
 
     def awards(
         self, rows: Sequence[ClusterAwards], clusters: Sequence[ClusterYears]
@@ -212,37 +236,37 @@ class ReportCharts:
         codes = [row.cluster for row in clusters if rows] + [row.cluster for row in rows]
         counts = {code or "": Counter[str]() for code in codes}
         for row in rows:
-            of = counts[row.cluster or ""]
-            of.update({"": row.granted, "open": row.waiting, "void": row.not_granted})
+            tally = counts[row.cluster or ""]
+            tally.update({"": row.granted, "open": row.waiting, "void": row.not_granted})
         meanings = {"": "đã tặng", "open": "đang xét", "void": "không tặng, đã hủy"}
         short = short_names(counts, {**self._names, "": "Ngoài cụm, khối"})
-        most = max([_BLOCKS // 2, *(of.total() for of in counts.values())])
-        axis, found = BarScale(Decimal(0), Decimal(most)), []
+        most = max([_BLOCKS // 2, *(tally.total() for tally in counts.values())])
+        axis, chart_rows = BarScale(Decimal(0), Decimal(most)), []
         for code in sorted(counts, key=lambda c: (-counts[c][""], -counts[c].total()))[:MOST_ROWS]:
-            of, link = counts[code], self._link(f"{self._at}/awards", cluster=code)
-            marks, begun = [], Decimal(0)
-            for tone, count in (+of).items():
+            tally, link = counts[code], self._link(f"{self._at}/awards", cluster=code)
+            marks, start = [], Decimal(0)
+            for tone, count in (+tally).items():
                 for size in [1] * count if most <= _BLOCKS else [count]:
-                    ends = axis.place(begun), axis.place(begun + size - Decimal("0.2"))
+                    ends = axis.place(start), axis.place(start + size - Decimal("0.2"))
                     marks.append(Mark("bar", tone, *ends, 0, f"{count} {meanings[tone]}", link))
-                    begun += size
-            figure, aside = (str(of[""]), f"/{of.total()}") if marks else ("", "chưa có")
-            found.append(ChartRow(short[code], link, marks, figure, aside=aside))
-        note = f"Hình chỉ có {len(found)} trong {len(counts)} cụm, khối."
+                    start += size
+            figure, aside = (str(tally[""]), f"/{tally.total()}") if marks else ("", "chưa có")
+            chart_rows.append(ChartRow(short[code], link, marks, figure, aside=aside))
+        note = f"Hình chỉ có {len(chart_rows)} trong {len(counts)} cụm, khối."
         return ReportChart(
             "Khen thưởng",
-            found,
-            note if len(counts) > len(found) else "",
-            legend=_legend(found, {("bar", tone): says for tone, says in meanings.items()}),
+            chart_rows,
+            note if len(counts) > len(chart_rows) else "",
+            legend=_legend(chart_rows, {("bar", tone): says for tone, says in meanings.items()}),
         )
 
     def disagreements(self, rows: Sequence[DisagreementCourse]) -> ReportChart:
         """Return a dot for each disagreement at its number of days, by how it ended."""
         longest = Decimal(max([5, *(row.days for row in rows)]))
         axis = BarScale(-longest / 25, longest * Decimal("1.1"))
-        found = []
+        chart_rows = []
         for ending, name in ENDINGS.items():
-            if not (ended := [row for row in rows if row.ending == ending]):
+            if not (with_ending := [row for row in rows if row.ending == ending]):
                 continue
             marks, height = _in_lanes(
                 Mark(
@@ -252,17 +276,17 @@ class ReportCharts:
                     says=f"{row.raised_by_name}: {row.days} ngày",
                     link=self._link(f"{self._at}/disputes/{row.code}/hearing"),
                 )
-                for row in ended
+                for row in with_ending
             )
             state = "OPEN" if ending == "OPEN" else "CLOSED"
             link = self._link(f"{self._at}/disputes", state=state)
-            found.append(
+            chart_rows.append(
                 ChartRow(
                     name,
                     link,
                     marks,
-                    mean_days(ended),
-                    f"{len(ended)} ý kiến",
+                    mean_days(with_ending),
+                    f"{len(with_ending)} ý kiến",
                     " ngày",
                     "",
                     height,
@@ -270,13 +294,13 @@ class ReportCharts:
             )
         note = "Mỗi chấm là một ý kiến; số bên phải là số ngày trung bình."
         lines = [AxisLine(axis.place(days), brief(days)) for days in axis.round_figures()]
-        return ReportChart("Ý kiến khác nhau kéo dài bao lâu", found, note, lines)
+        return ReportChart("Ý kiến khác nhau kéo dài bao lâu", chart_rows, note, lines)
 
     def loss(self, row: CriterionLoss) -> str:
         """Return the address of the page that shows who lost what on a criterion."""
         cluster, _, group = row.criteria_set.partition("/")
-        asked = {"cluster": cluster, "group": group, "criterion": row.criterion}
-        return self._link(f"{self._at}/losses", **asked)
+        params = {"cluster": cluster, "group": group, "criterion": row.criterion}
+        return self._link(f"{self._at}/losses", **params)
 
     def _card(self, unit: UnitYears) -> str:
         return self._link(f"{self._at}/units/{unit.unit}/scorecard")
@@ -298,13 +322,13 @@ def _around(figures: Sequence[Decimal]) -> BarScale:
     return BarScale(min(figures) - margin, max(figures) + margin)
 
 
-def _grid(axis: BarScale, by: Measure) -> list[AxisLine]:
+def _grid(axis: BarScale, measure: Measure) -> list[AxisLine]:
     """Return lines at round figures, also below zero; that of no change has a name."""
     return [
         AxisLine(
             axis.place(value),
-            by.says(value).replace(",00", ""),
-            "0" if by.change and not value else "",
+            measure.says(value).replace(",00", ""),
+            "0" if measure.change and not value else "",
         )
         for value in axis.round_figures(axis.low)
     ]
@@ -315,12 +339,14 @@ def _in_lanes(dots: Iterable[Mark]) -> tuple[list[Mark], int]:
     lanes: list[list[tuple[float, float]]] = []
     laid = []
     for dot in dots:
-        n = free_lane(lanes, float(dot.x) - 1.1, float(dot.x) + 1.1) % _MOST_LANES
-        laid.append(dot._replace(y=_PITCH * ((n + 1) // 2 if n % 2 else -n // 2)))
+        lane = free_lane(lanes, float(dot.x) - 1.1, float(dot.x) + 1.1) % _MOST_LANES
+        laid.append(dot._replace(y=_PITCH * ((lane + 1) // 2 if lane % 2 else -lane // 2)))
     return laid, max(44, 2 * max(abs(dot.y) for dot in laid) + 18)
 
 
 def _legend(rows: Sequence[ChartRow], meanings: Mapping[tuple[str, str], str]) -> list[Mark]:
     """Return a mark for each meaning that occurs."""
-    drawn = {mark[:2] for row in rows for mark in row.marks}
-    return [Mark(*kind, Decimal(0), says=says) for kind, says in meanings.items() if kind in drawn]
+    used_kinds = {mark[:2] for row in rows for mark in row.marks}
+    return [
+        Mark(*kind, Decimal(0), says=says) for kind, says in meanings.items() if kind in used_kinds
+    ]

@@ -42,14 +42,14 @@ class _Reports:
         self.whole = means(self.units, None, None)
         self.measure = Measure(self.whole.compared > 0, self.whole.out_of)
         self.before = season_in_words(ledger, basis.previous) if basis.previous else ""
-        drawn = ReportCharts(season, basis.names, Page("", *cut).link)
-        self.loss_link = drawn.loss
+        layout = ReportCharts(season, basis.names, Page("", *cut).link)
+        self.loss_link = layout.loss
         self.charts = {
-            "clusters": drawn.clusters(self.clusters, self.units, self.measure, self.before),
-            "years": drawn.units(self.units, self.measure, self.whole),
-            "losses": drawn.losses(self.losses),
-            "awards": drawn.awards(self.awards, self.clusters),
-            "disagreements": drawn.disagreements(self.disagreements),
+            "clusters": layout.clusters(self.clusters, self.units, self.measure, self.before),
+            "years": layout.units(self.units, self.measure, self.whole),
+            "losses": layout.losses(self.losses),
+            "awards": layout.awards(self.awards, self.clusters),
+            "disagreements": layout.disagreements(self.disagreements),
         }
 
 
@@ -63,10 +63,10 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
     def by_cluster(table: str, rows: Sequence[ReportRow], caller: Callable[..., str]) -> Markup:
         """Draw the rows of a table; those of a cluster only if they have changed."""
         parts = []
-        for cluster, grouped in groupby(rows, attrgetter("cluster")):
-            some, key = [*grouped], ("report", season, table, cluster)
-            source = some, page, measure, basis.previous
-            parts.append(ledger.kept.cached(key, partial(caller, some), source=source))
+        for cluster, group in groupby(rows, attrgetter("cluster")):
+            cluster_rows, key = [*group], ("report", season, table, cluster)
+            source = cluster_rows, page, measure, basis.previous
+            parts.append(ledger.kept.cached(key, partial(caller, cluster_rows), source=source))
         return Markup().join(parts)
 
     return render(
@@ -92,10 +92,10 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
 def reports_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return the tables of the page in one workbook."""
     basis = ReportBasis(ledger, season, *cut)
-    at = basis.answer.as_of
-    book = workbook([report_sheet(name, kind.rows(basis)) for name, kind in REPORTS.items()], at)
+    as_of = basis.answer.as_of
+    book = workbook([report_sheet(name, kind.rows(basis)) for name, kind in REPORTS.items()], as_of)
     ledger.expect_verified()
-    return download(book, XLSX, dated_name(f"bao-cao-{season}.xlsx", *cut), at)
+    return download(book, XLSX, dated_name(f"bao-cao-{season}.xlsx", *cut), as_of)
 
 
 @router.get("/seasons/{season}/reports/{report}.svg")
@@ -125,8 +125,8 @@ def losses_page(
     criterion: Code,
 ) -> Response:
     """Return what each unit lost on one criterion of a set."""
-    whole = group_of_rest(criterion)
-    where = f"«{rest_name(whole)}»" if whole else f"tiêu chí {criterion}"
+    whole_group = group_of_rest(criterion)
+    line_name = f"«{rest_name(whole_group)}»" if whole_group else f"tiêu chí {criterion}"
     basis = ReportBasis(ledger, season, *cut)
     rows = [
         row
@@ -137,22 +137,25 @@ def losses_page(
     return render(
         request,
         "reporting/losses.html",
-        Page(f"Điểm mất ở {where}, năm {season}", *cut, trail=trail),
+        Page(f"Điểm mất ở {line_name}, năm {season}", *cut, trail=trail),
         answer=basis.answer,
         names=basis.names,
         season=season,
         rows=rows,
-        where=where,
+        where=line_name,
     )
 
 
-def heading(whole: ClusterYears, measure: Measure, before: str) -> str:
+def heading(overall: ClusterYears, measure: Measure, before: str) -> str:
     """Return how the units did: against the season that `before` names, else on average."""
-    if not whole.units:
+    if not overall.units:
         return "Chưa đơn vị nào có đủ điểm để báo cáo"
-    if not whole.compared:
-        of = f"trên {viet_whole(measure.scale)} điểm" if measure.scale else "thang điểm"
-        return f"{whole.units} đơn vị đạt trung bình {measure.says(measure.of(whole))} {of}"
-    ways = {"tăng điểm": whole.rose, "giảm điểm": whole.fell}
-    moved = [f"{count} đơn vị {way}" for way, count in ways.items() if count]
-    return f"{', '.join(moved) or 'Không đơn vị nào tăng hay giảm điểm'} so với {before}"
+    if not overall.compared:
+        scale_text = f"trên {viet_whole(measure.scale)} điểm" if measure.scale else "thang điểm"
+        return (
+            f"{overall.units} đơn vị đạt trung bình "
+            f"{measure.says(measure.of(overall))} {scale_text}"
+        )
+    ways = {"tăng điểm": overall.rose, "giảm điểm": overall.fell}
+    movements = [f"{count} đơn vị {way}" for way, count in ways.items() if count]
+    return f"{', '.join(movements) or 'Không đơn vị nào tăng hay giảm điểm'} so với {before}"

@@ -35,7 +35,7 @@ def compare_page(
     in_season: Annotated[_Chosen, Query(alias="in")] = None,
 ) -> Response:
     """Return a unit's card beside another, or the choice of one."""
-    listed = season_listed(ledger, season)
+    season_info = season_listed(ledger, season)
     names = names_in_season(ledger, season, **cut._asdict())
     second = (in_season or season, other or unit)
     answer, missing = None, ""
@@ -44,8 +44,8 @@ def compare_page(
             answer = side_by_side(ledger, (season, unit), second, **cut._asdict())
         except Unknown as unknown:
             missing = unknown.says
-    clusters = {c.cluster: c.name for c in listed.clusters}
-    at = f"/seasons/{season}/units/{unit}"
+    clusters = {c.cluster: c.name for c in season_info.clusters}
+    unit_path = f"/seasons/{season}/units/{unit}"
     name = names.get(unit, unit)
     return render(
         request,
@@ -54,8 +54,8 @@ def compare_page(
             f"So sánh {name}, năm {season}",
             *cut,
             trail=(
-                (name, f"{at}/scorecard"),
-                ("So sánh", f"{at}/compare"),
+                (name, f"{unit_path}/scorecard"),
+                ("So sánh", f"{unit_path}/compare"),
             ),
         ),
         status=404 if missing else 200,
@@ -66,5 +66,5 @@ def compare_page(
         second=second,
         names=names,
         seasons=[(s.season, s.name) for s in directory(ledger).seasons],
-        units={clusters.get(c, c): of for c, of in units_in_season(ledger, season).items()},
+        units={clusters.get(c, c): units for c, units in units_in_season(ledger, season).items()},
     )

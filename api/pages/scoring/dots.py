@@ -138,31 +138,31 @@ def dot_chart(
 
     `named`: every dot has a line of its own and its name, not only those that fell.
     """
-    ranked = {code: [row for row in rows if row.rank] for code, rows in clusters.items()}
-    scales = {row.out_of or SCALE for rows in ranked.values() for row in rows}
+    ranked_rows = {code: [row for row in rows if row.rank] for code, rows in clusters.items()}
+    scales = {row.out_of or SCALE for rows in ranked_rows.values() for row in rows}
     if not scales:
         return None
     scale = min(scales) if len(scales) == 1 else None
     limits = thresholds(rules, scale)
 
-    totals = [_drawn(row, None, scale) for rows in ranked.values() for row in rows]
-    claims = [_drawn(row, row.own, scale) for rows in ranked.values() for row in rows]
+    totals = [_axis_value(row, None, scale) for rows in ranked_rows.values() for row in rows]
+    claims = [_axis_value(row, row.own, scale) for rows in ranked_rows.values() for row in rows]
     low = min(*totals, *claims)
     high = max(*totals, *claims)
-    whole = scale or Decimal(100)
-    reach = max((high - low) / 2, whole / 20)
+    full_marks = scale or Decimal(100)
+    reach = max((high - low) / 2, full_marks / 20)
     near = (limit.value for limit in limits if low - reach <= limit.value <= high + reach)
-    axis = scale_of([low, high, *near], whole)
+    axis = scale_of([low, high, *near], full_marks)
     assert axis is not None  # noqa: S101 — there are totals
     frame = _Frame(axis, scale, (*limits,), close=len(clusters) > MANY, named=named)
-    found = [
+    dot_rows = [
         _row(code, (*rows,), tuple(names.get(row.unit, row.unit) for row in rows), frame)
         for code, rows in clusters.items()
     ]
     marks = _marks(axis, limits)
     on_axis = [mark for mark in marks if 0 <= mark.x <= _END]
     return DotChart(
-        tuple(found),
+        tuple(dot_rows),
         (*on_axis, *_grid(axis, on_axis)),
         tuple(mark for mark in marks if mark not in on_axis),
         top=marks[-1]._replace(x=min(max(marks[-1].x, Decimal(0)), _END)) if marks else None,
@@ -181,24 +181,27 @@ class _Frame(NamedTuple):
     named: bool
 
 
-def _drawn(row: Standing, points: Decimal | None, scale: Decimal | None) -> Decimal:
+def _axis_value(row: Standing, points: Decimal | None, scale: Decimal | None) -> Decimal:
+    """Return points, by default the unit's total, in the axis's unit: per cent if no `scale`."""
     points = (row.figure or Decimal(0)) if points is None else points
     return points if scale else points * 100 / (row.out_of or SCALE)
 
 
 @lru_cache(maxsize=256)  # an event seldom changes more than one row
 def _row(cluster: str, rows: tuple[Standing, ...], names: tuple[str, ...], frame: _Frame) -> DotRow:
-    axis, scale, limits, close, named = frame
-    called = {row.unit: name for row, name in zip(rows, names, strict=True)}
-    short, dots = short_names(called, called), []
+    axis, scale, limits, close, shows_names = frame
+    unit_names = {row.unit: name for row, name in zip(rows, names, strict=True)}
+    short, dots = short_names(unit_names, unit_names), []
     for row in (row for row in rows if row.rank):
-        now = _drawn(row, None, scale)
-        own = _drawn(row, row.own, scale)
+        now = _axis_value(row, None, scale)
+        self_score = _axis_value(row, row.own, scale)
         says = brief(now) + ("" if scale else " %")
-        tail = None if own == now else axis.place(own)
-        fell = any(now < limit.value <= own for limit in limits)
+        tail = None if self_score == now else axis.place(self_score)
+        fell = any(now < limit.value <= self_score for limit in limits)
         dots.append(Dot(row, says, axis.place(now), tail, fell, is_past(row, "COUNCIL")))
-    height, laid = _in_lanes(dots, short, close=close, all_named=named and len(dots) <= _MOST_NAMED)
+    height, laid = _in_lanes(
+        dots, short, close=close, all_named=shows_names and len(dots) <= _MOST_NAMED
+    )
     return DotRow(cluster, height, laid, tuple(short[row.unit] for row in rows if row.rank == 1))
 
 
@@ -208,37 +211,37 @@ def thresholds(rules: Regulation, scale: Decimal | None) -> list[Threshold]:
     Several awards with one threshold are called by the words with which they all begin, else by the
     lowest of them, and without who grants them. Points hold in proportion on any other scale.
     """
-    whole = scale or Decimal(100)
+    full_marks = scale or Decimal(100)
     total = rules.scale.total if isinstance(rules.scale.total, Decimal) else scale
-    called: dict[Decimal, list[str]] = {}
+    names_by_value: dict[Decimal, list[str]] = {}
     asking: list[AwardRule | GradeRule] = [*rules.awards, *rules.grades]
     for rule in asking:
-        least = [rule.threshold * whole / total] if rule.threshold and total else []
-        least += [rule.threshold_percent * whole / 100] if rule.threshold_percent else []
+        least = [rule.threshold * full_marks / total] if rule.threshold and total else []
+        least += [rule.threshold_percent * full_marks / 100] if rule.threshold_percent else []
         if least:
             name = rule.short or rule.name if isinstance(rule, AwardRule) else rule.name
-            called.setdefault(max(least), []).append(name)
-    found = []
-    for value, names in sorted(called.items()):
+            names_by_value.setdefault(max(least), []).append(name)
+    limits = []
+    for value, names in sorted(names_by_value.items()):
         words = names[-1].split()
         while words and not all(name.split()[: len(words)] == words for name in names):
             words.pop()
-        found.append(Threshold(value, " ".join(words) if len(words) > 1 else names[-1]))
-    short = [limit._replace(name=limit.name.partition(" của")[0]) for limit in found]
-    return short if len({limit.name for limit in short}) == len(short) else found
+        limits.append(Threshold(value, " ".join(words) if len(words) > 1 else names[-1]))
+    short = [limit._replace(name=limit.name.partition(" của")[0]) for limit in limits]
+    return short if len({limit.name for limit in short}) == len(short) else limits
 
 
-def scale_of(figures: Sequence[Decimal], whole: Decimal = SCALE) -> BarScale | None:
+def scale_of(figures: Sequence[Decimal], full_marks: Decimal = SCALE) -> BarScale | None:
     """Return the axis that shows these totals apart; None when there are none.
 
-    `whole` are the points in all of the cards; a total may exceed them.
+    `full_marks` are the points in all of the cards; a total may exceed them.
 
     >>> scale_of([Decimal("938.50"), Decimal("871.25")])
     BarScale(low=Decimal('860'), high=Decimal('950'))
     """
     if not figures:
         return None
-    step = (whole / 100).to_integral_value() or Decimal(1)
+    step = (full_marks / 100).to_integral_value() or Decimal(1)
     margin = max((max(figures) - min(figures)) / 25, step / 2)
     low = ((min(figures) - margin) / step).to_integral_value(ROUND_FLOOR) * step
     high = ((max(figures) + margin) / step).to_integral_value(ROUND_CEILING) * step
@@ -257,24 +260,28 @@ def brief(figure: Decimal) -> str:
 def _marks(axis: BarScale, limits: Sequence[Threshold]) -> list[AxisLine]:
     """Return the thresholds, each with as much of its label as fits before the next."""
     marks, places = [], [axis.place(limit.value) for limit in limits]
-    for limit, x, end in zip(limits, places, [*places[1:], _END], strict=False):
-        says, has = brief(limit.value), float(min(end, _END) - x) / 100
-        named, numbered = (
+    for limit, place, end in zip(limits, places, [*places[1:], _END], strict=False):
+        says, has = brief(limit.value), float(min(end, _END) - place) / 100
+        name_fit, figure_fit = (
             "ALWAYS" if needs < has * _NARROW else "ROOMY" if needs < has * _WIDE else "NEVER"
             for needs in (_width(f"{says} {limit.name}"), _width(f"{says} %"))
         )
-        marks.append(AxisLine(x, says, limit.name, named, numbered))
+        marks.append(AxisLine(place, says, limit.name, name_fit, figure_fit))
     return marks
 
 
 def _grid(axis: BarScale, marks: Sequence[AxisLine]) -> Iterator[AxisLine]:
     """Yield round figures where no threshold's label stands."""
     widths = (
-        8 if m.named == "NEVER" else _width(f"{m.says} {m.name}") * 100 / _WIDE for m in marks
+        8 if mark.named == "NEVER" else _width(f"{mark.says} {mark.name}") * 100 / _WIDE
+        for mark in marks
     )
-    taken = [(float(m.x) - 7, float(m.x) + width) for m, width in zip(marks, widths, strict=True)]
+    taken_spans = [
+        (float(mark.x) - 7, float(mark.x) + width)
+        for mark, width in zip(marks, widths, strict=True)
+    ]
     for value in axis.round_figures():
-        if not any(first <= axis.place(value) <= last for first, last in taken):
+        if not any(first <= axis.place(value) <= last for first, last in taken_spans):
             yield AxisLine(axis.place(value), brief(value), numbered="ROOMY" if marks else "ALWAYS")
 
 
@@ -290,7 +297,7 @@ def _in_lanes(
         (6, 7) if close else (15, 17 if any(dot.placed or dot.tied for dot in dots) else 12)
     )
     most = _MOST_LANES // 2 if close else _MOST_LANES
-    named: list[list[tuple[float, float]]] = []
+    named_lanes: list[list[tuple[float, float]]] = []
     plain: list[list[tuple[float, float]]] = []
     above, below = [], []
     for dot in dots:
@@ -306,14 +313,16 @@ def _in_lanes(
         label = short[dot.row.unit] if needs < has * _WIDE else ""
         takes = needs * 100 / _NARROW
         stretch = (first - takes, last + 3) if before else (first - 5, last + takes)
-        lane = free_lane(named, *((0, 100) if all_named else stretch))
+        lane = free_lane(named_lanes, *((0, 100) if all_named else stretch))
         roomy = needs > has * _NARROW
         above.append(dot._replace(y=edge + 17 * lane, label=label, before=before, roomy=roomy))
     lanes = min(len(plain), most)
-    used = 17 * len(named) + pitch * (lanes - 1) if lanes else 17 * (len(named) - 1)
-    height = max(used + 2 * edge, 26 if close else 52)
-    top = (height - used) // 2
-    middle = top + 17 * len(named) + pitch * ((lanes - 1) // 2)
+    used_height = (
+        17 * len(named_lanes) + pitch * (lanes - 1) if lanes else 17 * (len(named_lanes) - 1)
+    )
+    height = max(used_height + 2 * edge, 26 if close else 52)
+    top = (height - used_height) // 2
+    middle = top + 17 * len(named_lanes) + pitch * ((lanes - 1) // 2)
     # The first lane is in the middle; the others follow below and above it in turn.
     laid = [d._replace(y=middle + pitch * ((n + 1) // 2 if n % 2 else -n // 2)) for d, n in below]
     laid += [dot._replace(y=dot.y - edge + top) for dot in above]

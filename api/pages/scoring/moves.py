@@ -26,13 +26,13 @@ class Move(NamedTuple):
     after_notice: bool
 
 
-def events_of(explained: Explanation, others: Iterable[EventTold] = ()) -> dict[int, EventTold]:
+def events_of(card: Explanation, others: Iterable[EventTold] = ()) -> dict[int, EventTold]:
     """Return a card's events by position; `others` supply those of lines that it no longer has."""
-    return {event.position: event for event in (*others, *explained.other)} | explained.events()
+    return {event.position: event for event in (*others, *card.other)} | card.events()
 
 
 def moves_of(
-    explained: Explanation, way: Sequence[TotalStep] = (), others: Iterable[EventTold] = ()
+    card: Explanation, way: Sequence[TotalStep] = (), others: Iterable[EventTold] = ()
 ) -> tuple[Move, ...]:
     """Return what changed the total since the first self-score, in the order it was recorded.
 
@@ -40,20 +40,21 @@ def moves_of(
     nothing. What replaces a void figure is dated no earlier than the declaration of error: the two
     never counted together.
     """
-    names = names_of_lines(explained.lines)
-    steps = {
-        (step.position, step.criterion): step for line in explained.lines for step in line.steps
-    }
-    events = events_of(explained, others)
-    notices = [e for e in explained.other if e.topic == ResultNotified.topic]
-    declared: dict[str | None, date] = {}
+    names = names_of_lines(card.lines)
+    steps = {(step.position, step.criterion): step for line in card.lines for step in line.steps}
+    events = events_of(card, others)
+    notices = [notice for notice in card.other if notice.topic == ResultNotified.topic]
+    declared_on: dict[str | None, date] = {}
     moves = []
-    for total in (way or explained.way)[1:]:
+    for total in (way or card.way)[1:]:
         if (event := events.get(total.position)) is None:
             continue
-        on = max(event.on, *(declared.get(of, event.on) for of in (None, total.criterion)))
+        on = max(
+            event.on,
+            *(declared_on.get(criterion, event.on) for criterion in (None, total.criterion)),
+        )
         if event.topic == EnteredInError.topic and (total.delta or total.layer == "SELF"):
-            declared[total.criterion] = on
+            declared_on[total.criterion] = on
         if total.delta or (total.criterion and total.amount):
             moves.append(
                 Move(
@@ -62,8 +63,9 @@ def moves_of(
                     line=steps.get((total.position, total.criterion or "")),
                     name=names.get(total.criterion or "", ""),
                     after_notice=any(
-                        e.order < event.order and (not e.voided_by or event.order[0] < e.voided_by)
-                        for e in notices
+                        notice.order < event.order
+                        and (not notice.voided_by or event.order[0] < notice.voided_by)
+                        for notice in notices
                     ),
                 )
             )

@@ -23,8 +23,8 @@ def results_as_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
 @router.get("/seasons/{season}/clusters/{cluster}/results.xlsx")
 def cluster_as_workbook(ledger: Asked, season: Code, cluster: Code, cut: CutAsked) -> Response:
     """Return the results of a cluster as a workbook."""
-    found = cluster_results(ledger, season, cluster, **cut._asdict())
-    return given_results(found, cut, season, cluster)
+    results = cluster_results(ledger, season, cluster, **cut._asdict())
+    return given_results(results, cut, season, cluster)
 
 
 @router.get("/seasons/{season}/clusters/{cluster}/standings.csv")

@@ -1,4 +1,4 @@
-"""What a season's page says in words: its heading, and the things that need attention."""
+"""The texts of a season's page: its heading, and the things that need attention."""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -22,7 +22,7 @@ _MOST_NAMED = 4
 
 
 class ScoringStep(NamedTuple):
-    """A layer of scoring: its heading, and what is said of units before and after it."""
+    """A stage of scoring: its heading, and the phrases for units that passed or await it."""
 
     layer: str
     name: str
@@ -75,7 +75,10 @@ def slowest_first(
     """Return clusters by how many units lack each step, the earliest step first."""
 
     def lacking(cluster: ClusterOverview) -> list[int]:
-        return [of - done for done, of in (cluster.progress[step.layer] for step in steps)]
+        return [
+            total - done_count
+            for done_count, total in (cluster.progress[step.layer] for step in steps)
+        ]
 
     return sorted(clusters, key=lacking, reverse=True)
 
@@ -85,20 +88,27 @@ def heading(
 ) -> str:
     """Return in one sentence how far the scoring of a season has come."""
     rows = [row for cluster in clusters for row in cluster.rows]
-    scored = [cluster for cluster in clusters if cluster.progress["SELF"][1]]
-    if not scored:
+    scoring_clusters = [cluster for cluster in clusters if cluster.progress["SELF"][1]]
+    if not scoring_clusters:
         return "Chưa có đơn vị nào được chấm điểm" if rows else "Chưa có đơn vị nào dự thi đua"
-    done = [cluster for cluster in scored if not step_reached([cluster], steps)]
-    verified, of = progress(clusters, "COUNCIL")
+    done_clusters = [cluster for cluster in scoring_clusters if not step_reached([cluster], steps)]
+    verified_count, total = progress(clusters, "COUNCIL")
     step = step_reached(clusters, steps)
     if step is None:
-        who = _counted(done) if len(done) > 1 else f"{progress(clusters, 'SELF')[1]} đơn vị"
-        return f"Cả {who} đã có kết quả"
+        subject = (
+            _count_clusters(done_clusters)
+            if len(done_clusters) > 1
+            else f"{progress(clusters, 'SELF')[1]} đơn vị"
+        )
+        return f"Cả {subject} đã có kết quả"
     if closed:
-        return f"Năm thi đua đã kết thúc; {of - verified} đơn vị chưa được thẩm định"
-    if done:
+        return f"Năm thi đua đã kết thúc; {total - verified_count} đơn vị chưa được thẩm định"
+    if done_clusters:
         rest = awaited(step, clusters) if step is steps[-1] else "đang chấm điểm"
-        return f"{_counted(done).capitalize()} đã có kết quả; {of - verified} đơn vị còn {rest}"
+        return (
+            f"{_count_clusters(done_clusters).capitalize()} đã có kết quả; "
+            f"{total - verified_count} đơn vị còn {rest}"
+        )
     return _at_step(clusters, steps, step)
 
 
@@ -106,17 +116,17 @@ def _at_step(
     clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep], step: ScoringStep
 ) -> str:
     """Return how many units have taken the first step that is not complete."""
-    behind, of = progress(clusters, step.layer)
+    behind, total = progress(clusters, step.layer)
     if behind:
-        return f"{behind} trong {of} đơn vị {step.done}"
+        return f"{behind} trong {total} đơn vị {step.done}"
     if step is steps[0]:
-        return f"{of} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"
+        return f"{total} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"
     lacks = awaited(step, clusters)
     lacks = lacks if lacks == UNVERIFIED else f"đang {lacks}"
-    return f"{of} đơn vị {steps[steps.index(step) - 1].done}, {lacks}"
+    return f"{total} đơn vị {steps[steps.index(step) - 1].done}, {lacks}"
 
 
-def _counted(clusters: Sequence[ClusterOverview]) -> str:
+def _count_clusters(clusters: Sequence[ClusterOverview]) -> str:
     kinds = sorted({"khối" if cluster.kind == "KHOI" else "cụm" for cluster in clusters})
     return f"{viet_count(len(clusters))} {', '.join(kinds)}"
 
@@ -136,55 +146,60 @@ def waiting(
     names: Mapping[str, str],
 ) -> Iterator[Urgent]:
     """Yield open disagreements, ties among final totals, and the units at each step of scoring."""
-    for unresolved, state in ((True, "chưa giải quyết"), (False, "đã quyết định, chờ thông báo")):
-        if rows := [row for row in disputes if row.turn and row.is_unresolved == unresolved]:
+    for is_unresolved, state in (
+        (True, "chưa giải quyết"),
+        (False, "đã quyết định, chờ thông báo"),
+    ):
+        if rows := [row for row in disputes if row.turn and row.is_unresolved == is_unresolved]:
             since = min(row.waiting_since or row.raised_on for row in rows)
             says = f"{len(rows)} ý kiến khác nhau {state}"
             yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
     short = short_names([cluster.cluster for cluster in clusters], names)
     final = [cluster for cluster in clusters if not step_reached([cluster], steps)]
-    if tied := [c.cluster for c in final if any(row.awaits_tie for row in c.rows)]:
-        more = f" và {len(tied) - 1} cụm, khối khác" if len(tied) > 1 else ""
+    if tied_clusters := [c.cluster for c in final if any(row.awaits_tie for row in c.rows)]:
+        others_text = (
+            f" và {len(tied_clusters) - 1} cụm, khối khác" if len(tied_clusters) > 1 else ""
+        )
         yield Urgent(
             "Các đơn vị ngang nhau chưa được phân định",
-            f"{names.get(tied[0], '')}{more}.",
+            f"{names.get(tied_clusters[0], '')}{others_text}.",
             "Xem xếp hạng",
-            f"/clusters/{tied[0]}/standings",
+            f"/clusters/{tied_clusters[0]}/standings",
         )
-    begun = any(row.stage != "EMPTY" for cluster in clusters for row in cluster.rows)
-    for step in steps if begun else ():
-        there = [cluster for cluster in clusters if step_reached([cluster], steps) is step]
-        if not there:
+    has_begun = any(row.stage != "EMPTY" for cluster in clusters for row in cluster.rows)
+    for step in steps if has_begun else ():
+        at_step = [cluster for cluster in clusters if step_reached([cluster], steps) is step]
+        if not at_step:
             continue
-        counts = {cluster.cluster: cluster.progress[step.layer] for cluster in there}
-        left = Counter({code: of - done for code, (done, of) in counts.items()})
-        where = "; ".join(
-            f"{short[code]} còn\u00a0{n}" for code, n in left.most_common(_MOST_NAMED)
+        counts = {cluster.cluster: cluster.progress[step.layer] for cluster in at_step}
+        left = Counter({code: total - done_count for code, (done_count, total) in counts.items()})
+        detail = "; ".join(
+            f"{short[code]} còn\u00a0{count}" for code, count in left.most_common(_MOST_NAMED)
         )
-        if len(there) > _MOST_NAMED:
-            where += f"; và {len(there) - _MOST_NAMED} cụm, khối khác"
-        elif len(there) == 1:
-            where = names.get(there[0].cluster, "")
-        path = f"/clusters/{there[0].cluster}/standings" if len(there) == 1 else "/units"
-        says = f"{left.total()} đơn vị {awaited(step, there)}"
-        yield Urgent(says, f"{where}.", "Xem đơn vị", path)
+        if len(at_step) > _MOST_NAMED:
+            detail += f"; và {len(at_step) - _MOST_NAMED} cụm, khối khác"
+        elif len(at_step) == 1:
+            detail = names.get(at_step[0].cluster, "")
+        path = f"/clusters/{at_step[0].cluster}/standings" if len(at_step) == 1 else "/units"
+        says = f"{left.total()} đơn vị {awaited(step, at_step)}"
+        yield Urgent(says, f"{detail}.", "Xem đơn vị", path)
 
 
-def due(duties: Sequence[DutyOfMany], unrecorded: int = 0) -> Iterator[Urgent]:
+def due(duties: Sequence[DutyOfMany], unrecorded_count: int = 0) -> Iterator[Urgent]:
     """Yield the duties that are overdue, the next deadline, then how many predate the ledger."""
     if missing := [
         duty for duty in duties if duty.lateness == "MISSING" and not duty.before_ledger
     ]:
         first = min(missing, key=lambda duty: duty.due)
-        why = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
+        detail = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
         count = counted(sum(len(duty.units) or 1 for duty in missing))
-        yield Urgent(f"{count} việc quá hạn, chưa làm", why, "Xem việc còn thiếu", "/duties")
+        yield Urgent(f"{count} việc quá hạn, chưa làm", detail, "Xem việc còn thiếu", "/duties")
     if coming := [duty for duty in duties if duty.lateness == "COMING"]:
         first = min(coming, key=lambda duty: duty.due)
         day = viet_day(first.due)
-        asked = (("before", first.due.isoformat()),)
-        yield Urgent(f"Hạn gần nhất: ngày {day}", f"{first.name}.", "Xem việc", "/duties", asked)
-    if says := unrecorded_duties_said(unrecorded):
+        params = (("before", first.due.isoformat()),)
+        yield Urgent(f"Hạn gần nhất: ngày {day}", f"{first.name}.", "Xem việc", "/duties", params)
+    if says := unrecorded_duties_said(unrecorded_count):
         yield Urgent(says, "Vẫn ghi bổ sung được.", "Xem việc", "/duties")
 
 
@@ -194,9 +209,9 @@ def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:
     if not first or first[0].figure is None:
         return "Chưa đơn vị nào có điểm"
     row = first[0]
-    who = names.get(row.unit, row.name) if len(first) == 1 else f"{len(first)} đơn vị cùng"
+    leader = names.get(row.unit, row.name) if len(first) == 1 else f"{len(first)} đơn vị cùng"
     is_final = all(is_left_out(row) or is_past(row, "COUNCIL") for row in rows)
     is_final |= any(row.granted and not row.left_on for row in rows)
     leads = "dẫn đầu" if is_final else "tạm dẫn đầu"
     figure = f"{brief(row.percent)} %" if row.percent else f"{brief(first[0].figure)} điểm"
-    return f"{who} {leads} với {figure}"
+    return f"{leader} {leads} với {figure}"

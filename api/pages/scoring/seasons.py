@@ -63,9 +63,9 @@ def cut(
     season: Code, cluster: Code, as_of: Annotated[str, Query()] = "", valid_on: str = ""
 ) -> Response:
     """Redirect from the form of the start page to a cluster's standings at a point in time."""
-    asked = {k: v for k, v in {"as_of": as_of, "valid_on": valid_on}.items() if v}
+    params = {k: v for k, v in {"as_of": as_of, "valid_on": valid_on}.items() if v}
     path = address(f"/seasons/{season}/clusters/{cluster}/standings")
-    return RedirectResponse(path + (f"?{urlencode(asked)}" if asked else ""), 303)
+    return RedirectResponse(path + (f"?{urlencode(params)}" if params else ""), 303)
 
 
 @router.get("/seasons/{season}")
@@ -86,7 +86,9 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
         matters_said=matters_said(len(glance.matters)),
         progress=progress,
         step_reached=summary.step_reached,
-        left_out=[row for one in glance.answer.clusters for row in one.rows if is_left_out(row)],
+        left_out=[
+            row for cluster in glance.answer.clusters for row in cluster.rows if is_left_out(row)
+        ],
         once=_drawn_once(ledger, season, cut, glance.names),
         slowest_first=summary.slowest_first,
     )
@@ -95,31 +97,31 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
 def _drawn_once(ledger: Ledger, page: str, cut: PageCut, names: NamesView) -> Callable[..., str]:
     """Return what a template calls to draw a part again only when what it shows has changed."""
 
-    def part(key: Hashable, shown: object, caller: Callable[[], str]) -> str:
+    def part(key: Hashable, content: object, caller: Callable[[], str]) -> str:
         if cut != (None, None):
             return caller()
-        return ledger.kept.cached(("drawn", page, key), caller, source=(shown, names))
+        return ledger.kept.cached(("drawn", page, key), caller, source=(content, names))
 
     return part
 
 
 def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
     answer = season_overview(ledger, season, **cut._asdict())
-    at, on = answer.as_of.position, cut.valid_on
+    position, on = answer.as_of.position, cut.valid_on
     names = names_in_season(ledger, season, *cut)
     rules = ledger.regulations.by_id(answer.regulation)
     steps = summary.steps_of(rules)
-    register = award_register(ledger, season, as_of=at, valid_on=on)
-    reckoning = ledger.reckoning(Cut(at, on))
+    register = award_register(ledger, season, as_of=position, valid_on=on)
+    reckoning = ledger.reckoning(Cut(position, on))
     day = ledger.day_asked(*cut)
     years = dossiers_in(ledger, reckoning, season, day)
     matters = season_matters(ledger, season, *cut).listed()
-    disputed = disputes(ledger, season, as_of=at, valid_on=on).disputes
-    waiting = () if answer.closed else summary.waiting(answer.clusters, steps, disputed, names)
+    dispute_rows = disputes(ledger, season, as_of=position, valid_on=on).disputes
+    waiting = () if answer.closed else summary.waiting(answer.clusters, steps, dispute_rows, names)
     room = max(summary.MOST_URGENT - len(matters), 1)
     urgent = [*summary.lapsed(register.awards, names), *waiting][:room]
     if len(urgent) < room and answer.clusters and not answer.closed:
-        clusters = tuple(of.cluster.code(1) for of in years)
+        clusters = tuple(year.cluster.code(1) for year in years)
         due = summary.due(*duties_to_watch(reckoning, season, clusters, day, answer.ends_on))
         urgent = [*urgent, *due][:room]
     return _Glance(

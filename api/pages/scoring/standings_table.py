@@ -43,10 +43,14 @@ class StandingsTable:
         self.names = names_in_season(ledger, season, **cut._asdict())
         self.rules = rules = ledger.regulations.by_id(answer.regulation)
         self.awards = [a.code for a in rules.awards if not (a.lowered_only or a.by_place)]
-        units, at = [row.unit for row in answer.rows], answer.as_of.position
-        judged = eligibilities_at(ledger, season, units, at, **cut._asdict()) if self.awards else []
-        self.verdicts = {(e.unit, v.requested): v for e in judged for v in e.verdicts}
-        self.lowered = {e.unit: e.lowered for e in judged}
+        units, position = [row.unit for row in answer.rows], answer.as_of.position
+        eligibilities = (
+            eligibilities_at(ledger, season, units, position, **cut._asdict())
+            if self.awards
+            else []
+        )
+        self.verdicts = {(e.unit, v.requested): v for e in eligibilities for v in e.verdicts}
+        self.lowered = {e.unit: e.lowered for e in eligibilities}
         self._all_provisional = all(verdict.provisional for verdict in self.verdicts.values())
 
         has_grants = any(row.granted for row in answer.rows)
@@ -57,29 +61,31 @@ class StandingsTable:
         # Beside a place or a grant, a unit's own conditions would read as a second answer.
         if self.awards and not has_grants and (by_place or not answer.places):
             name = "Mức không xét theo thứ hạng" if by_place else "Mức cao nhất được xét"
-            self.highest_heading = name + " (tạm tính)" * (self._all_provisional and bool(judged))
+            self.highest_heading = name + " (tạm tính)" * (
+                self._all_provisional and bool(eligibilities)
+            )
 
     def progress(self) -> tuple[str | None, int, int]:
         """Return the most common stage, how many units have passed it, and how many have to.
 
         Units are counted as on the season's page: not those that left or sent nothing.
         """
-        awaited = [row for row in self.answer.rows if not is_left_out(row)]
-        stages = Counter(row.stage for row in awaited).most_common(1)
+        counted_rows = [row for row in self.answer.rows if not is_left_out(row)]
+        stages = Counter(row.stage for row in counted_rows).most_common(1)
         stage, count = stages[0] if stages else (None, 0)
         if layer := _LAYER_ENDED.get(stage or ""):
             answer = self.answer
             reckoning = self._ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
             overview = cluster_overview(reckoning, answer.season, answer.cluster)
             return stage, *overview.progress[layer]
-        return stage, count, len(awaited)
+        return stage, count, len(counted_rows)
 
     def outcome(self, row: Standing) -> str:
         """Return what a unit was granted; then its place, unless that gives exactly the same."""
         parts, place = [], row.place
         if row.granted:
-            granted = (award_named(self._ledger, code, self.rules) for code in row.granted)
-            parts.append(f"Đã tặng {', '.join(granted)}")
+            award_names = (award_named(self._ledger, code, self.rules) for code in row.granted)
+            parts.append(f"Đã tặng {', '.join(award_names)}")
         if place and (place.tied or not row.granted or sorted(place.awards) != sorted(row.granted)):
             basis = "" if row.percent is None else " theo phần trăm thang điểm"
             parts.append((f"Đứng thứ {place.rank}{basis}, " if place.rank else "") + place.gist)
@@ -90,8 +96,8 @@ class StandingsTable:
         unit = row.unit
         if row.left_on or (unit, self.awards[0]) not in self.verdicts:
             return None
-        lowered = self.lowered[unit]
-        tones = {a: words.verdict_tone(self.verdicts[unit, a], lowered) for a in self.awards}
+        lowering = self.lowered[unit]
+        tones = {a: words.verdict_tone(self.verdicts[unit, a], lowering) for a in self.awards}
         still_open = (a for a in self.awards if tones[a] in {"eligible", "pending", "downgraded"})
         award = next(still_open, self.awards[-1])
         verdict, tone = self.verdicts[unit, award], tones[award]
@@ -101,7 +107,7 @@ class StandingsTable:
         elif is_lowered and self.verdicts[unit, self.awards[0]].award != verdict.award:
             says = "Bị hạ mức; được mức nào còn tùy số suất"
         else:
-            says = words.verdict_words(verdict, lowered)
+            says = words.verdict_words(verdict, lowering)
         return HighestAward(award, tone, says, verdict.provisional and not self._all_provisional)
 
     def sheet(self) -> Tab:

@@ -85,14 +85,14 @@ def step_chart(
     totals = {day.on: day.total for day in days if day.total is not None}
     last = max(totals)
 
-    def shown(on: date | None) -> date:
+    def nearest_day(on: date | None) -> date:
         return next((day for day in totals if on and day >= on), last)
 
     def total_on(on: date) -> Decimal:
         return totals[max((day for day in totals if day <= on), default=last)]
 
-    asked = [(c, total_on(c.raised_on) if c.stood is None else c.stood) for c in claims]
-    figures = [*totals.values(), *(stood + claim.more for claim, stood in asked)]
+    claim_bases = [(c, total_on(c.raised_on) if c.stood is None else c.stood) for c in claims]
+    figures = [*totals.values(), *(stood + claim.more for claim, stood in claim_bases)]
     figures.append(totals[days[0].on] - days[0].delta)
     least = min(figures)
     most = max(figures)
@@ -108,8 +108,8 @@ def step_chart(
 
     lines: list[ThresholdLine] = []
     for points in sorted(on_axis, reverse=True):
-        crowded = bool(lines) and not lines[-1].crowded and y(points) - lines[-1].y < _LINE
-        lines.append(ThresholdLine(points, thresholds[points], y(points), crowded=crowded))
+        is_crowded = bool(lines) and not lines[-1].crowded and y(points) - lines[-1].y < _LINE
+        lines.append(ThresholdLine(points, thresholds[points], y(points), crowded=is_crowded))
     if below := max((points for points in thresholds if points < low), default=None):
         lines.append(ThresholdLine(below, thresholds[below], _BEYOND, beyond=True))
     treads = [
@@ -121,8 +121,8 @@ def step_chart(
         if day.total is not None
     ]  # fmt: skip
     bands = []
-    for claim, stood in asked:
-        x, total = columns[shown(claim.raised_on)], stood + claim.more
-        width = max(columns[shown(claim.ended_on)] - x, column / 3)
-        bands.append(ClaimBand(x, round(width, 2), y(total), y(stood), total))
+    for claim, stood in claim_bases:
+        start, total = columns[nearest_day(claim.raised_on)], stood + claim.more
+        width = max(columns[nearest_day(claim.ended_on)] - start, column / 3)
+        bands.append(ClaimBand(start, round(width, 2), y(total), y(stood), total))
     return StepChart(tuple(treads), tuple(lines), tuple(bands), columns)

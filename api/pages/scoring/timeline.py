@@ -120,8 +120,8 @@ class TimelineMonth(NamedTuple):
     @property
     def routine(self) -> int:
         """Return how many of its events have no row."""
-        listed = {row.event.position for row in (*self.rows, *self.smaller)}
-        return sum(event.position not in listed for event in self.events)
+        with_rows = {row.event.position for row in (*self.rows, *self.smaller)}
+        return sum(event.position not in with_rows for event in self.events)
 
 
 class TimelineDay(NamedTuple):
@@ -165,9 +165,9 @@ def rows_of(
             mark = _VERIFIED if move.event.is_verifying else mark
             rows.append(TimelineRow(move.event, mark, total, move))
         rows = [row._replace(voided=of_card.get(row.event.voided_by or 0)) for row in rows]
-    scored = {row.event.position for row in rows}
+    score_events = {row.event.position for row in rows}
     for event in events:
-        if event.position in scored or event.voided_by:
+        if event.position in score_events or event.voided_by:
             continue
         if event.position in grounds:
             rows.append(
@@ -177,8 +177,8 @@ def rows_of(
             rows.append(
                 TimelineRow(event, (_mark(event, meetings) or _CORRECTED)._replace(listed=True))
             )
-        elif marked := _mark(event, meetings):
-            rows.append(TimelineRow(event, marked))
+        elif milestone := _mark(event, meetings):
+            rows.append(TimelineRow(event, milestone))
     return sorted(rows, key=lambda row: (_counts_from(row, first), row.event.order))
 
 
@@ -190,45 +190,49 @@ def months_of(
     rows: Sequence[TimelineRow], events: Sequence[HistoryEntry], grounds: Container[int] = ()
 ) -> list[TimelineMonth]:
     """Return the months, the latest first. The largest changes and the gravest events are shown."""
-    listed = [row for row in reversed(rows) if row.mark.listed]
-    slips = _slips(rows)
+    listed_rows = [row for row in reversed(rows) if row.mark.listed]
+    slips = _same_day_errors(rows)
     changes = [
-        (0 if row.event.position in slips else -abs(row.move.total.delta), n)
-        for n, row in enumerate(listed)
+        (0 if row.event.position in slips else -abs(row.move.total.delta), index)
+        for index, row in enumerate(listed_rows)
         if row.move
     ]
     marks = [
-        (-1 if _is_grave(row.event, grounds) else _ORDER.get(_kind(row.event), len(_ORDER)), n)
-        for n, row in enumerate(listed)
+        (-1 if _is_grave(row.event, grounds) else _ORDER.get(_kind(row.event), len(_ORDER)), index)
+        for index, row in enumerate(listed_rows)
         if row.total is None
     ]
-    folded = {n for _, n in sorted(changes)[MOST_CHANGES:]}
-    folded |= {n for _, n in sorted(marks)[MOST_MARKS:]}
+    folded_indexes = {index for _, index in sorted(changes)[MOST_CHANGES:]}
+    folded_indexes |= {index for _, index in sorted(marks)[MOST_MARKS:]}
     by_month: defaultdict[date, list[HistoryEntry]] = defaultdict(list)
     for event in events:
         by_month[event.on.replace(day=1)].append(event)
     months: list[TimelineMonth] = []
     for month in sorted(
-        {*by_month, *(row.event.on.replace(day=1) for row in listed)}, reverse=True
+        {*by_month, *(row.event.on.replace(day=1) for row in listed_rows)}, reverse=True
     ):
-        own = [(n, row) for n, row in enumerate(listed) if row.event.on.replace(day=1) == month]
-        shown = tuple(row for n, row in own if n not in folded)
-        smaller = tuple(row for n, row in own if n in folded)
-        one = TimelineMonth(month, month, shown, smaller, tuple(by_month[month]))
-        if not shown and months and not months[-1].rows:
+        of_month = [
+            (index, row)
+            for index, row in enumerate(listed_rows)
+            if row.event.on.replace(day=1) == month
+        ]
+        shown_rows = tuple(row for index, row in of_month if index not in folded_indexes)
+        smaller = tuple(row for index, row in of_month if index in folded_indexes)
+        entry = TimelineMonth(month, month, shown_rows, smaller, tuple(by_month[month]))
+        if not shown_rows and months and not months[-1].rows:
             later = months.pop()
-            one = TimelineMonth(
-                month, later.last, (), later.smaller + smaller, one.events + later.events
+            entry = TimelineMonth(
+                month, later.last, (), later.smaller + smaller, entry.events + later.events
             )
-        months.append(one)
+        months.append(entry)
     return months
 
 
 def _is_grave(event: EventTold, grounds: Container[int]) -> bool:
-    return event.position in grounds or any(one.moves_figure for one in event.revisions)
+    return event.position in grounds or any(revision.moves_figure for revision in event.revisions)
 
 
-def _slips(rows: Iterable[TimelineRow]) -> set[int]:
+def _same_day_errors(rows: Iterable[TimelineRow]) -> set[int]:
     """Return the changes that were declared errors on their own day, and those declarations."""
     positions: set[int] = set()
     for row in rows:
@@ -252,38 +256,38 @@ def days_of(
     """
     days: dict[date, TimelineDay] = {}
     weights: dict[date, tuple[Decimal, int]] = {}
-    begun = next((row.event.on for row in rows if row.total is not None), None)
-    if begun is None:
+    first_day = next((row.event.on for row in rows if row.total is not None), None)
+    if first_day is None:
         return []
 
-    def note(day: TimelineDay, moved: Decimal, event: EventTold) -> None:
+    def note(day: TimelineDay, change: Decimal, event: EventTold) -> None:
         day = day._replace(mark=_UNDONE) if event.position in undoing else day
-        weight = (moved, -_ORDER.get(_kind(event), 0))
+        weight = (change, -_ORDER.get(_kind(event), 0))
         if day.on in weights and weights[day.on] >= weight:
             day, weight = day._replace(mark=days[day.on].mark), weights[day.on]
         days[day.on], weights[day.on] = day, weight
 
-    total, position, slips, void_until = None, 0, _slips(rows), date.min
+    total, position, slips, void_until = None, 0, _same_day_errors(rows), date.min
     for row in rows:
-        moved = Decimal(0)
+        change = Decimal(0)
         if row.total is not None:
             total, position = row.total, row.event.position
-            moved = abs(row.move.total.delta) if row.move else Decimal("Infinity")
-            moved = Decimal(0) if position in slips else moved
+            change = abs(row.move.total.delta) if row.move else Decimal("Infinity")
+            change = Decimal(0) if position in slips else change
         void_until = max(void_until, row.voided.on) if row.voided else void_until
-        if (on := _counts_from(row, begun)) >= begun and row.mark != _CORRECTED:
+        if (on := _counts_from(row, first_day)) >= first_day and row.mark != _CORRECTED:
             day = TimelineDay(on, row.mark, total, position=position, void=on < void_until)
-            note(day, moved, row.event)
+            note(day, change, row.event)
     for event in later:
-        moved = abs(event.after - event.before) if event.after and event.before else Decimal(0)
-        mark = _CHANGES.get(_kind(event)) if moved else _mark(event, meetings)
+        change = abs(event.after - event.before) if event.after and event.before else Decimal(0)
+        mark = _CHANGES.get(_kind(event)) if change else _mark(event, meetings)
         if mark and not event.voided_by:
-            note(TimelineDay(event.on, mark), moved, event)
-    ends = {begun, rows[-1].event.on, max(days)}
-    ranked = sorted(days, key=lambda on: (on in ends, on in keep, weights[on]), reverse=True)
-    chosen = [days[on] for on in sorted(ranked[:MOST_DAYS])]
+            note(TimelineDay(event.on, mark), change, event)
+    ends = {first_day, rows[-1].event.on, max(days)}
+    ranked_days = sorted(days, key=lambda on: (on in ends, on in keep, weights[on]), reverse=True)
+    chart_days = [days[on] for on in sorted(ranked_days[:MOST_DAYS])]
     before = next(row.total for row in rows if row.total is not None)
-    return list(_with_changes(chosen, before))
+    return list(_with_changes(chart_days, before))
 
 
 def _with_changes(days: Iterable[TimelineDay], before: Decimal) -> Iterator[TimelineDay]:
@@ -301,13 +305,13 @@ def gist(sentence: str) -> str:
     return _DETAILS.sub("", sentence)
 
 
-def paper_number(printed: str) -> str:
+def paper_number(full_name: str) -> str:
     """Return a document's name up to its number.
 
     >>> paper_number("Quyết định số 30/QĐ ngày 23/12/2024")
     'Quyết định số 30/QĐ'
     """
-    return numbered[0].rstrip(",") if (numbered := _NUMBERED.match(printed)) else printed
+    return match[0].rstrip(",") if (match := _NUMBERED.match(full_name)) else full_name
 
 
 def _kind(event: EventTold) -> str:

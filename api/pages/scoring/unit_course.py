@@ -1,6 +1,7 @@
-"""A unit's course (diễn biến của đơn vị): the head, the chart and the months of its pages.
+"""A unit's progress through a season (diễn biến của đơn vị), as its pages show it.
 
-Each answer is cached until something that it rests on is recorded.
+This covers the summary at the top, the chart of the total, and the timeline by month. Each query
+result is cached until an event that it depends on is recorded.
 """
 
 from collections.abc import Callable, Hashable, Sequence
@@ -100,9 +101,9 @@ class UnitCourse(NamedTuple):
 
 
 def kept_for[T](ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
-    """Return a cached answer about a unit, at the position of its card."""
-    asked = (key, card.season, card.unit, card.valid_on, ledger.today())
-    return ledger.kept.cached(asked, ask, at=card.as_of.position)
+    """Return the result of `ask`, cached for a unit at the position of its scorecard."""
+    cache_key = (key, card.season, card.unit, card.valid_on, ledger.today())
+    return ledger.kept.cached(cache_key, ask, at=card.as_of.position)
 
 
 def drawn_once(
@@ -131,16 +132,21 @@ def course_without_card(events: tuple[HistoryEntry, ...]) -> UnitCourse:
 
 
 def course_of(
-    ledger: Ledger, whole: CardPage, cut: PageCut, events: tuple[HistoryEntry, ...] | None = None
+    ledger: Ledger,
+    page_data: CardPage,
+    cut: PageCut,
+    events: tuple[HistoryEntry, ...] | None = None,
 ) -> UnitCourse:
     """Return the course of a unit with a card; `events` are its history, where that is at hand."""
-    card, valid_on = whole.explained, cut.valid_on
-    season, unit, at = card.season, card.unit, card.as_of.position
+    card, valid_on = page_data.explained, cut.valid_on
+    season, unit, position = card.season, card.unit, card.as_of.position
 
     def until(day: date | None) -> tuple[HistoryEntry, ...]:
         return kept_for(
             ledger, card, ("history", day),
-            lambda: history_entries(ledger, season, unit, Cut(at, day), read=whole.history),
+            lambda: history_entries(
+                ledger, season, unit, Cut(position, day), read=page_data.history
+            ),
         )  # fmt: skip
 
     events = until(valid_on) if events is None else events
@@ -148,15 +154,22 @@ def course_of(
     rules = rules_at_hand(ledger, season, valid_on)
     verdicts = verdicts_on_card(ledger, card, **cut._asdict())
     top = highest(ledger, verdicts)
-    found = (*(top.findings if top else ()), *(verdicts.grade_findings if verdicts else ()))
-    grounds = {p for f in found if f.effect in AGAINST and f.ground != "SCORE" for p in f.positions}
-    as_known = _without_typing_errors(whole.history)
-    declared = [r.on for r in as_corrected(as_known) if isinstance(r.facts, EnteredInError)]
+    findings = (*(top.findings if top else ()), *(verdicts.grade_findings if verdicts else ()))
+    grounds = {
+        cited_event
+        for finding in findings
+        if finding.effect in AGAINST and finding.ground != "SCORE"
+        for cited_event in finding.positions
+    }
+    as_known = _without_typing_errors(page_data.history)
+    voiding_days = [r.on for r in as_corrected(as_known) if isinstance(r.facts, EnteredInError)]
     # Up to a day before its declaration, a card is shown as if the error had never been made.
-    too_early = bool(declared and valid_on and valid_on < max(declared))
-    way = way_as_it_was(as_known) if declared and not too_early else ()
-    held = [event.stream for event in (*events, *later) if event.topic == MeetingHeld.topic]
-    meetings = meeting_kinds(ledger.reckoning(Cut(at)), held)
+    too_early = bool(voiding_days and valid_on and valid_on < max(voiding_days))
+    way = way_as_it_was(as_known) if voiding_days and not too_early else ()
+    meeting_streams = [
+        event.stream for event in (*events, *later) if event.topic == MeetingHeld.topic
+    ]
+    meetings = meeting_kinds(ledger.reckoning(Cut(position)), meeting_streams)
     rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way, meetings)
     against = [row for row in rows if row.total is None and row.event.position in grounds]
     ground, effect = gravest(against, top.findings if top else ())
@@ -164,7 +177,7 @@ def course_of(
     if any(Dispute.owns(event.stream) for event in events):
         disagreements = kept_for(
             ledger, card, "disagreements",
-            lambda: own_disagreements(ledger, season, unit, as_of=at, valid_on=valid_on),
+            lambda: own_disagreements(ledger, season, unit, as_of=position, valid_on=valid_on),
         )  # fmt: skip
     day_of = {event.position: event.on for event in events}
     claims = []
@@ -179,7 +192,9 @@ def course_of(
         claims.append(Claim(row.raised_on, ended_on, row.in_dispute, total_then))
     keep = {claim.raised_on for claim in claims} | ({ground.event.on} if ground else set())
     errors = (e.position for e in (*events, *later) if e.topic == EnteredInError.topic)
-    days = days_of(rows, later, keep, {at for at in errors if undone_by(ledger, at)}, meetings)
+    days = days_of(
+        rows, later, keep, {error for error in errors if undone_by(ledger, error)}, meetings
+    )
     out_of: Decimal = (verdicts.out_of if verdicts else None) or SCALE
     limits = dict(thresholds(rules, out_of))
     telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot
@@ -197,7 +212,11 @@ def _without_typing_errors(history: Sequence[AnyRecorded]) -> Sequence[AnyRecord
     If a year is typed afterwards, a voiding is dated on the day of typing. A notice that is typed
     after it, with an earlier date, did not have the wrong points, so the chart must not show them.
     """
-    targets = {r.position: r.facts.position for r in history if type(r.facts) is EnteredInError}
+    targets = {
+        event.position: event.facts.position
+        for event in history
+        if type(event.facts) is EnteredInError
+    }
     unseen: set[int] = set()
     for event in history:
         target = targets.get(event.position)
@@ -210,7 +229,7 @@ def _without_typing_errors(history: Sequence[AnyRecorded]) -> Sequence[AnyRecord
             for notice in history
         ):
             unseen.update((event.position, target))
-    return [r for r in history if r.position not in unseen]
+    return [event for event in history if event.position not in unseen]
 
 
 def gravest(
@@ -221,8 +240,8 @@ def gravest(
     A row that no finding on that award cites stands against the grade.
     """
     for effect in AGAINST:
-        cited = {p for f in findings if f.effect == effect for p in f.positions}
-        if against := [row for row in rows if row.event.position in cited]:
+        cited_events = {p for f in findings if f.effect == effect for p in f.positions}
+        if against := [row for row in rows if row.event.position in cited_events]:
             return against[-1], _EFFECTS[effect]
     return rows[-1] if rows else None, "ảnh hưởng xếp loại"
 
@@ -237,10 +256,12 @@ def _total_when_raised(
 ) -> Decimal | None:
     """Return the total before a disagreement's first event; it may change later that day."""
     of_it = (e for e in events if Dispute.owns(e.stream))
-    raised = next((e for e in of_it if e.stream.rpartition("/")[2] == dispute), None)
-    if raised is None:
+    first_event = next((e for e in of_it if e.stream.rpartition("/")[2] == dispute), None)
+    if first_event is None:
         return None
-    before = (row for row in rows if (row.event.on, row.event.order) < (raised.on, raised.order))
+    before = (
+        row for row in rows if (row.event.on, row.event.order) < (first_event.on, first_event.order)
+    )
     return next((row.total for row in reversed([*before]) if row.total is not None), None)
 
 
@@ -260,5 +281,5 @@ def _rank(ledger: Ledger, card: Explanation) -> Rank | None:
     ranks = {
         row.unit: row.rank for row in cluster_overview(reckoning, card.season, card.cluster).rows
     }
-    given, own = [rank for rank in ranks.values() if rank], ranks.get(card.unit)
-    return Rank(own, len(given), given.count(own) > 1) if own else None
+    all_ranks, own_rank = [rank for rank in ranks.values() if rank], ranks.get(card.unit)
+    return Rank(own_rank, len(all_ranks), all_ranks.count(own_rank) > 1) if own_rank else None

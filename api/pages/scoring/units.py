@@ -124,15 +124,17 @@ class OwnDesk:
         line = self.lines.get(criterion)
         if line is None or position not in {None, line.changed and line.changed.position}:
             return Markup()
-        links, about = [], f"&criterion={address(criterion)}"
+        links, line_query = [], f"&criterion={address(criterion)}"
         if line.dispute:
             links.append('<a href="#disagreements">Đã nêu ý kiến</a>')
         elif self.disagreeing:
             claims = line.own is not None and line.own != line.now
             claim = f"&{urlencode({'claimed': viet(line.own)})}" if claims else ""
-            links.append(_answer(self.disagreeing + about + claim, "Nêu ý kiến khác", criterion))
+            links.append(
+                _answer(self.disagreeing + line_query + claim, "Nêu ý kiến khác", criterion)
+            )
         if self.explaining:
-            links.append(_answer(self.explaining + about, "Giải trình", criterion))
+            links.append(_answer(self.explaining + line_query, "Giải trình", criterion))
         return Markup(f'<span class="own-acts">{" ".join(links)}</span>')  # noqa: S704 — escaped
 
 
@@ -147,58 +149,60 @@ def scorecard_page(
 ) -> Response:
     """Return a unit's result, and its card with the course of the total and of each line."""
     inspects = bool(inspecting_as(ledger, caller_of(request).person))
-    whole = own = result = matters = None
+    page_data = own_desk = result = matters = None
     course = course_without_card(())
     with suppress(Damaged):  # each step needs more streams; the page shows what it has got
-        whole = card_page(ledger, season, unit, **cut._asdict())
-        course, position = course_of(ledger, whole, cut), whole.explained.as_of.position
-        own = _own_desk(request, ledger, whole, course) if cut == (None, None) else None
+        page_data = card_page(ledger, season, unit, **cut._asdict())
+        course, position = course_of(ledger, page_data, cut), page_data.explained.as_of.position
+        own_desk = _own_desk(request, ledger, page_data, course) if cut == (None, None) else None
         result, matters = ledger.kept.cached(
             ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
-            partial(_result_and_matters, ledger, whole.explained, cut, inspects=inspects),
+            partial(_result_and_matters, ledger, page_data.explained, cut, inspects=inspects),
             at=position,
             source=(position, inspects and ledger.certificates.version()),
         )
-    whole = whole or card_alone(ledger, season, unit, **cut._asdict())
+    page_data = page_data or card_alone(ledger, season, unit, **cut._asdict())
     course = course if result else course._replace(rank=None)
-    explained, names = whole.explained, whole.names
-    totals = _by_layer(explained.totals)
+    card, names = page_data.explained, page_data.names
+    totals = _by_layer(card.totals)
     scoring = rules_at_hand(ledger, season, cut.valid_on).scoring
-    layers = _layers(explained, scoring)
-    drawn = {line.criterion: shown(line, layers) for line in explained.lines if not line.heading}
-    drawn |= as_stated(explained.lines, drawn, [*layers])
-    page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
-    given = {at for line in drawn.values() for _, at, _ in line.cells if at}
-    forms = own and (own.disagreeing, own.explaining, own.replies)
-    around = (course._replace(rank=None), whole.papers, whole.charged, forms)
+    layers = _layers(card, scoring)
+    table_lines = {line.criterion: shown(line, layers) for line in card.lines if not line.heading}
+    table_lines |= as_stated(card.lines, table_lines, [*layers])
+    page = _page_of("Phiếu chấm điểm", card, names, cut, "scorecard")
+    linked_events = {
+        position for line in table_lines.values() for _, position, _ in line.cells if position
+    }
+    forms = own_desk and (own_desk.disagreeing, own_desk.explaining, own_desk.replies)
+    around = (course._replace(rank=None), page_data.papers, page_data.charged, forms)
     return render(
         request,
         "scorecard.html",
         page,
-        answer=explained,
-        explained=explained,
+        answer=card,
+        explained=card,
         names=names,
         totals=totals,
         layers=layers,
         whole=next((layer for layer in reversed(totals) if totals[layer] is not None), None),
-        sums=_by_layer(explained.sums) if explained.sums else None,
-        uncut=_by_layer(explained.uncut) if explained.uncut else None,
-        drawn=drawn,
-        events={position: escape(page.link(f"/events/{position}")) for position in given},
+        sums=_by_layer(card.sums) if card.sums else None,
+        uncut=_by_layer(card.uncut) if card.uncut else None,
+        drawn=table_lines,
+        events={position: escape(page.link(f"/events/{position}")) for position in linked_events},
         line_begun=line_begun,
-        changed=[n for n in explained.lines if not n.heading and drawn[n.criterion].changed],
-        common=named_for_most(explained.lines),
+        changed=[n for n in card.lines if not n.heading and table_lines[n.criterion].changed],
+        common=named_for_most(card.lines),
         course=course,
         result=result,
         matters=matters,
-        own=own,
-        objecting=_objecting(request, ledger, explained) if cut == (None, None) else None,
-        once=drawn_once(ledger, explained, (own is not None, _roles(request, ledger)), cut, around),
-        voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
-        papers=whole.papers,
-        charged=whole.charged,
-        disagreements=whole.disagreements,
-        awards=whole.awards,
+        own=own_desk,
+        objecting=_objecting(request, ledger, card) if cut == (None, None) else None,
+        once=drawn_once(ledger, card, (own_desk is not None, _roles(request, ledger)), cut, around),
+        voids={e.position: e.reason for e in card.other if e.topic == EnteredInError.topic},
+        papers=page_data.papers,
+        charged=page_data.charged,
+        disagreements=page_data.disagreements,
+        awards=page_data.awards,
     )
 
 
@@ -210,11 +214,13 @@ def eligibility_page(
     answer = eligibility(ledger, season, unit, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
     page = _page_of("Điều kiện xét", answer, names, cut, "eligibility")
-    result, unapplied = None, []
+    result, reprimands = None, []
     with suppress(Damaged):  # it depends on the other units too
-        at = answer.as_of.position
-        unapplied = unapplied_reprimands(ledger, season, unit, as_of=at, valid_on=cut.valid_on)
-        result = unit_result(ledger, season, unit, as_of=at, valid_on=cut.valid_on)
+        position = answer.as_of.position
+        reprimands = unapplied_reprimands(
+            ledger, season, unit, as_of=position, valid_on=cut.valid_on
+        )
+        result = unit_result(ledger, season, unit, as_of=position, valid_on=cut.valid_on)
     return render(
         request,
         "eligibility.html",
@@ -222,7 +228,7 @@ def eligibility_page(
         answer=answer,
         names=names,
         result=result,
-        unapplied=unapplied,
+        unapplied=reprimands,
         disagreeing=cut == (None, None) and raising(request, ledger, season, "ELIGIBILITY", [unit]),
     )
 
@@ -233,31 +239,31 @@ def history_page(
 ) -> Response:
     """Return everything recorded of a unit in a season."""
     try:
-        whole = card_page(ledger, season, unit, **cut._asdict())
+        page_data = card_page(ledger, season, unit, **cut._asdict())
     except Unknown:
-        whole = None
+        page_data = None
     except Damaged:
-        whole = card_alone(ledger, season, unit, **cut._asdict())
-    as_of = whole.explained.as_of.position if whole else cut.as_of
+        page_data = card_alone(ledger, season, unit, **cut._asdict())
+    as_of = page_data.explained.as_of.position if page_data else cut.as_of
     answer = history(ledger, season, unit, as_of=as_of, valid_on=cut.valid_on, to=to)
-    names = whole.names if whole else names_in_season(ledger, season, **cut._asdict())
-    page = _page_of("Lịch sử", answer, names, cut, "history", card=whole is not None)
+    names = page_data.names if page_data else names_in_season(ledger, season, **cut._asdict())
+    page = _page_of("Lịch sử", answer, names, cut, "history", card=page_data is not None)
     events = answer.entries
     course, result = None, None
     with suppress(Damaged):  # they depend on other streams too
-        if whole:
-            result = result_on_card(ledger, whole.explained)
-            course = course_of(ledger, whole, cut, events)
+        if page_data:
+            result = result_on_card(ledger, page_data.explained)
+            course = course_of(ledger, page_data, cut, events)
     course = course or course_without_card(events)
     around = course._replace(rank=None)
     once = (
-        drawn_once(ledger, whole.explained, (to, _roles(request, ledger)), cut, around)
-        if whole
+        drawn_once(ledger, page_data.explained, (to, _roles(request, ledger)), cut, around)
+        if page_data
         else None
     )
     return render(
         request, "history.html", page, answer=answer, names=names, voids=void_reasons(answer),
-        whole=whole, course=course, once=once or (lambda _, caller: caller()),
+        whole=page_data, course=course, once=once or (lambda _, caller: caller()),
         result=result,
     )  # fmt: skip
 
@@ -275,18 +281,23 @@ def _result_and_matters(
 
 
 def _own_desk(
-    request: Request, ledger: Ledger, whole: CardPage, course: UnitCourse
+    request: Request, ledger: Ledger, page_data: CardPage, course: UnitCourse
 ) -> OwnDesk | None:
     """Return what the reader can do for the unit; None unless they work for it."""
-    season, unit = whole.explained.season, whole.explained.unit
+    season, unit = page_data.explained.season, page_data.explained.unit
     caller = getattr(request.state, "caller", None)
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     role = next((r for r in roles if r.role is Role.MEMBER and r.body == unit), None)
     if caller is None or role is None:
         return None
-    by = Actor(person=caller.person, body=unit, role=role.role)
-    offer = partial(Hat(by).offer, ledger, season=season)
-    return OwnDesk(role, whole.scorecard(), [one.row for one in course.disagreements], offer)
+    actor = Actor(person=caller.person, body=unit, role=role.role)
+    offer = partial(Hat(actor).offer, ledger, season=season)
+    return OwnDesk(
+        role,
+        page_data.scorecard(),
+        [disagreement.row for disagreement in course.disagreements],
+        offer,
+    )
 
 
 def raising(
@@ -298,8 +309,8 @@ def raising(
     for role in roles:
         if caller and role.role is Role.MEMBER and role.cluster and role.body in units:
             hat = Hat(role.actor(caller.person))
-            given = {"season": season, "cluster": role.cluster, "unit": role.body, "kind": kind}
-            return hat.offer(ledger, "dispute.raise", **given)
+            fields = {"season": season, "cluster": role.cluster, "unit": role.body, "kind": kind}
+            return hat.offer(ledger, "dispute.raise", **fields)
     return None
 
 
@@ -308,9 +319,9 @@ def _objecting(request: Request, ledger: Ledger, card: Explanation) -> str | Non
     role = next((r for r in _roles(request, ledger) if r.role is Role.STANDING_BODY), None)
     if role is None or not card.cluster or not card.way:
         return None
-    by = role.actor(request.state.caller.person)
-    given = {"season": card.season, "cluster": card.cluster, "unit": card.unit, "kind": "SCORE"}
-    return Hat(by).offer(ledger, "dispute.raise", **given, on_behalf_of=card.unit)
+    actor = role.actor(request.state.caller.person)
+    fields = {"season": card.season, "cluster": card.cluster, "unit": card.unit, "kind": "SCORE"}
+    return Hat(actor).offer(ledger, "dispute.raise", **fields, on_behalf_of=card.unit)
 
 
 def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:
@@ -318,8 +329,10 @@ def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:
     exist = layers_under(scoring, reviewed=card.layer == "REVIEW")
     if len(exist) == len(LAYER_FIELDS):
         return exist
-    used = {step.layer for line in card.lines for step in line.steps} - {"SELF"}
-    return {code: name for code, name in layer_names(scoring).items() if code in {*exist, *used}}
+    used_layers = {step.layer for line in card.lines for step in line.steps} - {"SELF"}
+    return {
+        code: name for code, name in layer_names(scoring).items() if code in {*exist, *used_layers}
+    }
 
 
 def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineShown:
@@ -330,44 +343,51 @@ def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineSho
     last = {step.layer: step.position for step in line.steps if step.voided_by is None}
     for layer, name in LAYER_FIELDS.items():
         points: Decimal | None = getattr(line, name)
-        given = last.get(layer)
-        if layer == "AGREED" and not given and points not in {None, before}:
-            given = last.get("COUNCIL")  # the agreement starts from an early decision
-        giver = given or giver
-        moved = given is not None and layer != "SELF" and points != before
-        moved = moved and not any(step.is_first and step.position == given for step in line.steps)
+        position = last.get(layer)
+        if layer == "AGREED" and not position and points not in {None, before}:
+            position = last.get("COUNCIL")  # the agreement starts from an early decision
+        giver = position or giver
+        has_moved = position is not None and layer != "SELF" and points != before
+        has_moved = has_moved and not any(
+            step.is_first and step.position == position for step in line.steps
+        )
         if layer in layers:
-            cells.append((points, giver if points is not None else None, moved))
+            cells.append((points, giver if points is not None else None, has_moved))
         before = before if points is None and line.council is not None else points
     surplus = not line.rest_of and any(
-        p and line.max is not None and p > line.max for p, _, _ in cells
+        figure and line.max is not None and figure > line.max for figure, _, _ in cells
     )
     later = [step for step in line.steps if step.layer != "SELF" and not step.is_first]
     if not later:
         return LineShown(tuple(cells), line.due is not None, "", surplus)
     valid = [step for step in later if step.voided_by is None]
     reasons = [step.reason for step in valid if step.reason]
-    voided = "Ghi nhầm, đã vô hiệu." if not valid else ""
-    changed = line.due is not None or any(step.before != step.after for step in later)
-    return LineShown(tuple(cells), changed, reasons[-1] if reasons else voided, surplus)
+    void_note = "Ghi nhầm, đã vô hiệu." if not valid else ""
+    is_changed = line.due is not None or any(step.before != step.after for step in later)
+    return LineShown(tuple(cells), is_changed, reasons[-1] if reasons else void_note, surplus)
 
 
 def as_stated(
-    lines: Sequence[LineExplained], drawn: Mapping[str, LineShown], layers: Sequence[str]
+    lines: Sequence[LineExplained], table_lines: Mapping[str, LineShown], layers: Sequence[str]
 ) -> dict[str, LineShown]:
     """Return the rows that differ on a card with figures for whole groups or for the total.
 
     Groups get their figures. From the first layer that states one, a criterion that is merely
     carried over shows no figure, as nobody gave it there; nor does a group under a bare total.
     """
-    given = {n.criterion: {s.layer for s in n.steps if s.voided_by is None} for n in lines}
-    rests = [line for line in lines if line.rest_of and given[line.criterion]]
+    scored_layers = {
+        line.criterion: {s.layer for s in line.steps if s.voided_by is None} for line in lines
+    }
+    rests = [line for line in lines if line.rest_of and scored_layers[line.criterion]]
     if not rests:
         return {}
-    of_groups = {layer for line in rests if line.parent for layer in given[line.criterion]}
-    of_any = {layer for line in rests for layer in given[line.criterion]}
-    parents, below = {n.criterion: n.parent for n in lines}, defaultdict[str, list[str]](list)
-    for code in drawn:
+    of_groups = {layer for line in rests if line.parent for layer in scored_layers[line.criterion]}
+    of_any = {layer for line in rests for layer in scored_layers[line.criterion]}
+    parents, below = (
+        {line.criterion: line.parent for line in lines},
+        defaultdict[str, list[str]](list),
+    )
+    for code in table_lines:
         group = parents[code]
         while group:
             below[group].append(code)
@@ -375,56 +395,60 @@ def as_stated(
     rows = {}
     for line in (line for line in lines if not line.rest_of):
         codes, cells = below[line.criterion] if line.heading else [line.criterion], list[Cell]()
-        for n, layer in enumerate(layers):
-            parts, so_far = [drawn[code].cells[n] for code in codes], layers[: n + 1]
+        for index, layer in enumerate(layers):
+            parts, so_far = [table_lines[code].cells[index] for code in codes], layers[: index + 1]
             figures = [points for points, _, _ in parts if points is not None]
             is_stated = of_groups.intersection(so_far) and (line.heading or not line.parent)
-            is_carried = of_any.intersection(so_far) and not any(layer in given[c] for c in codes)
+            is_carried = of_any.intersection(so_far) and not any(
+                layer in scored_layers[code] for code in codes
+            )
             if not parts or len(figures) < len(parts) or (is_carried and not is_stated):
                 cells.append((None, None, False))
             elif line.heading:
-                cells.append((sum(figures, Decimal(0)), None, any(moved for *_, moved in parts)))
+                cells.append(
+                    (sum(figures, Decimal(0)), None, any(has_moved for *_, has_moved in parts))
+                )
             else:
                 cells.append(parts[0])
-        row = drawn.get(line.criterion, LineShown((), changed=False, comment=""))
+        row = table_lines.get(line.criterion, LineShown((), changed=False, comment=""))
         rows[line.criterion] = row._replace(cells=tuple(cells))
     return rows
 
 
-def line_begun(line: LineExplained, drawn: LineShown, links: Mapping[int, Markup]) -> Markup:
+def line_begun(line: LineExplained, table_line: LineShown, links: Mapping[int, Markup]) -> Markup:
     """Return a line's table row up to its last figure, each figure with the link to its event.
 
     A card has hundreds of cells, which a template draws slowly.
     """
-    called = before_name(line.criterion, ". ") + line.name if line.name else line.criterion
+    label = before_name(line.criterion, ". ") + line.name if line.name else line.criterion
     if line.rest_of == TOTAL_LINE:
-        called = f"Phần chênh của tổng điểm, {UNITEMISED}"
+        label = f"Phần chênh của tổng điểm, {UNITEMISED}"
     most = "" if line.rest_of else viet(line.max)
-    parts: list[str] = [_row_head(line.stated_as, called, most, drawn.changed)]
-    for points, position, moved in drawn.cells:
-        if points is None and not moved:
+    parts: list[str] = [_row_head(line.stated_as, label, most, table_line.changed)]
+    for points, position, has_moved in table_line.cells:
+        if points is None and not has_moved:
             parts.append(_NO_FIGURE)
             continue
         text = ("+" if line.rest_of and points and points > 0 else "") + viet(points)
         if position:
             text = f'<a class="event" href="{links[position]}">{text}</a>'
-        parts.append(f'<td class="{"figure moved" if moved else "figure"}">{text}</td>')
+        parts.append(f'<td class="{"figure moved" if has_moved else "figure"}">{text}</td>')
     return Markup("\n".join(parts))  # noqa: S704 — numbers, and texts that are escaped
 
 
 @lru_cache(maxsize=4_096)  # all units of a cluster have the same criteria
-def _row_head(criterion: str, called: str, most: str, changed: bool) -> Markup:  # noqa: FBT001
-    marked = Markup(' class="changed"') if changed else ""
-    return _ROW_HEAD.format(criterion, marked, called, most)
+def _row_head(criterion: str, label: str, most: str, is_changed: bool) -> Markup:  # noqa: FBT001
+    css_class = Markup(' class="changed"') if is_changed else ""
+    return _ROW_HEAD.format(criterion, css_class, label, most)
 
 
 _NO_FIGURE = f'<td class="figure">{viet(None)}</td>'
 _ROW_HEAD = Markup('<tr id="{}"{}>\n<th scope="row">{}</th>\n<td class="figure">{}</td>')
 
 
-def void_reasons(happened: History) -> Mapping[int, str | None]:
+def void_reasons(unit_history: History) -> Mapping[int, str | None]:
     """Return why facts were declared entered in error, by the declaration's position."""
-    return {e.position: e.reason for e in happened.entries if e.topic == EnteredInError.topic}
+    return {e.position: e.reason for e in unit_history.entries if e.topic == EnteredInError.topic}
 
 
 def _by_layer(points: LayerPoints) -> dict[str, Decimal | None]:
@@ -432,7 +456,7 @@ def _by_layer(points: LayerPoints) -> dict[str, Decimal | None]:
 
 
 def _page_of(
-    what: str,
+    title: str,
     answer: Explanation | Eligibility | History,
     names: Mapping[str, str],
     cut: PageCut,
@@ -442,15 +466,15 @@ def _page_of(
 ) -> Page:
     season, unit = answer.season, answer.unit
     name = names.get(unit, unit)
-    at = f"/seasons/{season}/units/{unit}"
+    unit_path = f"/seasons/{season}/units/{unit}"
     cluster = getattr(answer, "cluster", None)
-    trail = [(f"{name}, năm {season}", f"{at}/scorecard" if card else f"/bodies/{unit}")]
+    trail = [(f"{name}, năm {season}", f"{unit_path}/scorecard" if card else f"/bodies/{unit}")]
     if cluster:
         above = (names.get(cluster, cluster), f"/seasons/{season}/clusters/{cluster}/standings")
         trail.insert(0, above)
     if leaf != "scorecard":
-        trail.append((what, f"{at}/{leaf}"))
-    return Page(f"{what}: {name}, năm {season}", *cut, trail=tuple(trail))
+        trail.append((title, f"{unit_path}/{leaf}"))
+    return Page(f"{title}: {name}, năm {season}", *cut, trail=tuple(trail))
 
 
 def _roles(request: Request, ledger: Ledger) -> tuple[PresentRole, ...]:

@@ -67,28 +67,34 @@ class MatterFilter:
             and self.author in {"", *matter.authors}
         )
 
-    def means(self, remark: CheckRemark, asked: Narrowed, on: date) -> bool:
+    def means(self, remark: CheckRemark, filters: Narrowed, on: date) -> bool:
         """Return whether a remark is of the check and the kind asked for."""
-        one = remark.item
+        subject = remark.item
         if remark.label not in (self.why or TAGS):
             return False
-        if asked.kind and {*remark.kinds}.isdisjoint(asked.kind.split(",")):
+        if filters.kind and {*remark.kinds}.isdisjoint(filters.kind.split(",")):
             return False
-        if asked.late or asked.month or asked.turn:
-            return remark.source == "finding" and bool(findings_shown([one], asked, on, str).of)
+        if filters.late or filters.month or filters.turn:
+            return remark.source == "finding" and bool(
+                findings_shown([subject], filters, on, str).of
+            )
         return not (self.person or self.body or self.event) or (
             remark.source == "override"
-            and self.person in {None, one.by.person}
-            and self.body in {None, *bodies_concerned(one)}
-            and self.event in {0, *(link.event.position for link in one.links)}
+            and self.person in {None, subject.by.person}
+            and self.body in {None, *bodies_concerned(subject)}
+            and self.event in {0, *(link.event.position for link in subject.links)}
         )
 
     def without_other_overrides(
-        self, matter: SeasonMatter, asked: Narrowed, on: date
+        self, matter: SeasonMatter, filters: Narrowed, on: date
     ) -> SeasonMatter:
         """Return a matter with only those of its overrides that are asked for."""
-        kept = [r for r in matter.remarks if r.source != "override" or self.means(r, asked, on)]
-        return replace(matter, remarks=kept)
+        remarks = [
+            remark
+            for remark in matter.remarks
+            if remark.source != "override" or self.means(remark, filters, on)
+        ]
+        return replace(matter, remarks=remarks)
 
 
 async def _wanted(
@@ -121,61 +127,73 @@ def matters_page(
 ) -> Response:
     """Return a page of matters. Unlisted ones are only counted, unless they are asked for."""
     page = Page(f"Cần xem, năm {season}" if season else "Ghi đè, mọi năm", *cut)
-    ticked = ",".join(wanted.why or ()).split(",")
-    wanted.why = [tag for tag in TAGS if tag in ticked or request.url.path.endswith(f"/{tag}s")]
+    ticked_tags = ",".join(wanted.why or ()).split(",")
+    wanted.why = [
+        tag for tag in TAGS if tag in ticked_tags or request.url.path.endswith(f"/{tag}s")
+    ]
     answer: Answer
-    found, known = None, None
+    findings_view, known_clusters = None, None
     if season:
-        read, answer, found, known, every = season_matters(
+        reckoning, answer, findings_view, known_clusters, all_matters = season_matters(
             ledger, season, *cut, whole=wanted.part == "all"
         )
     else:
-        read, answer, every = _all_overrides(ledger, cut)
+        reckoning, answer, all_matters = _all_overrides(ledger, cut)
     names = names_in_season(ledger, season, *cut) if season else names_over_time(ledger, *cut)
-    if cluster and cluster not in (names if known is None else known):
+    if cluster and cluster not in (names if known_clusters is None else known_clusters):
         raise Unknown("không có cụm, khối này")
     if season and cluster:
-        found = findings_of_cluster(ledger, season, cluster, **cut._asdict())
-    units, findings = wanted.unit.split(","), found.findings if found else ()
-    seen = answer.signals if isinstance(answer, SignalsView) else ()
-    with_gaps = (signal for signal in seen if signal.unrecorded and cluster in {"", signal.cluster})
-    unrecorded = unrecorded_steps(
-        (f for f in findings if not wanted.unit or f.unit in units),
-        ((s.cluster, s.unrecorded) for s in with_gaps if not wanted.unit or s.units[0] in units),
+        findings_view = findings_of_cluster(ledger, season, cluster, **cut._asdict())
+    units, findings = wanted.unit.split(","), findings_view.findings if findings_view else ()
+    signals = answer.signals if isinstance(answer, SignalsView) else ()
+    with_gaps = (
+        signal for signal in signals if signal.unrecorded and cluster in {"", signal.cluster}
     )
-    if found and found.unrecorded_duties and not wanted.unit:
-        unrecorded[""] = unrecorded_duties_said(found.unrecorded_duties)
+    unrecorded_notes = unrecorded_steps(
+        (f for f in findings if not wanted.unit or f.unit in units),
+        (
+            (signal.cluster, signal.unrecorded)
+            for signal in with_gaps
+            if not wanted.unit or signal.units[0] in units
+        ),
+    )
+    if findings_view and findings_view.unrecorded_duties and not wanted.unit:
+        unrecorded_notes[""] = unrecorded_duties_said(findings_view.unrecorded_duties)
 
     is_placed = cluster or wanted.part or wanted.unit or wanted.author
-    matters = [matter for matter in every if not is_placed or wanted.has(matter, cluster)]
+    matters = [matter for matter in all_matters if not is_placed or wanted.has(matter, cluster)]
     if is_pointed := bool(asked.narrows or wanted.person or wanted.body or wanted.event):
         on = ledger.day_asked(*cut)
-        matters = [m for m in matters if any(wanted.means(r, asked, on) for r in m.remarks)]
+        matters = [
+            matter for matter in matters if any(wanted.means(r, asked, on) for r in matter.remarks)
+        ]
         if wanted.person or wanted.body or wanted.event:
-            matters = [wanted.without_other_overrides(m, asked, on) for m in matters]
-    unfolded = {"", *(FOLDS if is_pointed or wanted.part else ())}
-    unfolded |= {"other"} if wanted.why or wanted.unit or not season else set()
-    counts = Counter(tag for m in matters if m.part in {*unfolded, "other"} for tag in m.labels)
+            matters = [wanted.without_other_overrides(matter, asked, on) for matter in matters]
+    open_parts = {"", *(FOLDS if is_pointed or wanted.part else ())}
+    open_parts |= {"other"} if wanted.why or wanted.unit or not season else set()
+    counts = Counter(
+        tag for matter in matters if matter.part in {*open_parts, "other"} for tag in matter.labels
+    )
     parts: dict[str, list[SeasonMatter]] = {part: [] for part in ("", *FOLDS)}
     for matter in matters:
         if not wanted.why or any(tag in matter.labels for tag in wanted.why):
-            parts["" if matter.part in unfolded else matter.part].append(matter)
+            parts["" if matter.part in open_parts else matter.part].append(matter)
     topics = {
         part: _count_topics([] if part == "late" else parts[part], wanted.why or TAGS)
         for part in FOLDS
     }
-    listed, is_now = parts.pop(""), cut == (None, None)
-    shown = page_of(listed, asked._replace(cluster=cluster), {})
+    listed_matters, is_now = parts.pop(""), cut == (None, None)
+    rows_page = page_of(listed_matters, asked._replace(cluster=cluster), {})
     return render(
         request, "scrutiny/matter_list.html", page, answer=answer, season=season, names=names,
         wanted=vars(wanted), is_pointed=is_pointed, tags=TAGS, counts=counts,
-        shown=shown, unrecorded=unrecorded,
-        rows=matter_rows(ledger, caller_of(request).person, read, cut, shown.rows, season),
-        added=0 if wanted.part else sum(bool(m.part) for m in listed),
-        folded={part: len(some) for part, some in parts.items()},
+        shown=rows_page, unrecorded=unrecorded_notes,
+        rows=matter_rows(ledger, caller_of(request).person, reckoning, cut, rows_page.rows, season),
+        added=0 if wanted.part else sum(bool(matter.part) for matter in listed_matters),
+        folded={part: len(members) for part, members in parts.items()},
         topics=topics,
-        clusters=sorted({cluster, *(matter.cluster for matter in every)} - {""}),
-        authors=sorted({body for matter in every for body in matter.authors}),
+        clusters=sorted({cluster, *(matter.cluster for matter in all_matters)} - {""}),
+        authors=sorted({body for matter in all_matters for body in matter.authors}),
         other_seasons=other_seasons(ledger, season) if season and is_pointed and is_now else (),
     )  # fmt: skip
 
@@ -199,8 +217,8 @@ def findings_of_season_page(
     cluster: _Short = "",
 ) -> Response:
     """Return the matters that have findings."""
-    wanted = MatterFilter(["finding", "absence"], part=request.query_params.get("part", ""))
-    return matters_page(request, ledger, cut, asked, wanted, season=season, cluster=cluster)
+    matter_filter = MatterFilter(["finding", "absence"], part=request.query_params.get("part", ""))
+    return matters_page(request, ledger, cut, asked, matter_filter, season=season, cluster=cluster)
 
 
 def _count_topics(
@@ -214,9 +232,16 @@ def _all_overrides(
     ledger: Ledger, cut: PageCut
 ) -> tuple[Reckoning, Answer, Sequence[SeasonMatter]]:
     """Return the overrides of all seasons as matters."""
-    until, at = ledger.cut(*cut)
+    until, point = ledger.cut(*cut)
     on = ledger.day_asked(*cut)
     reckoning = ledger.reckoning(until)
-    every = (one for some in ranked_overrides(ledger, reckoning, OverrideFilter()) for one in some)
-    matters = [SeasonMatter(one.season, "", [override_remark(reckoning, one, on)]) for one in every]
-    return reckoning, Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters
+    overrides = (
+        override
+        for group in ranked_overrides(ledger, reckoning, OverrideFilter())
+        for override in group
+    )
+    matters = [
+        SeasonMatter(override.season, "", [override_remark(reckoning, override, on)])
+        for override in overrides
+    ]
+    return reckoning, Answer(as_of=cut_view(point), valid_on=cut.valid_on), matters

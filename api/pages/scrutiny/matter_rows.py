@@ -59,11 +59,11 @@ def unit_matters(
     """Return the part of the season's list that is about some units, the same for every reader."""
     cut = PageCut(as_of, valid_on)
     season_list = season_matters(ledger, season, *cut)
-    read = season_list.read
+    reckoning = season_list.read
     matters = [matter for matter in season_list.matters if {*units} & {*matter.units}]
-    rows = matter_rows(ledger, None, read, cut, [m for m in matters if not m.part], season)
-    folded = {part: sum(m.part == part for m in matters) for part in FOLDS}
-    return UnitMatters(season, units, names_in_season(ledger, season, *cut), rows, folded)
+    rows = matter_rows(ledger, None, reckoning, cut, [m for m in matters if not m.part], season)
+    fold_counts = {part: sum(m.part == part for m in matters) for part in FOLDS}
+    return UnitMatters(season, units, names_in_season(ledger, season, *cut), rows, fold_counts)
 
 
 def matter_rows(
@@ -75,15 +75,15 @@ def matter_rows(
     season: str | None,
 ) -> list[MatterRow]:
     """Return the rows of some matters; those of several seasons have no `season`."""
-    overrides = [one for matter in matters for one in matter.of("override")]
+    overrides = [override for matter in matters for override in matter.of("override")]
     views = iter(override_views(ledger, reckoning, overrides) if overrides else ())
     desks = objecting_desks(ledger, person) if person and overrides and cut.as_of is None else {}
     pinnable = {matter: signals_of(matter) for matter in matters}
-    pinned, concluded = set[str](), {}
+    pins, conclusions = set[str](), {}
     if person and season and cut == (None, None):
-        pinned = pinned_subjects(ledger, person, season)
-        concluded = concluded_signals(ledger, person, season, chain(*pinnable.values()))
-    rows, entered = [], entered_late(reckoning, matters)
+        pins = pinned_subjects(ledger, person, season)
+        conclusions = concluded_signals(ledger, person, season, chain(*pinnable.values()))
+    rows, entry_days = [], entered_late(reckoning, matters)
     for matter in matters:
         keys = [signal.key for signal in pinnable[matter]]
         acts = (r.events[0] for r in matter.remarks if r.source in {"override", "cancellation"})
@@ -93,8 +93,8 @@ def matter_rows(
         pin = ("SIGNAL", keys[0]) if keys else plain
         tags = (r.tag or TAGS[s] for s in TAGS for r in matter.remarks if r.label == s)
         objecting = (
-            bodies_concerned(one) - {r.by.body for r in one.objections}
-            for one in matter.of("override")
+            bodies_concerned(override) - {r.by.body for r in override.objections}
+            for override in matter.of("override")
         )
         rows.append(
             MatterRow(
@@ -103,10 +103,10 @@ def matter_rows(
                 overrides=[
                     (next(views), [desks[b] for b in desks if b in may]) for may in objecting
                 ],
-                entered=entered,
+                entered=entry_days,
                 pin=pin,
-                is_pinned=not pinned.isdisjoint((pin[1], *keys)),
-                concluded=[concluded[key] for key in keys if key in concluded],
+                is_pinned=not pins.isdisjoint((pin[1], *keys)),
+                concluded=[conclusions[key] for key in keys if key in conclusions],
             )
         )
     return rows

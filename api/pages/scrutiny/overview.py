@@ -1,4 +1,4 @@
-"""What stands above a season's overviews: the ways to the same page of other seasons."""
+"""Links from a season's overview to the same page of other seasons."""
 
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import directory

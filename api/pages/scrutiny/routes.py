@@ -31,29 +31,29 @@ def changes_page(
     request: Request, ledger: Asked, season: Code, cut: CutAsked, cluster: OfCluster = ""
 ) -> Response:
     """Return all clusters side by side, or one cluster's changes by criterion and unit."""
-    record, given = _read(ledger, season, cut, cluster)
+    record, context = _record_and_context(ledger, season, cut, cluster)
     if cluster:
-        chosen = record.clusters[cluster]
+        cluster_record = record.clusters[cluster]
         return render(
             request,
             "scrutiny/grid.html",
-            Page(f"Điểm đổi ở đâu: {chosen.name}, năm {season}", *cut),
-            cluster=chosen,
-            rows=comparisons.change_grid(chosen),
+            Page(f"Điểm đổi ở đâu: {cluster_record.name}, năm {season}", *cut),
+            cluster=cluster_record,
+            rows=comparisons.change_grid(cluster_record),
             points_of=points_of,
             status=200,
-            **given,
+            **context,
         )
-    found = signals(ledger, season, **cut._asdict()).signals
+    season_signals = signals(ledger, season, **cut._asdict()).signals
     return render(
         request,
         "scrutiny/clusters.html",
         Page(f"So sánh các cụm, khối, năm {season}", *cut),
         rows=comparisons.clusters_compared(record),
-        apart=[signal for signal in found if signal.signal == "LENIENT"],
-        signals=Counter(signal.cluster for signal in found),
+        apart=[signal for signal in season_signals if signal.signal == "LENIENT"],
+        signals=Counter(signal.cluster for signal in season_signals),
         status=200,
-        **given,
+        **context,
     )
 
 
@@ -68,9 +68,9 @@ def reprimands_page(
     cluster: OfCluster = "",
 ) -> Response:
     """Return the reprimands that stand, each with what it cost."""
-    record, given = _read(ledger, season, cut, cluster)
-    charged = comparisons.papers_charged(record)
-    rows = [row for row in charged if cluster in {"", row.priced.unit.cluster}]
+    record, context = _record_and_context(ledger, season, cut, cluster)
+    all_rows = comparisons.papers_charged(record)
+    rows = [row for row in all_rows if cluster in {"", row.priced.unit.cluster}]
     return render(
         request,
         "scrutiny/reprimands.html",
@@ -79,15 +79,15 @@ def reprimands_page(
         shown=page_of(rows, asked._replace(cluster=cluster), {}),
         kinds=names_of(ReprimandKind),
         status=200,
-        **given,
+        **context,
     )
 
 
-def _read(
+def _record_and_context(
     ledger: Ledger, season: str, cut: PageCut, cluster: str
 ) -> tuple[SeasonRecord, dict[str, object]]:
     """Return a season's record, and what every page of it is given. Unknown: no such cluster."""
-    until, at = ledger.cut(*cut)
+    until, point = ledger.cut(*cut)
     record = read_record(ledger, ledger.reckoning(until), season, cluster or None)
     cards = (unit for unit in record.units.values() if cluster in {"", unit.cluster})
     return record, {
@@ -95,7 +95,7 @@ def _read(
             unit.self_score.facts.submission > 1 or unit.card.version > len(unit.card.past)
             for unit in cards
         ),
-        "answer": Answer(as_of=cut_view(at), valid_on=cut.valid_on),
+        "answer": Answer(as_of=cut_view(point), valid_on=cut.valid_on),
         "season": season,
         "names": names_in_season(ledger, season, *cut),
     }

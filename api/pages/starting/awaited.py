@@ -1,4 +1,8 @@
-"""What waits for others (đang chờ nơi khác), and where the clerk enters their papers."""
+"""Work that other organisations owe (đang chờ nơi khác), as the council's clerk sees it.
+
+When their documents arrive on paper, the clerk enters them on their behalf, so each item links to
+the form for that.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -64,15 +68,17 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
         return {}
 
     def ask() -> dict[str | None, list[Awaiting]]:
-        found: dict[str | None, dict[str, Awaiting]] = {}
+        by_cluster: dict[str | None, dict[str, Awaiting]] = {}
         parts = (_self_scores, _ratings, _of_others)
-        for one in (one for part in parts for one in part(ledger, hat, season)):
-            form = re.sub(r"&(kind|role)=\w+", "", one.path)  # only each form's first duty
-            known = found.setdefault(one.cluster, {}).get(form)
-            if known is None or known.due is None:  # a turn that is a duty too keeps its place
-                found[one.cluster][form] = one
+        for paper in (paper for part in parts for paper in part(ledger, hat, season)):
+            form = re.sub(r"&(kind|role)=\w+", "", paper.path)  # only each form's first duty
+            earlier = by_cluster.setdefault(paper.cluster, {}).get(form)
+            if earlier is None or earlier.due is None:  # a turn that is a duty too keeps its place
+                by_cluster[paper.cluster][form] = paper
         return {
-            of: [*found[of].values()] for of in (*clusters_of(ledger, season), None) if of in found
+            cluster: [*by_cluster[cluster].values()]
+            for cluster in (*clusters_of(ledger, season), None)
+            if cluster in by_cluster
         }
 
     return ledger.kept.cached(("awaited", season, hat.actor, ledger.today()), ask)
@@ -92,9 +98,9 @@ def papers_to_enter(
     """Return by cluster the papers that such a clerk awaits, then those that may come."""
     if not season or not keeps_small_office(ledger, hat, season):
         return {}
-    papers = {of: [*items] for of, items in awaited(ledger, hat, season).items()}
-    for one in _occasional(ledger, hat, season):
-        papers.setdefault(one.cluster, []).append(one)
+    papers = {cluster: [*items] for cluster, items in awaited(ledger, hat, season).items()}
+    for paper in _occasional(ledger, hat, season):
+        papers.setdefault(paper.cluster, []).append(paper)
     return papers
 
 
@@ -108,9 +114,14 @@ def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         stages = stages_in(ledger.reckoning(), season, cluster)
         form = partial(offer, "dispute.raise", cluster=cluster)
         units = (
-            u for u, stage in stages.items() if stage in {CardStage.REVIEWED, CardStage.AGREED}
+            unit
+            for unit, stage in stages.items()
+            if stage in {CardStage.REVIEWED, CardStage.AGREED}
         )
-        forms = ((names.get(u, u), form(kind="SCORE", unit=u, on_behalf_of=u)) for u in units)
+        forms = (
+            (names.get(unit, unit), form(kind="SCORE", unit=unit, on_behalf_of=unit))
+            for unit in units
+        )
         if ways := tuple((name, path) for name, path in forms if path):
             yield Awaiting("", "Nếu đơn vị không đồng ý với điểm", "", cluster, ways=ways)
         if {*stages.values()} & {*_UNSENT, CardStage.SUBMITTED, CardStage.REVIEW}:
@@ -147,7 +158,9 @@ def _ratings(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         return
     reckoning = ledger.reckoning()
     stages = (
-        s for c in clusters_of(ledger, season) for s in stages_in(reckoning, season, c).values()
+        stage
+        for cluster in clusters_of(ledger, season)
+        for stage in stages_in(reckoning, season, cluster).values()
     )
     if {*stages} <= _UNSENT or has_party_ratings(ledger, season):
         return
@@ -178,46 +191,57 @@ def _steps_of_dispute(
 def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the turns and the near duties of heads, deputies, offices and the council."""
     others = dict(working_bodies(ledger, hat.actor.person, season))
-    for (by, who), owed in zip(others.items(), boards(ledger, season, [*others]), strict=True):
-        for turn in open_turns(ledger, season, by, hat.actor):
+    for (actor, body_name), board in zip(
+        others.items(), boards(ledger, season, [*others]), strict=True
+    ):
+        for turn in open_turns(ledger, season, actor, hat.actor):
             if debt := turn.debt:
-                yield from _debt(ledger, hat, season, who, turn, debt)
+                yield from _debt(ledger, hat, season, body_name, turn, debt)
                 continue
             is_review = turn.act == "cluster.adjust"
-            if turn.voted or (is_review and by.role is Role.DEPUTY):  # the clerk's, or the head's
+            if turn.voted or (
+                is_review and actor.role is Role.DEPUTY
+            ):  # the clerk's, or the head's
                 continue
-            asked = {"cluster": turn.cluster, **turn.asked}
+            fields = {"cluster": turn.cluster, **turn.asked}
             path = address(f"/seasons/{season}/disputes/{turn.dispute}/hearing")
-            if form := path if turn.dispute else _form(ledger, hat, by, season, turn.act, asked):
+            if (
+                form := path
+                if turn.dispute
+                else _form(ledger, hat, actor, season, turn.act, fields)
+            ):
                 load = _from_file(hat, "cluster.adjust", season=season, cluster=turn.cluster or "")
                 ways: tuple[tuple[str, str], ...] = load if is_review else ()
-                if turn.dispute and by.role is Role.HEAD:
-                    ways = _steps_of_dispute(ledger, hat, by, season, turn.dispute)
-                elif turn.dispute and by.role is Role.COUNCIL:
+                if turn.dispute and actor.role is Role.HEAD:
+                    ways = _steps_of_dispute(ledger, hat, actor, season, turn.dispute)
+                elif turn.dispute and actor.role is Role.COUNCIL:
                     decide = hat.offer(ledger, _DECIDE, season=season, dispute=turn.dispute)
                     ways = (("đã có quyết định", decide),) if decide else ()
-                yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=ways)
-        for work in owed.own if by.role is not Role.DEPUTY else ():
-            act, known = duty_step(ledger, season, work.cluster, work.urges, work.act)
-            asked = {"cluster": work.cluster, "batch": work.batch, **known}
-            form = _form(ledger, hat, by, season, act, asked)
-            place = {"season": season, "units": work.units, **asked}
+                yield Awaiting(body_name, turn.says, form, turn.cluster, turn.units, ways=ways)
+        for work in board.own if actor.role is not Role.DEPUTY else ():
+            act, step_fields = duty_step(ledger, season, work.cluster, work.urges, work.act)
+            fields = {"cluster": work.cluster, "batch": work.batch, **step_fields}
+            form = _form(ledger, hat, actor, season, act, fields)
+            place = {"season": season, "units": work.units, **fields}
             if form and act and is_open(ledger, act, place):
                 yield Awaiting(
-                    who, work.name, form, work.cluster, work.units, work.due, work.days,
+                    body_name, work.name, form, work.cluster, work.units, work.due, work.days,
                     before_ledger=work.before_ledger,
                 )  # fmt: skip
 
 
 def _debt(
-    ledger: Ledger, hat: Hat, season: str, who: str, turn: Turn, debt: Debt
+    ledger: Ledger, hat: Hat, season: str, body_name: str, turn: Turn, debt: Debt
 ) -> Iterator[Awaiting]:
-    more = (("căn cứ, cách xử lý khác", page_of_debt(debt, season)),)
-    own = [way for way in debt.ways if (way.act, way.asked) == (turn.act, turn.asked)]
+    """Yield the form by which the clerk can settle a turn's debt, if there is one."""
+    other_ways = (("căn cứ, cách xử lý khác", page_of_debt(debt, season)),)
+    turn_ways = [way for way in debt.ways if (way.act, way.asked) == (turn.act, turn.asked)]
     for _, form in (
-        debt_forms(ledger, season, replace(debt, ways=(*own,)), [hat.actor]) if own else ()
+        debt_forms(ledger, season, replace(debt, ways=(*turn_ways,)), [hat.actor])
+        if turn_ways
+        else ()
     ):
-        yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=more)
+        yield Awaiting(body_name, turn.says, form, turn.cluster, turn.units, ways=other_ways)
 
 
 def _form(
@@ -227,9 +251,11 @@ def _form(
     if act is None or (by.role is Role.COUNCIL and hat.may(act)):
         return None
     action = ACTIONS[act]
-    taken = {*action.parameters, *action.body.model_fields, UPWARD}
-    given = {n: v for n, v in asked.items() if n in taken}
-    place = {"season": season, **{name: str(value) for name, value in given.items() if value}}
-    named: Sequence[str] = [*Choices(ledger, hat.actor, action, place).names("behalf")]
-    stead = next((one for one in (by.body, f"{by.body}:{by.role.value}") if one in named), None)
-    return stead and hat.form_of(act, season=season, **given, on_behalf_of=stead)
+    field_names = {*action.parameters, *action.body.model_fields, UPWARD}
+    values = {n: v for n, v in asked.items() if n in field_names}
+    place = {"season": season, **{name: str(value) for name, value in values.items() if value}}
+    choices: Sequence[str] = [*Choices(ledger, hat.actor, action, place).names("behalf")]
+    stead = next(
+        (code for code in (by.body, f"{by.body}:{by.role.value}") if code in choices), None
+    )
+    return stead and hat.form_of(act, season=season, **values, on_behalf_of=stead)

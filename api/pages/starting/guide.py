@@ -63,8 +63,8 @@ def guide_for(role: Role) -> str:
     >>> guide_for(Role.DEPUTY), guide_for(Role.FINANCE)
     ('/guide/head', '/guide/offices')
     """
-    own = (name for name, chapter in CHAPTERS.items() if role in chapter.roles)
-    return f"/guide/{next(own, 'offices')}"
+    chapters = (name for name, chapter in CHAPTERS.items() if role in chapter.roles)
+    return f"/guide/{next(chapters, 'offices')}"
 
 
 ENVIRONMENT.globals["guide_for"] = guide_for

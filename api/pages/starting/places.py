@@ -1,4 +1,4 @@
-"""What somebody needs first on the start page, for each role: what waits for it, and its pages."""
+"""The start page's overview of each of a person's roles: pending work, and useful links."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date
@@ -68,37 +68,45 @@ class RoleOverview(NamedTuple):
 
 
 def places(
-    ledger: Ledger, at: AtWork, person: str, only: Collection[str] | None = None
+    ledger: Ledger, present: AtWork, person: str, only: Collection[str] | None = None
 ) -> tuple[RoleOverview, ...]:
     """Return what each role of a person needs first in each of its seasons, the running first.
 
     `only` names the seasons to look at.
     """
-    seasons = dict.fromkeys([at.season, *(s for role in at.roles for s in role.seasons)])
+    seasons = dict.fromkeys([present.season, *(s for role in present.roles for s in role.seasons)])
     working: list[tuple[PresentRole, str | None]] = []
     for season in seasons:
         if only is None or season in only:
             roles = at_work(ledger, person, ledger.today(), season).roles
             working += [(role, season) for role in roles if season in role.seasons]
-    idle = [(role, None) for role in at.roles if not role.seasons]
-    known: dict[tuple[str | None, str | None], Sequence[DutyTold]] = {}
+    idle = [(role, None) for role in present.roles if not role.seasons]
+    cluster_duties: dict[tuple[str | None, str | None], Sequence[DutyTold]] = {}
 
     def overview(role: PresentRole, season: str | None) -> RoleOverview:
-        if role.cluster and season and (season, role.cluster) not in known:
-            known[season, role.cluster] = duties_of_cluster(ledger, season, role.cluster)
-        mine = _together(d for d in known.get((season, role.cluster), ()) if waits_for(d, role))
+        if role.cluster and season and (season, role.cluster) not in cluster_duties:
+            cluster_duties[season, role.cluster] = duties_of_cluster(ledger, season, role.cluster)
+        mine = _group_duties(
+            duty for duty in cluster_duties.get((season, role.cluster), ()) if waits_for(duty, role)
+        )
         calendar = f"/seasons/{season}/clusters/{role.cluster}/calendar" if mine else ""
-        links = _links(ledger, role, season, board_of(role, at.roles, season))
-        near = [one for one in mine if one.duty.due and one.duty.due <= ledger.today() + SOON]
-        by = role.actor(person)
-        forms = {d.duty: form for d, _ in near if (form := _form(ledger, by, role, season, d))}
+        links = _links(ledger, role, season, board_of(role, present.roles, season))
+        near = [
+            group for group in mine if group.duty.due and group.duty.due <= ledger.today() + SOON
+        ]
+        actor = role.actor(person)
+        forms = {
+            duty.duty: form
+            for duty, _ in near
+            if (form := _form(ledger, actor, role, season, duty))
+        }
         waiting = _turns(ledger, season, person, role)
         place = RoleOverview(
             role, waiting, near, len(mine) - len(near), links, calendar, forms, season
         )
         if role.role not in READERS:
-            seasons_worked = seasons_of(at.roles, role.body, role.role)
-            hat = Hat.at_work(ledger, by, role.title, seasons_worked, season)
+            seasons_worked = seasons_of(present.roles, role.body, role.role)
+            hat = Hat.at_work(ledger, actor, role.title, seasons_worked, season)
             rooms = (*hat.rooms, ("Việc khác", hat.acts))
             tasks = _tasks(ledger, place, hat)
             others = awaited(ledger, hat, season) if season and not tasks else {}
@@ -107,14 +115,14 @@ def places(
             place = place._replace(rooms=rooms, tasks=tasks, awaited=count, to_enter=papers)
         return place
 
-    found = []
+    overviews = []
     for role, season in (*working, *idle):
         try:
-            found.append(overview(role, season))
+            overviews.append(overview(role, season))
         except Damaged:  # the start page must still lead to the desk
             links = [] if role.role in READERS else [MenuLink("Việc khác", desk(role))]
-            found.append(RoleOverview(role, [], [], 0, links, "", {}, season, is_damaged=True))
-    return tuple(found)
+            overviews.append(RoleOverview(role, [], [], 0, links, "", {}, season, is_damaged=True))
+    return tuple(overviews)
 
 
 def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
@@ -135,18 +143,18 @@ def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
     ]  # fmt: skip
 
 
-def address_of(turn: Turn, season: str, at: str) -> str:
+def address_of(turn: Turn, season: str, desk_path: str) -> str:
     """Return the address at which something that waits for a role is done, from its desk."""
     if turn.debt and not turn.act:
         return page_of_debt(turn.debt, season)
     if turn.own_card:
-        return address(f"{at}/seasons/{season}/own-card")
+        return address(f"{desk_path}/seasons/{season}/own-card")
     if turn.act is None:
         sheet = address(f"/seasons/{season}/disputes/{turn.dispute}/hearing")
         return f"{sheet}#decide" if turn.voted else sheet
-    asked = {"season": season, "cluster": turn.cluster, **turn.asked}
-    known = urlencode({name: value for name, value in asked.items() if value})
-    return f"{address(f'{at}/acts/{turn.act}')}?{known}"
+    fields = {"season": season, "cluster": turn.cluster, **turn.asked}
+    query = urlencode({name: value for name, value in fields.items() if value})
+    return f"{address(f'{desk_path}/acts/{turn.act}')}?{query}"
 
 
 def _turns(
@@ -155,34 +163,36 @@ def _turns(
     """Return what waits for a role in a season, each with its address."""
     if season is None or role.role in READERS:
         return []
-    by = role.actor(person)
-    return [(turn, address_of(turn, season, desk(role))) for turn in open_turns(ledger, season, by)]
+    actor = role.actor(person)
+    return [
+        (turn, address_of(turn, season, desk(role))) for turn in open_turns(ledger, season, actor)
+    ]
 
 
-def _together(duties: Iterable[DutyTold]) -> list[DutyOfUnits]:
+def _group_duties(duties: Iterable[DutyTold]) -> list[DutyOfUnits]:
     """Return the duties, the earliest due first, with those that only differ by unit as one."""
-    found: dict[tuple[str, date, str], list[DutyTold]] = {}
+    groups: dict[tuple[str, date, str], list[DutyTold]] = {}
     for duty in duties:
-        found.setdefault((duty.name, duty.due or date.max, duty.state_said), []).append(duty)
-    alike = sorted(found.items(), key=lambda one: one[0][1])
-    return [DutyOfUnits(same[0], tuple(d.unit for d in same if d.unit)) for _, same in alike]
+        groups.setdefault((duty.name, duty.due or date.max, duty.state_said), []).append(duty)
+    by_due = sorted(groups.items(), key=lambda pair: pair[0][1])
+    return [DutyOfUnits(group[0], tuple(d.unit for d in group if d.unit)) for _, group in by_due]
 
 
 def waits_for(duty: DutyTold, role: PresentRole) -> bool:
     """Return whether it is a role's turn to carry out a duty."""
-    owed = duty.owed_by
-    if role.role is Role.DEPUTY and owed.role == Role.HEAD:  # who shares what the head owes
+    debtor = duty.owed_by
+    if role.role is Role.DEPUTY and debtor.role == Role.HEAD:  # who shares what the head owes
         return duty.state in WAITING
-    return duty.state in WAITING and (owed.role, owed.code) == (role.role.value, role.body)
+    return duty.state in WAITING and (debtor.role, debtor.code) == (role.role.value, role.body)
 
 
 def _form(ledger: Ledger, by: Actor, role: PresentRole, season: str | None, duty: DutyTold) -> str:
     """Return the address of the form that meets a duty; empty if the role cannot do that now."""
-    act, known = duty_step(ledger, season or "", role.cluster, duty.duty, act_for(duty.duty))
+    act, step_fields = duty_step(ledger, season or "", role.cluster, duty.duty, act_for(duty.duty))
     place = {"season": season, "cluster": role.cluster}
     if act is None or not allows(ledger, by, act, place):
         return ""
-    return f"{address(f'{desk(role)}/acts/{act}')}?{urlencode(place | known)}"
+    return f"{address(f'{desk(role)}/acts/{act}')}?{urlencode(place | step_fields)}"
 
 
 def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink | None:

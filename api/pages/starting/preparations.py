@@ -37,8 +37,8 @@ class ChecklistLine(NamedTuple):
 
 def preparations(ledger: Ledger, roles: Sequence[PresentRole]) -> list[ChecklistLine]:
     """Return the checklist for those who prepare an office's ledger; nothing once all is done."""
-    own = {role.role: role for role in roles}
-    admin, standing = own.get(Role.ADMIN), own.get(Role.STANDING_BODY)
+    by_role = {role.role: role for role in roles}
+    admin, standing = by_role.get(Role.ADMIN), by_role.get(Role.STANDING_BODY)
     if not (admin or standing) or not started_by_page(ledger):
         return []
     answer = checklist(ledger)
@@ -46,18 +46,21 @@ def preparations(ledger: Ledger, roles: Sequence[PresentRole]) -> list[Checklist
         return []
     paths: dict[Preparation, str] = {}
     if admin:
-        paths = {"rules": _at(admin, "/regulations"), "people": _at(admin, "/people")}
-        paths["backup"] = _at(admin, "/backup")
+        paths = {
+            "rules": _desk_address(admin, "/regulations"),
+            "people": _desk_address(admin, "/people"),
+        }
+        paths["backup"] = _desk_address(admin, "/backup")
     if standing:
         paths |= _of_standing_body(ledger, standing, answer)
     for head in roles:
         if head.role is Role.HEAD and answer.season and head.cluster in answer.without_criteria:
-            where = {"season": answer.season.season, "cluster": head.cluster}
-            paths["criteria"] = _at(head, "/loads/criteria.issue", **where)
+            params = {"season": answer.season.season, "cluster": head.cluster}
+            paths["criteria"] = _desk_address(head, "/loads/criteria.issue", **params)
     lines = []
     for code, missing in answer.missing.items():
         leads_on = not missing or code in paths
-        says = missing if leads_on else f"{missing} {_whose(code, answer, standing)}"
+        says = missing if leads_on else f"{missing} {_why_not_now(code, answer, standing)}"
         lines.append(ChecklistLine(code, _NAMES[code], says, paths.get(code)))
     return lines
 
@@ -81,24 +84,28 @@ def _of_standing_body(
 ) -> dict[Preparation, str]:
     """Return the places of the preparations that the standing body can do now."""
     paths: dict[Preparation, str] = {
-        "rules": _at(role, "/regulations"),
-        "letterhead": _at(role, f"/letterheads/{answer.council.code(1)}"),
+        "rules": _desk_address(role, "/regulations"),
+        "letterhead": _desk_address(role, f"/letterheads/{answer.council.code(1)}"),
     }
     if answer.season is None:
         year = first_year(answer.council.from_day or ledger.today())
-        paths["season"] = _at(role, "/acts/season.open", regulation=answer.regulation, **year)
+        paths["season"] = _desk_address(
+            role, "/acts/season.open", regulation=answer.regulation, **year
+        )
         return paths
     season = answer.season.season
     adopting = {"season": season, "regulation": answer.regulation}
-    paths["season"] = _at(role, "/acts/season.adopt-regulation", **adopting)
-    paths["units"] = _at(role, "/unit-list", season=season)
+    paths["season"] = _desk_address(role, "/acts/season.adopt-regulation", **adopting)
+    paths["units"] = _desk_address(role, "/unit-list", season=season)
     if answer.without_criteria:
         cluster = answer.without_criteria[0]
-        paths["criteria"] = _at(role, "/loads/criteria.issue", season=season, cluster=cluster)
+        paths["criteria"] = _desk_address(
+            role, "/loads/criteria.issue", season=season, cluster=cluster
+        )
     return paths
 
 
-def _whose(code: Preparation, answer: Checklist, standing: PresentRole | None) -> str:
+def _why_not_now(code: Preparation, answer: Checklist, standing: PresentRole | None) -> str:
     """Return why a reader cannot do a preparation now."""
     if code in {"people", "backup"}:
         return "Việc của người quản trị."
@@ -109,6 +116,6 @@ def _whose(code: Preparation, answer: Checklist, standing: PresentRole | None) -
     return "Làm sau khi có danh sách đơn vị."
 
 
-def _at(role: PresentRole, path: str, **given: str | None) -> str:
-    query = urlencode({name: value for name, value in given.items() if value})
+def _desk_address(role: PresentRole, path: str, **params: str | None) -> str:
+    query = urlencode({name: value for name, value in params.items() if value})
     return address(f"{desk(role)}{path}") + (f"?{query}" if query else "")

@@ -72,23 +72,25 @@ def _showcase(ledger: Ledger) -> Showcase | None:
 
 def _doors(ledger: Ledger) -> Iterator[Door]:
     """Yield the tours that have something to show; a unit's is about the least disputed line."""
-    listed = people(ledger)
+    persons = people(ledger)
     for name, tour in TOURS.items():
-        holders = (one.person for one in listed if any(r.role is tour.role for r in one.roles))
+        holders = (
+            holder.person for holder in persons if any(r.role is tour.role for r in holder.roles)
+        )
         casts = [(person, cast) for person in holders if (cast := cast_for(ledger, name, person))]
         if casts:
-            person, cast = min(casts, key=lambda one: _disagreed(ledger, one[1]))
+            person, cast = min(casts, key=lambda pair: _count_disagreements(ledger, pair[1]))
             path = steps_of(name, cast)[0].path
             yield Door(name, tour, person, path, cast, _figures(ledger, cast))
 
 
-def _disagreed(ledger: Ledger, cast: Cast) -> int:
-    raised = (
+def _count_disagreements(ledger: Ledger, cast: Cast) -> int:
+    disagreements = (
         own_disagreements(ledger, cast["season"], cast["unit"])
         if "criterion" in cast and "unit" in cast
         else ()
     )
-    return sum(one.row.criterion == cast["criterion"] for one in raised)
+    return sum(disagreement.row.criterion == cast["criterion"] for disagreement in disagreements)
 
 
 def _figures(ledger: Ledger, cast: Cast) -> list[Decimal]:

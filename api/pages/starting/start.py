@@ -94,74 +94,87 @@ class WaitingForm(NamedTuple):
 def start(request: Request, ledger: Asked) -> Response:
     """Return the start page; it lists seasons only to people who may read, and in the demo."""
     identity = _identity(request)
-    closed = identity.no_choice(request, ledger)
-    demo = not closed
+    no_choice = identity.no_choice(request, ledger)
+    demo = not no_choice
     caller: Caller | None = getattr(request.state, "caller", None)
-    at = at_work(ledger, caller.person, ledger.today()) if caller else NOWHERE
-    known = directory(ledger) if at.roles or demo else None
-    listed = people(ledger) if demo else ()
-    names = names_now(ledger) if known else {}
-    seats = groups(listed, known, names) if demo and known else ()
+    present = at_work(ledger, caller.person, ledger.today()) if caller else NOWHERE
+    season_list = directory(ledger) if present.roles or demo else None
+    persons = people(ledger) if demo else ()
+    names = names_now(ledger) if season_list else {}
+    seats = groups(persons, season_list, names) if demo and season_list else ()
     damages: list[Damaged] = []
 
-    def unless_damaged[T](read: Callable[[], T]) -> T | None:
+    def unless_damaged[T](read_part: Callable[[], T]) -> T | None:
         """Return a part of the page. One damaged stream must not close the way to all others."""
         try:
-            return read()
+            return read_part()
         except Damaged as damage:
             damages.append(damage)
             return None
 
-    if demo and not caller and (shown := unless_damaged(lambda: showcase(ledger))):
+    if demo and not caller and (demo_page := unless_damaged(lambda: showcase(ledger))):
         page = Page("Trang đầu")
         return render(
-            request, "doors.html", page, answer=known, names=names, groups=seats, shown=shown
+            request,
+            "doors.html",
+            page,
+            answer=season_list,
+            names=names,
+            groups=seats,
+            shown=demo_page,
         )
-    everywhere = places(ledger, at, caller.person) if caller else ()
+    everywhere = places(ledger, present, caller.person) if caller else ()
     bygone = bygone_seasons(ledger, ledger.today())
-    own = [place for place in everywhere if place.season not in bygone] or everywhere
+    current = [place for place in everywhere if place.season not in bygone] or everywhere
     tasks = [task for place in everywhere for task in place.tasks]
-    for unit in dict.fromkeys(role.body for role in at.roles if role.role is Role.MEMBER):
+    for unit in dict.fromkeys(role.body for role in present.roles if role.role is Role.MEMBER):
         tasks += of_inquiries(ledger, caller.person, unit) if caller else ()
-    waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
-    inspected = next((p.season for p in own if p.role.role in INSPECTING and p.season), None)
-    signalled = unless_damaged(lambda: season_matters(ledger, inspected)) if inspected else None
-    inspection = _matters_context(
-        ledger, caller, inspected, signalled.listed() if signalled else []
+    waiting = _waiting_forms(ledger, caller.person, present.roles) if caller else ()
+    inspected_season = next(
+        (p.season for p in current if p.role.role in INSPECTING and p.season), None
     )
-    checklist = preparations(ledger, at.roles) if caller else []
-    bodies = [place.role.body for place in own if place.role.role is Role.STANDING_BODY][:1]
+    matter_list = (
+        unless_damaged(lambda: season_matters(ledger, inspected_season))
+        if inspected_season
+        else None
+    )
+    inspection = _matters_context(
+        ledger, caller, inspected_season, matter_list.listed() if matter_list else []
+    )
+    checklist = preparations(ledger, present.roles) if caller else []
+    bodies = [place.role.body for place in current if place.role.role is Role.STANDING_BODY][:1]
     clerks = [
-        Actor(person=caller.person, body=b, role=Role.STANDING_BODY) for b in bodies if caller
+        Actor(person=caller.person, body=body, role=Role.STANDING_BODY) for body in bodies if caller
     ]
-    cards = [(p.season, p.role.body) for p in own if p.season and p.role.role is Role.MEMBER]
-    presented = sum(form.presented is not None for form in waiting)
+    cards = [(p.season, p.role.body) for p in current if p.season and p.role.role is Role.MEMBER]
+    presented_count = sum(form.presented is not None for form in waiting)
     return render(
         request,
         "start.html",
         Page("Trang đầu"),
-        answer=known,
+        answer=season_list,
         names=names,
         demo=demo,
-        closed="" if identity.demo is None or ever_linked(ledger) else closed,
-        reads=bool(at.roles),
-        checks_at=desk(checking_role(at.roles)) if at.roles else "",
+        closed="" if identity.demo is None or ever_linked(ledger) else no_choice,
+        reads=bool(present.roles),
+        checks_at=desk(checking_role(present.roles)) if present.roles else "",
         unknown=getattr(request.state, "unknown", ""),
         groups=seats,
-        backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in at.roles) else None,
+        backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in present.roles) else None,
         preparations=() if is_under_way(ledger, checklist) else checklist,
         unhurried=[line for line in checklist if line.missing and line.path],
         unfounded=caller is None and is_awaited(ledger, identity.data),
-        places=sorted(own, key=lambda place: place.role.role is Role.ADMIN),
-        inspected=signalled and inspected,
+        places=sorted(current, key=lambda place: place.role.role is Role.ADMIN),
+        inspected=matter_list and inspected_season,
         **inspection,
-        agenda=agenda(tasks, ledger.today(), presented, bygone)._replace(
-            awaited=sum(place.awaited for place in own),
-            files=sum(len(files) for by in clerks for files in waiting_files(ledger, by)),
+        agenda=agenda(tasks, ledger.today(), presented_count, bygone)._replace(
+            awaited=sum(place.awaited for place in current),
+            files=sum(len(files) for clerk in clerks for files in waiting_files(ledger, clerk)),
         ),
         objecting=(objecting := objecting_desks(ledger, caller.person) if caller else {}),
-        entered=unless_damaged(lambda: _entries_on_behalf(ledger, at.roles, objecting)) or {},
-        overridden=unless_damaged(lambda: _overrides_by_body(ledger, at.roles, objecting)) or {},
+        entered=unless_damaged(lambda: _entries_on_behalf(ledger, present.roles, objecting)) or {},
+        overridden=unless_damaged(lambda: _overrides_by_body(ledger, present.roles, objecting))
+        or {},
         override_deed=override_deed,
         outdated=unless_damaged(lambda: _outdated_notices(ledger, cards)),
         waiting=waiting,
@@ -259,7 +272,7 @@ def enter(
     elif tour and not person:
         answer = RedirectResponse(entrance.own_path(to), 303)
     else:
-        answer = _chosen(request, ledger, person, to)
+        answer = _enter_as_chosen(request, ledger, person, to)
     if person and not leave and tour in TOURS:
         answer.set_cookie(COOKIE, tour, httponly=True, samesite="lax")
     elif COOKIE in request.cookies:
@@ -267,20 +280,20 @@ def enter(
     return answer
 
 
-def _chosen(request: Request, ledger: Ledger, person: str, to: str) -> Response:
+def _enter_as_chosen(request: Request, ledger: Ledger, person: str, target: str) -> Response:
     """Begin the session of a person who was chosen without credentials."""
-    if closed := _identity(request).no_choice(request, ledger):
-        raise NotServed(403, closed)
+    if refusal := _identity(request).no_choice(request, ledger):
+        raise NotServed(403, refusal)
     if person not in {p.person for p in people(ledger)}:
         raise NotServed(422, "không có người này trong sổ cái; hãy chọn một người trong danh sách")
-    return entrance.enter(request, person, to, chosen=True)
+    return entrance.enter(request, person, target, chosen=True)
 
 
-def _waiting(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[WaitingForm]:
+def _waiting_forms(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[WaitingForm]:
     """Return the forms that are begun and not recorded: a person's own, and those they share."""
     hats = [role.actor(person) for role in roles]
-    found = {form.id: (hat, form) for hat in hats for form in shared.begun(ledger, hat)}
-    marks = shared.presented(ledger, [form for _, form in found.values()])
+    forms = {form.id: (hat, form) for hat in hats for form in shared.begun(ledger, hat)}
+    marks = shared.presented(ledger, [form for _, form in forms.values()])
     several = len({season for role in roles for season in role.seasons}) > 1
     ready = {form: mark.at for form, mark in marks.items() if mark.person != person}
     return [
@@ -291,17 +304,17 @@ def _waiting(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[
             form.changed,
             ready.get(form.id),
         )
-        for hat, form in sorted(found.values(), key=lambda one: one[1].changed, reverse=True)
+        for hat, form in sorted(forms.values(), key=lambda pair: pair[1].changed, reverse=True)
         if form.act in ACTIONS
     ]
 
 
 def groups(
-    listed: Iterable[PersonListed], known: Directory, names: Mapping[str, str]
+    persons: Iterable[PersonListed], season_list: Directory, names: Mapping[str, str]
 ) -> tuple[SeatGroup, ...]:
     """Return all persons who can be chosen: offices first, then the members of each cluster."""
     leads = {}
-    for season in known.seasons:
+    for season in season_list.seasons:
         for cluster in season.clusters:
             noun = "khối" if cluster.kind == "KHOI" else "cụm"
             for leader, post in ((cluster.head, "trưởng"), (cluster.deputy, "phó")):
@@ -309,8 +322,8 @@ def groups(
                     leads[leader, post] = f"{noun} {post} {cluster.name}"
     offices: list[Seat] = []
     members: list[Seat] = []
-    for person in listed:
-        for role in _standing(person.roles):
+    for person in persons:
+        for role in _current_roles(person.roles):
             member = role.role is Role.MEMBER
             title = ", ".join(
                 text for (code, _), text in leads.items() if member and code == role.body
@@ -318,25 +331,27 @@ def groups(
             seat = Seat(person.person, role.role, names.get(role.body, role.body), title)
             (members if member else offices).append(seat)
     members.sort(key=lambda seat: (not seat.leads, seat.body))
-    found = (
+    seat_groups = (
         SeatGroup("Hội đồng và các cơ quan", tuple(offices)),
         SeatGroup("Các đơn vị", tuple(members)),
     )
-    return tuple(group for group in found if group.seats)
+    return tuple(group for group in seat_groups if group.seats)
 
 
 def duties(rules: Regulation | None = None) -> Mapping[Role, Sequence[str]]:
     """Return the names of the acts that each role may record, by default as shipped."""
     scope = Scope(rules=rules) if rules else Scope()
-    found: dict[Role, list[str]] = {}
+    acts_by_role: dict[Role, list[str]] = {}
     for action in ACTIONS.values():
         for right in rights_in(scope, action.name):
-            if right.role is not None and action.says not in found.setdefault(right.role, []):
-                found[right.role].append(action.says)
-    return found
+            if right.role is not None and action.says not in acts_by_role.setdefault(
+                right.role, []
+            ):
+                acts_by_role[right.role].append(action.says)
+    return acts_by_role
 
 
-def _standing(roles: Sequence[RoleListed]) -> list[RoleListed]:
+def _current_roles(roles: Sequence[RoleListed]) -> list[RoleListed]:
     """Return the roles that have not ended, each once."""
     return list({(r.body, r.role): r for r in roles if r.to_day is None}.values())
 

@@ -1,4 +1,4 @@
-"""What waits for somebody (việc đang chờ), ranked alike on the start page and on the board."""
+"""A person's pending tasks (việc đang chờ), ranked alike on the start page and the board."""
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
@@ -101,8 +101,8 @@ def agenda(
     The tasks of bygone seasons are kept apart.
     """
 
-    def of(found: Iterable[Task]) -> set[tuple[str, str | None, str]]:
-        return {(task.season, task.cluster, task.act) for task in found if task.act}
+    def keys_of(group: Iterable[Task]) -> set[tuple[str, str | None, str]]:
+        return {(task.season, task.cluster, task.act) for task in group if task.act}
 
     def rank(task: Task) -> tuple[int, date]:
         return (1, on) if task.due is None else (0 if task.due <= on + PRESSING else 2, task.due)
@@ -113,17 +113,21 @@ def agenda(
     def is_bygone(task: Task) -> bool:
         return task.season in bygone and not task.lasting
 
-    dated = [task for task in tasks if task.due and not is_stale(task)]
-    timely = of(dated)
-    dayless = [task for task in tasks if not task.due and (task.grounds or not of([task]) & timely)]
-    waiting = of(dayless)
-    stale = [task for task in tasks if is_stale(task) and not of([task]) & waiting]
-    ranked = [*sorted([*dated, *dayless], key=rank), *sorted(stale, key=rank)]
-    now = [task for task in ranked if not is_bygone(task)]
-    live, shown = [task for task in now if not is_stale(task)], max(FIRST - presented, 0)
+    dated_tasks = [task for task in tasks if task.due and not is_stale(task)]
+    timely = keys_of(dated_tasks)
+    dayless = [
+        task for task in tasks if not task.due and (task.grounds or not keys_of([task]) & timely)
+    ]
+    waiting = keys_of(dayless)
+    stale = [task for task in tasks if is_stale(task) and not keys_of([task]) & waiting]
+    in_order = [*sorted([*dated_tasks, *dayless], key=rank), *sorted(stale, key=rank)]
+    now = [task for task in in_order if not is_bygone(task)]
+    live, room = [task for task in now if not is_stale(task)], max(FIRST - presented, 0)
     over = dict.fromkeys(task.season for task in tasks if is_bygone(task))
-    left = [(season, [t for t in ranked if t.season == season and is_bygone(t)]) for season in over]
-    return Agenda(live[:shown], live[shown:], now[len(live) :], presented, left)
+    left = [
+        (season, [t for t in in_order if t.season == season and is_bygone(t)]) for season in over
+    ]
+    return Agenda(live[:room], live[room:], now[len(live) :], presented, left)
 
 
 def of_turns(turns: Iterable[tuple[Turn, str]], season: str, today: date) -> list[Task]:
@@ -191,31 +195,33 @@ def of_objections(ledger: Ledger, actor: Actor, season: str) -> list[Task]:
     return tasks
 
 
-def of_duties(ledger: Ledger, hat: Hat, season: str, own: Iterable[WorkView]) -> list[Task]:
+def of_duties(ledger: Ledger, hat: Hat, season: str, own_work: Iterable[WorkView]) -> list[Task]:
     """Return what a role owes, each with the address of its form; what one form meets is one."""
-    found: dict[tuple[object, ...], tuple[WorkView, str | None]] = {}
-    for work in own:
+    by_form: dict[tuple[object, ...], tuple[WorkView, str | None]] = {}
+    for work in own_work:
         form = _form(ledger, hat, season, work)
         key = (form, work.name, work.due, work.before_ledger) if form else (work,)
-        first, _ = found.get(key, (work, form))
+        first, _ = by_form.get(key, (work, form))
         units = tuple(dict.fromkeys((*first.units, *work.units)))
         cluster = first.cluster if first.cluster == work.cluster else None
-        found[key] = replace(first, cluster=cluster, units=units), form
+        by_form[key] = replace(first, cluster=cluster, units=units), form
     return [
         Task(
-            w.name, form, season, w.cluster, w.units, w.act, w.due, w.days, w.at_latest, w.clause,
-            before_ledger=w.before_ledger,
+            work.name, form, season, work.cluster, work.units, work.act, work.due, work.days,
+            work.at_latest, work.clause, before_ledger=work.before_ledger,
         )
-        for w, form in found.values()
+        for work, form in by_form.values()
     ]  # fmt: skip
 
 
 def _form(ledger: Ledger, hat: Hat, season: str, work: WorkView) -> str | None:
     """Return the address of the form that meets a duty; None if the role cannot do that now."""
-    given = {"season": season, "cluster": work.cluster, "batch": work.batch}
-    act, known = duty_step(ledger, season, work.cluster, work.urges, work.act)
-    if act is None or not allows(ledger, hat.actor, act, {"units": work.units, **given}):
+    fields = {"season": season, "cluster": work.cluster, "batch": work.batch}
+    act, step_fields = duty_step(ledger, season, work.cluster, work.urges, work.act)
+    if act is None or not allows(ledger, hat.actor, act, {"units": work.units, **fields}):
         return None
     action = ACTIONS[act]
-    asked = {*action.parameters, *action.body.model_fields}
-    return hat.form_of(act, **{name: given[name] for name in given if name in asked}, **known)
+    field_names = {*action.parameters, *action.body.model_fields}
+    return hat.form_of(
+        act, **{name: fields[name] for name in fields if name in field_names}, **step_fields
+    )

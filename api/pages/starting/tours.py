@@ -1,7 +1,7 @@
-"""The demo's tours (lộ trình): a few steps through the real pages, told by a strip above them.
+"""The demo's guided tours (lộ trình): a few real pages, explained in a strip above them.
 
-A cookie names the tour, and the page that is shown tells the step. Whom and what a tour is about
-comes from the ledger, so it stays true while visitors record things.
+A cookie names the tour, and the current page determines the step. The units and events of a tour
+(its "cast") are looked up in the ledger, so the tour stays correct while visitors record things.
 """
 
 from collections.abc import Callable, Mapping
@@ -67,16 +67,18 @@ def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
     One that rests on a file which was changed after signing is preferred, as the tour shows that.
     """
     for season in directory(ledger).seasons:
-        cited = cited_pdfs(ledger, season.season, ledger.cut(None)[0])
-        altered = {
-            p.event.position: p.document.file for p in cited if p.report.verdict == "CHANGED"
+        pdfs = cited_pdfs(ledger, season.season, ledger.cut(None)[0])
+        altered_files = {
+            pdf.event.position: pdf.document.file for pdf in pdfs if pdf.report.verdict == "CHANGED"
         }
-        raised = signals(ledger, season.season).signals
-        for signal in sorted(raised, key=lambda one: altered.keys().isdisjoint(one.positions)):
+        season_signals = signals(ledger, season.season).signals
+        for signal in sorted(
+            season_signals, key=lambda signal: altered_files.keys().isdisjoint(signal.positions)
+        ):
             parts = {figure.part.lower(): str(figure.value) for figure in signal.figures}
             if {"before", "after"} <= parts.keys() and parts["before"] != parts["after"]:
                 return parts | {
-                    "file": str(next(iter(altered.values()), "")),
+                    "file": str(next(iter(altered_files.values()), "")),
                     "season": season.season, "unit": signal.units[0], "title": signal.title,
                     "name": names_now(ledger)[signal.units[0]], "event": str(signal.positions[-1]),
                 }  # fmt: skip
@@ -93,9 +95,9 @@ def _waiting_matter(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | N
         }
         rows.sort(key=lambda row: (row.dispute not in waiting, row.voted, row.dispute not in hang))
         if rows:
-            held = [one.meeting for one in roll_calls(ledger, season, NOBODY)]
-            at = f"?{urlencode({'meeting': held[-1]})}" if held else ""
-            return {"season": season, "body": actor.body, "dispute": rows[0].dispute, "at": at}
+            meetings = [roll_call.meeting for roll_call in roll_calls(ledger, season, NOBODY)]
+            query = f"?{urlencode({'meeting': meetings[-1]})}" if meetings else ""
+            return {"season": season, "body": actor.body, "dispute": rows[0].dispute, "at": query}
     return None
 
 
@@ -105,16 +107,18 @@ def _lowered_line(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | Non
         if not any(turn.own_card for turn in turns(ledger, season, actor)):
             continue
         card = explanation(ledger, season, actor.body)
-        disputed = {r.criterion for r in disputes(ledger, season).disputes if r.unit == actor.body}
+        disputed_lines = {
+            row.criterion for row in disputes(ledger, season).disputes if row.unit == actor.body
+        }
         losses = (step for step in reversed(card.way[1:]) if step.delta < 0)
-        loss = min(losses, key=lambda step: step.criterion in disputed, default=None)
-        for line in (one for one in card.lines if loss and one.criterion == loss.criterion):
-            asked = {
+        loss = min(losses, key=lambda step: step.criterion in disputed_lines, default=None)
+        for line in (line for line in card.lines if loss and line.criterion == loss.criterion):
+            fields = {
                 "season": season, "cluster": card.cluster, "kind": "SCORE", "unit": actor.body,
                 "criterion": line.criterion, "claimed": viet(line.own) if line.own else "",
             }  # fmt: skip
-            told = {"season": season, "unit": actor.body, "criterion": line.criterion}
-            return {**told, "asked": urlencode(asked)}
+            cast = {"season": season, "unit": actor.body, "criterion": line.criterion}
+            return {**cast, "asked": urlencode(fields)}
     return None
 
 
@@ -206,7 +210,7 @@ def steps_of(name: str, cast: Cast) -> tuple[TourStep, ...]:
     )
 
 
-def strip(request: Request, template: str, given: Mapping[str, object]) -> Strip | None:
+def strip(request: Request, template: str, context: Mapping[str, object]) -> Strip | None:
     """Return where the reader of a page is on their tour; None if they are on none."""
     name = request.cookies.get(COOKIE, "")
     person = request.state.caller.person
@@ -214,17 +218,17 @@ def strip(request: Request, template: str, given: Mapping[str, object]) -> Strip
     if cast is None:
         return None
     steps = steps_of(name, cast)
-    ours = getattr(given.get("form"), "act", _ACTS).startswith(_ACTS)
-    heard = given.get("answer")
-    voted = heard.ballot if isinstance(heard, HearingSheet) else None
-    if TOURS[name].role is Role.COUNCIL and voted and voted.ballot.carried:
+    is_tour_act = getattr(context.get("form"), "act", _ACTS).startswith(_ACTS)
+    heard = context.get("answer")
+    vote = heard.ballot if isinstance(heard, HearingSheet) else None
+    if TOURS[name].role is Role.COUNCIL and vote and vote.ballot.carried:
         return Strip(name, len(steps), steps)
     path, query = request.scope["path"], request.scope["query_string"].decode("latin-1")
-    here = [
-        at
-        for at, step in enumerate(steps, 1)
+    matches = [
+        number
+        for number, step in enumerate(steps, 1)
         if step.path.partition("?")[0] == path
-        or (ours and step.template == template.rpartition("/")[2])
+        or (is_tour_act and step.template == template.rpartition("/")[2])
     ]
-    exactly = [at for at in here if steps[at - 1].path == f"{path}?{query}"]
-    return Strip(name, next(iter(exactly or here), 0), steps)
+    exactly = [number for number in matches if steps[number - 1].path == f"{path}?{query}"]
+    return Strip(name, next(iter(exactly or matches), 0), steps)

@@ -16,9 +16,9 @@ def up_next(
         return {}
     clusters = clusters_of(ledger, season)
     others = papers_to_enter(ledger, hat, season)
-    found = {of: [*others.get(of, ())] for of in (cluster, *clusters, None)}
+    by_cluster = {code: [*others.get(code, ())] for code in (cluster, *clusters, None)}
     for turn in open_turns(ledger, season, hat.actor):
         path = address_of(turn, season, f"/desk/{hat.written}")
-        own = Awaiting("", turn.says, path, turn.cluster, turn.units)
-        found.setdefault(turn.cluster, []).append(own)
-    return {of: items for of, items in found.items() if items}
+        own_turn = Awaiting("", turn.says, path, turn.cluster, turn.units)
+        by_cluster.setdefault(turn.cluster, []).append(own_turn)
+    return {code: items for code, items in by_cluster.items() if items}

@@ -26,14 +26,14 @@ def calendar_page(
     """Return the duties of a cluster's year, as of a day."""
     answer = calendar(ledger, season, cluster, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    shown, routine, earlier = duties_shown(
+    rows_page, routine, earlier = duties_shown(
         answer.duties, asked, answer.on, partial(called, names=names)
     )
-    name, at = answer.name or cluster, f"/seasons/{season}/clusters/{cluster}"
-    trail = ((name, f"{at}/standings"), ("Lịch nghĩa vụ", f"{at}/calendar"))
+    name, cluster_path = answer.name or cluster, f"/seasons/{season}/clusters/{cluster}"
+    trail = ((name, f"{cluster_path}/standings"), ("Lịch nghĩa vụ", f"{cluster_path}/calendar"))
     page = Page(f"Lịch nghĩa vụ: {name}, năm {season}", *cut, trail=trail)
     return render(
-        request, "calendar.html", page, answer=answer, names=names, shown=shown, routine=routine,
-        months=by_month(answer.duties), earlier=earlier,
+        request, "calendar.html", page, answer=answer, names=names, shown=rows_page,
+        routine=routine, months=by_month(answer.duties), earlier=earlier,
         unrecorded=unrecorded_duties_said(sum(map(len, earlier))),
     )  # fmt: skip

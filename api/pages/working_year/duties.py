@@ -37,14 +37,14 @@ def duties_page(
     """Return who was late and by how much, or what is missing before a day."""
     day = day_typed(before)
     fault = bool(before.strip()) and day is None
-    listed = season_listed(ledger, season)
+    season_info = season_listed(ledger, season)
     answer = season_duties(ledger, season, day, **cut._asdict())
     asked = asked._replace(cluster=cluster)
     return render(
         request,
         "duties.html",
         Page(
-            f"Việc quá hạn: {listed.name}",
+            f"Việc quá hạn: {season_info.name}",
             *cut,
             trail=(("Việc quá hạn", f"/seasons/{season}/duties"),),
         ),
@@ -53,7 +53,7 @@ def duties_page(
         shown=duties_of_many_shown(answer.duties, asked, answer.on, answer.disputes),
         grid=by_cluster(duties_asked_for(answer.duties, asked, answer.on)),
         disputes=disputes_asked_for(answer.disputes, asked, answer.on),
-        season=listed,
+        season=season_info,
         names=names_in_season(ledger, season, **cut._asdict()),
         typed=before,
         asked=day,

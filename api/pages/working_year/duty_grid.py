@@ -32,26 +32,26 @@ def subject_of(duty: DutyOfMany) -> str:
 
 def by_cluster(duties: Iterable[DutyOfMany]) -> DutyGrid:
     """Return the grid of what is late, missing or coming."""
-    found: dict[str, dict[str | None, list[str | None]]] = {}
+    grid: dict[str, dict[str | None, list[str | None]]] = {}
     totals = dict.fromkeys(LATENESS, 0)
     for duty in sorted(duties, key=lambda d: (d.due, d.name)):
         count = len(duty.units) or 1
         totals[duty.lateness] += count
-        states = found.setdefault(subject_of(duty), {}).setdefault(duty.cluster, [])
+        states = grid.setdefault(subject_of(duty), {}).setdefault(duty.cluster, [])
         states += [duty.lateness] * count
-    rows = {name: {c: _worst(states) for c, states in of.items()} for name, of in found.items()}
+    rows = {name: {c: _worst(states) for c, states in row.items()} for name, row in grid.items()}
     return DutyGrid(rows, totals)
 
 
 def by_month(duties: Iterable[DutyTold]) -> dict[date, DutyCell]:
     """Return a cell for each month in which something is due, by its first day."""
-    found: dict[date, list[str | None]] = {}
+    states: dict[date, list[str | None]] = {}
     for duty in duties:
         if duty.due and not duty.before_ledger:
-            found.setdefault(duty.due.replace(day=1), []).append(lateness_of(duty))
-    return {month: _worst(found[month]) for month in sorted(found)}
+            states.setdefault(duty.due.replace(day=1), []).append(lateness_of(duty))
+    return {month: _worst(states[month]) for month in sorted(states)}
 
 
 def _worst(states: list[str | None]) -> DutyCell:
-    worst = next((one for one in ("MISSING", "COMING", "LATE") if one in states), None)
+    worst = next((state for state in ("MISSING", "COMING", "LATE") if state in states), None)
     return DutyCell(worst, states.count(worst))

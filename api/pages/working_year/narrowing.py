@@ -1,6 +1,7 @@
-"""Filters on lists of duties, findings and awards: what is late, of this month, or whose turn.
+"""Filters and paging for lists of duties, findings and awards.
 
-They stand in the address, so that a filtered list is a link.
+A list can be limited to what is late, what falls in this month, or what waits for somebody. The
+filters are query parameters, so a filtered list can be linked to.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -85,43 +86,47 @@ class PageOfRows[T](NamedTuple):
 
 
 def duties_shown(
-    duties: Iterable[DutyTold], asked: Narrowed, on: date, called: Callable[[str], str]
+    duties: Iterable[DutyTold], filters: Narrowed, on: date, name_of: Callable[[str], str]
 ) -> tuple[PageOfRows[list[DutyTold]], list[list[DutyTold]], list[list[DutyTold]]]:
     """Return a page of the duties that need a look, the routine, and those before the ledger.
 
     Duties that only differ by unit stand together. Somebody's turn is what is still to be done.
     """
-    known = list(duties)
-    turns = {_owed(duty): _owed_said(duty, called) for duty in known if duty.state in WAITING}
-    alike: dict[object, list[DutyTold]] = {}
-    for duty in known:
+    all_duties = list(duties)
+    turns = {
+        _debtor_code(duty): _debtor_name(duty, name_of)
+        for duty in all_duties
+        if duty.state in WAITING
+    }
+    groups: dict[object, list[DutyTold]] = {}
+    for duty in all_duties:
         if (
-            (not asked.late or (duty.state in _LATE and not duty.before_ledger))
-            and (not asked.month or _same_month(duty.due, on))
-            and (not asked.turn or (duty.state in WAITING and _owed(duty) == asked.turn))
+            (not filters.late or (duty.state in _LATE and not duty.before_ledger))
+            and (not filters.month or _same_month(duty.due, on))
+            and (not filters.turn or (duty.state in WAITING and _debtor_code(duty) == filters.turn))
         ):
             key = (duty.name, duty.due, duty.state_said, duty.owed_by.role, duty.note)
-            alike.setdefault(key, []).append(duty)
-    routine = [same for same in alike.values() if same[0].state in SETTLED]
-    earlier = [same for same in alike.values() if same[0].before_ledger]
-    rows = [s for s in alike.values() if not (s[0].state in SETTLED or s[0].before_ledger)]
-    rows.sort(key=lambda same: (same[0].state != "MISSING", same[0].state not in WAITING))
-    return page_of(rows, asked, turns), routine, earlier
+            groups.setdefault(key, []).append(duty)
+    routine = [group for group in groups.values() if group[0].state in SETTLED]
+    earlier = [group for group in groups.values() if group[0].before_ledger]
+    rows = [s for s in groups.values() if not (s[0].state in SETTLED or s[0].before_ledger)]
+    rows.sort(key=lambda group: (group[0].state != "MISSING", group[0].state not in WAITING))
+    return page_of(rows, filters, turns), routine, earlier
 
 
 def duties_of_many_shown(
-    duties: Iterable[DutyOfMany], asked: Narrowed, on: date, disputes: Iterable[DisputeRow] = ()
+    duties: Iterable[DutyOfMany], filters: Narrowed, on: date, disputes: Iterable[DisputeRow] = ()
 ) -> PageOfRows[DutyOfMany]:
     """Return a page of the duties that are asked for; `disputes` add whose turn it can be."""
-    known = [duty for duty in duties if not duty.before_ledger]
+    in_ledger = [duty for duty in duties if not duty.before_ledger]
     turns = {row.turn.role: row.turn.role_name for row in disputes if row.turn}
-    turns |= {d.owed_by.role: d.owed_by.role_name for d in known if d.lateness != "LATE"}
-    rows = sorted(duties_asked_for(known, asked, on), key=lambda d: d.lateness != "MISSING")
-    return page_of(rows, asked, turns)
+    turns |= {d.owed_by.role: d.owed_by.role_name for d in in_ledger if d.lateness != "LATE"}
+    rows = sorted(duties_asked_for(in_ledger, filters, on), key=lambda d: d.lateness != "MISSING")
+    return page_of(rows, filters, turns)
 
 
 def duties_asked_for(
-    duties: Iterable[DutyOfMany], asked: Narrowed, on: date
+    duties: Iterable[DutyOfMany], filters: Narrowed, on: date
 ) -> tuple[DutyOfMany, ...]:
     """Return the duties of all clusters that are asked for; a turn is that of a role.
 
@@ -131,68 +136,70 @@ def duties_asked_for(
 
     def passes_filters(duty: DutyOfMany) -> bool:
         return (
-            (not asked.month or _same_month(duty.due, on))
-            and (not asked.turn or (duty.lateness != "LATE" and duty.owed_by.role == asked.turn))
-            and (not asked.cluster or duty.cluster in {None, asked.cluster})
-            and (not asked.kind or subject_of(duty) == asked.kind)
+            (not filters.month or _same_month(duty.due, on))
+            and (
+                not filters.turn or (duty.lateness != "LATE" and duty.owed_by.role == filters.turn)
+            )
+            and (not filters.cluster or duty.cluster in {None, filters.cluster})
+            and (not filters.kind or subject_of(duty) == filters.kind)
         )
 
     return tuple(duty for duty in duties if not duty.before_ledger and passes_filters(duty))
 
 
 def disputes_asked_for(
-    disputes: Iterable[DisputeRow], asked: Narrowed, on: date
+    disputes: Iterable[DisputeRow], filters: Narrowed, on: date
 ) -> tuple[DisputeRow, ...]:
     """Return the open disagreements that are asked for, by the same filters as duties."""
 
     def passes_filters(row: DisputeRow) -> bool:
         return (
-            not asked.kind
-            and (not asked.month or _same_month(row.due, on))
-            and (not asked.turn or (row.turn is not None and row.turn.role == asked.turn))
-            and (not asked.cluster or row.cluster == asked.cluster)
+            not filters.kind
+            and (not filters.month or _same_month(row.due, on))
+            and (not filters.turn or (row.turn is not None and row.turn.role == filters.turn))
+            and (not filters.cluster or row.cluster == filters.cluster)
         )
 
     return tuple(row for row in disputes if passes_filters(row))
 
 
 def findings_shown(
-    findings: Iterable[DutyFinding], asked: Narrowed, on: date, called: Callable[[str], str]
+    findings: Iterable[DutyFinding], filters: Narrowed, on: date, name_of: Callable[[str], str]
 ) -> PageOfRows[DutyFinding]:
     """Return the findings that are asked for, the worst first; a turn is what is not mended."""
-    known = list(findings)
-    turns = {f.unit: called(f.unit) for f in known if f.unit and f.cured_on is None}
+    all_findings = list(findings)
+    turns = {f.unit: name_of(f.unit) for f in all_findings if f.unit and f.cured_on is None}
 
     def passes_filters(finding: DutyFinding) -> bool:
-        if asked.late and (not finding.finding.startswith(_LATE) or finding.before_ledger):
+        if filters.late and (not finding.finding.startswith(_LATE) or finding.before_ledger):
             return False
         return (
-            (not asked.month or _same_month(finding.arose_on, on))
-            and (not asked.turn or (finding.cured_on is None and finding.unit == asked.turn))
-            and asked.cluster in {"", finding.cluster}
-            and asked.kind in {"", finding.finding, kind_of(finding).code}
+            (not filters.month or _same_month(finding.arose_on, on))
+            and (not filters.turn or (finding.cured_on is None and finding.unit == filters.turn))
+            and filters.cluster in {"", finding.cluster}
+            and filters.kind in {"", finding.finding, kind_of(finding).code}
         )
 
-    rows = [finding for finding in known if passes_filters(finding)]
-    return page_of(by_harm(rows), asked, turns)
+    rows = [finding for finding in all_findings if passes_filters(finding)]
+    return page_of(by_harm(rows), filters, turns)
 
 
 def page_of[T](
-    rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str], size: int = ROWS
+    rows: Sequence[T], filters: Narrowed, turns: Mapping[str, str], size: int = ROWS
 ) -> PageOfRows[T]:
     """Return the page of rows that is asked for; the first one, if there are not so many rows."""
-    asked = asked if asked.first <= len(rows) else asked._replace(first=1)
+    filters = filters if filters.first <= len(rows) else filters._replace(first=1)
     by_name = dict(sorted(turns.items(), key=lambda turn: turn[1]))
-    return PageOfRows(rows[asked.first - 1 :][:size], len(rows), asked, by_name, size)
+    return PageOfRows(rows[filters.first - 1 :][:size], len(rows), filters, by_name, size)
 
 
-def _owed(duty: DutyTold) -> str:
+def _debtor_code(duty: DutyTold) -> str:
     return f"{duty.owed_by.role}:{duty.owed_by.code or ''}"
 
 
-def _owed_said(duty: DutyTold, called: Callable[[str], str]) -> str:
+def _debtor_name(duty: DutyTold, name_of: Callable[[str], str]) -> str:
     code = duty.owed_by.code
-    return duty.owed_by.role_name + (f", {called(code)}" if code else "")
+    return duty.owed_by.role_name + (f", {name_of(code)}" if code else "")
 
 
 def _same_month(day: date | None, on: date) -> bool:
