@@ -239,8 +239,8 @@ def _cosignature(door: _WitnessLink, note: Note, read_tile: TileReader) -> Signa
         if answer.status == UNPROCESSABLE:
             raise Alarm(
                 "WITNESS_REFUSES",
-                f"nhân chứng {name} không đồng ký cây {checkpoint.size} mục: cây này không nối tiếp "
-                f"cây {door.size} mục mà nhân chứng đã đồng ký ({answer.words()})",
+                f"nhân chứng {name} không đồng ký cây {checkpoint.size} mục: cây này không nối "
+                f"tiếp cây {door.size} mục mà nhân chứng đã đồng ký ({answer.words()})",
             )
         old_size, door.size = door.size, _conflicting_size(answer)
         if old_size == door.size == checkpoint.size:

@@ -147,9 +147,9 @@ def _expect_recorded(connection: Connection[TupleRow], origin: str) -> None:
     new_logs = successors(connection)
     if common_part(origin, new_logs) is not None:
         raise CannotRun(
-            f"sổ đã mở nhật ký {new_logs[-1].origin}, mà thư mục log ở đây mới có {origin}. Chưa ghi "
-            "gì. Hãy khôi phục thư mục log mới hơn (gồm log/successors); nếu nhật ký mới chưa từng "
-            "chạy ở đâu, chạy «thidua log succeed» không kèm --as để lập nó tại đây"
+            f"sổ đã mở nhật ký {new_logs[-1].origin}, mà thư mục log ở đây mới có {origin}. "
+            "Chưa ghi gì. Hãy khôi phục thư mục log mới hơn (gồm log/successors); nếu nhật ký mới "
+            "chưa từng chạy ở đâu, chạy «thidua log succeed» không kèm --as để lập nó tại đây"
         )
     if follows_another(origin) and all(origin != event.origin for event in new_logs):
         raise _behind(f"sổ chưa có việc mở nhật ký {origin} đang dùng ở đây")

@@ -92,7 +92,7 @@ class RunningLog:
         finally:
             if any(trouble.code == "DATABASE_AWAY" for trouble in troubles):
                 self._integrator.disconnect()
-            self._tell([*troubles, *self._feeder.troubles.values()])
+            self._write_status([*troubles, *self._feeder.troubles.values()])
 
     def refuse_behind(self, conninfo: str) -> None:
         """Refuse a ledger that lacks signed or witnessed events: LedgerBehind, PolicyUnusable."""
@@ -131,7 +131,7 @@ class RunningLog:
         """
         self._say = say
         self._asks_time = True
-        said = False
+        has_reported = False
         while not stop.is_set():
             try:
                 with self._integrator:
@@ -143,20 +143,20 @@ class RunningLog:
             except Alarm as alarm:
                 return self._raise(alarm)
             except Elsewhere as elsewhere:
-                if not said:
+                if not has_reported:
                     say(f"{elsewhere}. {TROUBLES['ELSEWHERE']}")
-                said = True
+                has_reported = True
             stop.wait(every)
         return None
 
     def _raise(self, alarm: Alarm) -> None:
-        at = f"{datetime.fromtimestamp(self._clock(), UTC):%Y-%m-%dT%H:%M:%SZ}"
-        raise_alarm(self.directory, with_advice(alarm), at)
+        timestamp = f"{datetime.fromtimestamp(self._clock(), UTC):%Y-%m-%dT%H:%M:%SZ}"
+        raise_alarm(self.directory, with_advice(alarm), timestamp)
 
     def _publish_next(self, size: int) -> None:
-        published = self._published()
+        latest = self._published()
         for_time, self._asks_time = self._asks_time, False
-        if not size or (published and published.size >= size):
+        if not size or (latest and latest.size >= size):
             if (for_time or self._feeder.troubles) and (newest := self._view.published()):
                 self._read_policy()
                 self._feeder.ask_again(newest.note, self._integrator.read, for_time=for_time)
@@ -164,7 +164,7 @@ class RunningLog:
         if self._note is None or Checkpoint.parse(self._note.text).size != size:
             self._note = self._signed(size)
         policy = self._read_policy()
-        if self._witness and self._is_clock_confirmed(published.size if published else 0):
+        if self._witness and self._is_clock_confirmed(latest.size if latest else 0):
             self._witness.trust_clock()
         lines = self._feeder.cosigned(self._note, self._integrator.read)
         # Each round's cosignature bears another time, and a note may have one line of each key.
@@ -177,12 +177,15 @@ class RunningLog:
         return None
 
     def _is_clock_confirmed(self, after: int) -> bool:
-        """Tell whether the administrator has vouched for the clock, which the local witness has."""
+        """Return whether the administrator confirmed the clock after a position.
+
+        The local witness uses that same clock.
+        """
         history = log_history(self._integrator.database())
         return any(r.position > after and isinstance(r.facts, ClockConfirmed) for r in history)
 
     def _note_time(self) -> None:
-        """Tell those who record whether the remote witnesses have our time, when that changes."""
+        """Note in the database whether the remote witnesses have our time, when that changes."""
         other = self._feeder.other_time()
         if other is not None and (
             self._other_time is None or bool(other) != bool(self._other_time)
@@ -206,15 +209,15 @@ class RunningLog:
     def _published(self) -> Checkpoint | None:
         """Return the newest checkpoint that the current policy accepts."""
         try:
-            published = self._view.published()
+            latest = self._view.published()
         except MerkleError:
             return None
-        return published.checkpoint if published else None
+        return latest.checkpoint if latest else None
 
     def _stamp_published(self) -> None:
-        published = self._view.published()
-        if published and self._view.timestamp(size := published.checkpoint.size) is None:
-            answer = self._stamp(published.note.bytes())
+        latest = self._view.published()
+        if latest and self._view.timestamp(size := latest.checkpoint.size) is None:
+            answer = self._stamp(latest.note.bytes())
             if answer is not None:
                 self._publisher.stamp(size, answer)
 
@@ -233,16 +236,16 @@ class RunningLog:
         They are written as comment lines, for people who verify a bundle with the policy; no other
         line changes.
         """
-        listed = {line.removeprefix(APP_LINE).strip() for _, line in policy.comments}
-        new = [key.text() for key in self._integrator.signers() if key.text() not in listed]
+        listed_keys = {line.removeprefix(APP_LINE).strip() for _, line in policy.comments}
+        new = [key.text() for key in self._integrator.signers() if key.text() not in listed_keys]
         if new:
             lines = "".join(f"{APP_LINE}{key}\n" for key in new).encode()
-            written = self._view.policy_text() or b""
-            durable.replace(policy_file(self.directory), written + lines)
+            policy_text = self._view.policy_text() or b""
+            durable.replace(policy_file(self.directory), policy_text + lines)
             return policy_of(self._view)
         return policy
 
-    def _tell(self, troubles: list[Trouble]) -> None:
+    def _write_status(self, troubles: list[Trouble]) -> None:
         """Write the current problems to the operator's status file, whenever they change."""
         self.troubles = tuple(troubles)
         words = [f"{t.words}. {TROUBLES[t.code]}" for t in troubles]

@@ -32,15 +32,15 @@ def witness_app(witness: Witness, secret: Callable[[], str] = lambda: "") -> Sta
     `secret` returns that of its appointments; while it is empty, no log can be introduced.
     """
 
-    def introduced(request: Request) -> VerifierKey | None:
+    def introduced_key(request: Request) -> VerifierKey | None:
         return vouched_for(secret(), request.path_params["key"], request.path_params["voucher"])
 
     async def add_introduced(request: Request) -> Response:
-        key = introduced(request)
+        key = introduced_key(request)
         return await _answer(request, lambda body: witness.add(body, key) if key else _NOT_VOUCHED)
 
     def own_key(request: Request) -> Response:
-        if introduced(request) is None:
+        if introduced_key(request) is None:
             return _response(_NOT_VOUCHED)
         return _response(WebResponse.saying(OK, witness.key.vkey))
 
@@ -64,42 +64,42 @@ def witness_app(witness: Witness, secret: Callable[[], str] = lambda: "") -> Sta
 def signer_app(signer: Signs, secret: str) -> Starlette:
     """Return a signer for clients that know the secret; requests of others could block the log."""
 
-    def known(request: Request) -> bool:
-        given = request.headers.get("authorization", "")
-        return hmac.compare_digest(given.encode("latin-1"), f"Bearer {secret}".encode())
+    def is_authorized(request: Request) -> bool:
+        header = request.headers.get("authorization", "")
+        return hmac.compare_digest(header.encode("latin-1"), f"Bearer {secret}".encode())
 
     async def sign(request: Request) -> Response:
-        if not known(request):
+        if not is_authorized(request):
             return Response(status_code=FORBIDDEN)
         return await _answer(
-            request, lambda body: _signed(lambda: signature_response(signer, body))
+            request, lambda body: _signer_response(lambda: signature_response(signer, body))
         )
 
     def last(request: Request) -> Response:
-        if not known(request):
+        if not is_authorized(request):
             return Response(status_code=FORBIDDEN)
-        return _response(_signed(lambda: last_signed_response(signer)))
+        return _response(_signer_response(lambda: last_signed_response(signer)))
 
     return Starlette(routes=[Route("/sign", sign, methods=["POST"]), Route("/signed", last)])
 
 
-def _signed(asked: Callable[[], WebResponse]) -> WebResponse:
+def _signer_response(respond: Callable[[], WebResponse]) -> WebResponse:
     """Return a signer's answer, also if the error is about its stored state."""
     try:
-        return asked()
+        return respond()
     except (SignerAway, SignerStateLost) as reason:
         return WebResponse.saying(AWAY, str(reason))
     except SignerRefuses as refused:
         return WebResponse.saying(CONFLICT, str(refused))
 
 
-async def _answer(request: Request, asked: Callable[[bytes], WebResponse]) -> Response:
+async def _answer(request: Request, respond: Callable[[bytes], WebResponse]) -> Response:
     body = bytearray()
     async for chunk in request.stream():
         body += chunk
         if len(body) > TEXT_BYTES:
             return _response(WebResponse.saying(BAD_REQUEST, f"dài quá {TEXT_BYTES} byte"))
-    return _response(await run_in_threadpool(asked, bytes(body)))
+    return _response(await run_in_threadpool(respond, bytes(body)))
 
 
 def _response(answer: WebResponse) -> Response:

@@ -119,12 +119,13 @@ def last_signed(directory: Path, origin: str) -> Signed:
     """
     file = directory / _STATE
     try:
-        kept = json.loads(file.read_bytes())
-        if kept["origin"] != origin:
+        state = json.loads(file.read_bytes())
+        if state["origin"] != origin:
             raise SignerRefuses(
-                f"trạng thái trong {file} là của nhật ký {kept['origin']}, còn khóa là của {origin}"
+                f"trạng thái trong {file} là của nhật ký {state['origin']}, "
+                f"còn khóa là của {origin}"
             )
-        return Signed(int(kept["size"]), bytes_of(kept["root"], str(file), HASH_BYTES))
+        return Signed(int(state["size"]), bytes_of(state["root"], str(file), HASH_BYTES))
     except FileNotFoundError:
         raise SignerStateLost(
             f"không có {file}: người ký không biết đã ký đến đâu nên không ký gì. "
@@ -151,15 +152,15 @@ class Signer:
         """
         if is_there(self._file):
             raise SignerRefuses(f"người ký đã có trạng thái: {self._file}")
-        signed = Signed(0, EMPTY_ROOT)
+        state = Signed(0, EMPTY_ROOT)
         if last is not None:
             try:
                 open_note(last, [self._key.verifier], verify)
                 checkpoint = Checkpoint.parse(last.text)
             except MerkleError as error:
                 raise SignerRefuses(f"điểm kiểm không phải của nhật ký này: {error}") from None
-            signed = Signed(checkpoint.size, checkpoint.root)
-        self._keep(signed)
+            state = Signed(checkpoint.size, checkpoint.root)
+        self._keep(state)
 
     def begun(self) -> bool:
         """Say whether there is a state."""
@@ -172,36 +173,37 @@ class Signer:
     def sign(self, request: SignRequest) -> SignatureLine:
         """Return the log's signature of a checkpoint that extends the last signed one."""
         with self._one:
-            signed = self._judged(request, self.last())
+            new_state = self._judged(request, self.last())
             try:
-                self._keep(signed)
+                self._keep(new_state)
             except OSError as error:
                 says = f"người ký không lưu được trạng thái: {in_words(error)}"
                 raise SignerAway(says) from error
             return sign(request.checkpoint.text(), self._key.signer, self._key.sign)
 
     def _judged(self, request: SignRequest, last: Signed) -> Signed:
-        asked = request.checkpoint
-        if asked.origin != self._key.name or asked.extensions:
+        """Return the state to store if a request extends the last signed tree. SignerRefuses."""
+        new = request.checkpoint
+        if new.origin != self._key.name or new.extensions:
             raise SignerRefuses(f"người ký của {self._key.name} không ký điểm kiểm như vậy")
-        if asked.size < last.size:
+        if new.size < last.size:
             raise SignerRefuses(
-                f"nhật ký đã ký cây {last.size} mục, không ký lại cây {asked.size} mục: "
+                f"nhật ký đã ký cây {last.size} mục, không ký lại cây {new.size} mục: "
                 "dữ liệu đã bị đưa lùi về trước"
             )
         if request.old != last.size:
             raise SignerRefuses(f"bằng chứng phải đi từ cây {last.size} mục đã ký")
         try:
-            verify_consistency(last.size, asked.size, request.proof, last.root, asked.root)
+            verify_consistency(last.size, new.size, request.proof, last.root, new.root)
         except ProofError as error:
             raise SignerRefuses(
-                f"cây {asked.size} mục không nối tiếp cây {last.size} mục đã ký: {error}"
+                f"cây {new.size} mục không nối tiếp cây {last.size} mục đã ký: {error}"
             ) from None
-        return Signed(asked.size, asked.root)
+        return Signed(new.size, new.root)
 
-    def _keep(self, signed: Signed) -> None:
-        kept = {"origin": self._key.name, "root": base64_of(signed.root), "size": signed.size}
-        durable.replace(self._file, f"{json.dumps(kept, ensure_ascii=False)}\n".encode())
+    def _keep(self, state: Signed) -> None:
+        record = {"origin": self._key.name, "root": base64_of(state.root), "size": state.size}
+        durable.replace(self._file, f"{json.dumps(record, ensure_ascii=False)}\n".encode())
 
 
 def signature_response(signer: Signs, body: bytes) -> WebResponse:

@@ -78,21 +78,25 @@ def follows_another(origin: str) -> bool:
     return FOLLOWS in origin
 
 
-def common_part(origin: str, begun: Iterable[SuccessorBegun]) -> int | None:
+def common_part(origin: str, successions: Iterable[SuccessorBegun]) -> int | None:
     """Return the last event that a log shares with a ledger; None: it is the ledger's current log.
 
-    `begun` are the successor logs that the ledger recorded. The name of a log contains the names of
-    all logs before it.
+    `successions` are the successor logs that the ledger recorded. The name of a log contains the
+    names of all logs before it.
     """
-    later = [e.position for e in begun if f"{e.before}{FOLLOWS}".startswith(f"{origin}{FOLLOWS}")]
+    later = [
+        event.position
+        for event in successions
+        if f"{event.before}{FOLLOWS}".startswith(f"{origin}{FOLLOWS}")
+    ]
     return min(later, default=None)
 
 
 def directories(first: Path) -> list[Path]:
     """Return the directories of a ledger's logs in order; the last one is the current log."""
-    kept = first / "successors"
-    found = [path for path in kept.glob("*") if path.name.isascii() and path.name.isdigit()]
-    return [first, *sorted(found, key=lambda path: int(path.name))]
+    folder = first / "successors"
+    paths = [path for path in folder.glob("*") if path.name.isascii() and path.name.isdigit()]
+    return [first, *sorted(paths, key=lambda path: int(path.name))]
 
 
 def first_of(directory: Path) -> Path:
@@ -102,8 +106,8 @@ def first_of(directory: Path) -> Path:
 
 def earlier(directory: Path) -> list[Path]:
     """Return, in order, the directories of the logs before the given one."""
-    known = directories(first_of(directory))
-    return known[: known.index(directory)] if directory in known else known
+    logs = directories(first_of(directory))
+    return logs[: logs.index(directory)] if directory in logs else logs
 
 
 def promise_file_of(directory: Path) -> Path:
@@ -167,8 +171,8 @@ def take_place(first: Path, origin: str) -> Path | None:
 def behind_of(
     connection: Connection[TupleRow],
     origin: str,
-    kept: Sequence[Keeps],
-    integrated: int,
+    copies: Sequence[Keeps],
+    integrated_size: int,
     read_tile: TileReader,
     copied_at: str | None = None,
     *,
@@ -177,42 +181,47 @@ def behind_of(
     """Return what a ledger lacks compared with its stored log; None if it lacks nothing.
 
     OtherLedger: the events that both have differ. Then the ledger was changed, or recorded other
-    events since, and a new log does not solve that. `read_tile` reads the tiles of the log's tree, which
-    has `integrated` entries. `copied_at` is the time of the backup from which the ledger was
-    restored. Events may have been recorded after it, so such a copy counts as behind even if nobody
-    is known to have seen any. So does a `keyless` one, which cannot sign its log any more.
+    events since, and a new log does not solve that. `read_tile` reads the tiles of the log's tree,
+    which has `integrated_size` entries. `copied_at` is the time of the backup from which the ledger
+    was restored. Events may have been recorded after it, so such a copy counts as behind even if
+    nobody is known to have seen any. So does a `keyless` one, which cannot sign its log any more.
     """
     head = last_position(connection)
-    ahead = [one for one in kept if one.size > head]
-    roots = _roots(connection, {one.size for one in kept if one.size <= head} | {head})
-    for one in kept:
-        if one.root is not None and one.size <= head and roots[one.size] != one.root:
+    ahead = [copy for copy in copies if copy.size > head]
+    roots = _roots(connection, {copy.size for copy in copies if copy.size <= head} | {head})
+    for copy in copies:
+        if copy.root is not None and copy.size <= head and roots[copy.size] != copy.root:
             raise _other(
-                phrase("{who} giữ gốc khác của cây {size} sự kiện", who=one.who, size=one.size)
+                phrase("{who} giữ gốc khác của cây {size} sự kiện", who=copy.who, size=copy.size)
             )
     if not ahead and copied_at is None and not keyless:
         return None
-    if integrated >= head:
+    if integrated_size >= head:
         try:
-            same = root_from_tiles(head, read_tile) == roots[head]
+            is_same = root_from_tiles(head, read_tile) == roots[head]
         except ProofError:
-            same = True  # tiles are missing: `thidua verify` reports that
-        if not same:
+            is_same = True  # tiles are missing: `thidua verify` reports that
+        if not is_same:
             raise _other(
                 phrase(
                     "{head} sự kiện của sổ không phải là {head} sự kiện đầu của nhật ký", head=head
                 )
             )
-    seen = [
-        Seen(who=one.who, size=one.size, root=base64_of(one.root or b"") or None, day=_day(one.at))
-        for one in sorted(ahead, key=lambda one: (-one.size, one.who))
+    sightings = [
+        Seen(
+            who=copy.who,
+            size=copy.size,
+            root=base64_of(copy.root or b"") or None,
+            day=_day(copy.at),
+        )
+        for copy in sorted(ahead, key=lambda copy: (-copy.size, copy.who))
     ]
-    return Behind(origin, head, base64_of(roots[head]), tuple(seen), copied_at, keyless)
+    return Behind(origin, head, base64_of(roots[head]), tuple(sightings), copied_at, keyless)
 
 
 def _roots(connection: Connection[TupleRow], sizes: Iterable[int]) -> Mapping[int, bytes]:
     """Return the roots of the tree of the ledger's entries at these sizes."""
-    tree, found = Frontier(), {}
+    tree, roots = Frontier(), {}
     for size in sorted(sizes):
         while tree.size < size:
             span = (tree.size, min(tree.size + _AT_ONCE, size))
@@ -224,8 +233,8 @@ def _roots(connection: Connection[TupleRow], sizes: Iterable[int]) -> Mapping[in
                     )
                 )
             tree.append_many(b"".join(bytes(leaf) for (leaf,) in leaves))
-        found[size] = tree.root()
-    return found
+        roots[size] = tree.root()
+    return roots
 
 
 def _policy(old: bytes, vkey: str) -> bytes:
@@ -237,8 +246,8 @@ def _policy(old: bytes, vkey: str) -> bytes:
     return "".join(lines).encode("utf-8", "surrogateescape")
 
 
-def _day(at: int | None) -> date | None:
-    return None if at is None else datetime.fromtimestamp(at, VIETNAM).date()
+def _day(seconds: int | None) -> date | None:
+    return None if seconds is None else datetime.fromtimestamp(seconds, VIETNAM).date()
 
 
 def _other(finding: str) -> OtherLedger:

@@ -80,8 +80,8 @@ class Authority:
     def _check(self, response: TimeStampResponse, note: bytes, nonce: int | None) -> None:
         if response.status not in {_GRANTED, _GRANTED_WITH_MODS}:
             raise ValueError("; ".join(response.status_string) or f"trạng thái {response.status}")
-        stamped = response.tst_info
-        if stamped.message_imprint.message != sha256(note).digest() or stamped.nonce != nonce:
+        token_info = response.tst_info
+        if token_info.message_imprint.message != sha256(note).digest() or token_info.nonce != nonce:
             raise ValueError("không phải cho câu hỏi này")
         if self._roots:
             verifier = VerifierBuilder(roots=self._roots, nonce=nonce).build()

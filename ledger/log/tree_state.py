@@ -28,7 +28,7 @@ from ledger.proofs.merkle.tiles import (
 )
 from ledger.proofs.merkle.tiles import pack_entries as packed
 
-_MADE = "select count(*) from sqlite_master"
+_COUNT_TABLES = "select count(*) from sqlite_master"
 _SCHEMA = """
 begin immediate;
 create table if not exists tree (
@@ -82,7 +82,7 @@ class Growing:
             with suppress(sqlite3.OperationalError):
                 self._connection.execute("pragma journal_mode = delete")
             self._connection.execute("pragma synchronous = extra")
-            if self._connection.execute(_MADE).fetchone() == (0,):
+            if self._connection.execute(_COUNT_TABLES).fetchone() == (0,):
                 self._connection.executescript(_SCHEMA)
         self.load()
 
@@ -90,8 +90,10 @@ class Growing:
         """Read the state from disk. Alarm: it is corrupt."""
         with self._whole(), self._connection:
             self._connection.execute("begin")  # another process may be integrating
-            size, at, tail = self._connection.execute("select size, at, tail from tree").fetchone()
-            self.size, self._at = size, datetime.fromisoformat(at)
+            size, last_time, tail = self._connection.execute(
+                "select size, at, tail from tree"
+            ).fetchone()
+            self.size, self._at = size, datetime.fromisoformat(last_time)
             self._tail = unpack_entries(tail) if tail else []
             self._edge = dict(self._connection.execute("select * from edge"))
 
@@ -111,11 +113,15 @@ class Growing:
     def over(self, read_tile: TileReader) -> TileReader:
         """Return a reader of all tiles: incomplete ones from here, the others from `read_tile`."""
 
-        def read(level: int, n: int, width: int) -> bytes:
-            kept = self._edge.get(level)
-            if kept is not None and n == self._index(level) and len(kept) >= width * HASH_BYTES:
-                return kept[: width * HASH_BYTES]
-            return read_tile(level, n, width)
+        def read(level: int, index: int, width: int) -> bytes:
+            hashes = self._edge.get(level)
+            if (
+                hashes is not None
+                and index == self._index(level)
+                and len(hashes) >= width * HASH_BYTES
+            ):
+                return hashes[: width * HASH_BYTES]
+            return read_tile(level, index, width)
 
         return read
 
@@ -126,16 +132,16 @@ class Growing:
         leaf, unless it sets the clock.
         """
         streams: dict[bytes, tuple[int, bytes]] = {}
-        alarm, at, taken = None, self._at, 0
+        alarm, last_time, count = None, self._at, 0
         for position, leaf in enumerate(leaves, self.size + 1):
             last = streams.get(leaf.oid) or self._stream(leaf.oid)
-            if alarm := _broken(leaf, last, at, position):
+            if alarm := _chain_alarm(leaf, last, last_time, position):
                 break
             streams[leaf.oid] = leaf.version, leaf.leaf
-            at, taken = leaf.at, taken + 1
-        leaves = leaves[:taken]
+            last_time, count = leaf.at, count + 1
+        leaves = leaves[:count]
         grown = self.extended([e.entry for e in leaves], b"".join([e.leaf for e in leaves]))
-        return grown._replace(at=at, streams=streams), alarm
+        return grown._replace(at=last_time, streams=streams), alarm
 
     def extended(self, entries: Sequence[bytes], leaves: bytes) -> Grown:
         """Return the tree with more entries and their joined leaf hashes, without their streams."""
@@ -150,7 +156,8 @@ class Growing:
         waiting = [*self._tail, *entries]
         first, full = self.size // WIDTH, len(waiting) - len(waiting) % WIDTH
         bundles = {
-            Bundle(first + at // WIDTH): waiting[at : at + WIDTH] for at in range(0, full, WIDTH)
+            Bundle(first + start // WIDTH): waiting[start : start + WIDTH]
+            for start in range(0, full, WIDTH)
         }
         size = self.size + len(entries)
         return Grown(size, self._at, tiles, bundles, edge, waiting[full:], {})
@@ -188,14 +195,14 @@ class Growing:
         return (self.size >> HEIGHT * level) // WIDTH
 
     def _stream(self, oid: bytes) -> tuple[int, bytes] | None:
-        found: tuple[int, bytes] | None = self._connection.execute(
+        row: tuple[int, bytes] | None = self._connection.execute(
             "select version, leaf from streams where oid = ?", (oid,)
         ).fetchone()
-        return found
+        return row
 
 
-def _broken(
-    leaf: CheckedEntry, last: tuple[int, bytes] | None, at: datetime, position: int
+def _chain_alarm(
+    leaf: CheckedEntry, last: tuple[int, bytes] | None, last_time: datetime, position: int
 ) -> Alarm | None:
     """Return why a leaf cannot follow its stream's last entry, or the last leaf; None if it can."""
     version, previous = last or (0, None)
@@ -204,8 +211,8 @@ def _broken(
         return Alarm("CHAIN", f"sự kiện số {position}: {says}", position)
     if leaf.previous != previous:
         return Alarm("CHAIN", f"sự kiện số {position}: không nối vào mục trước", position)
-    if leaf.at < at and not leaf.sets_clock:
-        seconds = (at - leaf.at).total_seconds()
+    if leaf.at < last_time and not leaf.sets_clock:
+        seconds = (last_time - leaf.at).total_seconds()
         says = f"ghi sớm hơn sự kiện trước {seconds:.6f} giây"
         return Alarm("TIME", f"sự kiện số {position}: {says}", position)
     return None

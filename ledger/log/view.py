@@ -109,8 +109,8 @@ class LogView:
 
     def policy(self) -> Policy | None:
         """Return the log's policy; None before its first start."""
-        written = self.policy_text()
-        return None if written is None else _policy(written)
+        content = self.policy_text()
+        return None if content is None else _policy(content)
 
     def policy_text(self) -> bytes | None:
         """Return the text of the policy; None before the log's first start."""
@@ -118,21 +118,21 @@ class LogView:
 
     def size(self) -> int:
         """Return the size of the newest published checkpoint, 0 while there is none."""
-        published = self.published()
-        return 0 if published is None else published.checkpoint.size
+        latest = self.published()
+        return 0 if latest is None else latest.checkpoint.size
 
     def integrated(self) -> int:
         """Return how many entries are in the tiles."""
-        written = _content(self.directory / "integrator" / "integrated")
-        return int(written) if written else 0
+        content = _content(self.directory / "integrator" / "integrated")
+        return int(content) if content else 0
 
     def alarm(self) -> str | None:
         """Return why the log has stopped, in Vietnamese; None while it runs."""
-        written = _content(self._alarm_file)
-        if written is None:
+        content = _content(self._alarm_file)
+        if content is None:
             return None
         with suppress(ValueError, KeyError, TypeError):
-            return str(json.loads(written)["words"])
+            return str(json.loads(content)["words"])
         return "nhật ký minh bạch đã dừng; không đọc được lý do"
 
     def published(self) -> TrustedCheckpoint | None:
@@ -150,18 +150,18 @@ class LogView:
         """Return the text of the checkpoint published at a size."""
         return _content(self._checkpoints / str(size))
 
-    def file(self, named: Tile | Bundle) -> bytes | None:
+    def file(self, address: Tile | Bundle) -> bytes | None:
         """Return a published tile or bundle of entries; None if it does not exist."""
-        path = entries_path(*named) if isinstance(named, Bundle) else tile_path(*named)
+        path = entries_path(*address) if isinstance(address, Bundle) else tile_path(*address)
         return _content(self.public / path)
 
     def sizes(self) -> list[int]:
         """Return the sizes at which a checkpoint was published, ascending."""
-        kept = self._checkpoints
+        folder = self._checkpoints
         try:
-            changed = kept.stat().st_mtime_ns
-            if changed != self._sizes[0]:
-                self._sizes = changed, sorted(filter(None, map(_number, kept.iterdir())))
+            mtime = folder.stat().st_mtime_ns
+            if mtime != self._sizes[0]:
+                self._sizes = mtime, sorted(filter(None, map(_number, folder.iterdir())))
         except FileNotFoundError:
             return []
         return self._sizes[1]
@@ -170,25 +170,25 @@ class LogView:
         """Return the RFC 3161 answer for the checkpoint of a size, in DER; None without one."""
         return _content(self._checkpoints / f"{size}.tsr")
 
-    def tile(self, level: int, n: int, width: int) -> bytes:
+    def tile(self, level: int, index: int, width: int) -> bytes:
         """Return a tile, cut from a wider one if only that is stored: a `TileReader`."""
         for wider in _widths(width):
-            found = _content(self.public / tile_path(level, n, wider))
-            if found is not None:
-                return found[: width * HASH_BYTES]
-        begun = self.public / tile_path(level, n, 1)
-        for path in sorted(begun.parent.glob("*"), key=_number):
+            hashes = _content(self.public / tile_path(level, index, wider))
+            if hashes is not None:
+                return hashes[: width * HASH_BYTES]
+        partial_path = self.public / tile_path(level, index, 1)
+        for path in sorted(partial_path.parent.glob("*"), key=_number):
             if _number(path) >= width:
                 return path.read_bytes()[: width * HASH_BYTES]
-        raise ProofError(f"nhật ký không còn mảnh {tile_path(level, n, width)}")
+        raise ProofError(f"nhật ký không còn mảnh {tile_path(level, index, width)}")
 
-    def bundle(self, n: int, width: int) -> bytes | None:
+    def bundle(self, index: int, width: int) -> bytes | None:
         """Return a bundle of at least so many entries; None if none is stored."""
         for wider in _widths(width):
-            if (found := self.file(Bundle(n, wider))) is not None:
-                return found
-        begun = self.public / entries_path(n, 1)
-        wide = [path for path in begun.parent.glob("*") if _number(path) >= width]
+            if (entries := self.file(Bundle(index, wider))) is not None:
+                return entries
+        partial_path = self.public / entries_path(index, 1)
+        wide = [path for path in partial_path.parent.glob("*") if _number(path) >= width]
         return _content(min(wide, key=_number)) if wide else None
 
     def proof(self, position: int) -> TlogProof | None:
@@ -196,12 +196,12 @@ class LogView:
 
         None if no published checkpoint includes it.
         """
-        published = self.published()
-        if published is None or not 1 <= position <= published.checkpoint.size:
+        latest = self.published()
+        if latest is None or not 1 <= position <= latest.checkpoint.size:
             return None
         index = position - 1
-        hashes = inclusion_proof(index, published.checkpoint.size, self.tile)
-        return TlogProof(index, tuple(hashes), published.note)
+        hashes = inclusion_proof(index, latest.checkpoint.size, self.tile)
+        return TlogProof(index, tuple(hashes), latest.note)
 
     def consistency(self, old: int, new: int) -> list[bytes]:
         """Return the proof that the tree of `new` entries extends the tree of `old` entries.
@@ -217,30 +217,30 @@ class LogView:
         """Return how far the proof of all events up to a position has progressed."""
         alarm = self.alarm()
         sizes = self.sizes()
-        at = bisect_left(sizes, position)
-        if position and at < len(sizes):
-            first = self._still_accepted(sizes[at])
+        index = bisect_left(sizes, position)
+        if position and index < len(sizes):
+            first = self._still_accepted(sizes[index])
             return ProofState(
                 position, Proven.WITNESSED, first.checkpoint.size, self.witnesses(first), alarm
             )
-        integrated = 0 < position <= self.integrated()
+        is_integrated = 0 < position <= self.integrated()
         return ProofState(
-            position, Proven.INTEGRATED if integrated else Proven.RECORDED, alarm=alarm
+            position, Proven.INTEGRATED if is_integrated else Proven.RECORDED, alarm=alarm
         )
 
-    def witnesses(self, published: TrustedCheckpoint) -> tuple[Cosigner, ...]:
+    def witnesses(self, checkpoint: TrustedCheckpoint) -> tuple[Cosigner, ...]:
         """Return who cosigned a checkpoint, in the policy's order."""
         policy = self.policy()
         urls: Mapping[str, str] = {} if policy is None else policy.urls
-        about = {} if policy is None else _about(policy)
+        offices = {} if policy is None else _witness_offices(policy)
         return tuple(
             Cosigner(
                 printable(name),
-                datetime.fromtimestamp(at, UTC),
+                datetime.fromtimestamp(seconds, UTC),
                 name not in urls,
-                *about.get(name, ()),
+                *offices.get(name, ()),
             )
-            for name, at in published.opened.witnessed.items()
+            for name, seconds in checkpoint.opened.witnessed.items()
         )
 
     def _still_accepted(self, size: int) -> TrustedCheckpoint:
@@ -250,8 +250,8 @@ class LogView:
         ones.
         """
         with suppress(NoteError):
-            if found := self.checkpoint(size):
-                return found
+            if checkpoint := self.checkpoint(size):
+                return checkpoint
         if newest := self.published():
             return newest
         raise MerkleError("nhật ký không còn điểm kiểm đã công bố")
@@ -264,25 +264,27 @@ class LogView:
         if policy is None:
             raise MerkleError("không còn chính sách nhân chứng của nhật ký")
         if (note, policy) not in self._opened:
-            read = Note.parse(note)
-            published = TrustedCheckpoint(read, _policy(policy).open(read, self._verify))
+            parsed_note = Note.parse(note)
+            checkpoint = TrustedCheckpoint(
+                parsed_note, _policy(policy).open(parsed_note, self._verify)
+            )
             if len(self._opened) >= _PROOFS_KEPT:
                 self._opened.clear()
-            self._opened[note, policy] = published
+            self._opened[note, policy] = checkpoint
         return self._opened[note, policy]
 
 
 _policy = lru_cache(maxsize=8)(Policy.parse)
 
 
-def _about(policy: Policy) -> dict[str, tuple[str, bool]]:
+def _witness_offices(policy: Policy) -> dict[str, tuple[str, bool]]:
     """Return the office of each witness that has a comment, and whether it runs the ledger too."""
-    about = {}
+    offices = {}
     for _, line in policy.comments:
         match line.removeprefix(ABOUT_LINE).split(" ", 2):
             case [name, kind, called] if line.startswith(ABOUT_LINE):
-                about[name] = printable(called), kind != INDEPENDENT
-    return about
+                offices[name] = printable(called), kind != INDEPENDENT
+    return offices
 
 
 def _widths(width: int) -> tuple[int, ...]:
@@ -294,7 +296,7 @@ def _number(path: Path) -> int:
     return int(path.name) if path.name.isascii() and path.name.isdigit() else 0
 
 
-def _content(path: Path, *, again: bool = True) -> bytes | None:
+def _content(path: Path, *, may_retry: bool = True) -> bytes | None:
     """Return a file's bytes in few system calls: each one lets another thread take over."""
     try:
         file = os.open(path, os.O_RDONLY)
@@ -305,6 +307,6 @@ def _content(path: Path, *, again: bool = True) -> bytes | None:
     except FileNotFoundError, NotADirectoryError, IsADirectoryError:
         return None
     except OSError as error:
-        if again and error.errno == errno.ESTALE:  # on NFS: another host has just replaced it
-            return _content(path, again=False)
+        if may_retry and error.errno == errno.ESTALE:  # on NFS: another host has just replaced it
+            return _content(path, may_retry=False)
         raise

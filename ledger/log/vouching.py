@@ -62,16 +62,16 @@ class Vouching(OutsideEvidence):
     def vouches(self, connection: Connection[Any], position: int, entry: bytes) -> bool | None:
         """Return whether the entry at a position is genuine; None if that cannot be checked."""
         leaf = leaf_hash(entry)
-        if (logged := self.logged_leaf(position)) == leaf:
+        if (log_leaf := self.logged_leaf(position)) == leaf:
             return True
-        if logged and self._has_history_of_log(connection):
+        if log_leaf and self._has_history_of_log(connection):
             return False
         # A signed entry may differ from the log's: the ledger was restored, and has gone on.
         if (is_signed := self._is_signed(connection, position, entry)) is not None:
             return is_signed
         if self.is_current(connection):
-            if logged := self.logged_leaf(position):
-                return logged == leaf
+            if log_leaf := self.logged_leaf(position):
+                return log_leaf == leaf
             if 0 < self._size() < position:
                 is_promised = self._is_promised(position, leaf)
                 # The database alone must not make a stranger's key pass for a missing one.
@@ -82,18 +82,18 @@ class Vouching(OutsideEvidence):
 
     def logged_leaf(self, position: int) -> bytes | None:
         """Return the leaf that the log has published for a position; None if it has none."""
-        n, within = divmod(position - 1, WIDTH)
-        end = (within + 1) * HASH_BYTES
-        tile = self._tiles.get(n, b"")
+        index, offset = divmod(position - 1, WIDTH)
+        end = (offset + 1) * HASH_BYTES
+        tile = self._tiles.get(index, b"")
         if len(tile) < end and self._log and 0 < position <= (size := self._size()):
             # Partial tiles are written only for checkpoints, so the last leaves may be in none.
-            for width in min(size - n * WIDTH, WIDTH), within + 1:
+            for width in min(size - index * WIDTH, WIDTH), offset + 1:
                 with suppress(OSError, MerkleError):
-                    tile = self._log.tile(0, n, width)
+                    tile = self._log.tile(0, index, width)
                     break
             if len(self._tiles) >= CACHED_TILES:
                 self._tiles.clear()
-            self._tiles[n] = tile
+            self._tiles[index] = tile
         return tile[end - HASH_BYTES : end] if len(tile) >= end else None
 
     def has_entries(self) -> bool:
@@ -121,7 +121,9 @@ class Vouching(OutsideEvidence):
             self._log, self._tiles = LogView(newest, verify), {}
         origin = None
         with suppress(ValueError, LookupError):  # a damaged event begins no log
-            origin = next((begun.origin for begun in reversed(successors(connection))), None)
+            origin = next(
+                (successor.origin for successor in reversed(successors(connection))), None
+            )
         is_newest = origin in {None, name_of(newest)}
         self._is_log_outdated = not (is_newest or self._has_history_of_log(connection))
         return not self._is_log_outdated
@@ -155,9 +157,9 @@ class Vouching(OutsideEvidence):
         """Return whether this host has the key that signed the log's last published entry."""
         with suppress(OSError, MerkleError, IndexError):
             if self._log and (size := self._log.size()):
-                n, within = divmod(size - 1, WIDTH)
-                entries = unpack_entries(self._log.bundle(n, within + 1) or b"")
-                return Entry.parse(entries[within]).k in self._trust.apps
+                index, offset = divmod(size - 1, WIDTH)
+                entries = unpack_entries(self._log.bundle(index, offset + 1) or b"")
+                return Entry.parse(entries[offset]).k in self._trust.apps
         return False
 
     def _is_promised(self, position: int, leaf: bytes) -> bool | None:
@@ -194,14 +196,14 @@ class Vouching(OutsideEvidence):
     def _connection(self, file: Path, inode: int) -> tuple[sqlite3.Connection, Lock]:
         """Return the open connection to the integrator's file; opening one slows each command."""
         key = os.getpid(), inode  # a forked worker must not use its parent's connection
-        if (opened := self._connections.get(key)) is None:
+        if (connection_and_lock := self._connections.get(key)) is None:
             address = f"{file.absolute().as_uri()}?mode=ro"
             state = sqlite3.connect(
                 address, timeout=LOCK_SECONDS, uri=True, check_same_thread=False
             )
             weakref.finalize(self, state.close)
-            opened = self._connections[key] = state, Lock()
-        return opened
+            connection_and_lock = self._connections[key] = state, Lock()
+        return connection_and_lock
 
     def _is_signed(self, connection: Connection[Any], position: int, data: bytes) -> bool | None:
         """Return whether the right key signed an entry; None if this host lacks that key."""

@@ -95,11 +95,11 @@ def _reason(error: BaseException) -> str:
     """Return why there was no answer: in words for an administrator, and in the system's own."""
     while not isinstance(error, OSError) and error.__context__:
         error = error.__context__
-    own = getattr(error, "strerror", None) or str(error) or type(error).__name__
+    system_text = getattr(error, "strerror", None) or str(error) or type(error).__name__
     if isinstance(error, ssl.SSLCertVerificationError):
-        own = f"certificate verify failed: {error.verify_message}"
+        system_text = f"certificate verify failed: {error.verify_message}"
     plain = next((words for kind, words in _REASONS.items() if isinstance(error, kind)), None)
-    return f"{plain} ({own})" if plain else own
+    return f"{plain} ({system_text})" if plain else system_text
 
 
 _REASONS: Mapping[type[Exception], str] = {

@@ -107,35 +107,39 @@ class Witness:
         """Return the answer to add-checkpoint: 200 with a cosignature, or why it is refused."""
         try:
             request = AddCheckpoint.parse(body)
-            asked = request.checkpoint()
+            checkpoint = request.checkpoint()
         except MalformedText as error:
             return WebResponse.saying(BAD_REQUEST, str(error))
-        known = [key for key in self._logs if key.name == asked.origin]
+        log_keys = [key for key in self._logs if key.name == checkpoint.origin]
         new_key = None
-        if introduced and introduced.name == asked.origin and introduced not in known:
-            listed, known = known, [new_key := introduced]
-        if not known:
-            return WebResponse.saying(NOT_FOUND, f"nhân chứng không biết nhật ký {asked.origin}")
+        if introduced and introduced.name == checkpoint.origin and introduced not in log_keys:
+            listed_keys, log_keys = log_keys, [new_key := introduced]
+        if not log_keys:
+            return WebResponse.saying(
+                NOT_FOUND, f"nhân chứng không biết nhật ký {checkpoint.origin}"
+            )
         try:
-            open_note(request.note, known, verify)
+            open_note(request.note, log_keys, verify)
         except NoteError as error:
             return WebResponse.saying(FORBIDDEN, str(error))
-        if request.old > asked.size:
+        if request.old > checkpoint.size:
             return WebResponse.saying(BAD_REQUEST, "old lớn hơn cỡ của điểm kiểm")
         try:
             with self._one, self._transaction() as connection:
-                last = _last(connection, checkpoint_path(asked.origin))
-                if new_key and (listed or (last and not _is_signed(last, new_key))):
+                last = _last(connection, checkpoint_path(checkpoint.origin))
+                if new_key and (listed_keys or (last and not _is_signed(last, new_key))):
                     answer = self._refuse(new_key)
                 else:
-                    answer = self._cosigned(connection, request, asked, body, known)
+                    answer = self._cosign(connection, request, checkpoint, body, log_keys)
         except sqlite3.Error as error:
             return WebResponse.saying(AWAY, f"nhân chứng không lưu được trạng thái: {error}")
         if new_key and last is None and answer.status == OK:
-            what = (
-                "nhật ký nối tiếp của một sổ đã bị lùi," if FOLLOWS in asked.origin else "nhật ký"
+            log_kind = (
+                "nhật ký nối tiếp của một sổ đã bị lùi,"
+                if FOLLOWS in checkpoint.origin
+                else "nhật ký"
             )
-            self._say(f"bắt đầu làm chứng cho {what} {new_key.text()}")
+            self._say(f"bắt đầu làm chứng cho {log_kind} {new_key.text()}")
         return answer
 
     def trust_clock(self) -> None:
@@ -169,25 +173,28 @@ class Witness:
             self._say(f"BÁO ĐỘNG, {says}. Hãy hỏi cơ quan giữ sổ bằng đường riêng")
         return WebResponse.saying(FORBIDDEN, says)
 
-    def _cosigned(
+    def _cosign(
         self,
         connection: sqlite3.Connection,
         request: AddCheckpoint,
-        asked: Checkpoint,
+        checkpoint: Checkpoint,
         body: bytes,
-        known: Sequence[VerifierKey],
+        log_keys: Sequence[VerifierKey],
     ) -> WebResponse:
-        path = checkpoint_path(asked.origin)
+        """Cosign and store a checkpoint that extends the last one; else return the refusal."""
+        path = checkpoint_path(checkpoint.origin)
         last = _last(connection, path) or Last(0, EMPTY_ROOT, b"")
         now = self._clock()
-        if asked.size == last.size and asked.root != last.root:
-            _keep_evidence(connection, asked, body, now)
+        if checkpoint.size == last.size and checkpoint.root != last.root:
+            _keep_evidence(connection, checkpoint, body, now)
         if request.old != last.size:
             return WebResponse.saying(CONFLICT, str(last.size), SIZE_TYPE)
         try:
-            verify_consistency(last.size, asked.size, request.proof, last.root, asked.root)
+            verify_consistency(
+                last.size, checkpoint.size, request.proof, last.root, checkpoint.root
+            )
         except ProofError as error:
-            _keep_evidence(connection, asked, body, now)
+            _keep_evidence(connection, checkpoint, body, now)
             return WebResponse.saying(UNPROCESSABLE, str(error))
         (before,) = connection.execute("select coalesce(max(at), 0) from cosigned").fetchone()
         if now < before:
@@ -197,17 +204,24 @@ class Witness:
                 "đúng: «thidua witness --clock-is-right», hoặc «thidua log clock» nếu ở tại chỗ",
             )
         line = sign(request.note.text, self.key.signer, self.key.sign, now)
-        logs = [signed for signed in request.note.signatures if any(map(signed.by, known))]
-        self._keep(connection, path, Note(request.note.text, (*logs, line)), asked, now)
+        logs = [
+            signature for signature in request.note.signatures if any(map(signature.by, log_keys))
+        ]
+        self._keep(connection, path, Note(request.note.text, (*logs, line)), checkpoint, now)
         return WebResponse(OK, line.text().encode())
 
     def _keep(
-        self, connection: sqlite3.Connection, path: str, note: Note, asked: Checkpoint, now: int
+        self,
+        connection: sqlite3.Connection,
+        path: str,
+        note: Note,
+        checkpoint: Checkpoint,
+        now: int,
     ) -> None:
         connection.execute(
             "insert into cosigned values (?, ?, ?, ?, ?, ?) on conflict (path) do update set"
             " size = excluded.size, root = excluded.root, note = excluded.note, at = excluded.at",
-            (path, asked.origin, asked.size, asked.root, note.bytes(), now),
+            (path, checkpoint.origin, checkpoint.size, checkpoint.root, note.bytes(), now),
         )
 
     @contextmanager
@@ -233,10 +247,10 @@ def _is_signed(last: Last, key: VerifierKey) -> bool:
 
 
 def _keep_evidence(
-    connection: sqlite3.Connection, asked: Checkpoint, body: bytes, now: int
+    connection: sqlite3.Connection, checkpoint: Checkpoint, body: bytes, now: int
 ) -> None:
     connection.execute(
         "insert or ignore into evidence (origin, at, size, root, request)"
         " select ?, ?, ?, ?, ? where (select count(*) from evidence) < ?",
-        (asked.origin, now, asked.size, asked.root, body, EVIDENCE),
+        (checkpoint.origin, now, checkpoint.size, checkpoint.root, body, EVIDENCE),
     )
