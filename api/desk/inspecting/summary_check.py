@@ -136,15 +136,15 @@ class CheckedFile(FileFlow):
             self.results = check_files(versions, self.rules, answers)
             self.faults = [
                 fault
-                for summary in self.results
-                for fault in (*summary.summary.faults, *summary.faults)
+                for result in self.results
+                for fault in (*result.summary.faults, *result.faults)
             ]
             self.faults += [
-                fault for summary in self.results for fault in summary.doubts if fault.asked
+                fault for result in self.results for fault in result.doubts if fault.asked
             ]
         except FaultyFiles as faulty:
             self.faults = faulty.faults
-        self.remarks = [remark for summary in self.results for remark in summary.remarks]
+        self.remarks = [remark for result in self.results for remark in result.remarks]
         self.state = self.faults
 
     def _typed(self, n: int) -> TypedAward | None:
