@@ -110,11 +110,11 @@ def with_layer(
             block = header.blocks.get(index, "")
             columns[index] = heading if layers_in(heading) else f"{block} {heading}"
     sheet.grid.offered[review_heading := REVIEWED.capitalize()] = None
-    index = layer_column(reading, sheet, header, columns, layer, owner, is_form=True)
-    if index is None:
+    points_index = layer_column(reading, sheet, header, columns, layer, owner, is_form=True)
+    if points_index is None:
         return None
     names = {**header.called, "points": review_heading} if layer == REVIEWED else header.called
-    return header._replace(places=places, called=names).with_place("points", index)
+    return header._replace(places=places, called=names).with_place("points", points_index)
 
 
 @dataclass(slots=True)
