@@ -49,7 +49,11 @@ def refuse_second(settings: Settings, *, there: bool, logged: bool) -> None:
     """
     if settings.database_url is not None or is_there(settings.data / "postgres"):
         return
-    if says := _given(settings) or (logged and _log_here(settings)) or _office(settings):
+    if (
+        says := _sign_of_password(settings)
+        or (logged and _sign_of_log(settings))
+        or _sign_of_office(settings)
+    ):
         raise CannotRun(f"thiếu DATABASE_URL, địa chỉ cơ sở dữ liệu của sổ: {says}")
     if there:
         raise CannotRun(
@@ -71,11 +75,11 @@ def refuse_leftover(settings: Settings, owner: str) -> None:
     """
     if settings.database_url is not None:
         return
-    given = _given(settings)
-    if not (says := given or (not _awaits_office(settings) and _office(settings))):
+    password_sign = _sign_of_password(settings)
+    if not (says := password_sign or (not _awaits_office(settings) and _sign_of_office(settings))):
         return
     events = recorded(owner)
-    if not events or (given and events < last_promised(settings.log_home / "promises")):
+    if not events or (password_sign and events < last_promised(settings.log_home / "promises")):
         raise CannotRun(
             f"thiếu DATABASE_URL, địa chỉ cơ sở dữ liệu của sổ: {says}. Cơ sở dữ liệu nhúng trong "
             f"{settings.data / 'postgres'} không phải sổ đó"
@@ -104,12 +108,12 @@ def refuse_another(settings: Settings, owner: str) -> None:
     promises = settings.log_home / "promises"
     if settings.database_url is None or not is_there(promises) or not recorded(owner):
         return
-    first = _first(promises)
+    first = _first_promises(promises)
     with connect(owner) as connection:
-        there = connection.execute(
+        leaves = connection.execute(
             "select position, leaf from ledger.entries where position = any(%s)", (list(first),)
         ).fetchall()
-    if there and all(bytes(leaf or b"") != first[position] for position, leaf in there):
+    if leaves and all(bytes(leaf or b"") != first[position] for position, leaf in leaves):
         raise CannotRun(
             both(
                 "cơ sở dữ liệu theo DATABASE_URL là của một sổ khác với sổ của thư mục dữ liệu "
@@ -131,9 +135,11 @@ def recorded(owner: str) -> int | None:
 
 def is_office(settings: Settings, origins: set[str]) -> bool:
     """Say whether settings or key names show that this is an office's ledger, not a demo."""
-    named = any(not origin.startswith("thidua.local/") for origin in origins)
-    told = not settings.demo and bool(_office(settings) or settings.origin or named)
-    return told or _awaits_office(settings)
+    has_own_origin = any(not origin.startswith("thidua.local/") for origin in origins)
+    has_signs = not settings.demo and bool(
+        _sign_of_office(settings) or settings.origin or has_own_origin
+    )
+    return has_signs or _awaits_office(settings)
 
 
 def _awaits_office(settings: Settings) -> bool:
@@ -141,13 +147,14 @@ def _awaits_office(settings: Settings) -> bool:
     return is_there(settings.data / FIRST_START)
 
 
-def _given(settings: Settings) -> str | None:
+def _sign_of_password(settings: Settings) -> str | None:
+    """Return in words that the stored service password points to another database, or None."""
     if kept(settings.data) is None:
         return None
     return f"{file_of(settings.data)} là mật khẩu của dịch vụ vào cơ sở dữ liệu đó"
 
 
-def _log_here(settings: Settings) -> str | None:
+def _sign_of_log(settings: Settings) -> str | None:
     log = settings.log_home / "log"
     if not is_there(policy_file(log)):
         return None
@@ -157,19 +164,19 @@ def _log_here(settings: Settings) -> str | None:
     )
 
 
-def _office(settings: Settings) -> str | None:
+def _sign_of_office(settings: Settings) -> str | None:
     if settings.demo:
         return None
-    given = {"THIDUA_PUBLIC_URL": settings.public_url, "THIDUA_ISSUER": settings.issuer}
-    if named := " và ".join(name for name, value in given.items() if value):
-        return f"đã đặt {named}, nên đây là sổ của cơ quan. {_FOUNDING}"
+    variables = {"THIDUA_PUBLIC_URL": settings.public_url, "THIDUA_ISSUER": settings.issuer}
+    if set_variables := " và ".join(name for name, value in variables.items() if value):
+        return f"đã đặt {set_variables}, nên đây là sổ của cơ quan. {_FOUNDING}"
     return None
 
 
-def _first(promises: Path) -> dict[int, bytes]:
+def _first_promises(promises: Path) -> dict[int, bytes]:
     """Return the first promises of a ledger by position; empty if its beginning is unknown."""
     try:
-        found = dict(islice(PromiseReader(promises).fresh(), _COMPARED))
+        leaves = dict(islice(PromiseReader(promises).fresh(), _COMPARED))
     except MerkleError:  # reported when the file is written or verified
         return {}
-    return found if 1 in found else {}
+    return leaves if 1 in leaves else {}

@@ -141,30 +141,30 @@ class LedgerHealth:
 
     def faults(self) -> Faults:
         """Return every part with a problem and its cause. What follows from another is left out."""
-        found = self._look()
-        if _HANGS in found.values():  # disk or database may have stopped since they were asked
-            found = self._look()
-        following = {one for part in found for one in _FOLLOWING.get(part, ())}
-        self._found = {part: cause for part, cause in found.items() if part not in following}
+        faults = self._look()
+        if _HANGS in faults.values():  # disk or database may have stopped since they were asked
+            faults = self._look()
+        following = {consequence for part in faults for consequence in _FOLLOWING.get(part, ())}
+        self._found = {part: cause for part, cause in faults.items() if part not in following}
         return self._found
 
     def _look(self) -> Faults:
-        found = dict(self._shared or {})
+        faults = dict(self._shared or {})
         try:
-            found = _on_disk(self._settings) | found
-            if self._service and ServicePart.DATABASE not in found:
-                found |= _asked(self._service, self._in_database)
-            self._is_away = ServicePart.DATABASE in found
+            faults = _on_disk(self._settings) | faults
+            if self._service and ServicePart.DATABASE not in faults:
+                faults |= _ask_database(self._service, self._in_database)
+            self._is_away = ServicePart.DATABASE in faults
             if self._is_away:  # or the files hang that it was being compared with
                 _on_disk(self._settings)
         except Hanging as hanging:
             return {ServicePart.DISK: str(hanging)}
         for part, check in self.checks.items():
-            if (cause := _done(check)) and not (self._is_away and cause == _HANGS):
-                found[part] = cause
+            if (cause := _run_check(check)) and not (self._is_away and cause == _HANGS):
+                faults[part] = cause
                 if cause == _HANGS:
                     break
-        return found
+        return faults
 
     def _connection(self) -> AbstractContextManager[psycopg.Connection[Any]]:
         return probes.connect_briefly(self._service)
@@ -175,21 +175,21 @@ class LedgerHealth:
         with self._connection() as connection:
             if cause := self.first(connection) or probes.why_read_only(connection, self._service):
                 return {ServicePart.DATABASE: cause}
-            found = {
-                ServicePart.HISTORY: self._lost(connection),
+            faults = {
+                ServicePart.HISTORY: self._why_history_lost(connection),
                 ServicePart.CHECKPOINT: probes.why_unproven(view, self._began, connection),
                 ServicePart.STANDBY: self._standby(connection),
                 ServicePart.CLOCK: probes.why_clock_wrong(connection, self._clock),
             }
-            if not found[ServicePart.HISTORY]:
-                found |= self._credentials(connection)
+            if not faults[ServicePart.HISTORY]:
+                faults |= self._credentials(connection)
                 self.unchecked = self._read_check().outside.unchecked(connection)
-            if (says := failed_act(promises)) is not None and not found[ServicePart.STANDBY]:
-                refused = _rehearsed(connection, self._service)
-                found |= refused or {ServicePart.ACTS: says}
-                if not (refused or says):
+            if (says := failed_act(promises)) is not None and not faults[ServicePart.STANDBY]:
+                write_faults = _rehearse_write(connection, self._service)
+                faults |= write_faults or {ServicePart.ACTS: says}
+                if not (write_faults or says):
                     forget_failed_act(promises)
-        return {part: cause for part, cause in found.items() if cause}
+        return {part: cause for part, cause in faults.items() if cause}
 
     def _read_check(self) -> CheckedReads:
         return configured_read_check(self._settings)
@@ -201,14 +201,14 @@ class LedgerHealth:
     def _credentials(self, connection: psycopg.Connection[Any]) -> dict[ServicePart, str | None]:
         """Try the key and the login that the service would use; `connection` may be the owner's."""
         settings = self._settings
-        found = {ServicePart.KEYS: probes.why_key_refused(connection, keyring(settings))}
+        faults = {ServicePart.KEYS: probes.why_key_refused(connection, keyring(settings))}
         if settings.app_url and settings.app_url != self._service:
-            found[ServicePart.DATABASE] = probes.why_away(settings.app_url)
+            faults[ServicePart.DATABASE] = probes.why_away(settings.app_url)
         elif settings.database_url and not settings.app_url:
-            found[ServicePart.DATABASE] = probes.why_locked_out(self._service, settings.data)
-        return found
+            faults[ServicePart.DATABASE] = probes.why_locked_out(self._service, settings.data)
+        return faults
 
-    def _lost(self, connection: psycopg.Connection[Any]) -> str | None:
+    def _why_history_lost(self, connection: psycopg.Connection[Any]) -> str | None:
         try:
             self._compare(connection)
         except PromisesLost as lost:
@@ -291,17 +291,17 @@ class ServiceHealth(LedgerHealth):
         self.checks[ServicePart.REPORTS] = check
 
     def known(self) -> Faults:
-        """Return the same as `faults`, but from memory if a needed part failed a moment ago."""
-        found = self._found
-        if any(part.needed for part in found) and time.monotonic() < self._known_until:
-            return found
-        found = self.faults()
+        """Return the current faults; from memory if a needed part failed a moment ago."""
+        faults = self._found
+        if any(part.needed for part in faults) and time.monotonic() < self._known_until:
+            return faults
+        faults = self.faults()
         self._known_until = time.monotonic() + _KNOWN_SECONDS
-        return found
+        return faults
 
     def act_failed(self, error: BaseException, request: str) -> None:
         """Let all processes know that a request which records has failed; returns at once."""
-        blamed = self.blamed(error)
+        culprit = self.blamed(error)
         says = (
             f"yêu cầu {request} lúc {datetime.now(VIETNAM):%H:%M:%S} không ghi được "
             f"({type(error).__name__}), và từ đó chưa có việc nào được ghi; xem mã yêu cầu này ở "
@@ -313,7 +313,7 @@ class ServiceHealth(LedgerHealth):
                 size = size_of(promises := promise_file(self._settings))
                 note_failed_act(promises, size)
                 if not self.faults().keys() & _STOPPING:
-                    seconds = probes.LATE_SECONDS if blamed else _UNEXPLAINED_SECONDS
+                    seconds = probes.LATE_SECONDS if culprit else _UNEXPLAINED_SECONDS
                     note_failed_act(promises, size, says, seconds)
 
         if not self._noting.locked():
@@ -325,23 +325,25 @@ class ServiceHealth(LedgerHealth):
         The check is useful because a request only learns that it got no connection in time.
         """
         chain = list(_chain(error))
-        if any(getattr(one, "sqlstate", None) == _DISK_FULL for one in chain):
+        if any(getattr(link, "sqlstate", None) == _DISK_FULL for link in chain):
             return ServicePart.DATABASE_DISK, lambda: probes.database_full(
                 self._service, _primary(chain)
             )
-        if any(getattr(one, "errno", None) in {*NO_ROOM, errno.EROFS} for one in chain):
+        if any(getattr(link, "errno", None) in {*NO_ROOM, errno.EROFS} for link in chain):
             return self._looked_up(ServicePart.DISK, _words(chain))
-        for one in chain:
-            if isinstance(one, PromisesBroken):
-                lost = isinstance(one, PromisesLost)
-                return ServicePart.HISTORY if lost else ServicePart.PROMISES, lambda: _words(chain)
-            if isinstance(one, KeyUnusable | ClockWrong):
-                part = ServicePart.CLOCK if isinstance(one, ClockWrong) else ServicePart.KEYS
+        for link in chain:
+            if isinstance(link, PromisesBroken):
+                is_lost = isinstance(link, PromisesLost)
+                return ServicePart.HISTORY if is_lost else ServicePart.PROMISES, lambda: _words(
+                    chain
+                )
+            if isinstance(link, KeyUnusable | ClockWrong):
+                part = ServicePart.CLOCK if isinstance(link, ClockWrong) else ServicePart.KEYS
                 return part, lambda: _words(chain)
-            if isinstance(one, DATABASE_AWAY):
-                waited = ServicePart.STANDBY, "không kịp xác nhận việc ghi"
+            if isinstance(link, DATABASE_AWAY):
+                standby_fault = ServicePart.STANDBY, "không kịp xác nhận việc ghi"
                 away = ServicePart.DATABASE, _primary(chain)
-                return self._looked_up(*waited if is_not_replicated(one) else away)
+                return self._looked_up(*standby_fault if is_not_replicated(link) else away)
         return None
 
     def _runs_log(self) -> bool:
@@ -396,14 +398,14 @@ class ServiceHealth(LedgerHealth):
             signs = self._ledger.journal.hold_key()
             with suppress(OSError):
                 keys.settle(signs)
-            here = [keys.app(), *keys.waiting()]
+            local_keys = [keys.app(), *keys.waiting()]
         except DATABASE_AWAY:
             return self._found.get(ServicePart.KEYS)
         except KeyUnusable as unusable:
             return f"{unusable}; hãy sửa trước khi khởi động lại dịch vụ"
-        if any(key.k == signs for key in here):
+        if any(key.k == signs for key in local_keys):
             return super()._keys()
-        return _STRANGER.format(keys.file(APP), here[0].k, signs)
+        return _STRANGER.format(keys.file(APP), local_keys[0].k, signs)
 
 
 class Hanging(CannotRun):
@@ -422,7 +424,7 @@ def in_time[T](directory: Path, call: Callable[[], T], key: Hashable | None = No
 
 def shared_faults(service: Settings, server: str) -> Faults:
     """Return the faults of what many ledgers share: their directory and their server. Hanging."""
-    return _on_disk(service) | _asked(server, partial(_of_server, server), key=server)
+    return _on_disk(service) | _ask_database(server, partial(_of_server, server), key=server)
 
 
 def _of_server(server: str) -> Faults:
@@ -432,13 +434,13 @@ def _of_server(server: str) -> Faults:
         return {ServicePart.STANDBY: cause} if (cause := missing_standby(connection)) else {}
 
 
-def _asked(service: str, ask: Callable[[], Faults], key: Hashable | None = None) -> Faults:
+def _ask_database(service: str, ask: Callable[[], Faults], key: Hashable | None = None) -> Faults:
     """Return what is found in a database, or why it gives no answer."""
     try:
         return within(max(HANGING_SECONDS, probes.login_seconds(service)), key or ask, ask)
     except TimeoutError:
-        where = probes.location(service)
-        says = f"máy chủ PostgreSQL {_SILENT} ({where}): treo, quá tải hoặc bảng bị khóa"
+        location = probes.location(service)
+        says = f"máy chủ PostgreSQL {_SILENT} ({location}): treo, quá tải hoặc bảng bị khóa"
     except psycopg.OperationalError as error:
         says = lost_database(error) or probes.why_refused(service, error)
     except Exception as error:  # noqa: BLE001 — damage of any kind is what is looked for
@@ -458,7 +460,7 @@ def _on_disk(settings: Settings) -> Faults:
     return {}
 
 
-def _rehearsed(connection: psycopg.Connection[Any], service: str) -> Faults:
+def _rehearse_write(connection: psycopg.Connection[Any], service: str) -> Faults:
     """Take an act's first step and undo it. It holds up others, so it only follows a failed act."""
     try:
         connection.execute(f"begin; {_SPILLS}; set local lock_timeout = '2s'; {_FIRST_STEP}")
@@ -480,7 +482,8 @@ _STRANGER = (
 )
 
 
-def _done(check: Check) -> str | None:
+def _run_check(check: Check) -> str | None:
+    """Return the fault that a check finds; hanging or raising counts as a fault too."""
     try:
         return within(HANGING_SECONDS, check, check)
     except TimeoutError:
@@ -514,9 +517,9 @@ _SPILLS = (
 
 def _chain(error: BaseException | None) -> Iterator[BaseException]:
     """Return an error and its causes."""
-    seen: set[int] = set()
-    while error is not None and id(error) not in seen:
-        seen.add(id(error))
+    seen_ids: set[int] = set()
+    while error is not None and id(error) not in seen_ids:
+        seen_ids.add(id(error))
         yield error
         error = error.__cause__ or error.__context__
 
@@ -527,7 +530,7 @@ def _words(chain: list[BaseException]) -> str:
 
 def _primary(chain: list[BaseException]) -> str:
     """Return PostgreSQL's main message without the details, which may quote recorded data."""
-    for one in chain:
-        if isinstance(one, psycopg.Error) and one.diag.message_primary:
-            return one.diag.message_primary
+    for error in chain:
+        if isinstance(error, psycopg.Error) and error.diag.message_primary:
+            return error.diag.message_primary
     return "không có kết nối nào trống kịp thời: cơ sở dữ liệu đang bận hoặc vừa khởi động lại"

@@ -208,19 +208,19 @@ def log_trouble(view: LogView | None, since: float) -> str | None:
     if view is None:
         return None
     since = since if since <= time.time() else 0  # the clock was set back
-    alarm = view.alarm() if _written(view.directory / "alarm.json") >= since else None
+    alarm = view.alarm() if _modified_time(view.directory / "alarm.json") >= since else None
     return alarm or "; ".join(in_the_way(view.directory / "status.json", since)) or None
 
 
 def in_the_way(status: Path, since: float) -> Iterator[str]:
     """Return the log's own status, without harmless items and those reported as another part."""
     with suppress(OSError, ValueError, KeyError, TypeError):
-        for trouble in json.loads(status.read_bytes()) if _written(status) >= since else ():
+        for trouble in json.loads(status.read_bytes()) if _modified_time(status) >= since else ():
             if trouble["code"] not in {"ELSEWHERE", "DATABASE_AWAY"}:
                 yield f"{trouble['code']}: {trouble['words']}"
 
 
-def _written(file: Path) -> float:
+def _modified_time(file: Path) -> float:
     """Return when a file was written; 0 if there is none."""
     with suppress(OSError):
         return file.stat().st_mtime
@@ -228,7 +228,7 @@ def _written(file: Path) -> float:
 
 
 def note_reports_trouble(data: Path, says: str | None) -> None:
-    """Tell other processes what is in the way of the reports, or that nothing is."""
+    """Store for other processes why reports are not being copied; None clears the note."""
     if says != reports_trouble(data):
         with suppress(OSError):
             if says:

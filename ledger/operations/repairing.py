@@ -115,40 +115,42 @@ def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
 
     CannotRun: a differing row of the backup is not the signed one. Nothing was changed.
     """
-    checked = configured_read_check(settings)
-    trial = CheckedReads(checked.outside)  # a bad backup must not give the ledger a verdict
+    checked_reads = configured_read_check(settings)
+    trial = CheckedReads(checked_reads.outside)  # a bad backup must not give the ledger a verdict
     evidence = None
     with connect(owner) as connection:
         connection.execute(SPELLING.format("off"))
         try:
             _load(connection, backup)
             is_behind = bool(missing_events(settings, owner))
-            damaged = [damage.subject for damage in damaged_events(trial, connection)]
-            displaced, withheld = _put_back(connection, trial, damaged, is_behind=is_behind)
+            damaged_subjects = [damage.subject for damage in damaged_events(trial, connection)]
+            displaced_rows, withheld = _put_back(
+                connection, trial, damaged_subjects, is_behind=is_behind
+            )
         except (Damaged, IntegrityError, DataError) as fault:
-            why = fault if isinstance(fault, Damaged) else "có dòng không khớp với sổ"
+            cause = fault if isinstance(fault, Damaged) else "có dòng không khớp với sổ"
             raise CannotRun(
                 both(
-                    f"không dùng được bản sao lưu này: trong đó {why}. Có thể nó đã bị sửa, hoặc "
+                    f"không dùng được bản sao lưu này: trong đó {cause}. Có thể nó đã bị sửa, hoặc "
                     "là "
                     "của một sổ khác. Chưa thay đổi gì; hãy thử bản khác",
                     "This backup does not match what was signed: it was altered, or is of "
                     "another ledger. Nothing was changed; try another.",
                 )
             ) from None
-        restored = {
+        row_counts = {
             table: count
             for table in _KEYS
             if (count := connection.execute(f"select from pg_temp.{table}").rowcount)
         }
-        if restored:
+        if row_counts:
             now = f"{datetime.now(UTC):%Y%m%dT%H%M%S.%f}"
             evidence = settings.log_home / f"repair-{now}.jsonl"
-            durable.place(evidence, "".join(displaced).encode(), mode=0o600)
+            durable.place(evidence, "".join(displaced_rows).encode(), mode=0o600)
             # Read models and caches may hold the forgery, so only a verification ends this.
-            checked.verdicts.note_failures([(evidence.name, f"đã chép lại: {restored}")])
+            checked_reads.verdicts.note_failures([(evidence.name, f"đã chép lại: {row_counts}")])
         connection.commit()
-        return Repair(restored, evidence, withheld, all_damage(checked, connection))
+        return Repair(row_counts, evidence, withheld, all_damage(checked_reads, connection))
 
 
 def accept_losses(
@@ -159,11 +161,11 @@ def accept_losses(
     Returns the verifier's findings that are accepted with it. CannotRun: the subjects are not
     exactly those that are damaged now and not yet accepted.
     """
-    checked = configured_read_check(settings)
+    checked_reads = configured_read_check(settings)
     with connect(owner) as connection:
-        damaged = {damage.subject for damage in all_damage(checked, connection)}
-    new = damaged - checked.verdicts.read().losses
-    if not (damaged and new <= {*subjects} <= damaged):
+        damaged_subjects = {damage.subject for damage in all_damage(checked_reads, connection)}
+    new = damaged_subjects - checked_reads.verdicts.read().losses
+    if not (damaged_subjects and new <= {*subjects} <= damaged_subjects):
         names = ", ".join(sorted(new)) or both("không có", "none")
         raise CannotRun(
             both(
@@ -171,11 +173,11 @@ def accept_losses(
                 f"Name exactly what is damaged: {prefer_english(names)}. Nothing was changed.",
             )
         )
-    losses = tuple(sorted(damaged))
-    checked.verdicts.note_failures([("read models", "chưa dựng lại sau khi chấp nhận mất")])
+    losses = tuple(sorted(damaged_subjects))
+    checked_reads.verdicts.note_failures([("read models", "chưa dựng lại sau khi chấp nhận mất")])
     # Written first, so that the rebuild and the verification leave these streams out.
-    checked.verdicts.append(VerdictLine(kind="accepted", says=reason, losses=losses))
-    rebuild(owner, [], checked=checked)
+    checked_reads.verdicts.append(VerdictLine(kind="accepted", says=reason, losses=losses))
+    rebuild(owner, [], checked=checked_reads)
     request = verification_request(settings, owner)
     tampering = verify_and_note(settings, request).tampering
     findings = {
@@ -184,7 +186,7 @@ def accept_losses(
         if finding.check not in _NEVER_ACCEPTED and subject != finding.where  # or damaged since
     }
     line = VerdictLine(kind="accepted", says=reason, losses=losses, findings=tuple(findings))
-    checked.verdicts.append(line)
+    checked_reads.verdicts.append(line)
     verify_and_note(settings, request)  # clears the failures from before the rebuild
     return [both(f"{subject}: {f.says}", english_of(f.line)) for subject, f in findings.items()]
 
@@ -220,25 +222,29 @@ def _load(connection: Connection[Any], backup: Backup) -> None:
 
 
 def _put_back(
-    connection: Connection[Any], trial: CheckedReads, damaged: Sequence[str], *, is_behind: bool
+    connection: Connection[Any],
+    trial: CheckedReads,
+    damaged_streams: Sequence[str],
+    *,
+    is_behind: bool,
 ) -> tuple[list[str], int]:
     """Replace the differing rows and check them; `is_behind`: the ledger lacks its last events.
 
     This takes the append lock until the commit, so it reads only the streams that it changes and
-    those that were `damaged`. Returns the displaced rows as lines of JSON, and `Repair.withheld`.
+    the `damaged_streams`. Returns the displaced rows as lines of JSON, and `Repair.withheld`.
     """
     positions = sorted(position for (position,) in connection.execute(_POSITIONS))
     _expect_better_entries(connection, trial)
     for address, content in connection.execute("select sha256, body from pg_temp.files"):
         trial.expect_file(address, content)
-    changed = connection.execute("select distinct originator_id from pg_temp.events")
-    streams = [*damaged, *(stream for (stream,) in changed)]
+    changed_streams = connection.execute("select distinct originator_id from pg_temp.events")
+    streams = [*damaged_streams, *(stream for (stream,) in changed_streams)]
 
     connection.execute("select from ledger.head for update")
     connection.execute(_NEEDLESS_COMMANDS)  # an id may have been used since the comparison
     for table in _KEYS:
         connection.execute(f"alter table ledger.{table} disable trigger user")
-    displaced = [
+    displaced_rows = [
         line
         for table in ("events", "entries", "stream_keys", "commands")
         for line in _replace(connection, table)
@@ -248,23 +254,25 @@ def _put_back(
     is_sound, withheld = not (is_behind or damaged_events(trial, connection, streams)), 0
     if is_sound:  # the orders are taken from checked events, as their view can be replaced
         orders = trial.events(connection, connection.execute(_ERASURE_EVENTS).fetchall())
-        erased = [position for order in orders for position in order.facts.positions]
-        connection.execute("delete from pg_temp.erasable where position = any(%s)", (erased,))
+        erased_positions = [position for order in orders for position in order.facts.positions]
+        connection.execute(
+            "delete from pg_temp.erasable where position = any(%s)", (erased_positions,)
+        )
     else:  # a damaged or missing event may be the order that erased a text
         [(withheld,)] = connection.execute(_WITHHOLD_TEXTS).fetchall()
-    displaced += _replace(connection, "erasable")
+    displaced_rows += _replace(connection, "erasable")
     texts = WHOLE + "where notification_id in (select position from pg_temp.erasable)"
     rows = connection.execute(texts, binary=True).fetchall()
     bound = [event for event in trial.events_with_texts(connection, rows) if event.commitment]
     if len(bound) != connection.execute("select from pg_temp.erasable").rowcount:
         raise Damaged("có phần lời không thuộc sự kiện nào")
 
-    displaced += _replace(connection, "files")
+    displaced_rows += _replace(connection, "files")
     for table in _KEYS:
         connection.execute(f"alter table ledger.{table} enable trigger user")
     if is_sound:  # an erasure order may be among the events that are back
         erase_again(connection)
-    return displaced, withheld
+    return displaced_rows, withheld
 
 
 def _expect_better_entries(connection: Connection[Any], trial: CheckedReads) -> None:

@@ -89,37 +89,55 @@ def behind(
     settings: Settings,
     addresses: Addresses,
     keys: Keyring,
-    seen: Sequence[Path] = (),
+    seen_files: Sequence[Path] = (),
     *,
     keyless: bool = False,
 ) -> Behind | None:
     """Return what the ledger lacks compared with its log; None: nothing, and it continues there.
 
-    `seen` are checkpoints of the log that readers have stored. OtherLedger: this is not an older
-    copy but a different ledger. CannotRun: the stored checkpoints cannot be read.
+    `seen_files` are checkpoints of the log that readers have stored. OtherLedger: this is not an
+    older copy but a different ledger. CannotRun: the stored checkpoints cannot be read.
     """
-    known = keepers(settings, keys)
+    log_keepers = keepers(settings, keys)
     copy = restored(first_log(settings))
     copied_at = (
         datetime.fromisoformat(copy.made_at).astimezone(VIETNAM).isoformat() if copy else None
     )
     with opened(addresses.service) as connection:
-        if not is_there(policy_file(known.view.directory)):
-            known = known._replace(origin=log_state(connection).origin or known.origin)
-        kept = [*_kept(known), *_seen(known, keys, seen), *_promised(settings, connection)]
-        file = growing_file(known.view.directory)
+        if not is_there(policy_file(log_keepers.view.directory)):
+            log_keepers = log_keepers._replace(
+                origin=log_state(connection).origin or log_keepers.origin
+            )
+        checkpoints = [
+            *_keepers_checkpoints(log_keepers),
+            *_readers_checkpoints(log_keepers, keys, seen_files),
+            *_last_promise(settings, connection),
+        ]
+        file = growing_file(log_keepers.view.directory)
         if not is_there(file):
             return behind_of(
-                connection, known.origin, kept, 0, known.view.tile, copied_at, keyless=keyless
+                connection,
+                log_keepers.origin,
+                checkpoints,
+                0,
+                log_keepers.view.tile,
+                copied_at,
+                keyless=keyless,
             )
         try:
             with closing(Growing(file)) as tree:
-                read = tree.over(known.view.tile)
+                read_tile = tree.over(log_keepers.view.tile)
                 with suppress(MerkleError):  # tiles are gone
-                    root = root_from_tiles(tree.size, read)
-                    kept.append(Keeps("nhật ký tại đây", tree.size, root))
+                    root = root_from_tiles(tree.size, read_tile)
+                    checkpoints.append(Keeps("nhật ký tại đây", tree.size, root))
                 return behind_of(
-                    connection, known.origin, kept, tree.size, read, copied_at, keyless=keyless
+                    connection,
+                    log_keepers.origin,
+                    checkpoints,
+                    tree.size,
+                    read_tile,
+                    copied_at,
+                    keyless=keyless,
                 )
         except Alarm as alarm:
             raise CannotRun(alarm.words) from None
@@ -152,18 +170,20 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
                 "hãy chép lại khóa vào {folder}; mất hẳn thì thêm --lost-key", folder=keys.folder
             )
         )
-    with _held(log_directory(settings)), keys_on_trial(keys), _draft_on_trial(first):
-        lost = lost_keys(settings, keys) if lost_key else set()
-        replace_lost(keys, lost)
-        renewed = _renewed(keys) if lost_key else {}
-        keyless = bool(renewed or lost - {APP})
-        found = behind(settings, where, keys, seen, keyless=keyless)
-        if found is None:
+    with _lock_log(log_directory(settings)), keys_on_trial(keys), _draft_on_trial(first):
+        lost_roles = lost_keys(settings, keys) if lost_key else set()
+        replace_lost(keys, lost_roles)
+        renewed_keys = _renewed_keys(keys) if lost_key else {}
+        keyless = bool(renewed_keys or lost_roles - {APP})
+        shortfall = behind(settings, where, keys, seen, keyless=keyless)
+        if shortfall is None:
             raise Refused(NOT_BEHIND)
-        origin = successor_name(found.before, found.position, bytes_of(found.root, "gốc"))
+        origin = successor_name(
+            shortfall.before, shortfall.position, bytes_of(shortfall.root, "gốc")
+        )
         key = _key(settings, keys, origin, log)
-        _prepare(settings, keys, key, new_witness=WITNESS in {*lost, *renewed})
-        with closing(_opened(settings, where, keys, lost_key=lost_key)) as ledger:
+        _prepare(settings, keys, key, new_witness=WITNESS in {*lost_roles, *renewed_keys})
+        with closing(_open_for_successor(settings, where, keys, lost_key=lost_key)) as ledger:
             on, journal = ledger.today(), ledger.journal
             require(ledger, LOG_SUCCEED.says, None, LOG_SUCCEED.may, by, on, Scope())
             try:
@@ -178,19 +198,19 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
 
             def decision(state: Log) -> list[Event]:
                 vkey = key if isinstance(key, str) else key.vkey
-                begun = state.succeed(
-                    found, origin=origin, log=vkey, document=document, reason=reason
+                succession = state.succeed(
+                    shortfall, origin=origin, log=vkey, document=document, reason=reason
                 )
                 if lost_key and not (keyless and keys.app().k == due):
                     return [
                         state.recover_key(
                             app, lost=due, document=document, reason=reason, has_signed=has_signed
                         ),
-                        begun,
+                        succession,
                     ]
                 if using != app:  # the copy is older than the change of the key
                     return [
-                        begun,
+                        succession,
                         state.replace_key(
                             app,
                             signing=using,
@@ -199,14 +219,14 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
                             has_signed=has_signed,
                         ),
                     ]
-                return [begun]
+                return [succession]
 
             receipt = journal.decide(Log, STREAM, decision, under=Mandate(by=by, on=on))
         take_place(first, origin)
     if lost_key:
         keys.publish_app()
-    for which, vkey in renewed.items():
-        durable.replace(keys.folder / f"{which}.vkey", f"{vkey}\n".encode())
+    for role, vkey in renewed_keys.items():
+        durable.replace(keys.folder / f"{role}.vkey", f"{vkey}\n".encode())
     return receipt
 
 
@@ -214,17 +234,17 @@ def lost_keys(settings: Settings, keys: Keyring) -> set[str]:
     """Return which keys are missing here and do not belong to another machine."""
     policy = log_view(settings).policy()
     has_log = policy or settings.database_url is None or restored(first_log(settings))
-    needed = {
+    is_needed = {
         APP: True,
         LOG: has_log and settings.signer is None,
         WITNESS: HERE in policy.witnesses if policy and settings.database_url else has_log,
     }
-    return {which for which in keys.missing() if needed[which]}
+    return {role for role in keys.missing() if is_needed[role]}
 
 
-def replace_lost(keys: Keyring, lost: set[str]) -> None:
+def replace_lost(keys: Keyring, roles: set[str]) -> None:
     """Create keys in place of lost ones. KeyUnusable: no public key verifies the old events."""
-    if lost and not keys.known_apps() and LOG in keys.missing():
+    if roles and not keys.known_apps() and LOG in keys.missing():
         raise KeyUnusable(
             phrase(
                 "cần khóa công khai cũ để kiểm chứng những gì đã ghi. Hãy chép phần sau «# "
@@ -233,17 +253,17 @@ def replace_lost(keys: Keyring, lost: set[str]) -> None:
                 file=keys.folder / APP,
             )
         )
-    if lost:
-        keys.make(*lost)
+    if roles:
+        keys.make(*roles)
 
 
-def _renewed(keys: Keyring) -> dict[str, str]:
+def _renewed_keys(keys: Keyring) -> dict[str, str]:
     """Return the public keys of log and witness that their `.vkey` files do not have yet."""
     return {
-        which: key().vkey
-        for which, key in ((LOG, keys.log), (WITNESS, keys.witness))
-        for file in keys.folder.glob(f"{which}.vkey")
-        if which not in keys.missing() and file.read_text("utf-8").strip() != key().vkey
+        role: key().vkey
+        for role, key in ((LOG, keys.log), (WITNESS, keys.witness))
+        for file in keys.folder.glob(f"{role}.vkey")
+        if role not in keys.missing() and file.read_text("utf-8").strip() != key().vkey
     }
 
 
@@ -257,7 +277,9 @@ def _draft_on_trial(first: Path) -> Iterator[None]:
         raise
 
 
-def _opened(settings: Settings, addresses: Addresses, keys: Keyring, *, lost_key: bool) -> Ledger:
+def _open_for_successor(
+    settings: Settings, addresses: Addresses, keys: Keyring, *, lost_key: bool
+) -> Ledger:
     """Return the ledger for recording, with promises written to the new log's journal."""
     return open_ledger(
         addresses.owner if lost_key else addresses.service,
@@ -280,7 +302,7 @@ def adopt(
         origin = log_state(connection).origin
     if origin is None or name_of(log_directory(settings)) == origin:
         return None
-    with _held(log_directory(settings)):
+    with _lock_log(log_directory(settings)):
         _prepare(settings, keys, _key(settings, keys, origin, log))
         take_place(first_log(settings), origin)
     return origin
@@ -310,7 +332,7 @@ def follow(settings: Settings, keys: Keyring, origin: str) -> str:
 
 
 @contextmanager
-def _held(directory: Path) -> Iterator[None]:
+def _lock_log(directory: Path) -> Iterator[None]:
     """Lock the log, so that nobody runs it meanwhile."""
     try:
         with held(directory):
@@ -363,40 +385,46 @@ def _prepare(
     prepare(first_log(settings), key, policy, signs=signs, witnesses=witness is not None)
 
 
-def _kept(known: Keepers) -> Iterator[Keeps]:
+def _keepers_checkpoints(log_keepers: Keepers) -> Iterator[Keeps]:
     """Yield the checkpoints stored by signer, witnesses and published files, if they answer."""
-    view = known.view
+    view = log_keepers.view
     if not is_there(policy_file(view.directory)):
         with suppress(SignerAway, SignerStateLost, SignerRefuses, OSError):
-            yield Keeps("người ký", *known.signed())
+            yield Keeps("người ký", *log_keepers.signed())
         return
     try:
-        for who, one in known.known().items():
-            if one.size:
-                root = None if one.root == UNTOLD else one.root
-                yield Keeps(who, one.size, root, _witnessed(view, one.size))
+        for keeper, checkpoint_held in log_keepers.known().items():
+            if checkpoint_held.size:
+                root = None if checkpoint_held.root == UNTOLD else checkpoint_held.root
+                yield Keeps(
+                    keeper, checkpoint_held.size, root, _cosigning_time(view, checkpoint_held.size)
+                )
     except Alarm as alarm:
         raise CannotRun(alarm.words) from None
     for size in view.sizes():
         checkpoint = Checkpoint.parse(Note.parse(view.checkpoint_text(size) or b"").text)
-        yield Keeps(f"điểm kiểm {size} đã công bố", size, checkpoint.root, _witnessed(view, size))
+        yield Keeps(
+            f"điểm kiểm {size} đã công bố", size, checkpoint.root, _cosigning_time(view, size)
+        )
 
 
-def _witnessed(view: LogView, size: int) -> int | None:
+def _cosigning_time(view: LogView, size: int) -> int | None:
     """Return when the checkpoint of a size was cosigned, by the witnesses' clocks."""
     with suppress(MerkleError):
-        published = view.checkpoint(size)
-        if published and published.opened.witnessed:
-            return median_low(published.opened.witnessed.values())
+        checkpoint = view.checkpoint(size)
+        if checkpoint and checkpoint.opened.witnessed:
+            return median_low(checkpoint.opened.witnessed.values())
     return None
 
 
-def _seen(known: Keepers, keys: Keyring, files: Sequence[Path]) -> Iterator[Keeps]:
+def _readers_checkpoints(
+    log_keepers: Keepers, keys: Keyring, files: Sequence[Path]
+) -> Iterator[Keeps]:
     """Yield the checkpoints stored by readers. CannotRun: the log has not signed one of them."""
     for file in files:
         try:
             note = Note.parse(file.read_bytes())
-            open_note(note, _log_keys(known, keys), verify)
+            open_note(note, _log_keys(log_keepers, keys), verify)
             checkpoint = Checkpoint.parse(note.text)
         except MerkleError as error:
             raise CannotRun(
@@ -406,7 +434,7 @@ def _seen(known: Keepers, keys: Keyring, files: Sequence[Path]) -> Iterator[Keep
                     error=marked(message_of(error)),
                 )
             ) from None
-        if checkpoint.origin != known.origin:
+        if checkpoint.origin != log_keepers.origin:
             raise CannotRun(
                 phrase(
                     "{file}: là điểm kiểm của nhật ký khác, {origin}",
@@ -417,17 +445,17 @@ def _seen(known: Keepers, keys: Keyring, files: Sequence[Path]) -> Iterator[Keep
         yield Keeps(f"điểm kiểm {file.name}", checkpoint.size, checkpoint.root)
 
 
-def _log_keys(known: Keepers, keys: Keyring) -> list[VerifierKey]:
+def _log_keys(log_keepers: Keepers, keys: Keyring) -> list[VerifierKey]:
     """Return the public keys with which the current log is known here."""
-    policy = known.view.policy()
-    found = [key for key in policy.logs if key.name == known.origin] if policy else []
+    policy = log_keepers.view.policy()
+    public_keys = [key for key in policy.logs if key.name == log_keepers.origin] if policy else []
     if LOG not in keys.missing():
-        found.append(keys.log().named(known.origin).verifier)
-    return found
+        public_keys.append(keys.log().named(log_keepers.origin).verifier)
+    return public_keys
 
 
-def _promised(settings: Settings, connection: Connection[TupleRow]) -> Iterator[Keeps]:
+def _last_promise(settings: Settings, connection: Connection[TupleRow]) -> Iterator[Keeps]:
     """Yield the last promised event, if the ledger does not have that many events."""
-    promised = PromiseReader(promise_file(settings)).promised(last_position(connection))
-    if positions := [position for position, _ in promised]:
+    promises = PromiseReader(promise_file(settings)).promised(last_position(connection))
+    if positions := [position for position, _ in promises]:
         yield Keeps("sổ hứa", max(positions), None)

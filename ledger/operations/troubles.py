@@ -26,10 +26,10 @@ _LOST = re.compile(r'database "(so_\w+_[0-9a-f]{6})" does not exist')
 
 def lost_database(error: Exception) -> str | None:
     """Return what to do if the error says that a ledger's own database is missing."""
-    if not (lost := _LOST.search(str(error))):
+    if not (match := _LOST.search(str(error))):
         return None
     return (
-        f"không có cơ sở dữ liệu {lost[1]} trên máy chủ ở DATABASE_URL; nếu đúng máy chủ, "
+        f"không có cơ sở dữ liệu {match[1]} trên máy chủ ở DATABASE_URL; nếu đúng máy chủ, "
         "hãy phục hồi bằng «thidua ledgers restore TÊN TỆP»"
     )
 
@@ -39,8 +39,8 @@ def trouble_of(error: Exception) -> str:
 
     Only its kind is told of an unforeseen error, whose text may quote what the ledger holds.
     """
-    if lost := lost_database(error):
-        says = lost
+    if advice := lost_database(error):
+        says = advice
     elif isinstance(error, _FOR_OPERATORS):
         says = str(error)
     elif isinstance(error, Damaged):  # its own message names a unit

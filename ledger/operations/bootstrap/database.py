@@ -42,7 +42,7 @@ from ledger.settings import Settings, ledgers_in, office_data_directory
 def owned(settings: Settings, *, there: bool = False, restores: bool = False) -> Iterator[str]:
     """Yield the owner's address of the database; without a configured one, the embedded database's.
 
-    `there` as in `addresses`. `restores`: a database may be created next to an existing log.
+    `there`: the ledger must exist. `restores`: a database may be created next to an existing log.
     CannotRun: an earlier restore was interrupted here; only another restore may continue.
     """
     refuse_many(settings)

@@ -71,13 +71,13 @@ def addresses(
     _name_other_ledgers(settings)
     with owned(settings, there=there) as owner:
         refuse_another(settings, owner)
-        where = Addresses(owner, prepare(owner, settings, despite_damage=despite_damage))
+        urls = Addresses(owner, prepare(owner, settings, despite_damage=despite_damage))
         settle_log(settings, owner)
         settle_key(owner, keyring(settings))
         if settings.database_url is None or settings.demo:
             make_trial_keys(owner, settings)
         note_public_keys(owner, keyring(settings))
-        yield where
+        yield urls
 
 
 def _name_other_ledgers(settings: Settings) -> None:
@@ -128,8 +128,8 @@ def open_ledger(  # noqa: PLR0913 — each is optional and named
         ),
         read_check(log, naming),
     )
-    named = partial(_name, naming) if naming else None
-    return Ledger(recorder, today, log, named=named, certificates=certificates)
+    ledger_name = partial(_name, naming) if naming else None
+    return Ledger(recorder, today, log, named=ledger_name, certificates=certificates)
 
 
 def _name(keys: Keyring) -> str:
@@ -152,12 +152,12 @@ def configured(
     Only the owner creates a ledger that does not exist. `recovers`: a key that the ledger does not
     know may be announced. LedgerBehind: a ledger to write to lacks signed or witnessed events.
     """
-    with addresses(settings, there=not as_owner) as where:
+    with addresses(settings, there=not as_owner) as urls:
         keys = keyring(settings) if write else None
         if keys is not None:
-            refuse_behind(settings, where.service, keys)
+            refuse_behind(settings, urls.service, keys)
         ledger = open_ledger(
-            where.owner if as_owner else where.service,
+            urls.owner if as_owner else urls.service,
             keys,
             pool=3,
             log=log_view(settings),

@@ -1,4 +1,4 @@
-"""Give the check of reads what lies outside the database: log, public keys and verdict."""
+"""Build the check of reads from what lies outside the database: log, keys and verdict."""
 
 from ledger.journal.checking.checked_reads import CheckedReads
 from ledger.journal.checking.verdict import VerdictFile

@@ -1,4 +1,4 @@
-"""Where the settings put schema `reports`, and its keeper there."""
+"""Build the keeper of the `reports` schema, for the database that the settings name."""
 
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.ledger import Ledger

@@ -48,37 +48,39 @@ def verify_and_note(
     The request must trust the ledger's own keys and policy: with somebody else's, a sound ledger
     fails too. Raises like `verify_ledger`.
     """
-    checked = configured_read_check(settings)
-    before = checked.verdicts.read()
+    checked_reads = configured_read_check(settings)
+    before = checked_reads.verdicts.read()
     is_full = request.signatures and not (request.quick or request.since)
     # A lost stream may have been repaired since; it is then verified like any other.
-    damaged = _scan(checked, request.conninfo) if is_full and before.losses else None
-    losses = before.losses if damaged is None else before.losses & damaged.keys()
+    damages = _scan(checked_reads, request.conninfo) if is_full and before.losses else None
+    losses = before.losses if damages is None else before.losses & damages.keys()
     request = replace(request, lost=losses)
-    result = judged = verify_ledger(request, report)
+    result = judged_result = verify_ledger(request, report)
     findings = _tampering(result.findings)
     if findings.keys() - before.findings:
-        damaged = damaged or _scan(checked, request.conninfo)
-        judged = _despite_missing_keys(request, result)
-        findings = _tampering(judged.findings)
+        damages = damages or _scan(checked_reads, request.conninfo)
+        judged_result = _despite_missing_keys(request, result)
+        findings = _tampering(judged_result.findings)
     tampering = {
         subject: finding
-        for subject, finding in ((damaged or {}) | findings).items()
+        for subject, finding in ((damages or {}) | findings).items()
         if subject not in before.findings | before.losses
     }
-    checked.verdicts.note_failures(
+    checked_reads.verdicts.note_failures(
         ((subject, f.says) for subject, f in tampering.items()), before.length
     )
-    is_conclusive = judged.events and not {UNCOMPARED, NOT_REBUILT} & {*judged.remarks}
-    has_passed = is_full and is_conclusive and judged.code != FORKED and not tampering
+    is_conclusive = judged_result.events and not {UNCOMPARED, NOT_REBUILT} & {
+        *judged_result.remarks
+    }
+    has_passed = is_full and is_conclusive and judged_result.code != FORKED and not tampering
     if has_passed and (before.failures or losses != before.losses):
-        passed = VerdictLine(
+        pass_line = VerdictLine(
             kind="passed",
             clears=before.length,
             losses=(*sorted(losses),),
             findings=(*findings,),
         )
-        checked.verdicts.append(passed)
+        checked_reads.verdicts.append(pass_line)
     return Verification(result, tampering)
 
 
@@ -117,7 +119,7 @@ def _scan(checked_reads: CheckedReads, owner: str) -> dict[str, Discrepancy]:
     except psycopg.ProgrammingError, psycopg.DataError, TypeError, ValueError, LookupError:
         return {}  # the tables themselves were changed, which the verifier has reported
     proven = [damage for damage in damages if not isinstance(damage, UnknownSigner)]
-    return {one.subject: Discrepancy(SIGNED, one.subject, str(one)) for one in proven}
+    return {damage.subject: Discrepancy(SIGNED, damage.subject, str(damage)) for damage in proven}
 
 
 def _despite_missing_keys(request: Request, result: VerificationResult) -> VerificationResult:

@@ -25,7 +25,7 @@ def verification_request(
     view = log_view(settings)
     apps = keyring(settings).known_apps()
     text = policy.read_bytes() if policy else view.policy_text()
-    trust = None if text is None else _read(policy, trust_of, text, verify)
+    trust = None if text is None else _parse_file(policy, trust_of, text, verify)
     if policy and trust:
         apps = trust.apps
     return Request(
@@ -35,14 +35,16 @@ def verification_request(
         promises=promise_file(settings),
         policy=trust.policy if trust else None,
         pins=[pin] if pin else [],
-        since=_read(since, Note.parse, since.read_bytes()) if since else None,
+        since=_parse_file(since, Note.parse, since.read_bytes()) if since else None,
         signatures=signatures,
     )
 
 
-def _read[**P, T](file: Path | None, read: Callable[P, T], *asked: P.args, **named: P.kwargs) -> T:
+def _parse_file[**P, T](
+    file: Path | None, parse: Callable[P, T], *args: P.args, **kwargs: P.kwargs
+) -> T:
     """Parse a file; an error names the file."""
     try:
-        return read(*asked, **named)
+        return parse(*args, **kwargs)
     except MerkleError as error:
         raise MerkleError(f"{file or 'chính sách của nhật ký'}: {error}") from None

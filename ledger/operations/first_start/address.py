@@ -26,10 +26,10 @@ def new_address(data: Path) -> str:
 def opens(ledger: Ledger, data: Path, secret: str) -> bool:
     """Return whether a secret is that of the one-time address, and the ledger is still empty."""
     try:
-        stored = (data / FIRST_START).read_bytes()
+        stored_hash = (data / FIRST_START).read_bytes()
     except FileNotFoundError:
         return False
-    return secrets.compare_digest(stored, _hash(secret)) and not ledger.journal.head()[0]
+    return secrets.compare_digest(stored_hash, _hash(secret)) and not ledger.journal.head()[0]
 
 
 def is_awaited(ledger: Ledger, data: Path | None) -> bool:

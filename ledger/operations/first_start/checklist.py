@@ -49,15 +49,17 @@ def checklist(ledger: Ledger) -> Checklist:
     seasons = [s for s in directory(ledger).seasons if s.council == council.code(1)]
     running = (s for s in seasons if not s.closed and s.starts_on <= today)
     season = next(running, seasons[0] if seasons else None)
-    issued = [one.code(1) for one in ledger.regulations.issued()]
+    regulations = [regulation.code(1) for regulation in ledger.regulations.issued()]
     clusters = units_in_season(ledger, season.season) if season else {}
     bare = _without_criteria(ledger, season.season, clusters) if season else ()
-    staffed = _staffed(ledger, today)
-    alone = sorted({unit for units in clusters.values() for unit in units} - staffed)
+    staffed_units = _staffed_units(ledger, today)
+    unstaffed_units = sorted(
+        {unit for units in clusters.values() for unit in units} - staffed_units
+    )
 
-    def listed(codes: Iterable[str], noun: str) -> str:
-        called = [names.get(code, code) for code in codes]
-        return "; ".join(called) if len(called) <= _NAMED else f"{len(called)} {noun}"
+    def name_or_count(codes: Iterable[str], noun: str) -> str:
+        labels = [names.get(code, code) for code in codes]
+        return "; ".join(labels) if len(labels) <= _NAMED else f"{len(labels)} {noun}"
 
     missing: dict[Preparation, str] = {
         "rules": "Chưa ghi quy chế thi đua của cơ quan.",
@@ -68,19 +70,23 @@ def checklist(ledger: Ledger) -> Checklist:
         "letterhead": "Chưa ghi địa danh, chữ viết tắt và người ký cho văn bản của Hội đồng.",
         "backup": "Chưa có bản sao lưu nào.",
     }
-    if issued or (season and season.regulation):
+    if regulations or (season and season.regulation):
         missing["rules"] = ""
     if season:
         missing["season"] = "" if season.regulation else f"{season.name} chưa áp dụng quy định nào."
     if clusters:
         missing["units"] = ""
-        missing["criteria"] = f"Còn thiếu của: {listed(bare, 'cụm, khối')}." if bare else ""
-        missing["people"] = f"Chưa mời ai của: {listed(alone, 'đơn vị')}." if alone else ""
+        missing["criteria"] = f"Còn thiếu của: {name_or_count(bare, 'cụm, khối')}." if bare else ""
+        missing["people"] = (
+            f"Chưa mời ai của: {name_or_count(unstaffed_units, 'đơn vị')}."
+            if unstaffed_units
+            else ""
+        )
     if letterhead(ledger, council.code(1)).version:
         missing["letterhead"] = ""
     if last_backup(ledger):
         missing["backup"] = ""
-    return Checklist(missing, council, season, issued[-1] if issued else None, bare)
+    return Checklist(missing, council, season, regulations[-1] if regulations else None, bare)
 
 
 def _without_criteria(
@@ -98,10 +104,15 @@ def _without_criteria(
     )
 
 
-def _staffed(ledger: Ledger, today: date) -> set[str]:
+def _staffed_units(ledger: Ledger, today: date) -> set[str]:
     """Return the units that have a member with an account or an invitation to one."""
-    invited = {account.person for account in linked_accounts(ledger)}
-    roles = (role for person in people(ledger) if person.person in invited for role in person.roles)
+    invited_persons = {account.person for account in linked_accounts(ledger)}
+    roles = (
+        role
+        for person in people(ledger)
+        if person.person in invited_persons
+        for role in person.roles
+    )
     return {
         role.body
         for role in roles

@@ -51,11 +51,11 @@ def end_address(data: Path) -> None:
 def admitted_by(ledger: Ledger, data: Path, secret: str) -> list[Actor]:
     """Return the administrators whom a secret lets in; none if it is wrong or was used."""
     try:
-        stored = (data / _FILE).read_bytes()
+        stored_hash = (data / _FILE).read_bytes()
     except FileNotFoundError:
         return []
     admins = locked_out(ledger)
-    return admins if secrets.compare_digest(stored, _hash(ledger, admins, secret)) else []
+    return admins if secrets.compare_digest(stored_hash, _hash(ledger, admins, secret)) else []
 
 
 def _hash(ledger: Ledger, admins: list[Actor], secret: str) -> bytes:

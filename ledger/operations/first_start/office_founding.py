@@ -33,45 +33,45 @@ _OPTIONAL = (BodyKind.PARTY_COMMITTEE.value, BodyKind.CITY.value, BodyKind.OFFIC
 _YEARS_BACK = 5
 
 
-def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> str:
+def found_office(ledger: Ledger, kind: OfficeKind, form: Mapping[str, str]) -> str:
     """Record what was typed on the first page, and return the code of the first person.
 
-    `typed` has the names of the council and of bodies by their kinds, `from_day`, `kept_from`,
+    `form` has the names of the council and of bodies by their kinds, `from_day`, `kept_from`,
     `person`, `standing`, and the account's `name`, `password`, `again` and `email`.
     Refused: with everything that is wrong; or the ledger is not empty. Nothing was recorded then.
     """
     today = ledger.today()
     person = person_code()
     faults = Faults()
-    given = (*_NEEDED, *(field for field in _OPTIONAL if typed.get(field, "").strip()))
-    names = {field: checked_name(faults, typed.get(field, ""), field) for field in given}
-    first, kept_from = (_day(faults, typed, field, today) for field in ("from_day", "kept_from"))
-    chosen = {field: typed.get(field, "") for field in ("name", "password", "again", "email")}
-    mark, account = local_accounts.with_password(faults, person, **chosen)
+    name_fields = (*_NEEDED, *(field for field in _OPTIONAL if form.get(field, "").strip()))
+    names = {field: checked_name(faults, form.get(field, ""), field) for field in name_fields}
+    first, kept_from = (_day(faults, form, field, today) for field in ("from_day", "kept_from"))
+    credentials = {field: form.get(field, "") for field in ("name", "password", "again", "email")}
+    mark, account = local_accounts.with_password(faults, person, **credentials)
 
-    by = Actor(person=person, body=STANDING, role=Role.ADMIN)
+    admin = Actor(person=person, body=STANDING, role=Role.ADMIN)
     full_name, council = names.pop("person"), names.pop("COUNCIL")
     standing = names.pop(BodyKind.STANDING_BODY.value)
-    plan = founding_plan(by, COUNCIL, council, standing, kind.level, first)
+    plan = founding_plan(admin, COUNCIL, council, standing, kind.level, first)
     keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=today)
     plan.put(Council, Council.stream_id(COUNCIL), keeping, on=first)
-    plan_office(plan, ledger, by, COUNCIL, names, first, is_clerk=bool(typed.get("standing")))
+    plan_office(plan, ledger, admin, COUNCIL, names, first, is_clerk=bool(form.get("standing")))
     naming = partial(NameRegister.name, person=person, known=False, erased=False)
     plan.put(NameRegister, REGISTER.format(council=COUNCIL), naming, on=today)
     plan.put(Accounts, STREAM.format(person=person), lambda a: a.link(mark), on=today)
     ledger.journal.record(
         first_acts(plan),
-        under=Mandate(by=by, on=first, command=STARTED),
+        under=Mandate(by=admin, on=first, command=STARTED),
         content=STARTED.encode(),
         writes=[named(COUNCIL, person, full_name), *account],
     )
     return person
 
 
-def _day(faults: Faults, typed: Mapping[str, str], field: str, today: date) -> date:
+def _day(faults: Faults, form: Mapping[str, str], field: str, today: date) -> date:
     """Return the day in a field; if it is none of the last years, add the fault."""
     earliest = date(today.year - _YEARS_BACK, 1, 1)
-    if (day := typed_day(typed.get(field, ""))) and earliest <= day <= today:
+    if (day := typed_day(form.get(field, ""))) and earliest <= day <= today:
         return day
     says = f"cần một ngày từ {viet_day(earliest)} đến hôm nay, {viet_day(today)}"
     faults.check(sound=False, says=says, field=field)

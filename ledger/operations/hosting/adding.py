@@ -157,9 +157,11 @@ def _set_aside(former: Path) -> None:
 
 def _clear_drafts(register: Register) -> None:
     """Remove the directories, databases and roles of ledgers that never entered the register."""
-    listed = {listing.database for listing in register.listings()}
+    listed_databases = {listing.database for listing in register.listings()}
     for draft in (register.directory / _DRAFTS).glob("*"):
-        if (draft / LISTING).exists() and (database := read_listing(draft).database) not in listed:
+        if (draft / LISTING).exists() and (
+            database := read_listing(draft).database
+        ) not in listed_databases:
             drop_database(register.server, database)
         shutil.rmtree(draft)
 
@@ -167,15 +169,15 @@ def _clear_drafts(register: Register) -> None:
 def has_database(server: str, database: str) -> bool:
     """Say whether a server has a database."""
     with connect(server) as connection:
-        found = connection.execute("select from pg_database where datname = %s", (database,))
-        return found.rowcount > 0
+        rows = connection.execute("select from pg_database where datname = %s", (database,))
+        return rows.rowcount > 0
 
 
 def drop_database(server: str, database: str) -> None:
     """Drop a ledger's database and its role, as far as they exist."""
     role = role_of(database)
     with connect(server, autocommit=True) as connection:
-        dropped = SQL("drop database if exists {} with (force)").format(Identifier(database))
-        connection.execute(dropped)
+        statement = SQL("drop database if exists {} with (force)").format(Identifier(database))
+        connection.execute(statement)
         if exists(connection, role):  # `if exists` needs the right to drop roles even for none
             connection.execute(SQL("drop role {}").format(Identifier(role)))

@@ -36,16 +36,16 @@ _OWN = {v: name for name, v in VARIABLES.items() if name not in {*OF_SERVICE, *D
 
 def refuse_shared(service: Settings) -> None:
     """Refuse settings of the service that would give all ledgers one key, role or identity."""
-    shared = [
+    variables = [
         variable
         for name, variable in VARIABLES.items()
         if name not in OF_SERVICE | DERIVED | INHERITED
         and getattr(service, name) != _DEFAULTS[name]
         and (name, service.issuer) != ("issuer", LOCAL)  # each ledger's own passwords
     ]
-    if shared:
+    if variables:
         raise CannotRun(
-            f"{', '.join(shared)} là của riêng một sổ, không đặt chung với THIDUA_LEDGERS được: "
+            f"{', '.join(variables)} là của riêng một sổ, không đặt chung với THIDUA_LEDGERS được: "
             f"hãy bỏ khỏi môi trường của dịch vụ; sổ nào cần thì ghi vào mục [settings] trong tệp "
             f"{LISTING} của sổ đó"
         )
@@ -62,12 +62,14 @@ def settings_for(service: Settings, server: str, listing: Listing, data: Path) -
             f"sổ {listing.name}: không đặt riêng được {', '.join(strange)}; đặt riêng được: "
             f"{', '.join(_OWN)}"
         )
-    own: dict[str, Any] = {
+    own_values: dict[str, Any] = {
         _OWN[variable]: value for variable, value in listing.own.items() if value
     }
     # The operator's mail account is never shown to a server that a ledger has chosen.
-    taken = OF_SERVICE | (INHERITED - _MAIL if own.keys() & {"smtp", "mail_file"} else INHERITED)
-    values: dict[str, Any] = _DEFAULTS | {name: getattr(service, name) for name in taken}
+    inherited_names = OF_SERVICE | (
+        INHERITED - _MAIL if own_values.keys() & {"smtp", "mail_file"} else INHERITED
+    )
+    values: dict[str, Any] = _DEFAULTS | {name: getattr(service, name) for name in inherited_names}
     values |= {
         "data": data,
         "database_url": for_database(server, listing.database),
@@ -81,7 +83,7 @@ def settings_for(service: Settings, server: str, listing: Listing, data: Path) -
         "mail_file": values["mail_file"] and data / values["mail_file"].name,
     }
     try:
-        return Settings(**values | own)
+        return Settings(**values | own_values)
     except ValidationError as error:
         faults = (f"{field_name(e['loc'])}: {in_vietnamese(e)}" for e in error.errors())
         raise CannotRun(f"sổ {listing.name}: {'; '.join(faults)}") from None

@@ -40,7 +40,7 @@ def read_listing(directory: Path) -> Listing:
     except ValueError as error:
         raise CannotRun(f"{file} không đúng dạng TOML ({error})") from None
     name, host, database = (content.pop(key, None) for key in ("name", "host", "database"))
-    own = content.pop("settings", {})
+    own_settings = content.pop("settings", {})
     faults = [f"không có mục «{key}»; chỉ có name, host, database, [settings]" for key in content]
     if name != directory.name:
         faults.append(f"name phải trùng tên thư mục, «{directory.name}»")
@@ -48,11 +48,13 @@ def read_listing(directory: Path) -> Listing:
         faults.append("host phải là một tên miền viết thường")
     if not isinstance(database, str) or not database:
         faults.append("database phải là tên cơ sở dữ liệu")
-    if not isinstance(own, dict) or not all(isinstance(value, str) for value in own.values()):
+    if not isinstance(own_settings, dict) or not all(
+        isinstance(value, str) for value in own_settings.values()
+    ):
         faults.append("mỗi giá trị trong [settings] phải nằm trong dấu ngoặc kép")
     if faults:
         raise CannotRun(f"{file}: {'; '.join(faults)}")
-    return Listing(name, host, database, own)
+    return Listing(name, host, database, own_settings)
 
 
 def write_listing(directory: Path, listing: Listing) -> None:

@@ -33,13 +33,14 @@ def bring_keys(register: Register, source: Path, settings: Settings) -> None:
     if not (origins := _origins(settings)):
         raise CannotRun(f"trong {source} không có app.key: cần thư mục keys của sổ chuyển đến")
     for name in register.names():
-        same = set[str]()
+        common_origins = set[str]()
         with suppress(CannotRun, KeyUnusable, MerkleError):  # that one cannot sign either
-            same = origins & _origins(register.settings_of(name))
-        if same:
+            common_origins = origins & _origins(register.settings_of(name))
+        if common_origins:
             raise CannotRun(
-                f"đây là khóa của sổ «{name}» đang có ở đây (nhật ký {same.pop()}); một sổ chỉ "
-                f"được ghi ở một nơi. Nếu «{name}» là bản cũ: «thidua ledgers remove {name}»"
+                f"đây là khóa của sổ «{name}» đang có ở đây (nhật ký {common_origins.pop()}); "
+                f"một sổ chỉ được ghi ở một nơi. Nếu «{name}» là bản cũ: "
+                f"«thidua ledgers remove {name}»"
             )
 
 
@@ -91,8 +92,8 @@ def remove_ledger(register: Register, name: str, *, anyway: bool = False) -> lis
         try:
             notes = dismiss(register, name)
         except (CannotRun, MendFirst, psycopg.Error, *DATABASE_AWAY) as error:
-            why = register.service.without_secrets(trouble_of(error))
-            left = f"CHÚ Ý: chưa đưa được sổ «{name}» ra khỏi kho báo cáo chung ({why})"
+            cause = register.service.without_secrets(trouble_of(error))
+            left = f"CHÚ Ý: chưa đưa được sổ «{name}» ra khỏi kho báo cáo chung ({cause})"
             log = "NHẬT_KÝ"
             with suppress(CannotRun, KeyUnusable):
                 log = keyring(register.settings_of(name)).app().origin

@@ -144,9 +144,9 @@ class Chore(NamedTuple):
     @property
     def command(self) -> str:
         """Return the command to type."""
-        named = " ".join(self.names) if len(self.names) <= _NAMED else ""
-        one = self.names[0] if len(self.names) == 1 else "TÊN"
-        return self.remedy.command.format(one=one, all=named).strip()
+        all_names = " ".join(self.names) if len(self.names) <= _NAMED else ""
+        only_name = self.names[0] if len(self.names) == 1 else "TÊN"
+        return self.remedy.command.format(one=only_name, all=all_names).strip()
 
 
 class Overview(Value):
@@ -171,8 +171,8 @@ class Overview(Value):
 
 def _by_part(need: Need) -> tuple[ServicePart | None, str]:
     """Return the part that a fault begins with, if any, and the rest of its words."""
-    called, _, cause = need.says.partition(": ")
-    part = next((part for part in ServicePart if part.value == called), None)
+    part_name, _, cause = need.says.partition(": ")
+    part = next((part for part in ServicePart if part.value == part_name), None)
     return (part, cause) if part and need.kind == "FAULTY" else (None, need.says)
 
 
@@ -211,11 +211,11 @@ def needs_of(state: LedgerState, now: datetime) -> Iterator[Need]:
         (state.last_verification, "DISCREPANT", "VERIFICATION_DUE", VERIFICATION_DAYS),
         (state.last_backup, "BACKUP_FAILED", "BACKUP_DUE", BACKUP_DAYS),
     )
-    for last, failed, due, days in works:
+    for last, failure_kind, overdue_kind, days in works:
         if last and not last.good:
-            yield Need(kind=failed, says=last.says)
+            yield Need(kind=failure_kind, says=last.says)
         elif state.stage == "OPEN" and last is None:
-            yield Need(kind=due, says="chưa lần nào")
+            yield Need(kind=overdue_kind, says="chưa lần nào")
         elif state.stage == "OPEN" and last and now - last.at > timedelta(days=days):
             day = viet_day(last.at.astimezone(VIETNAM).date())
-            yield Need(kind=due, says=f"lần cuối ngày {day}")
+            yield Need(kind=overdue_kind, says=f"lần cuối ngày {day}")

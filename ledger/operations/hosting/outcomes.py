@@ -42,10 +42,10 @@ def note_outcome(data: Path, work: Work, says: str, *, good: bool) -> None:
     now = datetime.now(UTC)
     before = last_outcome(data, work)
     last_good = now if good else before.last_good if before else None
-    noted = LastRun(at=now, good=good, says=says, last_good=last_good)
+    outcome = LastRun(at=now, good=good, says=says, last_good=last_good)
     file = data / f"last-{work}.json"
     try:
-        durable.place(file, noted.model_dump_json().encode(), over=lambda _: True)
+        durable.place(file, outcome.model_dump_json().encode(), over=lambda _: True)
     except OSError as error:  # the work itself is done
         warn(f"không ghi được {file}: {why(error)}")
 

@@ -31,8 +31,8 @@ def have_witnessed(settings: Settings) -> str:
 
     CannotRun: the policy does not name it, or its cosignature is missing.
     """
-    with addresses(settings, there=True) as where:
-        log = open_log(settings, where.service, keyring(settings))
+    with addresses(settings, there=True) as urls:
+        log = open_log(settings, urls.service, keyring(settings))
         if log is None:
             raise CannotRun("nhật ký của sổ không chạy tại đây")
         enter_witness(settings, keyring(settings))  # raises what `open_log` only warns of
@@ -66,8 +66,8 @@ def admit(register: Register, name: str) -> str:
             return "đã có chỗ trong kho báo cáo chung"
         address = for_role(present or owner, role, password)
         listing = register.listing(name)
-        own = {**listing.own, VARIABLES["reports_url"]: address}
-        write_listing(settings.data, replace(listing, own=own))
+        own_settings = {**listing.own, VARIABLES["reports_url"]: address}
+        write_listing(settings.data, replace(listing, own=own_settings))
     return "đã có chỗ trong kho báo cáo chung; số liệu chỉ sang khi người quản trị của sổ đồng ý"
 
 
@@ -84,8 +84,8 @@ def dismiss(register: Register, name: str) -> list[str]:
     return [
         "Đã xóa số liệu và quyền ghi của sổ ở kho báo cáo chung. Nếu đưa sổ trở lại, hãy chạy "
         f"«thidua ledgers reports {name}»."
-        if gone
+        if is_deleted
         else "Số liệu của sổ còn ở kho báo cáo chung, vì kho còn nhận sổ này dưới một vai trò "
         f"khác; muốn xóa hẳn: «thidua reports dismiss {log}»."
-        for log, gone in logs.items()
+        for log, is_deleted in logs.items()
     ]

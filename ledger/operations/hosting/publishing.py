@@ -26,15 +26,15 @@ def to_publish(ledger: Ledger, settings: Settings, id: str) -> Publication:  # n
     text = ledger.regulations.text(id)
     stream = IssuedRegulation.stream_id(id)
     past = ledger.journal.histories([stream])[stream]
-    issued = IssuedRegulation.folded(stream, past[:1]).issued
-    if issued is None or issued.taken_from:
+    issuance = IssuedRegulation.folded(stream, past[:1]).issued
+    if issuance is None or issuance.taken_from:
         raise Refused(f"quy định {id} không do sổ này ban hành, nên sổ này không công bố được")
     host = settings.address.partition("://")[2]
     paper = ledger.regulations.by_id(id).paper
     return Publication(
         id=id,
         source=f"{paper.issuer} (sổ {host})" if paper else f"sổ {host}",
-        document=issued.document.model_copy(update={"file": None}),
-        digest=issued.digest,
+        document=issuance.document.model_copy(update={"file": None}),
+        digest=issuance.digest,
         text=text,
     )

@@ -61,10 +61,10 @@ class Register:
             status = (data / LISTING).stat()
         except OSError:
             return read_listing(data)  # says why
-        version, cached = (status.st_ino, status.st_mtime_ns), self._read.get(name)
-        if cached is None or cached[0] != version:
-            cached = self._read[name] = version, read_listing(data)
-        return cached[1]
+        version, entry = (status.st_ino, status.st_mtime_ns), self._read.get(name)
+        if entry is None or entry[0] != version:
+            entry = self._read[name] = version, read_listing(data)
+        return entry[1]
 
     def listings(self) -> list[Listing]:
         """Return the listings that can be read, in the order of their names."""
@@ -84,11 +84,11 @@ class Register:
         claims: dict[str, list[str]] = {}
         for listing in self.listings():
             claims.setdefault(listing.host, []).append(listing.name)
-        self._hosts = {claimed: names[0] for claimed, names in claims.items() if len(names) == 1}
+        self._hosts = {hostname: names[0] for hostname, names in claims.items() if len(names) == 1}
         return self._hosts.get(_bare(host))
 
     def known_at(self, host: str) -> str | None:
-        """Return the same for a host that was found before, without a search; else None."""
+        """Return the ledger's name for a host that `name_at` has found before; else None."""
         with suppress(KeyError, CannotRun):
             if (listing := self.listing(self._hosts[_bare(host)])).host == _bare(host):
                 return listing.name
@@ -105,8 +105,8 @@ def open_register(service: Settings) -> Iterator[Register]:
 
     CannotRun, as for `Register`. ServerUnavailable: the server does not answer.
     """
-    embedded = directory_of(service) / EMBEDDED
-    with database(service.database_url, embedded, programs=service.pg_bin) as server:
+    server_directory = directory_of(service) / EMBEDDED
+    with database(service.database_url, server_directory, programs=service.pg_bin) as server:
         yield Register(service, server)
 
 
@@ -122,7 +122,9 @@ def names_in(directory: Path) -> list[str]:
     """Return the names of the ledgers in a register's directory; none if it does not exist."""
     try:
         return sorted(
-            d.name for d in directory.iterdir() if NAME.fullmatch(d.name) and _is_listed(d)
+            path.name
+            for path in directory.iterdir()
+            if NAME.fullmatch(path.name) and _is_listed(path)
         )
     except FileNotFoundError:
         return []

@@ -22,8 +22,8 @@ _DIGEST = "saved-keys"
 def keys_unsaved(settings: Settings) -> bool:
     """Say whether a listed ledger's keys or own settings are not known to be saved as they are."""
     try:
-        saved = (settings.data / _DIGEST).read_bytes()
-        return saved != _digest(settings.data, keyring(settings).folder)
+        saved_digest = (settings.data / _DIGEST).read_bytes()
+        return saved_digest != _digest(settings.data, keyring(settings).folder)
     except OSError, CannotRun:
         return True
 

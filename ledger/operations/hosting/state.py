@@ -83,9 +83,9 @@ class LedgerState:
 
 def states_of(register: Register, names: Iterable[str] | None = None) -> Iterator[LedgerState]:
     """Yield the states of these ledgers, or of all; a silent server is waited for only once."""
-    shared = shared_faults(register.service, register.server)
+    common_faults = shared_faults(register.service, register.server)
     for name in register.names() if names is None else names:
-        ask = partial(state_of, register, name, shared=shared)
+        ask = partial(state_of, register, name, shared=common_faults)
         try:
             yield within(3 * HANGING_SECONDS, ask, ask)
         except TimeoutError:
@@ -115,28 +115,28 @@ def state_of(
         return state
     state.address = settings.address
     shared = shared or {}
-    found: Faults = {}
+    faults: Faults = {}
     if register.name_at(state.host) != name:
-        found[ServicePart.ACTS] = f"một sổ khác cũng ghi tên miền {state.host}"
+        faults[ServicePart.ACTS] = f"một sổ khác cũng ghi tên miền {state.host}"
     try:
         sparing &= _is_at_rest(settings, state) and not (data / _WATCHED).exists()
         state.keys_unsaved = not sparing and keys_unsaved(settings)
         if restored(first_log(settings)):
-            found[ServicePart.HISTORY] = _RESTORED.format(name)
+            faults[ServicePart.HISTORY] = _RESTORED.format(name)
     except Exception as error:  # noqa: BLE001 — damage of any kind is what is looked for
-        found[ServicePart.LOG] = trouble_of(error)
+        faults[ServicePart.LOG] = trouble_of(error)
     health = LedgerHealth(settings, None if sparing else settings.database_url, shared=shared)
     health.first = partial(_note_stage, state)
-    found = health.faults() | found
-    if not found and why_not_served(data):  # its reason may quote what the ledger holds
-        found[ServicePart.ACTS] = NOT_SERVED
+    faults = health.faults() | faults
+    if not faults and why_not_served(data):  # its reason may quote what the ledger holds
+        faults[ServicePart.ACTS] = NOT_SERVED
     if not (sparing or shared):
-        _note_watched(data, found)
-    if settings.reports and not found:
+        _note_watched(data, faults)
+    if settings.reports and not faults:
         state.reports_trouble = reports_trouble(data)
     state.unwell = {
         part: _COMMAND.sub(f"--ledger {name} ", settings.without_secrets(cause))
-        for part, cause in found.items()
+        for part, cause in faults.items()
     }
     state.faults = [
         cause if part is ServicePart.ACTS else f"{part.value}: {cause}"
@@ -145,9 +145,9 @@ def state_of(
     return state
 
 
-def _note_watched(data: Path, found: Faults) -> None:
+def _note_watched(data: Path, faults: Faults) -> None:
     with suppress(OSError):
-        if found.keys() & HIDDEN_PARTS:
+        if faults.keys() & HIDDEN_PARTS:
             (data / _WATCHED).touch()
         else:
             (data / _WATCHED).unlink()
@@ -162,11 +162,14 @@ def _note_stage(state: LedgerState, connection: Connection[Any]) -> str | None:
 
 
 def _is_at_rest(settings: Settings, state: LedgerState) -> bool:
-    """Note who cosigned last; tell whether the last act was recorded and is under a checkpoint."""
+    """Return whether the last command was recorded and is covered by a checkpoint.
+
+    It also sets `state.last_witness`.
+    """
     view = log_view(settings)
     promises = promise_file(settings)
-    if published := view.published():
-        cosigners = view.witnesses(published)
+    if checkpoint := view.published():
+        cosigners = view.witnesses(checkpoint)
         state.last_witness = max(cosigners, key=lambda w: (not w.here, w.at), default=None)
     is_proven = last_promised(promises) <= view.size()
     return is_proven and failed_act(promises) is None and not why_not_served(settings.data)

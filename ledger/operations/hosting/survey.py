@@ -34,18 +34,22 @@ class Survey:
         self._ended: float | None = -float("inf")
         """When the last round had asked its last ledger; None while one is under way."""
 
-    def states(self, shared: Faults | None = None) -> dict[str, LedgerState | None]:
+    def states(self, common_faults: Faults | None = None) -> dict[str, LedgerState | None]:
         """Return each ledger's state by name; None for one that has not answered yet. Hanging."""
         register = self._register
-        shared = shared_faults(register.service, register.server) if shared is None else shared
+        common_faults = (
+            shared_faults(register.service, register.server)
+            if common_faults is None
+            else common_faults
+        )
         names = in_time(register.directory, register.names)
         with self._changed:
             if self._ended is not None and (
-                shared.keys() != self._shared.keys()
+                common_faults.keys() != self._shared.keys()
                 or monotonic() - self._ended > FRESH_SECONDS
                 or not {*names} <= {*self._states, *self._asked}
             ):
-                self._ended, self._states, self._shared = None, {}, shared
+                self._ended, self._states, self._shared = None, {}, common_faults
                 threading.Thread(target=self._round, args=(names,), daemon=True).start()
             last = monotonic() + self._patience * 1.5
             while (now := monotonic()) < last and not all(self._known(name) for name in names):

@@ -13,5 +13,5 @@ def upgraded_addresses(settings: Settings) -> Addresses:
     with owned(settings, there=True) as owner, connect(owner) as connection:
         if unfinished(connection):
             raise CannotRun(NOT_MIGRATED)
-    with addresses(settings, there=True) as where:
-        return where
+    with addresses(settings, there=True) as urls:
+        return urls
