@@ -85,64 +85,23 @@ def story_of(
     them those about a rival if that `moves` something of its own; the objections to any of this;
     and the names of the bodies, the `maker`'s too. Each comes with what voided or corrected it.
     """
-
-    def events_of(streams: Iterable[str]) -> list[AnyRecorded]:
-        return [r for history in reckoning.histories(sorted({*streams})).values() for r in history]
-
-    def show(events: Sequence[AnyRecorded]) -> None:
-        selection.update((r.position, r) for r in events)
-        for r in events_of(r.stream for r in events):
-            is_about = type(r.facts) in {EnteredInError, NameCorrected}
-            earlier = (r.facts.position,) if is_about else r.corrects.replaced if r.corrects else ()
-            if not selection.keys().isdisjoint(earlier):
-                selection[r.position] = r
-
-    def concerns_bundle(link: OverrideLink, override: Override) -> bool:
-        target = link.earlier or link.event
-        return bool(
-            unit in units_of(target)
-            or target.position in selection
-            or link.event.stream in full_streams
-            or (not override.units and link.rested and link.rested.position in selection)
-        )
-
-    own_events = events_of(full_streams)
-    selection = {r.position: r for r in own_events}
-    common = Guidance.stream_id(season), Council.stream_id(reckoning.state(Season, season).council)
-    show([r for r in events_of(common) if unit in (units_of(r) or [unit])])
-    meetings = events_of(filter(None, (vars(r.facts).get("meeting") for r in own_events)))
-    show([r for r in meetings if type(r.facts) is MeetingHeld])
+    own_events = _events_of_streams(reckoning, full_streams)
+    selection = _StorySelection(reckoning, own_events)
+    selection.add_common_events(season, unit)
+    selection.add_meetings(own_events)
 
     links: list[OverrideLink] = []
     for override in overrides_in(reckoning, season, [Scorecard.stream_id(season, unit)]):
-        near_links = [link for link in override.links if concerns_bundle(link, override)]
+        near_links = [*selection.concerning_links(override, unit, full_streams)]
         links += near_links or (override.links if moves(override) else ())
-    show([r for link in links for r in (link.event, link.earlier) if r])
-    envelopes = [r.model_dump(mode="json", exclude_none=True) for r in selection.values()]
-    show(reckoning.chosen({position for event in envelopes for position in _references(event)}))
+    selection.add([event for link in links for event in (link.event, link.earlier) if event])
+    selection.add_references()
+    selection.add_objections_and_names(maker)
 
-    objections = events_of(reckoning.streams(Objections.stream_prefix()))
-    raised_objections = [r for r in objections if type(r.facts) is EntryObjected]
-    entries = {r.position: r for r in reckoning.chosen({r.facts.entry for r in raised_objections})}
-    count = 0
-    while count < (
-        count := len(selection)
-    ):  # an objector needs a name, and a name can be contested
-        matching = [
-            r
-            for r in raised_objections
-            if any(
-                is_objected_with(e, entries[r.facts.entry], r.by.body) for e in selection.values()
-            )
-        ]
-        codes = {maker, *(code for r in selection.values() for code in _bodies(r) if code)}
-        registers = events_of(STREAMS[kind].stream_id(code) for kind in REGISTERS for code in codes)
-        names = (r for r in registers if r.facts.named_from)
-        show([*matching, *(entries[r.facts.entry] for r in matching), *names])
+    events = selection.events.values()
+    single_positions = (event.position for event in events if event.stream not in full_streams)
     return BundleStory(
-        events=tuple(
-            sorted(position for position, r in selection.items() if r.stream not in full_streams)
-        ),
+        events=tuple(sorted(single_positions)),
         overrides=tuple(
             ShownOverride(
                 kind=link.kind,
@@ -153,6 +112,96 @@ def story_of(
             for link in links
         ),
     )
+
+
+def _events_of_streams(reckoning: Reckoning, streams: Iterable[str]) -> list[AnyRecorded]:
+    histories = reckoning.histories(sorted({*streams})).values()
+    return [event for history in histories for event in history]
+
+
+class _StorySelection:
+    """The events that have been selected for a bundle so far, by position."""
+
+    def __init__(self, reckoning: Reckoning, events: Iterable[AnyRecorded]) -> None:
+        self._reckoning = reckoning
+        self.events = {event.position: event for event in events}
+
+    def add(self, events: Sequence[AnyRecorded]) -> None:
+        """Add events, and the events of their streams that void or correct a selected one."""
+        self.events.update((event.position, event) for event in events)
+        for event in _events_of_streams(self._reckoning, (event.stream for event in events)):
+            if type(event.facts) in {EnteredInError, NameCorrected}:
+                targets: Sequence[int] = (event.facts.position,)
+            else:
+                targets = event.corrects.replaced if event.corrects else ()
+            if not self.events.keys().isdisjoint(targets):
+                self.events[event.position] = event
+
+    def add_common_events(self, season: str, unit: str) -> None:
+        """Add the events of the guidance and the council that are about the unit or about none."""
+        council = self._reckoning.state(Season, season).council
+        streams = Guidance.stream_id(season), Council.stream_id(council)
+        events = _events_of_streams(self._reckoning, streams)
+        self.add([event for event in events if unit in (units_of(event) or [unit])])
+
+    def add_meetings(self, events: Iterable[AnyRecorded]) -> None:
+        """Add the `MeetingHeld` of each meeting that some events name."""
+        streams = filter(None, (vars(event.facts).get("meeting") for event in events))
+        meetings = _events_of_streams(self._reckoning, streams)
+        self.add([event for event in meetings if type(event.facts) is MeetingHeld])
+
+    def concerning_links(
+        self, override: Override, unit: str, full_streams: Sequence[str]
+    ) -> Iterator[OverrideLink]:
+        """Yield an override's links that touch the unit, its streams or a selected event."""
+        for link in override.links:
+            target = link.earlier or link.event
+            if (
+                unit in units_of(target)
+                or target.position in self.events
+                or link.event.stream in full_streams
+                or (not override.units and link.rested and link.rested.position in self.events)
+            ):
+                yield link
+
+    def add_references(self) -> None:
+        """Add the events that the selected ones refer to."""
+        positions: set[int] = set()
+        for event in self.events.values():
+            positions.update(_references(event.model_dump(mode="json", exclude_none=True)))
+        self.add(self._reckoning.chosen(positions))
+
+    def add_objections_and_names(self, maker: str) -> None:
+        """Add the objections to selected events, and the events that name their organisations."""
+        reckoning = self._reckoning
+        history = _events_of_streams(reckoning, reckoning.streams(Objections.stream_prefix()))
+        objections = [event for event in history if type(event.facts) is EntryObjected]
+        targets = reckoning.chosen({objection.facts.entry for objection in objections})
+        entries = {event.position: event for event in targets}
+
+        def is_relevant(objection: AnyRecorded) -> bool:
+            return any(
+                is_objected_with(event, entries[objection.facts.entry], objection.by.body)
+                for event in self.events.values()
+            )
+
+        # Repeat until nothing is added: an objector needs a name, and a name can be contested.
+        count = 0
+        while count < len(self.events):
+            count = len(self.events)
+            relevant = [*filter(is_relevant, objections)]
+            names = self._naming_events(maker)
+            objected_events = (entries[objection.facts.entry] for objection in relevant)
+            self.add([*relevant, *objected_events, *names])
+
+    def _naming_events(self, maker: str) -> list[AnyRecorded]:
+        """Return the events that name the `maker` or an organisation in a selected event."""
+        codes = {maker}
+        for event in self.events.values():
+            codes.update(filter(None, _bodies(event)))
+        streams = (STREAMS[kind].stream_id(code) for kind in REGISTERS for code in codes)
+        registers = _events_of_streams(self._reckoning, streams)
+        return [event for event in registers if event.facts.named_from]
 
 
 def _bodies(event: AnyRecorded) -> Iterator[str | None]:

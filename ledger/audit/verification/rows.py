@@ -90,8 +90,8 @@ def read_row(
 
 
 def check_part(
-    position: int, bound: str | None, body: bytes | None, salt: bytes | None, order_position: int | None,
-    *, signed: bool = False,
+    position: int, bound: str | None, body: bytes | None, salt: bytes | None,
+    order_position: int | None, *, signed: bool = False,
 ) -> list[Discrepancy]:  # fmt: skip
     """Return what is wrong with the erasable part of an event; `body` is None if it is missing.
 

@@ -243,18 +243,11 @@ def unit_record(
     """
     card, rules = member.card, member.rules
     facts = member.facts._replace(points=None, zero=False)
-    self_score, *since = (
-        event_facts for event_facts in card.past if event_facts.position >= card.submitted_at
-    )
-    notice = next(
-        (event_facts for event_facts in since if type(event_facts.facts) is ResultNotified), None
-    )
+    self_score, *since = (event for event in card.past if event.position >= card.submitted_at)
+    notice = next((event for event in since if type(event.facts) is ResultNotified), None)
     # An early decision counts on top of a self-score that was sent after it.
-    early = [
-        event_facts
-        for event_facts in card.past
-        if event_facts.position < card.submitted_at and is_early(event_facts.facts)
-    ]
+    earlier = (event for event in card.past if event.position < card.submitted_at)
+    early = [event for event in earlier if is_early(event.facts)]
     postings = tuple(statement([*early, self_score, *since]))
     moves = list(_moves(postings))
     unit_papers = tuple(_unit_papers(card, papers))
@@ -264,40 +257,23 @@ def unit_record(
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
     changes = []
     for event, criterion, before, after in moves:
-        event_facts = event.facts
-        deduction = (event.position, criterion) in deducted_lines
-        by_hand = type(event_facts) in {CriterionScored, CriterionAdjusted}
-        is_judged = by_hand and event.author.role in reviewers and not deduction
-        is_prompted = (
-            (type(event_facts) is CriterionAdjusted and event_facts.is_of_meeting)
-            or (type(event_facts) is CouncilScoreDetermined and event_facts.dispute is not None)
-            or spoke_at.get(criterion, event.stands_at) < event.stands_at
+        is_deduction = (event.position, criterion) in deducted_lines
+        by_hand = type(event.facts) in {CriterionScored, CriterionAdjusted}
+        is_judged = by_hand and event.author.role in reviewers and not is_deduction
+        is_prompted = _is_prompted(event, spoke_at.get(criterion))
+        is_after_notice = notice is not None and event.position > notice.position
+        change = ScoreChange(
+            event=event,
+            criterion=criterion,
+            before=before,
+            after=after,
+            deduction=is_deduction,
+            judged=is_judged,
+            prompted=is_prompted,
+            late=is_judged and not is_prompted and is_after_notice,
+            explained=_is_explained(event, reasoned),
         )
-        late = (
-            is_judged
-            and not is_prompted
-            and notice is not None
-            and event.position > notice.position
-        )
-        is_explained = bool(
-            event.commitment
-            or event_facts.reason
-            or documents_of(event_facts)
-            or is_reasoned(event, reasoned)
-        )
-        changes.append(
-            ScoreChange(
-                event,
-                criterion,
-                before,
-                after,
-                deduction,
-                is_judged,
-                is_prompted,
-                late,
-                is_explained,
-            )
-        )
+        changes.append(change)
     if card.groups:
         changes = _without_itemising(card, changes, first_acts(member.card_events))
     return UnitRecord(
@@ -306,6 +282,26 @@ def unit_record(
         net=points_of(change for change in changes if change.judged), papers=unit_papers,
         facts=facts, postings=postings,
     )  # fmt: skip
+
+
+def _is_prompted(event: AnyRecorded, spoke_at: int | None) -> bool:
+    """Return whether a change was made at the meeting, on a dispute, or after the unit spoke."""
+    facts = event.facts
+    return (
+        (type(facts) is CriterionAdjusted and facts.is_of_meeting)
+        or (type(facts) is CouncilScoreDetermined and facts.dispute is not None)
+        or (spoke_at is not None and spoke_at < event.stands_at)
+    )
+
+
+def _is_explained(event: AnyRecorded, reasoned_commands: Collection[object]) -> bool:
+    """Return whether a change has a reason, even an erased one, or a document."""
+    return bool(
+        event.commitment
+        or event.facts.reason
+        or documents_of(event.facts)
+        or is_reasoned(event, reasoned_commands)
+    )
 
 
 def _unit_papers(card: Scorecard, papers: Sequence[Listed]) -> Iterator[UnitPaper]:
