@@ -241,6 +241,31 @@ def _group_questions(
     ]
 
 
+def _unit_options(
+    awards: Mapping[str, str], *, meets: bool, is_read: bool
+) -> tuple[str, dict[str, str]]:
+    """Return the kind of field and the answers for the question about each unit."""
+    options = {YES: "Dự họp", NO: "Vắng"} if meets else {YES: "Chưa ghi suy tôn"}
+    options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
+    kind = "select" if len(options) > _FEW else "radio"
+    return kind, ({_UNSTATED: "Biên bản không ghi"} if meets and not is_read else {}) | options
+
+
+def _attendance_rows(
+    names: Mapping[str, str], absent: set[str], chair: str | None, field: str, *, is_assumed: bool
+) -> MeetingRows:
+    """Return a row for each unit, which marks it as present in `field` and as the chair."""
+    rows: MeetingRows = {unit: {} for unit in names}
+    for unit, row in rows.items():
+        if field and unit not in absent:
+            row[field] = "1"
+            if is_assumed:
+                row["attendance_assumed"] = "1"
+        if unit == chair:
+            row["chaired"] = "1"
+    return rows
+
+
 def meeting_rows(
     table: TableReading,
     choices: Choices,
@@ -269,11 +294,8 @@ def meeting_rows(
         _read_nominees(table, form, names, awards) if may_nominate else ({}, {})
     )
     is_read = roll.came == len(names) - len(roll.absent) and not roll.is_unclear
-    options = {YES: "Dự họp", NO: "Vắng"} if meets else {YES: "Chưa ghi suy tôn"}
-    options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
-    kind = "select" if len(options) > _FEW else "radio"
+    kind, options = _unit_options(awards, meets=meets, is_read=is_read)
     read_absent = roll.absent if meets else ()
-    options = ({_UNSTATED: "Biên bản không ghi"} if meets and not is_read else {}) | options
     answers = {
         unit: _ask_about_unit(
             ask, options, awards, nominees.get(unit, ()), is_absent=unit in read_absent
@@ -317,14 +339,8 @@ def meeting_rows(
     if attendance_field and is_assumed:
         form.read.append(f"{NO_ATTENDANCE}: vẫn ghi cuộc họp, không coi là đã đủ số dự họp")
 
-    rows: MeetingRows = {unit: {} for unit in names}
+    rows = _attendance_rows(names, absent, chair, attendance_field, is_assumed=is_assumed)
     for unit, answer in answers.items():
-        if attendance_field and unit not in absent:
-            rows[unit] |= {attendance_field: "1"} | (
-                {"attendance_assumed": "1"} if is_assumed else {}
-            )
-        if unit == chair:
-            rows[unit]["chaired"] = "1"
         levels = {
             code: awards[code] for code in (*answer.split("+")[1:], *chosen_awards.get(unit, ()))
         }

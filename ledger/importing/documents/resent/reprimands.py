@@ -90,11 +90,7 @@ def compare(
     }
 
     batches = {copy.batch.position: copy.batch for group in copies.values() for copy in group}
-    matched_rows = {
-        (copy.batch.position, copy.paper.code) for group in copies.values() for copy in group
-    }
-    others = [c for c in standing if (c.batch.position, c.paper.code) not in matched_rows]
-    omitted_keys = [(c.paper.document.printed,) for c in others if c.batch.position in batches]
+    omitted_keys = _omitted_keys(standing, copies, batches)
     number = number_of(plan.paper) if plan.paper else ""
     is_again = len({*map(first_acts(events), batches.values())}) == 1
     is_same_month = all(batch.facts.month == month for batch in batches.values())
@@ -105,11 +101,7 @@ def compare(
         for position, batch in batches.items()
         if is_again and not omitted_keys
     }
-    file_head: Values = {
-        _SENT: plan.day,
-        _MONTH: month and batch_named(month),
-        _LIST: number or None,
-    }
+    file_head = _file_heading(plan.day, month, number)
     foreign = _foreign_issuers(listed, ledger_papers)
     former = [
         (title, version) for title, group in voids.items() for version in _by_batch(group).values()
@@ -147,6 +139,24 @@ def compare(
         if plan.takes((title,)) and (title,) not in plan.same
     }
     return new_units | {title: units for title, units in added_units.items() if units and is_part}
+
+
+def _omitted_keys(
+    valid_copies: Sequence[_Copy], matches: Mapping[str, Sequence[_Copy]], batches: Collection[int]
+) -> list[tuple[str]]:
+    """Return the documents of the batches at these positions that the file does not list."""
+    matched_rows = {
+        (copy.batch.position, copy.paper.code) for group in matches.values() for copy in group
+    }
+    return [
+        (paper.document.printed,)
+        for batch, paper in valid_copies
+        if batch.position in batches and (batch.position, paper.code) not in matched_rows
+    ]
+
+
+def _file_heading(sent_on: date | None, month: str | None, number: str) -> Values:
+    return {_SENT: sent_on, _MONTH: month and batch_named(month), _LIST: number or None}
 
 
 def _corrected_parts(
