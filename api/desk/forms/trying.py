@@ -107,9 +107,8 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
         inputs, moved_figures = [*go_on(inputs, moved_figures)], []
     form_data = Filled(with_files(inputs, uploads))  # a row may have a file and nothing else
     wrong = _attribute_to_day(ledger, form, go_on(inputs, moved_figures), uploads, attempt)
-    faults = names_of_faults([(f.path, f.says) for f in wrong], form_data) | _conflicts(
-        form, form_data
-    )
+    faults = names_of_faults([(f.path, f.says) for f in wrong], form_data)
+    faults = faults | _conflicts(form, form_data)
     if not is_correction(inputs):
         faults |= missing_order(ledger, form, for_draft=False)
     facts = [r.facts for r in attempt.rehearsal.events] if attempt.rehearsal else []

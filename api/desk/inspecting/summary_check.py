@@ -70,11 +70,8 @@ def take(request: Request, ledger: Asked, hat: Worn, sent: Received) -> Response
     """Keep a summary and its earlier version, or the `sample`, and lead to what is found."""
     files = [(sample.NAME, sample.sample())] if "sample" in sent.place else sent.files[:2]
     readings = (sheets_or_fault(*file) for file in files)
-    if (
-        fault := " ".join(reading for reading in readings if isinstance(reading, str))
-        if files
-        else sent.fault
-    ):
+    errors = [reading for reading in readings if isinstance(reading, str)]
+    if fault := " ".join(errors) if files else sent.fault:
         return _upload_page(request, ledger, hat, fault)
     id_ = ""
     for index, (name, content) in reversed([*enumerate(files)]):
