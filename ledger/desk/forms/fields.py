@@ -382,9 +382,8 @@ class _Drawing:
         if self._choices and f"{prefix}.printed" not in self._filled.typed:
             chosen_hash = chosen_hash or self._choices.likely_entry.get(attributes["name"], "")
         groups = self._sent_before
-        if chosen_hash and not any(
-            chosen_hash in group.names for group in groups
-        ):  # or it would be lost
+        # A chosen file that is not among the choices would be lost.
+        if chosen_hash and not any(chosen_hash in group.names for group in groups):
             groups += (ChoiceGroup("Đã chọn", {chosen_hash: "Tệp đã gửi cho văn bản này"}),)
         faults = (*attributes["faults"], *self._filled.faults.get(name, ()))
         hint = "Tệp PDF, ảnh chụp, Word hoặc Excel, tối đa 10 MB."
