@@ -849,9 +849,8 @@ class KnownPlace:
         groups = {}
         for table, issue in self._issues(unit):
             leaves = table.leaves(unit or None, issue)
-            rows = (
-                table.sets[issue].criteria if issue in table.sets else ()
-            )  # the issue may have been voided
+            # The issue may have been voided.
+            rows = table.sets[issue].criteria if issue in table.sets else ()
             for row in (row for row in rows if row.type is None):
                 below = tuple(code for code in table.below(row.code, issue) if code in leaves)
                 groups[row.code] = CriteriaGroup(row.name, below)

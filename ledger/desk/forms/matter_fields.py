@@ -125,10 +125,8 @@ def with_matter(ledger: Ledger, fields: Typed, body: str) -> Typed:
     own_unit = values.get("on_behalf_of", body).partition(":")[0]
     if ("disputed", _UNRECORDED) in kept_fields:
         kept_fields.remove(("disputed", _UNRECORDED))
-        if values.get("unit", "") in {
-            "",
-            own_unit,
-        }:  # a unit's word against nothing that is recorded
+        # A unit's word against nothing that is recorded.
+        if values.get("unit", "") in {"", own_unit}:
             return [*(pair for pair in kept_fields if pair[0] != "kind"), ("kind", "OTHER")]
     if values.get("unit") or "unit" not in kind.needs:
         return kept_fields
