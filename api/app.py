@@ -67,7 +67,7 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     incidents: Incidents | None = None,
     monitor_secret: str | None = None,
     sends_mail: bool = False,
-    published: Path | None = None,
+    published_dir: Path | None = None,
     shares_at_first: bool | None = None,
     counted_in: Metrics | None = None,
 ) -> FastAPI:
@@ -76,7 +76,7 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     `pages`: serve the web pages beside /v1. Nothing from other sites is ever loaded, so /docs is
     ours and not FastAPI's own. `health` and `incidents` are those of a running service;
     `monitor_secret` opens /metrics to a program. `sends_mail`: queued letters are delivered.
-    `published`: the directory of the regulations that other ledgers offer to this one.
+    `published_dir`: the directory of the regulations that other ledgers offer to this one.
     `shares_at_first`: as in `Settings`; with it the administrator's page offers to share reports.
     `counted_in`: the metrics of a service of many ledgers, which count this one's requests.
     """
@@ -95,7 +95,7 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     identity.sessions.ledger = ledger
     app.state.health = health
     app.state.sends_mail = sends_mail
-    app.state.published = published
+    app.state.published = published_dir
     app.state.shares_at_first = shares_at_first
     app.state.monitor_secret = monitor_secret
     app.state.metrics = Metrics(lambda: app.state.ledger, incidents.unwell, counts=not counted_in)

@@ -204,7 +204,7 @@ IdempotencyKey = Annotated[
 ]
 
 
-def marked[A: Answer](response: Response, answer: A) -> A:
+def with_position_header[A: Answer](response: Response, answer: A) -> A:
     """Return the answer with the objections to its events; a header names its position."""
     response.headers["Ledger-Position"] = str(answer.as_of.position)
     return with_objections(ledger, answer) if (ledger := _READ.get()) else answer

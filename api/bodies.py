@@ -26,7 +26,13 @@ from api.problems import NotServed
 from ledger.acts.faults import part_of
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
-from ledger.kernel.json_input import fault_of, faults_of_form, parse_json, shown, whole_number
+from ledger.kernel.json_input import (
+    fault_of,
+    faults_of_form,
+    parse_json,
+    printable_excerpt,
+    whole_number,
+)
 from ledger.kernel.refusals import Fault, Path
 from ledger.kernel.values import position_written
 from ledger.rulebook.leaf import NEW_POINTS
@@ -103,7 +109,7 @@ def _check_texts(form: FormData) -> None:
         if length > FORM_CHARACTERS:
             raise NotServed(413, "biểu mẫu có quá nhiều chữ; hãy chia làm nhiều lần gửi")
         if len(name) > _NAME_LENGTH or name.count(".") > _NAME_DOTS:
-            raise NotServed(422, f"không có trường «{shown(name)}»")
+            raise NotServed(422, f"không có trường «{printable_excerpt(name)}»")
         must_be_text("body", name, text)
 
 

@@ -10,7 +10,7 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from api.problems import NotServed, field_problem, pointer, problem, respond
 from ledger.kernel import patterns as re
-from ledger.kernel.json_input import shown
+from ledger.kernel.json_input import printable_excerpt
 from ledger.kernel.refusals import Fault
 
 UNSTORABLE = re.compile(r"[\x00\ud800-\udfff]")
@@ -20,8 +20,8 @@ def must_be_text(location: str, name: str, value: str | None) -> None:
     """Refuse (422) a part of the path, the query or the body that has such a character."""
     if match := UNSTORABLE.search(name) or UNSTORABLE.search(value or ""):
         says = f"nội dung có ký tự điều khiển U+{ord(match[0]):04X}; hãy gõ lại"
-        json_pointer = pointer((location, shown(name)) if name else (location,))
-        place = f"trường {shown(name)}" if name else "địa chỉ"
+        json_pointer = pointer((location, printable_excerpt(name)) if name else (location,))
+        place = f"trường {printable_excerpt(name)}" if name else "địa chỉ"
         raise NotServed(
             422,
             f"{place}: {says}",
@@ -47,7 +47,6 @@ class TextOnly:
                     must_be_text("query", name, value)
             except NotServed as refused:
                 refusal = problem(refused.status_code, refused.detail, errors=refused.errors)
-                answer = await run_in_threadpool(
-                    respond, request, refusal
-                )  # a page asks the ledger
+                # A page asks the ledger.
+                answer = await run_in_threadpool(respond, request, refusal)
         await answer(scope, receive, send)

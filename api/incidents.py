@@ -21,7 +21,7 @@ from functools import partial
 from typing import Self
 
 from api.sign_in.keys import OLD_KEYS
-from api.tracebacks import written
+from api.tracebacks import safe_traceback
 from ledger.kernel.values import VIETNAM
 
 LOOK_SECONDS = 3.0
@@ -244,7 +244,7 @@ def reporting_to(incidents: Incidents) -> Iterator[None]:
     def report_thread_error(args: threading.ExceptHookArgs) -> None:
         if args.exc_value is not None:
             name = args.thread.name if args.thread else "?"
-            cause = partial(written, args.exc_value)
+            cause = partial(safe_traceback, args.exc_value)
             incidents.report(f"lỗi của chương trình, luồng {name} đã dừng", cause)
 
     logging.getLogger().addHandler(handler)

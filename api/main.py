@@ -43,7 +43,7 @@ from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.server.replication import waits_limited
 from ledger.kernel.bilingual import both
-from ledger.kernel.chosen_language import in_chosen_language, marked
+from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated
 from ledger.kernel.system_errors import why
 from ledger.ledger import Ledger
 from ledger.log.running import Running
@@ -379,7 +379,7 @@ def _serve_many(settings: Settings, worker: Sequence[str], is_stopped: Callable[
         with (
             app,
             reporting_to(app.incidents),
-            BackgroundVerification(app.ledgers.prepared),
+            BackgroundVerification(app.ledgers.checked_ledgers),
             Workers(further, worker, handover, listener, app.incidents) as workers,
         ):
             greeting = f"{len(register.names())} sổ trong {register.directory}"
@@ -428,14 +428,14 @@ def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
             people.choosing = people.choosing._replace(demo_only=demo_only)
             served_ledger = ServedLedger(settings, handover["service"], people)
             stack.callback(served_ledger.close)
-            served_ledger.checked(has_log=handover["log"])
+            served_ledger.prepare_to_serve(has_log=handover["log"])
             incidents = stack.enter_context(Reported(served_ledger.unwell))
             app = served_ledger.application(incidents)
         else:
             register = Register(settings, handover["server"])
             incidents = Reported(frozenset)
             limits = limits_of(handover["processes"], first=False)
-            app = stack.enter_context(Switchboard(register, reported=incidents, limits=limits))
+            app = stack.enter_context(Switchboard(register, incidents=incidents, limits=limits))
         listener = socket.socket(fileno=handover["socket"])
         with reporting_to(incidents):
             run(app, listener, alive=incidents.alive, stopping=count_down)
@@ -484,7 +484,7 @@ def _notify(settings: Settings, state: str) -> None:
 
 
 def _complain(line: str) -> None:
-    sys.stderr.write(f"{in_chosen_language(marked(line))}\n")
+    sys.stderr.write(f"{in_chosen_language(mark_untranslated(line))}\n")
 
 
 class _Stopped(BaseException):

@@ -73,20 +73,20 @@ class Metrics:
         ledger: Callable[[], Ledger | None],
         unwell: Callable[[], Collection[str]] = tuple,
         *,
-        about: Collector | None = None,
+        collector: Collector | None = None,
         counts: bool = True,
     ) -> None:
         """Start all counters at zero.
 
         `ledger` returns the ledger that is served, `unwell` the names of its parts that are not
-        well; `about` takes their place for many ledgers. Without `counts` there are only the
+        well; `collector` takes their place for many ledgers. Without `counts` there are only the
         ledger's own metrics: those of the process would tell of other ledgers.
         """
         self.registry = CollectorRegistry(auto_describe=False)
         self._other: CollectorRegistry | None = None
-        about = about or _OfLedger(ledger, unwell)
+        collector = collector or _OfLedger(ledger, unwell)
         if not counts:
-            self.registry.register(about)
+            self.registry.register(collector)
             return
         self._requests = Counter(
             "thidua_http_requests",
@@ -107,7 +107,7 @@ class Metrics:
             MultiProcessCollector(self._other)  # type: ignore[no-untyped-call]
         for registry in (self.registry, self._other):
             if registry:
-                registry.register(about)
+                registry.register(collector)
                 ProcessCollector(pid=_service_pid, registry=registry)
 
     @cached_property
@@ -115,11 +115,11 @@ class Metrics:
         says = "Requests that came for each ledger."
         return Counter("thidua_ledger_requests", says, ("ledger",), registry=self.registry)
 
-    def asked(self, ledger: str) -> None:
+    def count_for_ledger(self, ledger: str) -> None:
         """Count a request for one of many ledgers."""
         self._by_ledger.labels(ledger).inc()
 
-    def answered(self, method: str, route: str, status: int, seconds: float) -> None:
+    def count_request(self, method: str, route: str, status: int, seconds: float) -> None:
         """Count a request."""
         method = method if method in METHODS else "other"
         if (key := (method, route, status)) not in self._series:
@@ -171,7 +171,7 @@ class _OfLedger(Collector):
                 yield from _gauges(
                     _LOG,
                     {
-                        "integrated": ledger.log.integrated(),
+                        "integrated": ledger.log.integrated_size(),
                         "published": log_size,
                         "lag_events": head - log_size,
                         "lag_seconds": _log_lag_seconds(ledger, log_size) if log_size < head else 0,

@@ -16,7 +16,7 @@ from starlette.responses import Response
 from api.asking import Asked, ledger_of
 from api.metrics import Metrics
 from api.problems import NotServed
-from api.sign_in.choosing import proxied
+from api.sign_in.choosing import is_proxied
 from api.sign_in.cookies import own_cookies
 from api.sign_in.identity import Caller, Identity, NotLinked
 from api.sign_in.keys import KeysAway
@@ -77,7 +77,7 @@ def knows_secret(request: Request) -> bool:
 def is_operator(request: Request) -> bool:
     """Return whether a request shows the secret, or comes from the machine and through no proxy."""
     host = request.client.host if request.client else ""
-    return knows_secret(request) or (_loopback(host) and not proxied(request))
+    return knows_secret(request) or (_loopback(host) and not is_proxied(request))
 
 
 def may_see_parts(request: Request) -> bool:
@@ -112,6 +112,6 @@ def caller_on_open_path(request: Request) -> Caller | None:
             session_id(own_cookies(request)),
             partial(identity.token_holder, request, ledger_of(request)),
         )
-        return None if identity.outlasted(caller, request, ledger_of(request)) else caller
+        return None if identity.has_choice_ended(caller, request, ledger_of(request)) else caller
     except (Unauthenticated, NotLinked, KeysAway, *DATABASE_AWAY):
         return None

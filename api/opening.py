@@ -14,7 +14,7 @@ from api.incidents import Incidents
 from api.metrics import Metrics
 from api.sign_in.identity import Identity, identity
 from api.sign_in.keys import KeysAway
-from api.tracebacks import written
+from api.tracebacks import safe_traceback
 from ledger.accounts import person_choice
 from ledger.acts.administering.log import begin_by_itself
 from ledger.audit.evidence.findings import TAMPERED
@@ -23,8 +23,8 @@ from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.checking.verdict import with_advice
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.postgres import MendFirst, ServerUnavailable
-from ledger.kernel.bilingual import both, english_of, joined
-from ledger.kernel.chosen_language import marked, message_of
+from ledger.kernel.bilingual import both, english_of, join_messages
+from ledger.kernel.chosen_language import mark_untranslated, message_of
 from ledger.kernel.system_errors import given_back, in_words
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.guard import LastEntryDiffers
@@ -121,7 +121,9 @@ class ServedLedger:
         with suppress(Damaged):  # it is in the verdict now, and all else is served
             fill(addresses, ledger)
         findings = self._verify_last_events(addresses).result.findings
-        says = joined("\n", (marked(finding.line) for finding in findings[:_FINDINGS_SHOWN]))
+        says = join_messages(
+            "\n", (mark_untranslated(finding.line) for finding in findings[:_FINDINGS_SHOWN])
+        )
         if ledger.journal.wants_entries() or any(f.stops and f.code != TAMPERED for f in findings):
             raise CannotServe(says)
         if says:
@@ -131,7 +133,7 @@ class ServedLedger:
         with suppress(Damaged):
             if warning := self.people.warning(ledger):
                 warn(warning)
-        self.checked(has_log=log is not None)
+        self.prepare_to_serve(has_log=log is not None)
         if log is not None:
             self.health.log_starts_now()
         return log
@@ -143,7 +145,7 @@ class ServedLedger:
         )
         return verify_and_note(self.settings, quick)
 
-    def checked(self, *, has_log: bool) -> None:
+    def prepare_to_serve(self, *, has_log: bool) -> None:
         """Get ready to serve a ledger that has passed `check`, here or in another process."""
         self.ledger.journal.hold_key()
         if not has_log:  # it runs on another machine, which tells what is in its way
@@ -162,7 +164,7 @@ class ServedLedger:
             incidents=incidents,
             monitor_secret=self.settings.monitor_secret,
             sends_mail=self.mail is not None,
-            published=published_for(self.settings),
+            published_dir=published_for(self.settings),
             shares_at_first=self.settings.shares_at_first,
             counted_in=counted_in,
         )
@@ -199,7 +201,7 @@ def mail_of(settings: Settings) -> Mail | None:
 
 def why_unsent(error: Exception) -> str:
     """Return for the administrator why letters were not sent."""
-    return delivery.cause(error) if isinstance(error, OSError) else written(error)
+    return delivery.cause(error) if isinstance(error, OSError) else safe_traceback(error)
 
 
 def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
@@ -216,7 +218,7 @@ def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
         is_ours = isinstance(error, ServerUnavailable)  # the others' own messages are English
         english = english_of(message_of(error)) if is_ours else f"Cannot start: {error}"
         return TRY_AGAIN, _mask_secrets(both(f"chưa chạy được: {says}", english), settings)
-    return FAULT, f"lỗi của chương trình: {written(error)}"
+    return FAULT, f"lỗi của chương trình: {safe_traceback(error)}"
 
 
 def _mask_secrets(says: str, settings: Settings) -> str:

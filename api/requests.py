@@ -24,7 +24,7 @@ from api.metrics import NO_ROUTE, Metrics
 from api.problems import RETRY_AFTER_SECONDS, problem, respond
 from api.sign_in.guard import SAFE
 from api.sign_in.keys import KeysAway
-from api.tracebacks import place, written
+from api.tracebacks import place, safe_traceback
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel import patterns as re
 from ledger.kernel.chosen_language import message_of
@@ -98,7 +98,7 @@ class Observed:
             state["failure"], broke = error, bool(status) or not is_refusal
             if status:  # part of the answer is out: only a broken connection says that it is none
                 raise
-            answer = await run_in_threadpool(self._failed, Request(scope), error)
+            answer = await run_in_threadpool(self._failure_response, Request(scope), error)
             await answer(scope, receive, send_with_headers)
         finally:
             if broke or status >= HTTPStatus.INTERNAL_SERVER_ERROR:
@@ -108,15 +108,15 @@ class Observed:
                     self.health.act_failed(failure, id)
             route = getattr(scope.get("route"), "path", NO_ROUTE)
             seconds = time.perf_counter() - began
-            self.metrics.answered(scope["method"], route, status or GONE, seconds)
+            self.metrics.count_request(scope["method"], route, status or GONE, seconds)
 
-    def _failed(self, request: Request, error: Exception) -> Response:
+    def _failure_response(self, request: Request, error: Exception) -> Response:
         """Return the response to a failure, or to a refusal that any middleware may raise."""
         if isinstance(error, re.TooSlow):
             return respond(request, problem(422, str(error)))
         if isinstance(error, Damaged):  # no 409, on which a follower would drop its true copy
             return respond(request, problem(423, message_of(error)))
-        if self.health and self.health.blamed(error):
+        if self.health and self.health.find_culprit(error):
             says = "Máy chủ của sổ cái tạm thời không làm được việc này; hãy gửi lại sau ít phút."
             return respond(request, problem(503, says), {"Retry-After": str(RETRY_AFTER_SECONDS)})
         answer: Response = request.app.exception_handlers[Exception](request, error)
@@ -136,12 +136,12 @@ class Observed:
         elif isinstance(error, HTTPException):
             detail = str(error.detail)
             self.incidents.report("không trả lời được", lambda: detail, id)
-        elif error and self.health and (blame := self.health.blamed(error)):
+        elif error and self.health and (blame := self.health.find_culprit(error)):
             part, cause = blame
             self.incidents.report(part.value, cause, id, seen=True)
         elif error:
             title = f"lỗi của chương trình tại {place(error)}"
-            self.incidents.report(title, partial(written, error), id)
+            self.incidents.report(title, partial(safe_traceback, error), id)
 
 
 def remember_errors(app: Starlette) -> None:

@@ -21,7 +21,7 @@ def place(error: BaseException) -> str:
     return f"{Path(frames[-1].filename).name}:{frames[-1].lineno}" if frames else "?"
 
 
-def written(error: BaseException) -> str:
+def safe_traceback(error: BaseException) -> str:
     """Return an error in one line, then its traceback and those of what it came from."""
     return "\n".join([_safe_summary(error), *_traces(error)])
 

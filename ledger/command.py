@@ -51,10 +51,12 @@ def main() -> None:
         run()
 
 
-def help_file(language: str | None, *, whole: bool) -> str:
-    """Return the name of a help page in this package; `whole`: the one with every command."""
-    return f"help{'-all' * whole}{'.en' * (language == 'en')}.txt"
+def help_file(language: str | None, *, all_commands: bool) -> str:
+    """Return the name of a help page in this package, the short one unless `all_commands`."""
+    return f"help{'-all' * all_commands}{'.en' * (language == 'en')}.txt"
 
 
 def _help_page(language: str | None, *, all_commands: bool = False) -> str:
-    return files("ledger").joinpath(help_file(language, whole=all_commands)).read_text("utf-8")
+    return (
+        files("ledger").joinpath(help_file(language, all_commands=all_commands)).read_text("utf-8")
+    )

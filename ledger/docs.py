@@ -28,7 +28,7 @@ from ledger.cli.usage import put_in_english
 from ledger.command import help_file
 from ledger.desk.drafts.paper_files import FILE_BYTES
 from ledger.english import english, translated_by
-from ledger.english.descriptions import described, in_english
+from ledger.english.descriptions import in_english, translate_description
 from ledger.exports.reporting.feed_descriptions import data_package, feeds_page
 from ledger.kernel import json_input, patterns
 from ledger.kernel.bilingual import both, prefer_english
@@ -189,8 +189,8 @@ PAGES: Mapping[str, Callable[[], str]] = {
     "docs/reference/settings.md": partial(settings_page, prefer_english),
     "docs/reference/settings-vi.md": partial(settings_page, str),
     **{
-        f"ledger/{help_file(language, whole=whole)}": partial(help_page, say, whole=whole)
-        for language, say in (("vi", str), ("en", described))
+        f"ledger/{help_file(language, all_commands=whole)}": partial(help_page, say, whole=whole)
+        for language, say in (("vi", str), ("en", translate_description))
         for whole in (False, True)
     },
     f"api/{GENERATED}": api_description,

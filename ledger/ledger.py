@@ -216,7 +216,7 @@ class Ledger:
 
     def remembered[T](self, key: Hashable, ask: Callable[[], T], at: int | None = None) -> T:
         """Return `Kept.cached`, but ask anew in a rehearsal or a correction."""
-        return self.kept.cached(key, ask, at=at) if type(self.journal) is Journal else ask()
+        return self.kept.cached_result(key, ask, at=at) if type(self.journal) is Journal else ask()
 
     def state[S: State](self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
         """Return the state of the stream with these codes, now or at a point in time."""

@@ -31,7 +31,7 @@ from ledger.journal.writers import Busy
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.csv_cells import csv_lines
 from ledger.kernel.events import Recorded
-from ledger.kernel.json_input import judged
+from ledger.kernel.json_input import parse_strictly
 from ledger.kernel.refusals import (
     Conflict,
     Invalid,
@@ -194,7 +194,9 @@ def put(
         raise Invalid(
             f"tham số đường dẫn của việc {act}: {expected_names}; đã nhận: {', '.join(path)}"
         )
-    fields = judged(action.body, json.dumps(dict(body), default=_as_text, ensure_ascii=False))
+    fields = parse_strictly(
+        action.body, json.dumps(dict(body), default=_as_text, ensure_ascii=False)
+    )
     codes = {name: str(value) for name, value in path.items()}
     receipt = submitting.put(ledger, act, codes, fields, by=by, command=key, version=version)
     return with_outdated(ledger, fields, receipt)

@@ -43,7 +43,7 @@ from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
 from ledger.kernel.values import position_written
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
-from ledger.tables.answers import Answers, Preview, answered
+from ledger.tables.answers import Answers, Preview, parse_answers
 from ledger.tables.candidates import NO, YES, name_asked
 from ledger.tables.faults import FileFault
 from ledger.tables.files.limits import MEGABYTE, MOST_BYTES, reading_in_time
@@ -66,7 +66,7 @@ def expect_clerk(hat: Hat, work: str) -> None:
         raise NotAllowed(f"việc {work} là của {Role.STANDING_BODY.viet}")
 
 
-def attached(name: str, content: bytes, media_type: str = XLSX) -> Response:
+def attachment_response(name: str, content: bytes, media_type: str = XLSX) -> Response:
     """Return a file that the browser saves under a name."""
     disposition = f"attachment; filename*=UTF-8''{quote(name)}"
     return Response(content, media_type=media_type, headers={"Content-Disposition": disposition})
@@ -110,9 +110,8 @@ class FileFlow(ABC):
         shared_keys = {
             key: name for key, name in self._names_asked() if name in answers and key not in answers
         }
-        if (
-            shared_keys
-        ):  # answered for another waiting file; taken once, so that it can be taken back
+        # Answered for another waiting file; taken once, so that it can be taken back.
+        if shared_keys:
             answers |= {key: answers[name] for key, name in shared_keys.items()}
             answers = {
                 key: answer for key, answer in answers.items() if key not in shared_keys.values()
@@ -141,7 +140,7 @@ class FileFlow(ABC):
     def _read(self, file: OfficeFile) -> None:
         self.file, self.preview = file, Preview()
         with reading_in_time(file.name):
-            self.read(answered(file.answers, self.preview))
+            self.read(parse_answers(file.answers, self.preview))
 
     @abstractmethod
     def read(self, answers: Answers) -> None:
@@ -152,7 +151,7 @@ class FileFlow(ABC):
         """Return the fields beside the table, whose values are kept with the file."""
 
     @abstractmethod
-    def drawn(self, request: Request) -> Mapping[str, object]:
+    def template_context(self, request: Request) -> Mapping[str, object]:
         """Return what the template needs besides this object."""
 
     @abstractmethod
@@ -185,7 +184,7 @@ class FileFlow(ABC):
             raise Unknown(f"trong các tệp này không có tệp {name[:80]} có lỗi")
         annotated_file = with_notes(name, *faulty[name])
         apart = f"{annotated_file.name.removesuffix('.xlsx')}-de-rieng.xlsx"
-        return attached(
+        return attachment_response(
             annotated_file.name if annotated_file.is_copy else apart, annotated_file.content
         )
 
@@ -215,7 +214,7 @@ class FileFlow(ABC):
             moved=no_changes
             if seen is None
             else [line for line in self.lines if _digest(line) not in seen_digests],
-            edited="edited" in request.query_params, **self.drawn(request),
+            edited="edited" in request.query_params, **self.template_context(request),
         )  # fmt: skip
 
     def answer(self, request: Request, submission: Sent) -> Response:
@@ -228,9 +227,8 @@ class FileFlow(ABC):
         answers = said_about(file.answers, submission)
         fields = self.asked()
         mark = self.mark
-        shown_answers = dict.fromkeys(self.preview.confirmations, YES) | dict(
-            file.answers
-        )  # preset ticks
+        # Preset ticks.
+        shown_answers = dict.fromkeys(self.preview.confirmations, YES) | dict(file.answers)
         changes = (
             dict.fromkeys(self.preview.confirmations, YES) | answers
         ).items() ^ shown_answers.items()
@@ -252,7 +250,7 @@ class FileFlow(ABC):
         records = self.goes_on == "record"
         if not refusals and (button != self.goes_on or is_edited or (records and submission.files)):
             return RedirectResponse(
-                self.address + back_to(submission, edited=button == self.goes_on), 303
+                self.address + back_to(submission, is_edited=button == self.goes_on), 303
             )
         if answers != file.answers:
             self._read(replace(file, answers=answers))

@@ -8,7 +8,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.file_flow import Id, expect_clerk, upload_address
 from api.desk.forms.beside_tables import ballot_form, hand_form, paper_of
-from api.desk.forms.places import chosen
+from api.desk.forms.places import choose_place
 from api.desk.forms.sent import SentForm
 from api.desk.forms.sheets import SHEETS
 from api.desk.hats import Hat, Worn
@@ -18,7 +18,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.guard import is_open
 from ledger.desk.drafts.office_files import explain, office_file, remove_file, take_file_as
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.represented import represented
+from ledger.desk.forms.represented import representable_bodies
 from ledger.importing.documents import proposals, ratings, reprimands
 from ledger.importing.documents.inbox import (
     GLANCE,
@@ -28,7 +28,11 @@ from ledger.importing.documents.inbox import (
     paragraphs,
     waiting_files,
 )
-from ledger.importing.documents.letter_fields import quoted, ruled_points, suggested_fields
+from ledger.importing.documents.letter_fields import (
+    quote_paragraphs,
+    ruled_points,
+    suggested_fields,
+)
 from ledger.importing.documents.letters import disagreement_begun
 from ledger.importing.documents.minutes.council_minutes import is_minutes, ruling_on, vote_on_ruling
 from ledger.importing.documents.recognising import (
@@ -102,7 +106,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     known_codes = {
         name: code for part in (*bundle, file) for name, code in part.place.items() if code
     }
-    place = chosen(
+    place = choose_place(
         ledger,
         hat.actor,
         action,
@@ -132,19 +136,17 @@ def _manual_form_url(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> s
     presets = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
     is_councils = act in {proposals.BALLOT, proposals.ACT} and is_minutes(head)
     stored_file = office_file(ledger, file.id, hat.actor)
-    if (
-        stored_file and is_councils and as_letter(stored_file)
-    ):  # an act in its name needs the paper's file
+    # An act in its name needs the paper's file.
+    if stored_file and is_councils and as_letter(stored_file):
         presets["on_behalf_of"] = council_of(ledger, choices.season)
     lines = paragraphs(stored_file) if stored_file else head.lines
     if act == DISAGREEMENT and (dispute := disagreement_begun(ledger, file.place)):
         unit = file.place["unit"]
-        represented_bodies = represented(
+        represented_bodies = representable_bodies(
             ledger, hat.actor, POSITION, {**file.place, "dispute": dispute}
         )
-        author = (
-            unit if unit in represented_bodies else f"{unit}:MEMBER"
-        )  # a head has two roles here
+        # A head has two roles here.
+        author = unit if unit in represented_bodies else f"{unit}:MEMBER"
         act, presets = POSITION, {**file.place, "dispute": dispute, "on_behalf_of": author}
     if act == ONE:
         presets["unit"] = head.named(choices.names("unit")) or ""
@@ -190,7 +192,7 @@ def _ruling_form_url(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) 
         if row.unit and row.criterion:
             choices = Choices(ledger, hat.actor, ACTIONS["dispute.decide"], {**place})
             place |= ruled_points(ruling, row.unit, row.criterion, choices)
-        place |= vote_on_ruling(lines, author) | {"reasons": quoted(ruling)}
+        place |= vote_on_ruling(lines, author) | {"reasons": quote_paragraphs(ruling)}
         return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger), file.id)
     return hat.offer(ledger, "dispute.escalate", **place) or _LIST
 

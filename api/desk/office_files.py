@@ -14,8 +14,8 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.bodies import limited_form
-from api.desk.file_flow import Id, asking_page, attached, upload_address
-from api.desk.forms.places import chosen
+from api.desk.file_flow import Id, asking_page, attachment_response, upload_address
+from api.desk.forms.places import choose_place
 from api.desk.forms.sent import NAME_LENGTH, PLACE, SentForm
 from api.desk.forms.sheets import action_for
 from api.desk.hats import Hat, Worn
@@ -53,7 +53,7 @@ class SentTable(NamedTuple):
     """Name and content of all files, if several came."""
     document: str = ""
 
-    def kept(self, ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Response:
+    def store(self, ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Response:
         """Keep the file, and lead to its preview."""
         id_ = keep_file(
             ledger, by=hat.actor, act=act, place=place, name=self.name, content=self.content,
@@ -111,7 +111,7 @@ def take(request: Request, ledger: Asked, hat: Worn, act: str, sent: Received) -
     place = {name: sent.place.get(name, "") for name in action_for(hat, act).parameters}
     if fault := sent.unreadable():
         return _upload_page(request, ledger, hat, kind, sent.place, fault)
-    return sent.kept(ledger, hat, act, place)
+    return sent.store(ledger, hat, act, place)
 
 
 def _upload_page(
@@ -123,11 +123,11 @@ def _upload_page(
     fault: str = "",
 ) -> Response:
     action = action_for(hat, kind.act)
-    place = chosen(ledger, hat.actor, action, query, again="choose" in query, whole=True)
+    place = choose_place(ledger, hat.actor, action, query, again="choose" in query, whole=True)
     waits = bool(place.asked or place.lacking)
     if "template" in query and not (waits or fault):
         table = kind.to_fill(Choices(ledger, hat.actor, action, place.codes))
-        return attached(f"Mẫu {kind.holds}.xlsx", workbook([table]))
+        return attachment_response(f"Mẫu {kind.holds}.xlsx", workbook([table]))
     title = f"Nạp {kind.holds} từ bảng tính"
     if waits:
         return render(

@@ -12,7 +12,7 @@ from ledger.kernel.values import position_written
 from ledger.tables.answers import Preview, answers_in
 from ledger.tables.candidates import YES
 from ledger.tables.cells import words
-from ledger.tables.faults import FileFault, questions_of, shown
+from ledger.tables.faults import FileFault, printable_excerpt, questions_of
 from ledger.tables.files.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.grids import IGNORED, ROW_ROLES
 from ledger.tables.headings import plain
@@ -190,7 +190,7 @@ class ShownPreview:
             heading = " ".join(words(cell_at(row, column)) for row in header)
             names = {"dòng ": next(row_labels, ""), "cột ": heading}
         parts = ((prefix, " ".join(text.split())) for prefix, text in names.items())
-        return ", ".join(f"{prefix}«{shown(text)}»" for prefix, text in parts if text)
+        return ", ".join(f"{prefix}«{printable_excerpt(text)}»" for prefix, text in parts if text)
 
     def _sheet(self, file: str, sheet: Sheet) -> ShownSheet:
         rows, grid = sheet.rows, sheet.grid
@@ -266,8 +266,8 @@ def _by_row[T](pairs: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int
     return rows
 
 
-def back_to(submission: Sent, *, edited: bool = False) -> str:
+def back_to(submission: Sent, *, is_edited: bool = False) -> str:
     """Return the query that shows the rows which a preview asked for, or else showed."""
     window = submission.own.get("_rows") or submission.own.get("_window")
-    query = ({"rows": window} if window else {}) | ({"edited": "1"} if edited else {})
+    query = ({"rows": window} if window else {}) | ({"edited": "1"} if is_edited else {})
     return f"?{urlencode(query)}" if query else ""

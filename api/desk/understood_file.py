@@ -13,11 +13,11 @@ from starlette.responses import RedirectResponse, Response
 from api.desk.file_flow import FileFlow
 from api.desk.forms.beside_tables import hand_form
 from api.desk.forms.on_page import ON_PAGE
-from api.desk.forms.places import chosen
+from api.desk.forms.places import choose_place
 from api.desk.forms.sent import Sent
 from api.desk.forms.sheets import SHEETS, action_for
 from api.desk.forms.slips import action_of
-from api.desk.forms.trying import tried
+from api.desk.forms.trying import try_form
 from ledger.desk.drafts import forms, shared, uploads
 from ledger.desk.drafts.forms import Form, Typed, with_values
 from ledger.desk.drafts.office_files import (
@@ -140,11 +140,11 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
                 by_name[file.name] = (file.content, faults)
         return by_name
 
-    def drawn(self, _request: Request) -> Mapping[str, object]:
+    def template_context(self, _request: Request) -> Mapping[str, object]:
         """Return what the preview shows besides the table."""
         file = self.file
         return {
-            "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
+            "place": choose_place(self.ledger, file.by, self.action, file.place, whole=True).named,
             "form": self.form,
             "assumptions": partial(assumptions, self),
             "by_hand": hand_form(
@@ -168,14 +168,14 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
                 request, {field.name: [f"Hãy trả lời «{field.label}»"] for field in open_}
             )
         if self.plan.acts:
-            return self._planned(
+            return self._start_planned_act(
                 is_last=filled_form.is_empty and not (plan.acts[1:] or plan.goes_on)
             )
         if filled_form.is_empty and self.plan.options:
             return RedirectResponse(self.address, 303)
-        return self._own(request, submission, filled_form)
+        return self._fill_own_form(request, submission, filled_form)
 
-    def _own(self, request: Request, sent: Sent, filled: FilledForm) -> Response:
+    def _fill_own_form(self, request: Request, sent: Sent, filled: FilledForm) -> Response:
         """Fill the act's form, and lead to its check."""
         ledger, file, side_fields = self.ledger, self.file, super().asked()
         values = {field.name: field.value for field in side_fields if field.kind != "upload"}
@@ -216,11 +216,11 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
             explain(ledger, upload, answers, self.meanings() if upload.id == file.id else {})
         return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
 
-    def _planned(self, *, is_last: bool) -> Response:
+    def _start_planned_act(self, *, is_last: bool) -> Response:
         """Lead to the check of the plan's first act. The file waits until the last is recorded."""
         ledger, file = self.ledger, self.file
         act, place, inputs, papers, has_signed_copy = self.plan.acts[0]
-        signed_copies = uploads.listed(ledger, self.holder)
+        signed_copies = uploads.list_uploads(ledger, self.holder)
         copy = as_paper(file) if self.keeping.value and not has_signed_copy else None
         replaced_fields = [f"{paper}.file" for paper in papers if signed_copies or copy]
         stays = [field for field in inputs if field[0] not in replaced_fields]
@@ -247,8 +247,8 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         uploads.remove_tables(ledger, form)  # those of an earlier reading
         if not (keeps and papers):
             return
-        files = uploads.listed(ledger, form)
-        faults = tried(ledger, form, files).faults if inputs.get("on_behalf_of") else {}
+        files = uploads.list_uploads(ledger, form)
+        faults = try_form(ledger, form, files).faults if inputs.get("on_behalf_of") else {}
         used_fields = {file.field for file in files} | {
             name.replace(".file", ".upload") for name in faults
         }

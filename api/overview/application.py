@@ -11,7 +11,7 @@ from starlette.staticfiles import StaticFiles
 
 from api.monitoring import is_operator, set_apart
 from api.pages.rendering import ENVIRONMENT, Page
-from api.problems import answered, problem
+from api.problems import problem, problem_response
 from api.sign_in.guard import SAFE_HEADERS
 from ledger.kernel.system_errors import in_words
 from ledger.kernel.values import VIETNAM
@@ -59,7 +59,7 @@ def _is_json(request: Request) -> bool:
 
 def _refusal(request: Request, status: int, says: str, headers: dict[str, str]) -> Response:
     if _is_json(request):
-        return answered(problem(status, says), SAFE_HEADERS | headers)
+        return problem_response(problem(status, says), SAFE_HEADERS | headers)
     return HTMLResponse(_render(refusal=says), status, SAFE_HEADERS | headers)
 
 

@@ -39,7 +39,7 @@ def offers(ledger: Ledger, person: str, path_params: Mapping[str, str]) -> list[
     """Return the acts that a person may submit about what a page shows, role by role."""
     subject = {name: str(code) for name, code in path_params.items() if name in THINGS}
     key = ("offers", person, ledger.today(), *sorted(subject.items()))
-    return ledger.kept.cached(key, lambda: _offers(ledger, person, subject))
+    return ledger.kept.cached_result(key, lambda: _offers(ledger, person, subject))
 
 
 def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, str]:

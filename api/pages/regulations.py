@@ -72,7 +72,7 @@ def comparison_page(
 ) -> Response:
     """Return two regulations side by side; by default with the one replaced, or the latest."""
     first = ledger.regulations.by_id(regulation)
-    others = [rules for rules in ledger.regulations.offered() if rules.id != first.id]
+    others = [rules for rules in ledger.regulations.adoptable() if rules.id != first.id]
     second = ledger.regulations.by_id(other or first.replaces or others[-1].id)
     return render(
         request,

@@ -35,7 +35,7 @@ from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
-from ledger.desk.correcting.corrected import corrections_said, replacement
+from ledger.desk.correcting.corrected import describe_corrections, replacement
 from ledger.desk.correcting.mending import (
     COMPUTED,
     entry_of,
@@ -60,12 +60,12 @@ from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import (
     VIETNAM,
-    counted,
     end_of_day,
-    signed,
     viet,
     viet_day,
+    viet_integer,
     viet_moment,
+    viet_signed,
     viet_whole,
 )
 from ledger.ledger import Ledger
@@ -370,7 +370,7 @@ def _is_invented(request: Request) -> bool:
     """Return whether the ledger holds the demo and nothing else."""
     ledger: Ledger = request.app.state.ledger
     holds_only_demo = request.app.state.identity.choosing.is_invented
-    return ledger.kept.cached("invented", lambda: bool(holds_only_demo(ledger)))
+    return ledger.kept.cached_result("invented", lambda: bool(holds_only_demo(ledger)))
 
 
 def _with_season_named(page: Page, ledger: Ledger, season: str) -> Page:
@@ -464,7 +464,7 @@ def award_said(code: str | None, regulation_id: str | None = None) -> str:
 def award_named(ledger: Ledger, code: str, rules: Regulation) -> str:
     """Return an award's short name. One that `rules` lacks has it from another regulation."""
     if code not in rules.rank:
-        others = reversed(ledger.regulations.offered())
+        others = reversed(ledger.regulations.adoptable())
         rules = next((other for other in others if code in other.rank), rules)
     return rules.award_label(code)
 
@@ -557,10 +557,14 @@ def sentence_about(event: EventTold, names: Mapping[str, str]) -> str:
     if drawing := _DRAWN.get(None):
         drawing.shown.add(event.position)
     if not isinstance(names, NamesView):
-        return words.attributed(event)
+        return words.attributed_sentence(event)
     papers = [paper.printed for paper in event.documents]
     return for_officials(
-        words.attributed(event), names, event.on, about=_subjects_of(event), keep=papers
+        words.attributed_sentence(event),
+        names,
+        event.on,
+        context_codes=_subjects_of(event),
+        keep=papers,
     )
 
 
@@ -576,7 +580,9 @@ def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> s
     """
     if not isinstance(names, NamesView):
         return plainly(text)
-    return for_officials(text, names, on, about=_DRAWN.get().about if _DRAWN.get(None) else ())
+    return for_officials(
+        text, names, on, context_codes=_DRAWN.get().about if _DRAWN.get(None) else ()
+    )
 
 
 def led(title: str, code: str | None = None, on: date | None = None) -> str:
@@ -749,12 +755,12 @@ def _environment() -> Environment:
     )
     environment.filters.update(
         viet=viet,
-        counted=counted,
+        counted=viet_integer,
         day=viet_day,
         moment=viet_moment,
         local_day=lambda moment: moment.astimezone(VIETNAM).date(),
         instant=instant,
-        signed=signed,
+        signed=viet_signed,
         whole=viet_whole,
         uncapped=lambda text: text[:1].lower() + text[1:],
         said=name_of_code,
@@ -803,7 +809,7 @@ def _environment() -> Environment:
             _DRAWN.get().ledger, form, refused=refused
         ),
         debt_links=debt_links,
-        corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),
+        corrections_said=lambda event: describe_corrections(_DRAWN.get().ledger, event),
         replacement=lambda event: replacement(_DRAWN.get().ledger, event.voided_by),
         doubted_by=lambda position: doubted_by(_DRAWN.get().ledger, position),
         set_back_by=lambda position, moment: set_back_by(_DRAWN.get().ledger, position, moment),

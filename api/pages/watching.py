@@ -11,12 +11,12 @@ _PAUSE, _LONGEST_PAUSE = 2, 3.0
 """Then the next answer waits so many times as long as that one took, up to so many seconds."""
 
 
-def watched[T](ledger: Ledger, key: Hashable, came: float, ask: Callable[[], T]) -> T:
+def shared_answer[T](ledger: Ledger, key: Hashable, came: float, ask: Callable[[], T]) -> T:
     """Return an answer that was begun after a request came, by `time.monotonic`.
 
     Such requests wait in the queue `WATCHING`, so those that waited together get the same answer.
     """
-    last: dict[Hashable, tuple[T, float, float]] = ledger.kept.cached(watched, dict)
+    last: dict[Hashable, tuple[T, float, float]] = ledger.kept.cached_result(shared_answer, dict)
     if key in last:
         answer, began, pauses_until = last[key]
         if began > came:

@@ -58,7 +58,7 @@ def is_own_decision(event: EventTold) -> bool:
     return bool(event.conflict and not (is_routine or event.is_own_loss))
 
 
-def attributed(event: EventTold) -> str:
+def attributed_sentence(event: EventTold) -> str:
     """Return an event's sentence, without naming the head for what others did."""
     if event.topic in {SelfScoreMissing.topic, ScorecardReturned.topic, ExplanationAnswered.topic}:
         author = event.author  # `for_officials` chooses between a head's two titles

@@ -40,7 +40,7 @@ from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.log.view import Proven
 from ledger.proofs.signing.promises import PromisesBroken
-from ledger.questions.inspecting.proof import ProofTold, awaited
+from ledger.questions.inspecting.proof import ProofTold, wait_for_proof
 
 WAIT_SECONDS = 20
 """How long a request may wait for witnesses to cosign the log after its events are stored."""
@@ -264,7 +264,7 @@ def _with_awaited_proof(request: Request, ledger: Ledger, answer: Recorded) -> R
         seconds = WAIT_SECONDS if may_wait else 0
         with suppress(PromisesBroken):  # the next command fails on this, and explains the fix
             ledger.journal.wait_promised(answer.position, seconds)
-        proof = awaited(ledger, answer.position, seconds, has_left=has_left)
+        proof = wait_for_proof(ledger, answer.position, seconds, has_left=has_left)
     proof_text = None
     if proof.state is Proven.WITNESSED and ledger.log is not None:
         inclusion = ledger.log.proof(answer.position)

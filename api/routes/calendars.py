@@ -7,7 +7,7 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, marked
+from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import READ, errors, headers
 from api.routes.units import Cluster, Season, Unit
 from ledger.acts.policy import may_read
@@ -19,7 +19,13 @@ from ledger.kernel.values import Code
 from ledger.questions.awarding.outcome_changes import OutcomeChanges, outcome_changes
 from ledger.questions.working_year import calendar as calendars
 from ledger.questions.working_year.calendar import Calendar, Findings
-from ledger.questions.working_year.ics_feed import MEDIA_TYPE, changed, ics, ledger_mark, subscriber
+from ledger.questions.working_year.ics_feed import (
+    MEDIA_TYPE,
+    ics,
+    last_modified,
+    ledger_mark,
+    subscriber,
+)
 
 router = api_router("/v1/seasons/{season}", "questions")
 overrides_router = api_router("/v1", "questions")
@@ -52,7 +58,7 @@ def calendar(
 ) -> Calendar:
     """Return every duty of the year: its due date and state, who has it, and how it was met."""
     answer = calendars.calendar(ledger, season, cluster, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -66,7 +72,7 @@ def of_cluster(
 ) -> Findings:
     """Return what was not done as the guidance asks, since when, and whether it is mended."""
     answer = calendars.findings_of_cluster(ledger, season, cluster, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -80,7 +86,7 @@ def of_unit(
 ) -> Findings:
     """Return the findings that concern a unit."""
     answer = calendars.findings_of_unit(ledger, season, unit, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -92,7 +98,7 @@ def of_unit(
 def of_season(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> Findings:
     """Return the findings of every cluster of a season."""
     answer = calendars.findings_of_season(ledger, season, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -109,7 +115,7 @@ def signals_of_season(
     cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
 ) -> SignalsView:
     """Return where an inspector should look. A signal is an observation, and proves nothing."""
-    return marked(response, signals(ledger, season, cluster=cluster, **cut._asdict()))
+    return with_position_header(response, signals(ledger, season, cluster=cluster, **cut._asdict()))
 
 
 @router.get(
@@ -126,7 +132,9 @@ def outcomes_of_season(
     cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
 ) -> OutcomeChanges:
     """Return the units whose outcome differs from an earlier one, and the acts that did it."""
-    return marked(response, outcome_changes(ledger, season, cluster=cluster, **cut._asdict()))
+    return with_position_header(
+        response, outcome_changes(ledger, season, cluster=cluster, **cut._asdict())
+    )
 
 
 @router.get(
@@ -136,7 +144,9 @@ def overrides_of_season(
     ledger: Asked, response: Response, season: Season, cut: AskedFor, wanted: _Overriding
 ) -> OverridesView:
     """Return who went over whose act, from what to what, and what that changed."""
-    return marked(response, overrides(ledger, wanted._replace(season=season), **cut._asdict()))
+    return with_position_header(
+        response, overrides(ledger, wanted._replace(season=season), **cut._asdict())
+    )
 
 
 @overrides_router.get(
@@ -146,7 +156,7 @@ def all_overrides(
     ledger: Asked, response: Response, cut: AskedFor, wanted: _Overriding
 ) -> OverridesView:
     """Return the overrides of all seasons."""
-    return marked(response, overrides(ledger, wanted, **cut._asdict()))
+    return with_position_header(response, overrides(ledger, wanted, **cut._asdict()))
 
 
 @feed_router.head("/calendars/{season}/{cluster}/{secret}.ics", include_in_schema=False)
@@ -185,13 +195,13 @@ def feed(
     person = subscriber(ledger, season, cluster, secret)
     if person is None or not may_read(ledger, person, ledger.today()):
         raise Unknown("không có lịch nào ở địa chỉ này")
-    answer = calendars.subscribed(ledger, season, cluster)
+    answer = calendars.subscription_calendar(ledger, season, cluster)
     body = ics(answer, ledger_mark(ledger), ledger.regulations.by_id(answer.regulation))
     return Response(
         body,
         headers={
             "Content-Type": MEDIA_TYPE,
             "ETag": f'"{sha256(body).hexdigest()}"',
-            "Last-Modified": format_datetime(changed(answer), usegmt=True),
+            "Last-Modified": format_datetime(last_modified(answer), usegmt=True),
         },
     )

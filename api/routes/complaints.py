@@ -5,7 +5,7 @@ from typing import Annotated
 from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, marked
+from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import READ
 from api.routes.units import Season
 from ledger.kernel.values import Code
@@ -28,4 +28,4 @@ def complaint(
 ) -> ComplaintTold:
     """Return a complaint with its deadlines as of the day asked for, or today."""
     answer = complaints.complaint(ledger, season, complaint, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)

@@ -5,7 +5,7 @@ from typing import Annotated
 from fastapi import Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, marked
+from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import READ
 from api.routes.units import Season
 from ledger.kernel.values import Code, Points
@@ -39,7 +39,7 @@ def disputes_(
     answer = disputes_of_season(
         ledger, season, state=state, turn=turn, cluster=cluster, **cut._asdict()
     )
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -53,7 +53,7 @@ def dispute(
 ) -> DisputeTold:
     """Return a dispute with the history of all its rounds."""
     answer = disputes.dispute(ledger, season, dispute, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -76,7 +76,7 @@ def hearing(
     `points` adds another score to simulate.
     """
     answer = hearing_sheet(ledger, season, dispute, tried=points, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -98,4 +98,4 @@ def hearing_file(
     The result also compares that snapshot with the journal.
     """
     answer = disputes.hearing_file(ledger, season, dispute, round, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)

@@ -11,7 +11,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect, Request
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, QueryCut, Sees, link_next, marked, reader
+from api.asking import Asked, AskedFor, QueryCut, Sees, link_next, reader, with_position_header
 from api.bodies import Route
 from api.contract import NEXT, READ, errors, headers
 from api.heavy_work import FOLLOWING, STOPPING, following
@@ -117,12 +117,12 @@ async def awaited_events(  # noqa: PLR0913 — each is a parameter of the addres
             if not may_wait:
                 response.headers["Retry-After"] = str(_RETRY_SECONDS)
                 return page
-            if not await _moved(request, ledger, page.as_of.position, until):
+            if not await _wait_for_new_head(request, ledger, page.as_of.position, until):
                 return page
             after, resume = 0, page.resume
 
 
-async def _moved(request: Request, ledger: Ledger, head: int, until: float) -> bool:
+async def _wait_for_new_head(request: Request, ledger: Ledger, head: int, until: float) -> bool:
     """Wait until the journal has another head; False if the time is up, or the process stops.
 
     Raises ClientDisconnect as soon as the reader hangs up, which frees its slot.
@@ -166,7 +166,7 @@ def events(  # noqa: PLR0913 — as the route
         }  # fmt: skip
         params = {name: value for name, value in carried_params.items() if value}
         link_next(response, "/v1/events", after=answer.next, limit=limit, **params)
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -210,7 +210,7 @@ def event(
 ) -> EventWhole:
     """Return one event whole, with a person's name for those who may see it."""
     answer = histories.event(ledger, position, **cut._asdict(), to=to)
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.post(
@@ -223,4 +223,4 @@ def event(
 def supposed(ledger: Asked, response: Response, body: Scenario) -> Supposition:
     """Return score, eligibility and standings before and after. Nothing is recorded."""
     answer = what_if(ledger, body)
-    return marked(response, answer)
+    return with_position_header(response, answer)

@@ -13,7 +13,7 @@ from starlette.datastructures import QueryParams
 from starlette.requests import Request
 from starlette.responses import Response, StreamingResponse
 
-from api.asking import Asked, AsOf, api_router, link_next, marked
+from api.asking import Asked, AsOf, api_router, link_next, with_position_header
 from api.contract import NEXT, errors, headers
 from api.downloads import dated_name
 from api.parameters import not_taken
@@ -191,7 +191,7 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
         page = read_page(ledger, feed_request)
         text = _page_text(form, page)
         response = Response(text, media_type=_media(form, accept), headers=_resuming(page.resume))
-        marked(response, page)
+        with_position_header(response, page)
         if page.next is not None:
             carried_params = {
                 "cursor": page.next, "limit": limit or LIMIT,
@@ -208,11 +208,10 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
 
 def _check_parameters(query: QueryParams, feed_request: FeedRequest) -> None:
     """Raise NotServed (422) for parameters of the route that this request has no use for."""
-    accepted_names = (*feed_request.accepted, "format", "decimal")
+    accepted_names = (*feed_request.accepted_parameters, "format", "decimal")
     unused_names = [name for name in query if name not in accepted_names]
-    if (
-        feed_request.after is None and "after" in unused_names
-    ):  # generated clients send 0 to every feed
+    # Generated clients send 0 to every feed.
+    if feed_request.after is None and "after" in unused_names:
         unused_names.remove("after")
     if unused_names:
         raise not_taken(f"luồng {feed_request.name}", unused_names, (), accepted_names)

@@ -6,7 +6,7 @@ from typing import Annotated, NamedTuple
 from fastapi import Depends, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, marked
+from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import READ
 from api.routes.units import Season, Unit
 from ledger.kernel.actors import Role
@@ -102,7 +102,7 @@ def events(
     """Return a page of the events that were asked for, with the figures that each changed."""
     sorting, page = asked
     answer = lists.event_list(ledger, season, wanted, sorting, page=page, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -122,7 +122,9 @@ def late(
 ) -> SeasonDuties:
     """Return who was late and by how much, or what is missing before a day."""
     day: date | None = before
-    return marked(response, duties.season_duties(ledger, season, day, **cut._asdict()))
+    return with_position_header(
+        response, duties.season_duties(ledger, season, day, **cut._asdict())
+    )
 
 
 @router.get(
@@ -133,7 +135,7 @@ def late(
 )
 def changed(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> ChangedAwards:
     """Return the awards whose points are not those that the last act on them went by."""
-    return marked(response, awards.changed_awards(ledger, season, **cut._asdict()))
+    return with_position_header(response, awards.changed_awards(ledger, season, **cut._asdict()))
 
 
 @router.get(
@@ -146,7 +148,7 @@ def asked_to_explain(
     ledger: Asked, response: Response, season: Season, cut: AskedFor
 ) -> InquiryList:
     """Return what inspectors asked, and the reasons given unasked. An open one has no `answers`."""
-    return marked(response, inquiries(ledger, season, **cut._asdict()))
+    return with_position_header(response, inquiries(ledger, season, **cut._asdict()))
 
 
 @router.get(
@@ -169,4 +171,4 @@ def compared(
     """Return a unit's card beside that of another unit, or of another season."""
     second = (other_season or season, other_unit or unit)
     answer = cards.side_by_side(ledger, (season, unit), second, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)

@@ -5,7 +5,7 @@ from typing import Annotated
 from fastapi import Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, marked
+from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import READ, errors
 from api.downloads import dated_name, download
 from api.routes.units import Cluster, Season, Unit
@@ -37,7 +37,7 @@ _InSeason = Annotated[Code | None, Query(description="Chỉ năm thi đua này."
 @router.get("/seasons", operation_id="seasons", summary="Các năm thi đua", responses=errors(403))
 def seasons(ledger: Asked, response: Response) -> Directory:
     """Return all seasons with their clusters, the latest first."""
-    return marked(response, directory(ledger))
+    return with_position_header(response, directory(ledger))
 
 
 @router.get("/clusters", operation_id="clusters", summary="Các cụm, khối", responses=READ)
@@ -45,13 +45,13 @@ def clusters(
     ledger: Asked, response: Response, cut: AskedFor, season: _InSeason = None
 ) -> ClusterList:
     """Return all clusters, or those with members in a season, with their members and leaders."""
-    return marked(response, cluster_list(ledger, season, **cut._asdict()))
+    return with_position_header(response, cluster_list(ledger, season, **cut._asdict()))
 
 
 @router.get("/units", operation_id="units", summary="Các đơn vị", responses=READ)
 def units(ledger: Asked, response: Response, cut: AskedFor, season: _InSeason = None) -> UnitList:
     """Return all units, or the members in a season, with their clusters."""
-    return marked(response, unit_list(ledger, season, **cut._asdict()))
+    return with_position_header(response, unit_list(ledger, season, **cut._asdict()))
 
 
 @router.get(
@@ -64,7 +64,7 @@ def criteria(
     ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
 ) -> CriteriaList:
     """Return the latest version of each criteria set of a cluster."""
-    return marked(response, criteria_list(ledger, season, cluster, **cut._asdict()))
+    return with_position_header(response, criteria_list(ledger, season, cluster, **cut._asdict()))
 
 
 @router.get(
@@ -81,7 +81,7 @@ def unit_lineage(
 ) -> Lineage:
     """Return a unit's predecessors and successors all the way, under the names of their days."""
     answer = lineages.unit_lineage(ledger, unit, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -92,7 +92,7 @@ def unit_lineage(
 )
 def years_of_unit(ledger: Asked, response: Response, unit: Unit, cut: AskedFor) -> YearsOfUnit:
     """Return a unit's results year by year, from its seasons and from papers."""
-    return marked(response, unit_years(ledger, unit, **cut._asdict()))
+    return with_position_header(response, unit_years(ledger, unit, **cut._asdict()))
 
 
 @router.get(
@@ -128,7 +128,7 @@ def body_lineage(
 ) -> Lineage:
     """Return a body's predecessors and successors all the way, under the names of their days."""
     answer = lineages.body_lineage(ledger, body, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -145,4 +145,4 @@ def leadership(
 ) -> ClusterLeadership:
     """Return a cluster's terms, vacancies and delegations, each with the events that made it."""
     answer = leaderships.leadership(ledger, cluster, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)

@@ -21,8 +21,8 @@ from ledger.exports.documents.folder import ZIP, meeting_folder, plain_name
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings, Particulars
 from ledger.exports.documents.parts import PrintedPaper
-from ledger.exports.documents.printing import PDF, printed
-from ledger.exports.documents.word import DOCX, written
+from ledger.exports.documents.printing import PDF, render_pdf
+from ledger.exports.documents.word import DOCX, render_docx
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
@@ -322,9 +322,9 @@ def paper_file(
     if as_ == "docx" and not paper_request.kind.trait.word:
         raise Refused(f"{paper_request.kind.trait.viet} chỉ có bản PDF", field="format")
     body, kind = (
-        (written(paper), DOCX) if as_ == "docx" else (printed(paper, drawing.at), PDF)
+        (render_docx(paper), DOCX) if as_ == "docx" else (render_pdf(paper, drawing.at), PDF)
     )  # fmt: skip
-    name = plain_name(f"{paper_request.kind.trait.viet} {drawing.named(paper_request)}")
+    name = plain_name(f"{paper_request.kind.trait.viet} {drawing.subject_name(paper_request)}")
     return download(
         body,
         kind,

@@ -5,7 +5,7 @@ from typing import Annotated
 from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, api_router, marked
+from api.asking import Asked, api_router, with_position_header
 from api.bodies import Route
 from api.contract import READ, errors
 from api.downloads import download
@@ -28,7 +28,7 @@ _TOML = "application/toml"
 @router.get("/regulations", operation_id="regulations", summary="Các quy định", responses=READ)
 def regulations(ledger: Asked, response: Response) -> RegulationList:
     """Return the regulations that seasons can adopt, shipped and issued."""
-    return marked(response, regulation_list(ledger))
+    return with_position_header(response, regulation_list(ledger))
 
 
 @router.get(
@@ -39,7 +39,7 @@ def regulations(ledger: Asked, response: Response) -> RegulationList:
 )
 def one_regulation(ledger: Asked, response: Response, regulation: _Id) -> RegulationView:
     """Return what the ledger makes of a regulation."""
-    return marked(response, regulation_view(ledger, regulation))
+    return with_position_header(response, regulation_view(ledger, regulation))
 
 
 @router.get(

@@ -5,7 +5,7 @@ from typing import Annotated
 from fastapi import Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, marked
+from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import READ
 from api.routes.units import Season, Unit
 from ledger.kernel.values import Code
@@ -33,7 +33,7 @@ def reprimands(
 ) -> Reprimands:
     """Return the state of each document for each unit that it names, and who has to act."""
     answer = papers.reprimands(ledger, season, cluster=cluster, unit=unit, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -64,4 +64,4 @@ def double_effect(  # noqa: PLR0913, PLR0917 — each is a parameter of the addr
         shortcoming=shortcoming,
         **cut._asdict(),
     )
-    return marked(response, answer)
+    return with_position_header(response, answer)

@@ -5,7 +5,7 @@ from typing import Annotated
 from fastapi import Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AsOf, Sees, api_router, marked
+from api.asking import Asked, AsOf, Sees, api_router, with_position_header
 from api.contract import READ
 from ledger.kernel.values import Code
 from ledger.questions.inspecting import document as documents
@@ -40,7 +40,7 @@ def search(
     as_of: AsOf = None,
 ) -> SearchResult:
     """Return what has these words in its name or number."""
-    return marked(response, searches.search(ledger, q.strip(), as_of=as_of, to=to))
+    return with_position_header(response, searches.search(ledger, q.strip(), as_of=as_of, to=to))
 
 
 @router.get(
@@ -59,7 +59,9 @@ def document(
     ] = None,
 ) -> DocumentView:
     """Return a document with the events that name it."""
-    return marked(response, documents.document(ledger, code, season=season, as_of=as_of))
+    return with_position_header(
+        response, documents.document(ledger, code, season=season, as_of=as_of)
+    )
 
 
 @router.get(
@@ -76,7 +78,7 @@ def person(
     as_of: AsOf = None,
 ) -> PersonView:
     """Return a person by code, with the name for those who may see it."""
-    return marked(response, person_record.person(ledger, person, as_of=as_of, to=to))
+    return with_position_header(response, person_record.person(ledger, person, as_of=as_of, to=to))
 
 
 @router.get(
@@ -91,4 +93,4 @@ def body(
     body: Annotated[Code, Path(description="Mã của đơn vị, cơ quan, Hội đồng hoặc cụm, khối.")],
 ) -> BodyView:
     """Return the names and people of a unit, office, council or cluster."""
-    return marked(response, bodies.body(ledger, body))
+    return with_position_header(response, bodies.body(ledger, body))

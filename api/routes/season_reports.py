@@ -6,7 +6,7 @@ from typing import Annotated, Literal
 from fastapi import Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, marked
+from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import errors
 from api.downloads import dated_name, download
 from api.routes.feeds import expect_csv
@@ -65,5 +65,5 @@ def one_report(
             workbook([report_sheet(answer.report, answer.rows)], as_of), XLSX, name, as_of
         )
     response = Response(answer.model_dump_json(), media_type="application/json")
-    marked(response, answer)
+    with_position_header(response, answer)
     return response

@@ -21,7 +21,7 @@ from api.asking import (
     api_router,
     etag,
     ledger_of,
-    marked,
+    with_position_header,
 )
 from api.contract import READ, Responses, headers
 from ledger.kernel.values import Code
@@ -119,7 +119,7 @@ def explanation(
 ) -> Explanation:
     """Explain a unit's score: return the points of each criterion and the events behind them."""
     answer = explanations.explanation(ledger, season, unit, criterion, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -133,7 +133,7 @@ def eligibility(
 ) -> Eligibility:
     """Return whether a unit is eligible for each award, with the reasons, clauses and events."""
     answer = eligibilities.eligibility(ledger, season, unit, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -149,7 +149,7 @@ def result(
 
     This includes which units received the limited award slots instead.
     """
-    return marked(response, unit_result(ledger, season, unit, **cut._asdict()))
+    return with_position_header(response, unit_result(ledger, season, unit, **cut._asdict()))
 
 
 @router.get(
@@ -163,7 +163,7 @@ def history(
 ) -> History:
     """Return every event about a unit in a season; only authorised readers see people's names."""
     answer = histories.history(ledger, season, unit, **cut._asdict(), to=to)
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -175,7 +175,7 @@ def history(
 def awards(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> AwardRegister:
     """Return the season's award quotas, and each award with its history and rule violations."""
     answer = registers.award_register(ledger, season, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -189,7 +189,7 @@ def standings(
 ) -> Standings:
     """Return the units of a cluster, ranked by their points."""
     answer = places.standings(ledger, season, cluster, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)
 
 
 @router.get(
@@ -216,4 +216,4 @@ def comparison(
         from_season=versions.of_season,
         **cut._asdict(),
     )
-    return marked(response, answer)
+    return with_position_header(response, answer)

@@ -2,7 +2,7 @@
 
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, marked
+from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import READ
 from api.routes.units import Cluster, Season
 from ledger.questions.working_year import year as years
@@ -22,4 +22,4 @@ def year(
 ) -> YearTold:
     """Return what a cluster did in a season, each act with its position."""
     answer = years.year(ledger, season, cluster, **cut._asdict())
-    return marked(response, answer)
+    return with_position_header(response, answer)

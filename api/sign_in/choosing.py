@@ -61,7 +61,7 @@ class Choosing(NamedTuple):
 
     def takes_token(self, request: Request, ledger: Ledger) -> bool:
         """Return whether a token of the demo's issuer counts in a request."""
-        is_direct = not proxied(request)
+        is_direct = not is_proxied(request)
         return {
             "ANYWHERE": True,
             "NO_PROXY": is_direct,
@@ -71,7 +71,9 @@ class Choosing(NamedTuple):
 
     def is_demo(self, ledger: Ledger) -> bool:
         """Return the answer of `demo_only`, cached because every request of a visitor needs it."""
-        return ledger.kept.cached("demo", lambda: self.demo_only(ledger), source=self.demo_only)
+        return ledger.kept.cached_result(
+            "demo", lambda: self.demo_only(ledger), source=self.demo_only
+        )
 
     def is_invented(self, ledger: Ledger) -> bool:
         """Return whether a ledger holds only the demo's seasons, so nothing can be harmed."""
@@ -86,7 +88,7 @@ class Choosing(NamedTuple):
         if not self.is_demo(ledger) or person_choice.has_ended(ledger):
             return _ENDED
         headers = request.headers
-        if proxied(request):
+        if is_proxied(request):
             return _PROXIED
         if self.loopback_only and not _asked_here(headers):
             return _PROXIED
@@ -96,7 +98,7 @@ class Choosing(NamedTuple):
         return "" if keeps_alive or self.is_invented(ledger) else _PROXIED
 
 
-def proxied(request: Request) -> bool:
+def is_proxied(request: Request) -> bool:
     """Return whether a request has signs of a proxy."""
     by_proxies = any(n in _BY_PROXIES or n.startswith("x-forwarded") for n in request.headers)
     return by_proxies or request.scope.get("http_version") == "1.0"

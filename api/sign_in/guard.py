@@ -25,7 +25,7 @@ from api.sign_in.keys import KeysAway
 from api.sign_in.programs import CHALLENGE, navigates, offers_acting_pass, pass_in, pass_opens
 from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
-from ledger.accounts.passes.secret import PREFIX, admitted
+from ledger.accounts.passes.secret import PREFIX, authenticate_pass
 from ledger.acts.policy import may_read
 from ledger.kernel.actors import PASS_IN_USE, ActingPass
 from ledger.ledger import DATABASE_AWAY, Ledger
@@ -165,7 +165,7 @@ class Guard:
         )
         if caller is not None and caller.by_session:
             ledger.kept.look(came)
-        if caller is None or self.identity.outlasted(caller, request, ledger):
+        if caller is None or self.identity.has_choice_ended(caller, request, ledger):
             return None
         return caller._replace(reads=may_read(ledger, caller.person, ledger.today()))
 
@@ -205,7 +205,7 @@ def _program(request: Request, ledger: Ledger, secret: str, came: float) -> Call
     acting = offers_acting_pass(request)
     if reading or acting:
         ledger.kept.look(came)
-        if issue_event := admitted(ledger, secret, reading=reading, acting=acting):
+        if issue_event := authenticate_pass(ledger, secret, reading=reading, acting=acting):
             facts, issuer = issue_event.facts, issue_event.by
             if not facts.acting:
                 # No person's code has a space, so a program has no role and sees no names.
@@ -213,7 +213,7 @@ def _program(request: Request, ledger: Ledger, secret: str, came: float) -> Call
             caller = Caller(
                 issuer.person, by_session=False, chosen=bool(facts.on_trial), reads=True
             )
-            if not request.app.state.identity.outlasted(caller, request, ledger):
+            if not request.app.state.identity.has_choice_ended(caller, request, ledger):
                 return caller._replace(acting_pass=ActingPass(facts.number, issuer))
     if not reading:
         raise Unauthenticated(_NOT_FOR_PASSES if secret.startswith(PREFIX) else NOT_BEARER)

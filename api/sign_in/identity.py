@@ -19,7 +19,7 @@ from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
 from ledger.accounts.local_accounts import LOCAL
 from ledger.kernel.actors import ActingPass
 from ledger.kernel.bilingual import both
-from ledger.kernel.chosen_language import marked
+from ledger.kernel.chosen_language import mark_untranslated
 from ledger.ledger import Ledger
 from ledger.questions.organising import accounts
 from ledger.settings import Settings
@@ -105,7 +105,7 @@ class Identity:
         """Return why a request may not choose a person, in Vietnamese; empty if it may."""
         return self.choosing.refusal(request, ledger) if self.demo else NO_DEMO
 
-    def outlasted(self, caller: Caller | None, request: Request, ledger: Ledger) -> bool:
+    def has_choice_ended(self, caller: Caller | None, request: Request, ledger: Ledger) -> bool:
         """Return whether the caller's person was chosen, and the choice has ended since."""
         if caller is None or not caller.chosen:
             return False
@@ -118,7 +118,7 @@ class Identity:
     def warning(self, ledger: Ledger) -> str:
         """Return a warning for the operator if the demo's tokens open another ledger from afar."""
         is_exposed = self.choosing.tokens == "ANYWHERE" and not self.choosing.is_demo(ledger)
-        return marked(_FROM_AFAR) if is_exposed else ""
+        return mark_untranslated(_FROM_AFAR) if is_exposed else ""
 
     def person(self, ledger: Ledger, issuer: str, subject: str) -> str | None:
         """Return the person to whom a proven account is linked; None if there is none.

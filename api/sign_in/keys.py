@@ -13,7 +13,7 @@ from cryptography.exceptions import UnsupportedAlgorithm
 from joserfc.errors import JoseError
 from joserfc.jwk import Key, KeySet, import_key
 
-from ledger.log.web import OK, NoAnswer, sent
+from ledger.log.web import OK, NoAnswer, send_request
 
 CACHE_SECONDS = 120
 """How long a key that the issuer has withdrawn may still be believed."""
@@ -157,10 +157,10 @@ def keys_at(address: str) -> IssuerKeys:
         raise ValueError(
             f"THIDUA_JWKS phải là một tệp hoặc một địa chỉ https, không phải {address}"
         )
-    return IssuerKeys(lambda: fetched(address))
+    return IssuerKeys(lambda: fetch_in_time(address))
 
 
-def fetched(address: str) -> bytes:
+def fetch_in_time(address: str) -> bytes:
     """Return what is at an address. OSError: nothing was answered, or not all of it in time.
 
     The library's own limit is for each piece that arrives, so the whole is waited for from outside.
@@ -183,7 +183,7 @@ _TOO_SLOW = f"không trả lời xong trong {FETCH_SECONDS} giây"
 def _answer(address: str, until: float) -> bytes | OSError:
     """Return what is at an address, or why it could not be had, in words for the administrator."""
     try:
-        answer = sent(address, seconds=FETCH_SECONDS, until=until, by_proxy=True)
+        answer = send_request(address, seconds=FETCH_SECONDS, until=until, by_proxy=True)
     except (NoAnswer, ImportError, ValueError) as error:  # also a proxy that cannot be used
         return OSError(_TOO_SLOW if time.monotonic() > until else f"không kết nối được: {error}")
     if answer.status != OK:

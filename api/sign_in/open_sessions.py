@@ -45,13 +45,13 @@ _SYSTEMS = {
 def listed(request: Request, ledger: Asked, by: By, ended: str = "") -> Response:
     """Return the caller's open sessions; for an administrator, those of all others as well."""
     present = session_id(own_cookies(request))
-    everybody = sessions.listed(ledger) if _administers(ledger, by.person) else []
+    everybody = sessions.open_sessions(ledger) if _administers(ledger, by.person) else []
     others = [row for row in everybody if row.person != by.person]
     return render(
         request,
         "sign_in/sessions.html",
         Page("Phiên đăng nhập"),
-        own=sessions.listed(ledger, by.person),
+        own=sessions.open_sessions(ledger, by.person),
         others=others,
         roles={p: at_work(ledger, p, ledger.today())[0] for p in {row.person for row in others}},
         present=sessions.mark_of(present) if present else "",
@@ -74,7 +74,9 @@ def end(
     if all_others:
         present = session_id(own_cookies(request))
         own_mark = sessions.mark_of(present) if present else ""
-        marks = [row.mark for row in sessions.listed(ledger, by.person) if row.mark != own_mark]
+        marks = [
+            row.mark for row in sessions.open_sessions(ledger, by.person) if row.mark != own_mark
+        ]
     else:
         marks = [mark]
     owner = None if _administers(ledger, by.person) else by.person

@@ -131,6 +131,6 @@ def _page(  # noqa: PLR0913 — what each of its forms gives back
     if account and account.name and not account.asks_codes:
         address = one_time_codes.address(key, account.name)
         context["picture"] = qr_picture(address)
-        context |= {"key": one_time_codes.written(key), "address": address}
+        context |= {"key": one_time_codes.format_key(key), "address": address}
     status = {Refused: 422, TooSoon: 429}.get(type(answer), 200) if answer else 200
     return render(request, "sign_in/own_account.html", Page("Tài khoản"), status=status, **context)

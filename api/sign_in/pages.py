@@ -58,7 +58,7 @@ def begin(request: Request, ledger: Asked, to: To = "/", again: str = "") -> Res
     except ProviderAway as away:
         return _page(request, ledger, to, wrong=str(away), status=503)
     answer = RedirectResponse(provider_url, 303)
-    _keep(request, answer, attempt.state, attempt.written(), ATTEMPT_SECONDS)
+    _keep(request, answer, attempt.state, attempt.as_cookie(), ATTEMPT_SECONDS)
     return answer
 
 

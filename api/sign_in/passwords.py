@@ -86,7 +86,7 @@ def sign_in(
 @router.get("/invitations/{secret}")
 def invited(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> Response:
     """Return the form of an invitation. Unknown: it cannot be used any more."""
-    account = local_accounts.invited(ledger, secret)
+    account = local_accounts.invited_account(ledger, secret)
     if account is None:
         raise Unknown(_USED)
     person = local_accounts.invited_person(ledger, account)
@@ -107,7 +107,7 @@ def accept(
     code: Typed = "",
 ) -> Response:
     """Use an invitation, and sign the person in."""
-    account = local_accounts.invited(ledger, secret)
+    account = local_accounts.invited_account(ledger, secret)
     if account is None:
         raise Unknown(_USED)
     inputs = {"name": name, "email": email}

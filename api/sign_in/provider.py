@@ -26,7 +26,7 @@ from authlib.oidc.core import CodeIDToken
 from joserfc.errors import JoseError
 
 from api.sign_in.choosing import is_loopback
-from api.sign_in.keys import FETCH_SECONDS, IssuerKeys, KeysAway, fetched
+from api.sign_in.keys import FETCH_SECONDS, IssuerKeys, KeysAway, fetch_in_time
 from api.sign_in.tokens import (
     LEEWAY_SECONDS,
     SUBJECT_LENGTH,
@@ -34,7 +34,7 @@ from api.sign_in.tokens import (
     Keys,
     Subject,
     Unauthenticated,
-    unverified,
+    unverified_parts,
 )
 
 DESCRIPTION = "/.well-known/openid-configuration"
@@ -83,7 +83,7 @@ class Attempt(NamedTuple):
         state, nonce, verifier, target = parts
         return cls(state, nonce, verifier, unquote(target))
 
-    def written(self) -> str:
+    def as_cookie(self) -> str:
         """Return the attempt for a cookie."""
         return "|".join((*self[:3], quote(self.to)))
 
@@ -112,7 +112,9 @@ class Provider:
         Without `keys` they are those that the provider names. ValueError: its address is no https.
         """
         self.issuer = issuer
-        self.keys = keys or IssuerKeys(lambda: fetched(_safe(self._description()["jwks_uri"])))
+        self.keys = keys or IssuerKeys(
+            lambda: fetch_in_time(_safe(self._description()["jwks_uri"]))
+        )
         self._client = client
         self._secret = secret
         self._clock = clock
@@ -126,7 +128,7 @@ class Provider:
 
     def address(self, attempt: Attempt, callback: str, *, again: bool = False) -> str:
         """Return where the browser goes to sign in; `again`: even who is signed in there."""
-        description = self._asked()
+        description = self._usable_description()
         with self._speaking(callback, description) as client:
             address, _ = client.create_authorization_url(
                 description["authorization_endpoint"],
@@ -165,7 +167,7 @@ class Provider:
         The provider then leads back to `callback`.
         """
         try:
-            end = self._asked().get("end_session_endpoint")
+            end = self._usable_description().get("end_session_endpoint")
             if not isinstance(end, str):
                 return None
             _safe(end)
@@ -182,7 +184,7 @@ class Provider:
         In a Basic header, id and secret are form-encoded (RFC 6749, 2.3.1). Some providers do not
         decode them: one that refuses the client is asked once more, with both as they are.
         """
-        description = self._asked()
+        description = self._usable_description()
         with self._speaking(callback, description) as client:
             exchange: Callable[..., Mapping[str, Any]] = partial(
                 client.fetch_token,
@@ -205,9 +207,11 @@ class Provider:
     def _subject(self, id_token: str, nonce: str, token: Mapping[str, Any]) -> Subject:
         """Return the person of an ID token that was made for this client and this attempt."""
         try:
-            header, _ = unverified(id_token)
+            header, _ = unverified_parts(id_token)
             claims = CodeIDToken(
-                dict(Issuer(self.issuer, self._client, self.keys).signed(id_token, header)),
+                dict(
+                    Issuer(self.issuer, self._client, self.keys).verified_claims(id_token, header)
+                ),
                 dict(header),
                 {
                     "iss": {"essential": True, "value": self.issuer},
@@ -249,7 +253,7 @@ class Provider:
             verify=ssl.create_default_context(),  # the roots that `fetched` and letters trust
         )
 
-    def _asked(self) -> Mapping[str, Any]:
+    def _usable_description(self) -> Mapping[str, Any]:
         """Return what the provider says of itself. ProviderAway: it says nothing usable."""
         try:
             return self._description()
@@ -263,7 +267,7 @@ class Provider:
             return cache[1]
         try:
             description = _description(
-                fetched(f"{self.issuer.rstrip('/')}{DESCRIPTION}"), self.issuer
+                fetch_in_time(f"{self.issuer.rstrip('/')}{DESCRIPTION}"), self.issuer
             )
         except OSError, ValueError:
             if cache is None:

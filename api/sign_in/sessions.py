@@ -29,22 +29,24 @@ class BrowserSessions:
         self, person: str, browser: str = "", *, chosen: bool = False, id_token: str = ""
     ) -> str:
         """Return the id of a new session of a person; only its hash is stored."""
-        return sessions.begin(self._kept, person, browser, chosen=chosen, id_token=id_token)
+        return sessions.begin(
+            self._served_ledger, person, browser, chosen=chosen, id_token=id_token
+        )
 
     def person(self, id: str) -> str | None:  # noqa: A002 — the word that fits
         """Return the person of a session; None if it has ended or never existed."""
-        return sessions.person_of(self._kept, id)
+        return sessions.person_of(self._served_ledger, id)
 
     def holder(self, id: str) -> Holder | None:  # noqa: A002 — the word that fits
         """Return whose session it is; None if it has ended or never existed."""
-        return sessions.holder_of(self._kept, id)
+        return sessions.holder_of(self._served_ledger, id)
 
     def end(self, id: str) -> str:  # noqa: A002 — the word that fits
         """End a session; return the ID token of the provider that was kept with it, if any."""
-        return sessions.end(self._kept, id)
+        return sessions.end(self._served_ledger, id)
 
     @property
-    def _kept(self) -> Ledger:
+    def _served_ledger(self) -> Ledger:
         if self.ledger is None:
             raise RuntimeError("no application serves a ledger with these sessions")
         return self.ledger

@@ -114,7 +114,7 @@ class Issuer:
         kid = header.get("kid")
         # Taken before the signature is verified: if new keys come meanwhile, it is verified again.
         keys = self._keys.holding(kid) if isinstance(kid, str | None) else None
-        claims = self.signed(token, header)
+        claims = self.verified_claims(token, header)
         _refuse_other_kinds(header, claims)
         self._check_audience_and_times(claims)
         subject = claims.get("sub")
@@ -148,7 +148,7 @@ class Issuer:
         lagging: Callable[[], str | None] = getattr(self._keys, "lagging", lambda: None)
         return lagging()
 
-    def signed(self, token: str, header: Mapping[str, Any]) -> Mapping[str, Any]:
+    def verified_claims(self, token: str, header: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the claims of a token that a key of this issuer has signed. Unauthenticated."""
         _refuse_other_algorithms(header)
         kid = header.get("kid")
@@ -209,7 +209,7 @@ def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
     for issuer in issuers:
         if (subject := issuer.again(token)) is not None:
             return subject
-    header, claims = unverified(token)
+    header, claims = unverified_parts(token)
     _refuse_other_algorithms(header)
     if _type(header) not in (*TYPES, *GENERAL_TYPES):
         raise Unauthenticated("thẻ không phải là thẻ truy cập (typ)")
@@ -291,7 +291,7 @@ def _of_a_program(claims: Mapping[str, Any]) -> bool:
     )
 
 
-def unverified(token: str) -> tuple[Mapping[str, Any], Mapping[str, Any]]:
+def unverified_parts(token: str) -> tuple[Mapping[str, Any], Mapping[str, Any]]:
     """Return header and claims as they stand, to choose the keys by; none of it is believed yet."""
     if len(token) > TOKEN_BYTES:
         raise Unauthenticated(

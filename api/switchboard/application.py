@@ -22,7 +22,7 @@ from api.heavy_work import OPENING, RETRY_SECONDS, within_share
 from api.incidents import Incidents
 from api.metrics import NO_ROUTE, Metrics
 from api.overview.application import operator_app
-from api.problems import NotServed, answered, problem
+from api.problems import NotServed, problem, problem_response
 from api.routes import acts
 from api.sign_in.identity import LOOPBACK
 from api.switchboard.ledgers import Limits, NotOpened, OpenLedgers, Slot, about, not_opened
@@ -82,13 +82,13 @@ class Switchboard:
         self,
         register: Register,
         *,
-        reported: Incidents | None = None,
+        incidents: Incidents | None = None,
         limits: Limits = Limits(),  # noqa: B008 — it cannot be changed
         operator: Callable[[Register], ASGIApp] = operator_app,
     ) -> None:
         """Take the register. `operator` makes what answers at the service's own host.
 
-        A worker gives `reported`; the first process writes the lines and does the background work.
+        A worker gives `incidents`; the first process writes the lines and does the background work.
         """
         acts.routes()  # built once, and before the first request waits for them
         for pages in ("api.pages", "api.sign_in.pages", "api.desk"):
@@ -98,10 +98,10 @@ class Switchboard:
         service = register.service
         self._register, self._parts = register, SharedParts(register)
         self._own_names = {host_of(service), service.host, *LOOPBACK, ""}
-        self._metrics = Metrics(lambda: None, about=OfRegister(register, self._parts))
-        self.incidents = reported or Incidents(self._faults, clean=service.without_secrets)
+        self._metrics = Metrics(lambda: None, collector=OfRegister(register, self._parts))
+        self.incidents = incidents or Incidents(self._faults, clean=service.without_secrets)
         self.ledgers = OpenLedgers(register, self.incidents, self._metrics, limits)
-        self._rounds = None if reported else Rounds(self.ledgers)
+        self._rounds = None if incidents else Rounds(self.ledgers)
         self._own = own_host(register, self._parts, self._metrics, operator(register))
         self._app = AbsoluteForm(self._by_host)
         self._looking, self._searching = ThreadPoolExecutor(8), ThreadPoolExecutor(1)
@@ -156,10 +156,10 @@ class Switchboard:
         return None
 
     async def _serve(self, slot: Slot, scope: Scope, receive: Receive, send: Send) -> None:
-        self._metrics.asked(slot.listing.name)
+        self._metrics.count_for_ledger(slot.listing.name)
         try:
             with self.ledgers.using(slot), speaking_of(slot.listing.name):
-                app = await self._opened(slot)
+                app = await self._open_app(slot)
                 await within_share(slot.share, app, scope, receive, send)
         except NotOpened:
             await self._refuse(scope, receive, send, 503, _NOT_OPENED)
@@ -167,7 +167,7 @@ class Switchboard:
             self.incidents.report(about(slot.listing.name, "quá tải"), lambda: _CROWDED)
             await self._refuse(scope, receive, send, 503, busy.detail)
 
-    async def _opened(self, slot: Slot) -> ASGIApp:
+    async def _open_app(self, slot: Slot) -> ASGIApp:
         """Return a ledger's application; opening it takes no thread that others need."""
         if slot.app is not None:
             return slot.app
@@ -181,10 +181,10 @@ class Switchboard:
     ) -> None:
         """Answer without a ledger: a plain page for a browser, a problem for a program."""
         headers = _HEADERS | ({"Retry-After": str(RETRY_SECONDS)} if says != _UNKNOWN else {})
-        answer: Response = answered(problem(status, says), headers)
+        answer: Response = problem_response(problem(status, says), headers)
         if "text/html" in Headers(scope=scope).get("accept", ""):
             answer = HTMLResponse(_PAGE.format(_STYLE, escape(says)), status, headers)
-        self._metrics.answered(scope["method"], NO_ROUTE, status, 0.0)
+        self._metrics.count_request(scope["method"], NO_ROUTE, status, 0.0)
         await answer(scope, receive, send)
 
     def _faults(self) -> dict[str, str]:

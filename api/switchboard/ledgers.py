@@ -121,7 +121,7 @@ class OpenLedgers:
             if slot.app is None:
                 last_check = slot.checked
                 recent = last_check and time.monotonic() - last_check.at < self.limits.idle
-                served_ledger = self._served(slot, last_check if recent else None)
+                served_ledger = self._open_ledger(slot, last_check if recent else None)
                 incidents = _Named(slot.listing.name, self._incidents, served_ledger)
                 slot.served, slot.app = (
                     served_ledger,
@@ -133,14 +133,14 @@ class OpenLedgers:
         """Check a ledger for background work, without keeping it open. NotOpened."""
         with self._trying(slot):
             if slot.checked is None:
-                self._served(slot, None).close()
+                self._open_ledger(slot, None).close()
 
     def opened(self) -> list[str]:
         """Return the names of the ledgers that are open."""
         with self._lock:
             return sorted(name for name, slot in self._slots.items() if slot.app)
 
-    def prepared(self) -> list[tuple[Settings, str]]:
+    def checked_ledgers(self) -> list[tuple[Settings, str]]:
         """Return the settings and the owner's address of each ledger that has been checked."""
         with self._lock:
             checks = [slot.checked for slot in self._slots.values()]
@@ -198,7 +198,7 @@ class OpenLedgers:
             return self.register.settings_of(name)
         return self.register.service
 
-    def _served(self, slot: Slot, last_check: CheckedLedger | None) -> ServedLedger:
+    def _open_ledger(self, slot: Slot, last_check: CheckedLedger | None) -> ServedLedger:
         """Open a ledger; check it, unless it is known to be sound."""
         settings = self.register.settings_of(slot.listing.name)
         addresses = last_check.where if last_check else upgraded_addresses(settings)
@@ -210,7 +210,7 @@ class OpenLedgers:
             )
             failing.enter_context(closing(served_ledger))
             if last_check:
-                served_ledger.checked(has_log=last_check.has_log)
+                served_ledger.prepare_to_serve(has_log=last_check.has_log)
             else:
                 log = served_ledger.check(
                     addresses, lambda _, ledger: forget_used(ledger, settings.data)

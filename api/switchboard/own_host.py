@@ -16,7 +16,7 @@ from starlette.types import ASGIApp
 from api.heavy_work import RETRY_SECONDS
 from api.metrics import Metrics, parts_up
 from api.monitoring import is_operator, knows_secret, set_apart
-from api.problems import answered, problem
+from api.problems import problem, problem_response
 from api.routes.open import NotReady, Readiness, Unwell
 from ledger.kernel.patience import within
 from ledger.operations.bootstrap import log_view, promise_file
@@ -54,9 +54,9 @@ class SharedParts:
 
     def faults(self) -> dict[str, str]:
         """Return the causes of what all ledgers lack, by the name of the part."""
-        return {part.value: cause for part, cause in self.shared().items()}
+        return {part.value: cause for part, cause in self.common_faults().items()}
 
-    def shared(self) -> Faults:
+    def common_faults(self) -> Faults:
         """Return what all ledgers lack; while one thread asks, others get the last answer."""
         if time.monotonic() >= self._fresh_until and self._asking.acquire(blocking=False):
             register = self._register
@@ -79,13 +79,13 @@ class SharedParts:
 
     def unwell(self) -> list[ServicePart]:
         """Return the parts that are not well for one ledger or more."""
-        failing = {*self.shared()}.union(*self.of_ledgers().values())
+        failing = {*self.common_faults()}.union(*self.of_ledgers().values())
         if self._reports_fail:
             failing.add(ServicePart.REPORTS)
         return [part for part in ServicePart if part in failing]
 
     def _ask_ledgers(self) -> None:
-        states = self._survey.states(self.shared())
+        states = self._survey.states(self.common_faults())
         self._reports_fail = any(state and state.reports_trouble for state in states.values())
         self._of_ledgers = {
             name: state.unwell if state else self._of_ledgers.get(name, {})
@@ -144,17 +144,19 @@ def own_host(register: Register, parts: SharedParts, counters: Metrics, rest: AS
         """Say whether a proxy may send requests here; one ledger's damage is no reason not to."""
         failing = parts.unwell() if is_operator(request) else ()
         unwell = tuple(Unwell(part=part.code, says=part.value) for part in failing) or None
-        if not (ServicePart.DATABASE in parts.shared() or parts.is_unreadable):
+        if not (ServicePart.DATABASE in parts.common_faults() or parts.is_unreadable):
             return JSONResponse(Readiness(unwell=unwell).model_dump(exclude_none=True))
         says = "Dịch vụ chưa phục vụ được. Nguyên nhân ở đầu ra lỗi của dịch vụ."
         not_ready = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)
-        return answered(not_ready, {"Retry-After": str(RETRY_SECONDS)})
+        return problem_response(not_ready, {"Retry-After": str(RETRY_SECONDS)})
 
     @set_apart
     def metrics(request: Request) -> Response:
         if not knows_secret(request):
             says = "số đo chỉ mở cho chương trình giám sát (THIDUA_MONITOR_SECRET)"
-            return answered(problem(401, says), {"WWW-Authenticate": 'Bearer realm="thidua"'})
+            return problem_response(
+                problem(401, says), {"WWW-Authenticate": 'Bearer realm="thidua"'}
+            )
         content, media_type = counters.written(request.headers.get("accept", ""))
         return Response(content, headers={"Content-Type": media_type})
 

@@ -219,7 +219,7 @@ class _Tended:
             keeper.catch_up()
             says = keeper.trouble()
         except Exception as error:  # noqa: BLE001 — it may be another database that failed
-            says = settings.without_secrets(keeper.explained(error))
+            says = settings.without_secrets(keeper.explain_error(error))
         self.jobs[_REPORTS].trouble = says
         note_reports_trouble(settings.data, says)
         return says is None

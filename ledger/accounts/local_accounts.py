@@ -211,7 +211,7 @@ def invited_person(ledger: Ledger, account: LocalAccount) -> str:
     return link.person if link else ""
 
 
-def invited(ledger: Ledger, secret: str) -> LocalAccount | None:
+def invited_account(ledger: Ledger, secret: str) -> LocalAccount | None:
     """Return the account of an invitation; None if it was used, has ended, or never existed."""
     row = ledger.row(_INVITED, (_hash(secret),))
     return LocalAccount(*row) if row and account_of(ledger, LOCAL, row[0]) else None
@@ -238,7 +238,7 @@ def accept(
     email = email.strip()
     _check_credentials(faults, login, password, again, email)
     faults.refuse()
-    if (guest := invited(ledger, secret)) is None:
+    if (guest := invited_account(ledger, secret)) is None:
         return None
     code_key, _ = _stored_codes(ledger, [guest.id])
     if code_key:
@@ -247,7 +247,7 @@ def accept(
         is_right = step is not None and _first_use(ledger, guest.id, step)
         faults.check(is_right, "không đúng hoặc đã dùng: hãy nhập mã mới", field="code")
         faults.refuse()
-    password_hash = passwords.hashed(password)
+    password_hash = passwords.hash_password(password)
     with ledger.glancing() as connection:
         try:
             row = connection.execute(_ACCEPT, (login, password_hash, _hash(secret))).fetchone()
@@ -275,7 +275,7 @@ def with_password(
     account = IssuerAccount.new(LOCAL, secrets.token_hex(16), person)
     return account.mark, [
         (_LINK_ALL, columns([(*account, email or None)])),
-        (_READY, (account.subject, login, passwords.hashed(password))),
+        (_READY, (account.subject, login, passwords.hash_password(password))),
     ]
 
 
@@ -361,7 +361,7 @@ def change_password(ledger: Ledger, person: str, *, now: str, password: str, aga
     account, faults = _check_password(ledger, person, now)
     passwords.check_new(faults, password, again, account.name or "")
     faults.refuse()
-    ledger.execute(_SET_PASSWORD, (passwords.hashed(password), account.id))
+    ledger.execute(_SET_PASSWORD, (passwords.hash_password(password), account.id))
     sessions.end_all(ledger, person)
 
 

@@ -45,10 +45,10 @@ def step_of(key: bytes, code: str, seconds: float) -> int | None:
     return matching_step
 
 
-def written(key: bytes) -> str:
+def format_key(key: bytes) -> str:
     """Return a key as people type it into an app.
 
-    >>> written(b"12345678901234567890")
+    >>> format_key(b"12345678901234567890")
     'GEZD GNBV GY3T QOJQ GEZD GNBV GY3T QOJQ'
     """
     text = b32encode(key).decode()

@@ -53,7 +53,7 @@ def check_new(faults: Faults, password: str, repetition: str, *personal_words: s
     )
 
 
-def hashed(password: str) -> str:
+def hash_password(password: str) -> str:
     """Return what is stored of a password."""
     return _HASHER.hash(plain(password))
 

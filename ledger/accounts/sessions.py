@@ -104,7 +104,7 @@ def end(ledger: Ledger, id: str) -> str:  # noqa: A002 — the word that fits
 
 def end_marked(ledger: Ledger, mark: str, person: str | None = None) -> bool:
     """End a listed session, of this person if one is given; say whether there was one."""
-    if not any(session.mark == mark for session in listed(ledger, person)):
+    if not any(session.mark == mark for session in open_sessions(ledger, person)):
         return False
     _end(ledger, bytes.fromhex(mark))
     return True
@@ -115,7 +115,7 @@ def end_all(ledger: Ledger, person: str | None = None) -> None:
     ledger.execute(_END_ALL, (person,))
 
 
-def listed(ledger: Ledger, person: str | None = None) -> list[OpenSession]:
+def open_sessions(ledger: Ledger, person: str | None = None) -> list[OpenSession]:
     """Return the open sessions, of one person or of all; the last one used comes first."""
     return [OpenSession(*row) for row in ledger.rows(_LISTED, (person,))]
 

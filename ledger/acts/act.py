@@ -24,7 +24,7 @@ from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create
 from ledger.acts.consequences import consequences
 from ledger.acts.context import ActContext
 from ledger.acts.days import day_fields, in_order, not_behind, overruling_nothing
-from ledger.acts.judging import judged
+from ledger.acts.judging import run_decisions
 from ledger.acts.needed import NeededWhen, Reason, list_needed
 from ledger.acts.offering import ALWAYS, OFFERS, Offering, offer_of
 from ledger.acts.policy import TABLE, Entering, PolicyRow, Right, Scope
@@ -158,10 +158,10 @@ class Desk(ActContext):
             Moved: Another stream that the command relied on has changed. `put` then retries.
         """
         void = set[int]()
-        date_checked = acts if gathered else [self._in_order(act, void) for act in acts]
+        date_checked = acts if gathered else [self._with_date_checks(act, void) for act in acts]
         if self.faults:
             with self.faults.at():
-                judged(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
+                run_decisions(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
             self.faults.refuse()
         derived_acts, read_versions = (
             ([], {}) if gathered else consequences(self, date_checked, unflagged)
@@ -184,10 +184,10 @@ class Desk(ActContext):
             raise
         except Refused, Conflict:
             if len(acts) > 1:
-                judged(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
+                run_decisions(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
             raise
 
-    def _in_order(self, act: Act[Any], void: set[int]) -> Act[Any]:
+    def _with_date_checks(self, act: Act[Any], void: set[int]) -> Act[Any]:
         """Wrap a decision with checks that its events' effective dates are in order.
 
         An event must not be dated before an event that it follows or, except in a replay, one that
@@ -262,7 +262,7 @@ class Action:
         """Return the names of the URL path parameters, in order."""
         return _parameters(self.path)
 
-    def barred(self, ledger: Ledger, scope: Scope) -> WrongStage | None:
+    def unavailable_error(self, ledger: Ledger, scope: Scope) -> WrongStage | None:
         """Return an error if this command is unavailable in `scope`, or None if it is available.
 
         It is unavailable if the regulation in force has no such procedure, if a reviewer must first
@@ -295,7 +295,7 @@ class Action:
             )
         return None
 
-    def located(self, path: Mapping[str, Any]) -> dict[str, Any]:
+    def parse_path(self, path: Mapping[str, Any]) -> dict[str, Any]:
         """Parse the URL path parameters into their types. Raise `Unknown` if one is invalid."""
         path_values = {}
         for name in self.parameters:
@@ -511,7 +511,7 @@ def carry_out(
     """
     ledger, mandate, scope, faults = desk.ledger, desk.mandate, desk.scope, desk.faults
     versions = versions_seen(action, ledger, path_values, version)
-    if refusal := action.barred(ledger, scope):
+    if refusal := action.unavailable_error(ledger, scope):
         raise refusal
     mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, versions=versions)

@@ -8,10 +8,10 @@ from ledger.acts.act import ACTIONS, ENVELOPE, Action
 from ledger.acts.policy import TABLE
 from ledger.acts.standing_in import entered_rights
 from ledger.acts.typed_fields import body_schema, option_of, path_from
-from ledger.english.descriptions import described
+from ledger.english.descriptions import translate_description
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Receipt
-from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.fields import Called, marks_in
 from ledger.kernel.json_input import Schema
 
@@ -78,8 +78,10 @@ def list_of_acts() -> Iterator[str]:
         groups[_SUBJECTS[ACTIONS[name].function.__module__.split(".")[2]]].append(name)
     column = max(map(len, ACTIONS))
     for heading, names in groups.items():
-        yield joined("", (heading, ":"))
-        yield from (joined("  ", ("", n.ljust(column), phrase(ACTIONS[n].says))) for n in names)
+        yield join_messages("", (heading, ":"))
+        yield from (
+            join_messages("  ", ("", n.ljust(column), phrase(ACTIONS[n].says))) for n in names
+        )
         yield ""
     yield phrase("Ai được làm, các mục và ví dụ: thidua act VIỆC --help")
 
@@ -88,10 +90,10 @@ def help_of(action: Action) -> Iterator[str]:
     """Yield what an act is, who may submit it, its fields and an example."""
     schema = body_schema(action.name)
     fields, required_names = schema["properties"], schema.get("required", ())
-    yield joined(": ", (action.name, phrase(action.says)))
+    yield join_messages(": ", (action.name, phrase(action.says)))
     yield from ("", phrase("Ai được làm (--as NGƯỜI:ĐƠN_VỊ:VAI_TRÒ):"))
     for right in action.may:
-        description = joined(", ", (phrase(right.viet), phrase(right.whose)))
+        description = join_messages(", ", (phrase(right.viet), phrase(right.whose)))
         yield _help_row(right.role.value if right.role else "", description)
     names_body = any(right.behalf for right in action.may)
     if entered_rights(TABLE[action.name], action.may) and not names_body:
@@ -121,7 +123,7 @@ def help_of(action: Action) -> Iterator[str]:
         yield phrase("Ví dụ, trên năm mẫu đã nạp (thidua season sample --flat):")
     else:
         yield phrase("Ví dụ; hãy thay bằng các mã trong sổ của mình:")
-    yield joined("", ("  ", example_of(action)))
+    yield join_messages("", ("  ", example_of(action)))
 
 
 def example_of(action: Action) -> str:
@@ -138,7 +140,7 @@ def example_of(action: Action) -> str:
         value = _as_option_value(field, field["examples"][0])
         words += option_of(name), both(shlex.quote(value), shlex.quote(prefer_english(value)))
     role = next((right.role.value for right in action.may if right.role), "MEMBER")
-    return joined(" ", [*words, "--as", phrase("NGƯỜI:ĐƠN_VỊ:{role}", role=role)])
+    return join_messages(" ", [*words, "--as", phrase("NGƯỜI:ĐƠN_VỊ:{role}", role=role)])
 
 
 def next_steps(action: Action, path: Mapping[str, str], receipt: Receipt) -> Iterator[str]:
@@ -163,10 +165,10 @@ def _as_option_value(field: Schema, example: object) -> str:
         case dict():
             members = field["properties"]
             pairs = (
-                joined("=", (name, _as_option_value(members[name], example[name])))
+                join_messages("=", (name, _as_option_value(members[name], example[name])))
                 for name in example
             )
-            return joined(",", pairs)
+            return join_messages(",", pairs)
         case str() if not example.isascii():
             return both(example, prefer_english(phrase(field["title"])))
     return str(example).lower() if isinstance(example, bool) else str(example)
@@ -189,11 +191,11 @@ def _describe_field(field: Schema) -> str:
     choices = codes or forms.get(item.get("format") or item.get("type", ""), [])
     shows_choices = not all(f"{code}: " in hint for code in choices)
     parts = (
-        joined("", (phrase(field["title"]), ".")),
-        both(hint, described(hint)),
+        join_messages("", (phrase(field["title"]), ".")),
+        both(hint, translate_description(hint)),
         f"[{'|'.join(dict.fromkeys(choices))}]" * shows_choices,
     )
-    return joined(" ", filter(None, parts))
+    return join_messages(" ", filter(None, parts))
 
 
 def _help_row(name: str, says: str) -> str:

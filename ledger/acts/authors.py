@@ -36,7 +36,7 @@ def remedies(
 
     Only rights are judged, not the act's other rules. `command` makes a command from its words.
     """
-    path_values = action.located(path)
+    path_values = action.parse_path(path)
     today = ledger.today()
     fields = dict(with_default_day(ledger, action.name, path_values, body)[0])
     day = fields["on"] or today

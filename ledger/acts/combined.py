@@ -25,7 +25,7 @@ from pydantic import ValidationError
 from ledger.acts.act import ACTIONS, ENVELOPE, Desk, carry_out, scope_named
 from ledger.acts.judging import dry_run
 from ledger.acts.policy import TABLE
-from ledger.acts.standing_in import authorised
+from ledger.acts.standing_in import authorise
 from ledger.acts.steps import holders
 from ledger.journal.journal import Act, Decided, Journal, Mandate, Receipt
 from ledger.journal.overlay import Overlay
@@ -137,19 +137,19 @@ class Combined:
                 )
             except ValidationError:
                 raise Refused(f"quá nhiều dòng cho việc «{action.says}»") from None
-            path_values = action.located(arguments)
+            path_values = action.parse_path(arguments)
             fields = {field: value for field, value in request if field not in ENVELOPE}
             scope = replace(
                 scope_named(action, part.ledger, path_values, fields, mandate), act=name
             )
             may = holders(scope, name)
-            mandate = authorised(part.ledger, TABLE[name], may, mandate, scope, fields)
+            mandate = authorise(part.ledger, TABLE[name], may, mandate, scope, fields)
             paper = self._desk.mandate.source or (part_mandate.source if part_mandate else None)
             mandate = replace(mandate, source=paper)  # one paper for all parts
             carry_out(action, replace(part, mandate=mandate, scope=scope), path_values, fields)
 
     @contextmanager
-    def supposed(self) -> Iterator[Desk]:
+    def stand_in_part(self) -> Iterator[Desk]:
         """Return the context of a part that stands in for a refused one: its errors do not count.
 
         So what depends on it is checked too. The act is refused in any case.

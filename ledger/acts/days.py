@@ -19,14 +19,14 @@ from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, Sco
 from ledger.aggregates.scorecard.movements import starts_from
 from ledger.journal.journal import Decided, Mandate
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event, State, standing
 from ledger.kernel.refusals import LedgerError, Path, Refused
 from ledger.kernel.values import LAST_POSITION, DayMark, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.inversions import Inversion, inversions, stated_day
 from ledger.projections.projection import kind_of
-from ledger.questions.awarding.ground_conflicts import quoted
+from ledger.questions.awarding.ground_conflicts import quote_with_position
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
 
@@ -185,7 +185,7 @@ def overruling_nothing[S: State](
                     f". {_reordering_advice(later)}",
                     f"Event {later[-1].position}, of a later day, is in the way.",
                 )
-                refused.tell([*others, last._replace(says=extended(last.says, after=path))])
+                refused.tell([*others, last._replace(says=extend_message(last.says, after=path))])
             raise
         for event in events_of(events):
             if type(event) is EnteredInError:
@@ -220,7 +220,7 @@ def overrules(inversion: Inversion) -> Refused:
     return Refused(
         both(
             f"việc ngày {viet_day(day)} không thay được việc đã ghi của ngày {viet_day(its_day)}: "
-            f"{quoted(later[-1])}. {_reordering_advice(later)}",
+            f"{quote_with_position(later[-1])}. {_reordering_advice(later)}",
             f"An act of {day} cannot replace event {later[-1].position}, of the later day "
             f"{its_day}.",
         ),
@@ -285,7 +285,7 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
         raise Refused(
             both(
                 f"ngày {viet_day(day)} đứng trước ngày {viet_day(before)} của việc phải có trước: "
-                f"{quoted(earlier)}",
+                f"{quote_with_position(earlier)}",
                 f"{day} is before event {earlier.position} ({earlier.topic}), which must come "
                 "first.",
             ),

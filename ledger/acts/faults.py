@@ -102,7 +102,7 @@ def lacking(body: BaseModel) -> Iterator[Fault]:
             yield Fault(mark.says, path=(name,), code=mark.code)
 
 
-def placed(
+def locate_faults(
     body: BaseModel, faults: Iterable[Fault], address: Sequence[str] = ()
 ) -> tuple[Fault, ...]:
     """Return errors with the places in the body or the path that they are about.

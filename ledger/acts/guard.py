@@ -89,7 +89,7 @@ def allows(ledger: Ledger, actor: Actor, act: str, place: GuardedPlace) -> bool:
 def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
     """Return whether regulation, season and stage allow an act today, whoever puts it."""
     action, offer = ACTIONS[act], ACTIONS[act].offer
-    if (scope := _scope(ledger, action, place)) is None or action.barred(ledger, scope):
+    if (scope := _scope(ledger, action, place)) is None or action.unavailable_error(ledger, scope):
         return False
     if (matter := matter_at(ledger, action, place)) is not None:
         return matter_takes(action, matter, scope.rules)
@@ -176,13 +176,13 @@ def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
         except Unknown:
             return None
 
-    return ledger.kept.cached(("scope", ledger.today(), *codes.items()), ask)
+    return ledger.kept.cached_result(("scope", ledger.today(), *codes.items()), ask)
 
 
 def _has_right(ledger: Ledger, actor: Actor, represented_body: str, on: date, scope: Scope) -> bool:
     act = str(scope.act)
     may = holders(scope, act)
-    credentials = ledger.kept.cached(
+    credentials = ledger.kept.cached_result(
         ("holds", actor, on), lambda: Credentials.of(ledger, actor, on)
     )
     if scope.council is None and "council" in ACTIONS[act].names:  # a clerk will choose its own
@@ -208,7 +208,7 @@ def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterato
     if scope.unit and "unit" in action.parameters:
         stream = Scorecard.stream_id(season, scope.unit)
         fold = partial(ledger.state, Scorecard, season, scope.unit)
-        yield ledger.kept.cached(("folded", stream), fold)
+        yield ledger.kept.cached_result(("folded", stream), fold)
     elif cluster := scope.cluster:
         units = units_handled(ledger, scope, ledger.today())
 
@@ -221,4 +221,4 @@ def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterato
             ]
 
         streams = [Scorecard.stream_id(season, unit) for unit in units]
-        yield from ledger.kept.cached(("cards", *streams), ask)
+        yield from ledger.kept.cached_result(("cards", *streams), ask)

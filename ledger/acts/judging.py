@@ -22,7 +22,7 @@ class Judging(Overlay):
 
     def record(self, acts: Sequence[Act[Any]], **_: object) -> Receipt:
         """Run the decisions; Refused and Conflict contain all their errors."""
-        judged(acts, self.histories([act.stream for act in acts]))
+        run_decisions(acts, self.histories([act.stream for act in acts]))
         raise Sound
 
     def begin_entries(self, *_: object, **__: object) -> Receipt:
@@ -102,7 +102,7 @@ def dry_run(journal: Journal, acts: Sequence[Act[Any]], base_mandate: Mandate) -
     recorded_at += timedelta(microseconds=1)
     versions = {stream: len(history) for stream, history in histories.items()}
     events: list[AnyRecorded] = []
-    decisions = judged(acts, histories)
+    decisions = run_decisions(acts, histories)
     for act, outcome in zip(acts, decisions, strict=True):
         mandate = act.under(base_mandate)
         for draft in outcome:
@@ -134,7 +134,7 @@ def dry_run(journal: Journal, acts: Sequence[Act[Any]], base_mandate: Mandate) -
     return DryRun(decisions, events, histories)
 
 
-def judged(
+def run_decisions(
     acts: Sequence[Act[Any]], histories: Mapping[str, Sequence[AnyRecorded]]
 ) -> list[Sequence[Decided]]:
     """Return what each act decides on its stream; all refusals are raised together."""

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from ledger.acts.policy import TABLE
 from ledger.acts.rights import Right
 from ledger.english import english
-from ledger.english.descriptions import described
+from ledger.english.descriptions import translate_description
 from ledger.kernel.actors import Role
 
 NOTHING_TO_PUT = (Role.FEED_CONSUMER,)
@@ -46,8 +46,8 @@ def _lines() -> Iterator[str]:
     yield "| Act | Name | Name on the pages | Clause | Path | Who may |"
     yield "|---|---|---|---|---|---|"
     for act, row in sorted(TABLE.items()):
-        roles = "; ".join(map(_in_english, row.may)) or described(row.who)
-        clause, path = row.clause or "—", described(row.path)
+        roles = "; ".join(map(_in_english, row.may)) or translate_description(row.who)
+        clause, path = row.clause or "—", translate_description(row.path)
         yield f"| `{act}` | {english(row.says)} | {row.says} | {clause} | `{path}` | {roles} |"
 
 

@@ -48,7 +48,7 @@ from ledger.questions.awarding.ground_conflicts import (
     ground_conflicts,
     on_other_criteria,
     out_of_order,
-    quoted,
+    quote_with_position,
 )
 from ledger.questions.disagreements.disputed import adjusted_after_keeping, keeping_decisions
 
@@ -360,7 +360,7 @@ def _on_stream_conflicts(valid: Sequence[AnyRecorded], first: int) -> Iterator[s
             if not days_of(old) and min(days_of(new), default=old.on) < old.on:
                 yield (
                     both(
-                        f"Việc này thay cho {quoted(old)}, được ghi ngày "
+                        f"Việc này thay cho {quote_with_position(old)}, được ghi ngày "
                         f"{viet_day(old.on)} mà không "
                         "nêu ngày làm. Hãy xem việc nào có sau",
                         f"This replaces event {old.position}, which states no day. Check which "
@@ -376,7 +376,8 @@ def _on_stream_conflicts(valid: Sequence[AnyRecorded], first: int) -> Iterator[s
                 new.facts.document, old.facts.document
             ):
                 yield both(
-                    f"Văn bản này đã được ghi: {quoted(old)}. Hãy xem có ghi trùng không",
+                    "Văn bản này đã được ghi: "
+                    f"{quote_with_position(old)}. Hãy xem có ghi trùng không",
                     f"This document is already recorded (event {old.position}). Check for a "
                     "duplicate.",
                 )

@@ -2,8 +2,8 @@
 
 Acts are denied by default: on the act's date, the author must hold one of the rights in its row. A
 HEAD or DEPUTY is a member of the unit that leads the cluster; every other role is granted to the
-person by an event. A body that serves councils acts only in their affairs. `held` decides from
-given facts; `require` reads the facts and calls it.
+person by an event. A body that serves councils acts only in their affairs. `right_held` decides
+from given facts; `require` reads the facts and calls it.
 """
 
 from collections.abc import Collection, Mapping
@@ -17,7 +17,7 @@ from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import Held, RoleBinding
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet_day
@@ -40,11 +40,11 @@ __all__ = [
     "Scope",
     "acts_as",
     "councils_served",
-    "held",
     "holds_role",
     "may_read",
     "require",
     "resolve",
+    "right_held",
 ]
 
 NO_BODIES = frozenset({*LEADS, Role.MEMBER, Role.COUNCIL})
@@ -113,7 +113,7 @@ TABLE: dict[str, PolicyRow] = {
 """The policy table; each act adds its row when it is defined."""
 
 
-def held(
+def right_held(
     may: tuple[Right, ...],
     actor: Actor,
     on: date,
@@ -212,12 +212,12 @@ def _in_cluster(right: Right, actor: Actor, on: date, scope: Scope) -> bool:
         return actor.body in cluster.roster(scope.day(on))
     return not right.delegated or any(
         delegation.deputy == actor.body
-        for delegation in cluster.delegated(on, scope.season, scope.act)
+        for delegation in cluster.delegations_in_force(on, scope.season, scope.act)
     )
 
 
 class Credentials(NamedTuple):
-    """The facts by which somebody holds rights in a role on a day; see `held`."""
+    """The facts by which somebody holds rights in a role on a day; see `right_held`."""
 
     by: Actor
     on: date
@@ -240,7 +240,7 @@ class Credentials(NamedTuple):
     def right(self, may: tuple[Right, ...], scope: Scope) -> Right | None:
         """Return the right by which they may submit an act; None if there is none."""
         actor, on, roles, standing, serves, is_void = self
-        return None if is_void else held(may, actor, on, scope, roles, standing, serves)
+        return None if is_void else right_held(may, actor, on, scope, roles, standing, serves)
 
 
 def require(
@@ -267,10 +267,10 @@ def require(
         )
     rights = [r for r in may if r.of != "roles" or _is_role_event(scope)]
     holder_names = (
-        ", ".join(dict.fromkeys(r.called(scope.rules.names) for r in rights))
+        ", ".join(dict.fromkeys(r.describe(scope.rules.names) for r in rights))
         or "không ai qua giao diện này"
     )
-    if _is_other_council(scope, serves) and held(may, actor, on, scope, roles, standing):
+    if _is_other_council(scope, serves) and right_held(may, actor, on, scope, roles, standing):
         raise NotAllowed(
             both(
                 f"ngày {viet_day(on)} {actor.body} phục vụ Hội đồng "
@@ -291,7 +291,9 @@ def require(
         f"{actor.body}:{actor.role.value} may not do this on {on}.",
     )
     raise NotAllowed(
-        extended(denial, after=extended(reason, after=_own_delegations(may, actor, scope))),
+        extend_message(
+            denial, after=extend_message(reason, after=_own_delegations(may, actor, scope))
+        ),
         under=clause,
         expected=expected,
         first_act=giving_act(actor, on, scope, roles) if actor.role in expected else None,
@@ -342,7 +344,7 @@ def in_whose_stead(
     if right.delegated and scope.cluster_state is not None:
         return next(
             delegation.head
-            for delegation in scope.cluster_state.delegated(on, scope.season, scope.act)
+            for delegation in scope.cluster_state.delegations_in_force(on, scope.season, scope.act)
             if delegation.deputy == actor.body
         )
     if right.behalf is None:
@@ -356,7 +358,7 @@ def in_whose_stead(
                 code="not-taken",
             )
         return None
-    whom = right.behalf.called(scope.rules.names)
+    whom = right.behalf.describe(scope.rules.names)
     if named_body is None:
         if right.behalf.required:
             raise Refused(

@@ -122,16 +122,16 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
     by: Actor,
     command: str | None,
     marks: Sequence[str],
-    beside: Sequence[Write] = (),
+    extra_writes: Sequence[Write] = (),
     along: Sequence[Act[Any]] = (),
-    planned: PlanBasis | None = None,
+    plan_basis: PlanBasis | None = None,
 ) -> Receipt:
-    """Record an act and rows `beside` it in one transaction, if its events are those of `marks`.
+    """Record an act and `extra_writes` in one transaction, if its events are those of `marks`.
 
     `along` are decisions on other streams, whose events follow those of the act.
     Conflict: it would record other events now, or its plan is outdated; nothing was recorded.
     """
-    journal = RecordingAsSeen(ledger.journal, marks, beside, along, planned)
+    journal = RecordingAsSeen(ledger.journal, marks, extra_writes, along, plan_basis)
     return put(ledger.over(journal), name, path, body, by=by, command=command)
 
 

@@ -27,9 +27,9 @@ class Behalf(NamedTuple):
     @property
     def viet(self) -> str:
         """Return the text for the policy matrix."""
-        return self.called({})
+        return self.describe({})
 
-    def called(self, names: Mapping[Any, str]) -> str:
+    def describe(self, names: Mapping[Any, str]) -> str:
         """Describe in Vietnamese for whom one may act, using a regulation's `names` for bodies."""
         body_names = [names.get("COUNCIL", "Hội đồng TĐKT")] if self.council else []
         body_names += [names.get(kind.value, kind.viet) for kind in self.kinds]
@@ -58,9 +58,9 @@ class Right(NamedTuple):
     @property
     def viet(self) -> str:
         """Return who has the right, in words that are true for any office."""
-        return self.called({})
+        return self.describe({})
 
-    def called(self, names: Mapping[Any, str]) -> str:
+    def describe(self, names: Mapping[Any, str]) -> str:
         """Return who has the right, with the names that a regulation gives to bodies."""
         if self.role is None:
             return "chính cơ quan, đơn vị đã ghi, với cùng vai trò"
@@ -69,7 +69,7 @@ class Right(NamedTuple):
         if self.delegated:
             return f"{self.role.viet} khi được ủy quyền"
         role_name = names.get(self.role.value, self.role.viet)
-        return f"{role_name} ({self.behalf.called(names)})" if self.behalf else role_name
+        return f"{role_name} ({self.behalf.describe(names)})" if self.behalf else role_name
 
     @property
     def whose(self) -> str:

@@ -78,7 +78,7 @@ def _roles_at(ledger: Ledger, body: str) -> list[Role]:
     return [*LEADS, Role.MEMBER, *office_roles, Role.SCORER]
 
 
-def authorised(
+def authorise(
     ledger: Ledger,
     row: PolicyRow,
     may: tuple[Right, ...],
@@ -109,7 +109,7 @@ def authorised(
             )
         if named_body and proxy_rights and all(right.role is not submitter.role for right in may):
             holder_names = ", ".join(
-                dict.fromkeys(right.called(scope.rules.names) for right in proxy_rights)
+                dict.fromkeys(right.describe(scope.rules.names) for right in proxy_rights)
             )
             raise NotAllowed(
                 both(

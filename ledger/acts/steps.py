@@ -80,9 +80,8 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     if act == "criteria.issue" and not rules.is_shipped:
         may = (*may, *_ISSUERS)
     if not rules.scoring.review:
-        remaining_rights = (
-            right for right in may if right.role not in LEADS or right.of != "unit"
-        )  # nobody's in their stead
+        # Nobody's in their stead.
+        remaining_rights = (right for right in may if right.role not in LEADS or right.of != "unit")
         substitute = _FOR_ANY if _FOR_ANY in may else STANDING_BODY
         may = tuple(
             dict.fromkeys(
@@ -108,7 +107,7 @@ def scopes_of(ledger: Ledger, actor: Actor, seasons: Iterable[str]) -> tuple[Sco
         return tuple(resolve(ledger, codes, today, strict=False) for codes in targets)
 
     key = ("scopes", today, season_codes or (actor.body, actor.role))
-    return ledger.kept.cached(key, ask)
+    return ledger.kept.cached_result(key, ask)
 
 
 def present_scopes(ledger: Ledger, actor: Actor) -> tuple[Scope, ...]:

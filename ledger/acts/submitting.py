@@ -28,21 +28,21 @@ from ledger.acts.act import (
 )
 from ledger.acts.correcting.in_place import correct
 from ledger.acts.correcting.late_papers import as_copied, at_its_day, unless_counted_twice
-from ledger.acts.correcting.replaying import renumbered
+from ledger.acts.correcting.replaying import renumber
 from ledger.acts.damaged_texts import damaged_texts
 from ledger.acts.days import after, ahead
 from ledger.acts.default_day import with_default_day
-from ledger.acts.faults import lacking, placed
+from ledger.acts.faults import lacking, locate_faults
 from ledger.acts.judging import Judging, Sound, judging
 from ledger.acts.kept_files import unkept_files
 from ledger.acts.notices import notices_on
 from ledger.acts.policy import TABLE, Scope
-from ledger.acts.standing_in import authorised, check_paper
+from ledger.acts.standing_in import authorise, check_paper
 from ledger.acts.steps import holders
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.fields import fields_with
 from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, NotAllowed, Refused, Stale
 from ledger.ledger import Ledger
@@ -98,7 +98,7 @@ def put(
     )
     if first := ledger.journal.first_answer(mandate, content):
         return _with_own_events_first(first)
-    path_values, body = _with_current_positions(ledger, action.located(path), body)
+    path_values, body = _with_current_positions(ledger, action.parse_path(path), body)
     body, day_notice = with_default_day(ledger, name, path_values, body)
     if day_notice and (day := vars(body)["on"]):
         mandate = replace(mandate, on=day, dated=True)
@@ -112,7 +112,7 @@ def put(
             return _with_own_events_first(first)
         if day_notice and (isinstance(error, NotAllowed) or error.field == "on"):
             *others, last = error.errors
-            says = extended(last.says, after=extended(day_notice, before=". "))
+            says = extend_message(last.says, after=extend_message(day_notice, before=". "))
             error.tell([*others, last._replace(says=says)])
         raise
     if day_notice:
@@ -146,7 +146,7 @@ def _with_current_positions(
         for name, position in in_path.items()
         if position in new_positions
     }
-    return path_values, renumbered(body, new_positions) if new_positions else body
+    return path_values, renumber(body, new_positions) if new_positions else body
 
 
 class _Request(NamedTuple):
@@ -263,7 +263,7 @@ def _decide(request: _Request, desk: Desk) -> Receipt:
     action, ledger, mandate, scope = request.action, desk.ledger, desk.mandate, desk.scope
     row = TABLE[action.name]
     try:
-        mandate = authorised(
+        mandate = authorise(
             ledger, row, holders(scope, action.name), mandate, scope, request.fields
         )
     except NotAllowed as denial:
@@ -288,7 +288,7 @@ def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed
         may = holders(desk.scope, name)
         try:
             with suppress(Refused):  # the right exists, and something else is lacking
-                authorised(
+                authorise(
                     desk.ledger, TABLE[name], may, redated_mandate, desk.scope, request.fields
                 )
         except NotAllowed:
@@ -310,7 +310,7 @@ def _add_field_paths(answer: LedgerError, request: _Request) -> None:
     if not isinstance(answer, Refused | Conflict) or isinstance(answer, Stale | Moved):
         return
     body = request.body
-    errors = placed(body, [*answer.errors, *lacking(body)], request.action.parameters)
+    errors = locate_faults(body, [*answer.errors, *lacking(body)], request.action.parameters)
     if len(errors) == len(answer.errors):
         answer.errors = errors  # no error was added, so the message still applies
     else:

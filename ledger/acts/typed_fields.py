@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 from ledger.acts.act import ACTIONS, Action
 from ledger.english.phrases import phrase
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, extended, prefer_english
+from ledger.kernel.bilingual import both, extend_message, prefer_english
 from ledger.kernel.events import STREAMS
-from ledger.kernel.json_input import Schema, field_name, shown
+from ledger.kernel.json_input import Schema, field_name, printable_excerpt
 from ledger.kernel.refusals import Fault, Invalid, LedgerError
 from ledger.rulebook.total_line import TOTAL_LINE
 
@@ -56,7 +56,7 @@ def typed_request(
         says = phrase(
             "thừa «{word}»: hãy đưa các mục bằng tùy chọn, hoặc bằng một tệp JSON; giá trị có dấu "
             "cách phải ở trong dấu nháy",
-            word=shown(extra[0]),
+            word=printable_excerpt(extra[0]),
         )
         raise Invalid(says)
     body = _record(body_schema(action.name), fields, path.get("season"))
@@ -75,13 +75,15 @@ def _at_option(fault: Fault) -> Fault:
         option = phrase("--attach {field}=TỆP", field=".".join(map(str, fault.path[:-1])))
         says = both(says, "Attach the signed copy.")
     before = both(f"{option}: ", f"{prefer_english(option)}:")
-    return fault._replace(says=extended(says, before=before), path=())
+    return fault._replace(says=extend_message(says, before=before), path=())
 
 
 def action_named(name: str) -> Action:
     """Return an act of the table. Invalid: there is none; the message names similar ones."""
     if name not in ACTIONS:
-        says = phrase("không có việc {name}; «thidua act» kê các việc", name=shown(name))
+        says = phrase(
+            "không có việc {name}; «thidua act» kê các việc", name=printable_excerpt(name)
+        )
         raise Invalid(_with_similar(says, name, ACTIONS))
     return ACTIONS[name]
 
@@ -129,7 +131,7 @@ def _split_words(action: Action, words: Sequence[str]) -> tuple[list[str], list[
         if name not in (valid_names := [*action.parameters, *fields]):
             says = phrase(
                 "không có tùy chọn {option}; xem «thidua act {act} --help»",
-                option=shown(option), act=action.name,
+                option=printable_excerpt(option), act=action.name,
             )  # fmt: skip
             raise Invalid(_with_similar(says, option, map(option_of, valid_names)))
         if not has_value and fields.get(name, {}).get("type") == "boolean":
@@ -204,7 +206,9 @@ def _is_stream(text: str) -> bool:
 def _no_season(name: str, text: str) -> Invalid:
     """Return the refusal of `SEASON/CODE` where no season is taken: a part would be dropped."""
     says = phrase(
-        "{option}: mã «{code}» không được có dấu /", option=option_of(name), code=shown(text)
+        "{option}: mã «{code}» không được có dấu /",
+        option=option_of(name),
+        code=printable_excerpt(text),
     )
     return Invalid(says)
 
@@ -242,7 +246,7 @@ def _two_values(name: str, first: object, second: str) -> Invalid:
     return Invalid(
         phrase(
             "{name} có hai giá trị: «{first}» và «{second}»",
-            name=name, first=shown(first), second=shown(second),
+            name=name, first=printable_excerpt(first), second=printable_excerpt(second),
         )
     )  # fmt: skip
 

@@ -223,7 +223,7 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
         """
         faults = Faults()
         with faults.at():
-            self._new(citys=kind is BodyKind.CITY)
+            self._require_unused_code(citys=kind is BodyKind.CITY)
         faults.check(
             under != self.code(1), "cơ quan không trực thuộc chính mình được", field="under"
         )
@@ -236,7 +236,7 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
         self, name: str, *, from_day: date, document: DocumentRef | None = None
     ) -> BodyRenamed:
         """Rename the organisation from `from_day` on. Earlier dates keep the old name."""
-        self._may_be_named(name, from_day)
+        self._require_renamable(name, from_day)
         return BodyRenamed(before=self.names.last, name=name, from_day=from_day, document=document)
 
     def bind(
@@ -252,10 +252,10 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
         Raises Refused if it is unregistered or was dissolved before `from_day`, if the dates are
         out of order, or if it already serves that council during the period.
         """
-        self._there()
+        self._require_registered()
         in_order(from_day, to_day, under=None)
         if self.to_day is not None and self.to_day < from_day:
-            raise self._over("from_day")
+            raise self._dissolved_error("from_day")
         if clash := self.councils.clash(council, from_day, to_day):
             raise Refused(
                 f"{self.names.last} đang phục vụ Hội đồng {council} {clash.days()}",
@@ -281,7 +281,7 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
 
         Raises Refused unless that service covers `to_day` and would continue after it.
         """
-        self._there()
+        self._require_registered()
         if not self.councils.running(council, to_day):
             raise Refused(
                 f"ngày {viet_day(to_day)} {self.names.last} không đang phục vụ Hội đồng {council} "

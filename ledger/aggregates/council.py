@@ -173,7 +173,7 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
 
         Raises Refused if the period overlaps another appointment, which must be ended first.
         """
-        self._established()
+        self._require_established()
         in_order(from_day, to_day, under=STANDING_BODY)
         if clash := next((b for b in self.bodies if b.overlaps(from_day, to_day)), None):
             raise Refused(
@@ -196,7 +196,7 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
 
         Raises Refused if it is not serving on that date, or if its term already ends then.
         """
-        self._established()
+        self._require_established()
         if not self.bodies.running(body, to_day):
             raise Refused(
                 f"ngày {viet_day(to_day)} {body} không đang làm Thường trực Hội đồng để kết thúc",
@@ -212,7 +212,7 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
         the date of the ledger's first event, or it would excuse deadlines missed while the ledger
         was in use.
         """
-        self._established()
+        self._require_established()
         if self.kept_from is not None:
             raise Refused(
                 f"đã ghi là dùng sổ từ ngày {viet_day(self.kept_from)}; việc này chỉ ghi một lần",
@@ -224,7 +224,7 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
             )
         return LedgerKeptFrom(kept_from=kept_from)
 
-    def _established(self) -> None:
+    def _require_established(self) -> None:
         """Raise Refused if the council has not been established."""
         if not self.name:
             raise Refused(f"chưa có Hội đồng mang mã {self.code(1)}", under=DIRECTION, field="code")

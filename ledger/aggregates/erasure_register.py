@@ -106,11 +106,11 @@ class ErasureRegister(
                 faults.check(False, f"{event} đã có lệnh xóa theo luật", path=path)  # noqa: FBT003
             else:
                 faults.check(position in erasable, f"{event} không có phần được xóa", path=path)
-        basis = faults.given(law, "xóa theo luật phải nêu căn cứ pháp luật", field="law")
+        basis = faults.require(law, "xóa theo luật phải nêu căn cứ pháp luật", field="law")
         paper = faults.basis(
             document, "xóa theo luật phải dẫn văn bản quyết định", field="document"
         )
-        second = faults.given(approver, "xóa theo luật phải có người phê duyệt", field="approver")
+        second = faults.require(approver, "xóa theo luật phải có người phê duyệt", field="approver")
         faults.check(
             approver is None or approver.person != by.person,
             "người phê duyệt phải là người khác với người ra lệnh",

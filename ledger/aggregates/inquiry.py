@@ -171,7 +171,7 @@ class Inquiries(
         Raises Refused if the question is empty, or if the deadline `due` is before `on`.
         """
         faults = Faults()
-        faults.given(question, "phải nêu điều cần giải trình", field="question")
+        faults.require(question, "phải nêu điều cần giải trình", field="question")
         says = f"hạn trả lời không được trước ngày hỏi {viet_day(on)}"
         faults.check(due is None or due >= on, says, field="due")
         faults.refuse()
@@ -190,7 +190,7 @@ class Inquiries(
         faults = Faults()
         says = f"sự kiện số {inquiry} không phải yêu cầu của thanh tra gửi đơn vị này"
         faults.check(inquiry in self.asked, says, field="inquiry")
-        faults.given(answer, "phải ghi nội dung giải trình", field="answer")
+        faults.require(answer, "phải ghi nội dung giải trình", field="answer")
         faults.refuse()
         unit, due, earlier_answers = self.asked[inquiry]
         late = 0 if earlier_answers else days_late(due, on)

@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 from typing import Annotated, NamedTuple, Self
 
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, Link
 from ledger.kernel.refusals import Faults, Refused
@@ -262,7 +262,7 @@ _OBSERVERS = {
 
 def viet_seen(sightings: Iterable[Seen]) -> str:
     """Describe in Vietnamese how many events of the transparency log each observer has seen."""
-    return joined(
+    return join_messages(
         "; ",
         (
             phrase(

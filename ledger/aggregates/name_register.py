@@ -88,7 +88,7 @@ class NameRegister(State, kind="name-register", key=("council",), called="sổ t
         if not known:
             raise Refused(f"kho tên không có tên của người mang mã {person}", field="person")
         faults = Faults()
-        basis = faults.given(law, "xóa tên phải nêu căn cứ pháp luật", field="law")
+        basis = faults.require(law, "xóa tên phải nêu căn cứ pháp luật", field="law")
         stated_reason = faults.reason(reason, "xóa tên")
         paper = faults.paper(document, "xóa tên")
         faults.refuse()

@@ -144,9 +144,9 @@ class Organisation(State):
         first day, a successor is repeated or is the organisation itself, or `document` is missing.
         """
         successors = tuple(share.code for share in shares) or tuple(successors)
-        first = self._there()
+        first = self._require_registered()
         if self.to_day is not None:
-            raise self._over("code")
+            raise self._dissolved_error("code")
         faults = Faults(self.clause)
         with faults.at():
             in_order(first, to_day, under=self.clause)
@@ -173,9 +173,9 @@ class Organisation(State):
         before its last, or if `shares` does not give a named part to each of some distinct other
         organisations.
         """
-        first = self._there()
+        first = self._require_registered()
         if self.to_day is not None and self.to_day <= to_day:
-            raise self._over("continuing")
+            raise self._dissolved_error("continuing")
         faults = Faults(self.clause)
         with faults.at():
             in_order(first, to_day, under=self.clause)
@@ -196,14 +196,14 @@ class Organisation(State):
         Raises Refused if this organisation does not exist on that date, or if `shares` is empty,
         names this organisation or names another twice.
         """
-        self._there()
+        self._require_registered()
         faults = Faults(self.clause)
         exists = self.exists(from_day)
         with faults.at():
             must_be_others(self.code(1), shares, under=self.clause, field="transfers")
         with faults.at():
             must_be_there(
-                self.names.last, from_day, there=exists, under=self.clause, field="transfers"
+                self.names.last, from_day, exists=exists, under=self.clause, field="transfers"
             )
         faults.refuse()
         return self.inherited(
@@ -212,7 +212,7 @@ class Organisation(State):
 
     # Guards and helpers for the commands
 
-    def _new(self, *, citys: bool = False) -> None:
+    def _require_unused_code(self, *, citys: bool = False) -> None:
         """Raise Refused unless this stream's code is free for registering a new organisation.
 
         Codes are never reused. The code reserved for the City is allowed only if `citys` is true.
@@ -229,13 +229,13 @@ class Organisation(State):
         if not citys:
             must_not_be_the_citys(self.code(1), under=self.clause)
 
-    def _may_be_named(self, name: str, from_day: date) -> None:
+    def _require_renamable(self, name: str, from_day: date) -> None:
         """Raise Refused unless the organisation can be renamed to `name` from `from_day`.
 
         It must be registered and not dissolved. The new name must differ from the current name, and
         take effect later.
         """
-        self._there()
+        self._require_registered()
         if self.to_day is not None:
             raise Refused(
                 f"{self.noun} {self.names.last} đã kết thúc hoạt động, không đổi tên được",
@@ -245,7 +245,7 @@ class Organisation(State):
         named_at = next((r.position for r in reversed(self.past) if r.topic in self.naming), None)
         self.names.must_move(name, from_day, under=self.clause, named_at=named_at)
 
-    def _there(self) -> date:
+    def _require_registered(self) -> date:
         """Return the organisation's first day. Raise Refused if it was never registered."""
         if self.from_day is None:
             raise Refused(
@@ -258,7 +258,7 @@ class Organisation(State):
             )
         return self.from_day
 
-    def _over(self, field_name: str) -> Refused:
+    def _dissolved_error(self, field_name: str) -> Refused:
         """Build the error that says the organisation is dissolved, pointing at an input field."""
         last = viet_day(self.to_day) if self.to_day else ""
         says = f"{self.noun} {self.names.last} đã kết thúc hoạt động sau ngày {last}"
@@ -274,13 +274,15 @@ class Organisation(State):
             case NameCorrected() as e:
                 return replace(self, names=self.names.respelt(e.name, e.from_day))
             case Dissolved() as e:
-                return replace(self, to_day=e.to_day, successors=self._with(e.successors))
+                return replace(
+                    self, to_day=e.to_day, successors=self._successors_with(e.successors)
+                )
             case Divided() as e:
                 heirs = [share.code for share in e.shares]
-                return replace(self, successors=self._with(heirs))
+                return replace(self, successors=self._successors_with(heirs))
             case _:
                 return self
 
-    def _with(self, heirs: Sequence[str]) -> tuple[str, ...]:
+    def _successors_with(self, heirs: Sequence[str]) -> tuple[str, ...]:
         """Return the current successors followed by `heirs`, without duplicates."""
         return tuple(dict.fromkeys((*self.successors, *heirs)))

@@ -221,9 +221,8 @@ def same_paper(first: DocumentRef, second: DocumentRef) -> bool:
     if not (same_day and f" {short}" in f" {long}"):
         return False
     same_title = first.printed.casefold() == second.printed.casefold()
-    if not (
-        first_id.number and second_id.number
-    ):  # documents can share a title until they are numbered
+    # Documents can share a title until they are numbered.
+    if not (first_id.number and second_id.number):
         return same_title and len({first.sha256, second.sha256} - {None}) <= 1
     return same_title or first_id.number == second_id.number
 
@@ -322,7 +321,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         """
         faults = Faults()
         with faults.at():
-            self._in_force(document)
+            self._require_in_force(document)
         other = faults.basis(
             replacement, "thay thế văn bản phải dẫn văn bản thay thế", field="replacement"
         )
@@ -332,7 +331,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
             field="replacement",
         ):
             with faults.at():
-                self._in_force(replacement, field="replacement")
+                self._require_in_force(replacement, field="replacement")
         faults.check(
             form == replacement_form,
             f"{FORMS[form]} phải được thay thế bằng văn bản có hình thức tương đương, không "
@@ -360,7 +359,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         """Record that an official letter corrected the document, which stays in force."""
         faults = Faults()
         with faults.at():
-            self._in_force(document)
+            self._require_in_force(document)
         cited_letter = faults.basis(
             letter, f"đính chính văn bản phải dẫn công văn ({RULE})", field="letter"
         )
@@ -381,7 +380,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         """Record that `document`, which must still be in force, was recalled by `recall`."""
         faults = Faults()
         with faults.at():
-            self._in_force(document)
+            self._require_in_force(document)
         cited_recall = faults.basis(
             recall, f"thu hồi văn bản phải dẫn văn bản thu hồi ({RULE})", field="recall"
         )
@@ -391,7 +390,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
             document=document, recall=cited_recall, units=tuple(units), reason=reason
         )
 
-    def _in_force(self, document: DocumentRef, *, field: str = "document") -> None:
+    def _require_in_force(self, document: DocumentRef, *, field: str = "document") -> None:
         if entry := fate_of(document, self.noted, self.code(1)):
             fate = "được thay thế" if entry.fate == "REPLACED" else "bị thu hồi"
             raise Refused(

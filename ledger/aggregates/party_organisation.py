@@ -191,11 +191,11 @@ class PartyOrganisation(
         Raises Refused if the unit is already covered then, or if this is not the unit's `own`
         organisation and there is no certificate.
         """
-        self._registered()
+        self._require_registered()
         faults = Faults(PARTY_RATING)
         with faults.at():
             in_order(from_day, to_day, under=PARTY_RATING)
-            self._free(unit, from_day, to_day, elsewhere)
+            self._require_not_covered(unit, from_day, to_day, elsewhere)
         faults.basis(
             own or certificate,
             both(
@@ -216,7 +216,9 @@ class PartyOrganisation(
             assumed=assumed,
         )
 
-    def _free(self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None) -> None:
+    def _require_not_covered(
+        self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None
+    ) -> None:
         if elsewhere:
             raise Refused(
                 both(
@@ -248,7 +250,7 @@ class PartyOrganisation(
 
         Raises Refused if the unit is not covered on that date, or its coverage already ends then.
         """
-        self._registered()
+        self._require_registered()
         if not self.coverages.running(unit, to_day):
             raise Refused(
                 both(
@@ -260,7 +262,7 @@ class PartyOrganisation(
             )
         return UnitCoverageEnded(unit=unit, to_day=to_day, document=document, reason=reason)
 
-    def _registered(self) -> None:
+    def _require_registered(self) -> None:
         if not self.name:
             raise Refused(
                 both(

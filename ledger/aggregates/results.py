@@ -173,14 +173,16 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
 
     kept: tuple[KeptResult, ...] = ()
 
-    def _of(self, year: ResultYear, kind: ResultKind) -> list[ResultRecorded]:
+    def _valid_results(self, year: ResultYear, kind: ResultKind) -> list[ResultRecorded]:
         """Return a year's results of one kind that are not cancelled."""
         valid = (entry.facts for entry in self.kept if not entry.cancelled)
         return [facts for facts in valid if (facts.year, facts.kind) == (year.label, kind)]
 
     def has(self, year: ResultYear, kind: ResultKind, name: str | None) -> bool:
         """Return whether the unit already has an uncancelled result of this year, kind and name."""
-        return any(kind == "NOTHING" or same_name(e.name, name) for e in self._of(year, kind))
+        return any(
+            kind == "NOTHING" or same_name(e.name, name) for e in self._valid_results(year, kind)
+        )
 
     def record(
         self,
@@ -202,12 +204,12 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
         faults.check(year.starts_on <= on, f"năm {year.label} chưa bắt đầu", field="year")
         if kind == "NOTHING":
             faults.check(not name, "không được khen thưởng thì để trống kết quả", field="name")
-            awards = self._of(year, "AWARD")
+            awards = self._valid_results(year, "AWARD")
             faults.check(not awards, f"năm {year.label} đơn vị đã có khen thưởng", field="kind")
         else:
-            faults.given(name, "phải ghi kết quả", field="name")
+            faults.require(name, "phải ghi kết quả", field="name")
             faults.paper(document, "ghi thành tích")
-        for other in self._of(year, kind) if kind in {"GRADE", "PARTY_RATING"} else ():
+        for other in self._valid_results(year, kind) if kind in {"GRADE", "PARTY_RATING"} else ():
             says = f"năm {year.label} đã có {RESULT_KINDS[kind]} «{other.name}»"
             faults.add(Refused(says, field="name"))
         faults.check(

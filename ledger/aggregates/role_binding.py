@@ -12,7 +12,7 @@ from datetime import date
 from typing import Annotated, Any, Literal, NamedTuple, Self
 
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf, NeverChosen
@@ -199,7 +199,7 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
                 f"On {to_day} this person has no role {role.value} of {body} that could be ended.",
             )
             hint = both("; muốn kết thúc ngay thì bỏ trống ngày", "Omit to_day to end a role now.")
-            raise Refused(says if at_once else extended(says, after=hint), field="to_day")
+            raise Refused(says if at_once else extend_message(says, after=hint), field="to_day")
         return RoleEnded(
             body=body, role=role, to_day=to_day, reason=reason, at_once=at_once or None
         )

@@ -271,7 +271,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         Raises Refused if the season is not open, or if the regulation is already in force. Also if
         `from_day` is before `valid_from`, after the season, or the date of another adoption.
         """
-        last = self._open()
+        last = self._require_open()
         if valid_from and from_day < valid_from:
             raise Refused(
                 f"{_name_regulation(regulation, title)} dùng từ ngày {viet_day(valid_from)}; "
@@ -309,7 +309,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
 
     def close(self, *, reason: str | None, document: DocumentRef | None = None) -> SeasonClosed:
         """Close the season permanently. Raises Refused if it is not open or no reason is given."""
-        self._open()
+        self._require_open()
         if not reason:
             raise Unjustified("kết thúc năm thi đua phải nêu lý do", field="reason")
         return SeasonClosed(document=document, reason=reason)
@@ -344,7 +344,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
             content=content,
         )
 
-    def _open(self) -> date:
+    def _require_open(self) -> date:
         """Check that the season is open, and return its last date. Raises Refused otherwise."""
         if self.ends_on is None:
             raise Refused(

@@ -203,7 +203,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
         document: DocumentRef | None = None,
     ) -> UnitRegistered:
         """Register a new unit. Raises Refused if its code is reserved or was ever used."""
-        self._new()
+        self._require_unused_code()
         return UnitRegistered(
             name=name, kind=kind, from_day=from_day, organisation=organisation, document=document
         )
@@ -213,9 +213,10 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
 
         Raises Refused if the unit is not registered, or is already known to exist on that date.
         """
-        if self._there() <= from_day:
+        if self._require_registered() <= from_day:
             raise Refused(
-                f"sổ cái đã có đơn vị {self.names.last} từ ngày {viet_day(self._there())}",
+                f"sổ cái đã có đơn vị {self.names.last} từ "
+                f"ngày {viet_day(self._require_registered())}",
                 under=MEMBERS,
                 field="from_day",
             )
@@ -228,7 +229,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
         """
         faults = Faults(MEMBERS)
         with faults.at():
-            self._may_be_named(name, from_day)
+            self._require_renamable(name, from_day)
         paper = faults.paper(document, "đổi tên đơn vị")
         faults.refuse()
         return UnitRenamed(before=self.names.last, name=name, from_day=from_day, document=paper)

@@ -18,7 +18,7 @@ from ledger.cli import program
 from ledger.cli.console import complain, refusal_lines
 from ledger.cli.language import answers_in_english, expect_known_language, is_english
 from ledger.cli.usage import usage_error
-from ledger.kernel.bilingual import both, english_of, joined, prefer_english
+from ledger.kernel.bilingual import both, english_of, join_messages, prefer_english
 from ledger.kernel.chosen_language import message_of, speaking
 from ledger.kernel.json_input import fault_of, field_name
 from ledger.kernel.patterns import TooSlow
@@ -74,7 +74,7 @@ def _run_and_report() -> None:
         sys.exit(1)
     except ValidationError as error:
         details = error.errors(include_url=False)
-        _fail(*(joined(": ", [field_name(d["loc"]), fault_of(d).says]) for d in details))
+        _fail(*(join_messages(": ", [field_name(d["loc"]), fault_of(d).says]) for d in details))
     except UnicodeEncodeError:
         _fail("tham số không phải chữ mã hóa UTF-8")
     except Exception as error:

@@ -23,7 +23,7 @@ from ledger.importing.documents.recognising import FileGlance
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import voided
-from ledger.kernel.json_input import FaultyInput, judged
+from ledger.kernel.json_input import FaultyInput, parse_strictly
 from ledger.kernel.refusals import Invalid, KeyReused, Refused
 from ledger.kernel.system_errors import is_there
 from ledger.ledger import Ledger
@@ -105,7 +105,7 @@ def read_acts(file: Path) -> list[ActEntry]:
 
 
 def _entry(table: object, folder: Path, keys: set[str]) -> ActEntry:
-    entry = judged(_EntryInFile, json.dumps(table, default=str))
+    entry = parse_strictly(_EntryInFile, json.dumps(table, default=str))
     if (action := ACTIONS.get(entry.act)) is None:
         raise typer.BadParameter(f"không có việc {entry.act}")
     if entry.key in keys:
@@ -115,7 +115,7 @@ def _entry(table: object, folder: Path, keys: set[str]) -> ActEntry:
     if missing := [name for name in entry.attach.values() if not is_there(folder / name)]:
         raise typer.BadParameter(f"không có tệp {', '.join(missing)}")
     papers = [paper_file(folder / name, field) for field, name in entry.attach.items()]
-    body = with_files(judged(action.body, json.dumps(entry.body)), papers)
+    body = with_files(parse_strictly(action.body, json.dumps(entry.body)), papers)
     path = path_from(action, ((name, str(code)) for name, code in entry.where.items()))
     return ActEntry(entry.key, entry.act, path, body, papers)
 

@@ -83,9 +83,9 @@ def _regulation(file_or_id: str) -> Regulation:
     if file_or_id in examples():
         return from_text(examples()[file_or_id])
     if not (Path(file_or_id).exists() or Path(file_or_id).suffix):
-        from ledger.cli.opening import opened  # noqa: PLC0415 — it loads the whole ledger
+        from ledger.cli.opening import reading_ledger  # noqa: PLC0415 — it loads the whole ledger
 
-        with opened() as ledger:
+        with reading_ledger() as ledger:
             return ledger.regulations.by_id(file_or_id)
     from ledger.regulation_files.check import check  # noqa: PLC0415 — only a file needs it
 

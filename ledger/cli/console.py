@@ -12,12 +12,12 @@ from pydantic import BaseModel, ValidationError
 from ledger.cli.language import is_english
 from ledger.english.faults import in_english
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, english_of, joined
-from ledger.kernel.chosen_language import in_chosen_language, marked
-from ledger.kernel.json_input import WHOLE, FaultyInput, InputFault, judged
+from ledger.kernel.bilingual import both, english_of, join_messages
+from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated
+from ledger.kernel.json_input import WHOLE, FaultyInput, InputFault, parse_strictly
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import account_name, why
-from ledger.kernel.terminal import escaped
+from ledger.kernel.terminal import escape_controls
 from ledger.log.alarm import CannotRun
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 
@@ -30,13 +30,13 @@ UNKNOWN = both(
 """Added to an error that occurs while a command records, and to no other error."""
 
 
-def expect_writable(file: Path, *, made: bool = True) -> None:
+def expect_writable(file: Path, *, creates_folders: bool = True) -> None:
     """Check before long work that a file can be written. CannotRun names directory and account.
 
-    `made`: missing directories will be created.
+    `creates_folders`: missing directories will be created.
     """
     folder = file.absolute().parent
-    while made and not os.path.lexists(folder):
+    while creates_folders and not os.path.lexists(folder):
         folder = folder.parent
     account = account_name(os.geteuid())
     if not folder.is_dir() and os.access(folder.parent, os.X_OK, effective_ids=True):
@@ -78,7 +78,10 @@ def say_faults(faulty: FaultyInput, *, as_options: bool = False) -> None:
         field = "" if fault.field == WHOLE else f", field {fault.field}"
         place = both(str(fault).removesuffix(fault.says), f"line {fault.line}{field}: ")
         option = f"--{fault.field.replace('_', '-')}: " if field else ""
-        say(joined("", (option if as_options else place, marked(fault.says))), err=True)
+        say(
+            join_messages("", (option if as_options else place, mark_untranslated(fault.says))),
+            err=True,
+        )
 
 
 def text_of(file: Path) -> str:
@@ -97,7 +100,7 @@ def model_in_file[M: BaseModel](model: type[M], file: Path) -> M:
     """Parse a JSON file as a model; print its errors with line and field, and exit with 2."""
     text = text_of(file)
     with exit_on_faults():
-        return judged(model, text)
+        return parse_strictly(model, text)
 
 
 def refusal_lines(answer: LedgerError) -> Iterator[str]:
@@ -138,12 +141,12 @@ def tr(template: str, /, **values: object) -> str:
 
 def say(text: str, *, err: bool = False, nl: bool = True) -> None:
     """Print a line in the chosen language, with control codes escaped; `err`: to standard error."""
-    typer.echo(escaped(in_chosen_language(text)), err=err, nl=nl)
+    typer.echo(escape_controls(in_chosen_language(text)), err=err, nl=nl)
 
 
 def say_file(text: str) -> None:
     """Print a file's text as it is, but with its control codes escaped on a terminal."""
-    typer.echo((escaped(text) if sys.stdout.isatty() else text).encode(), nl=False)
+    typer.echo((escape_controls(text) if sys.stdout.isatty() else text).encode(), nl=False)
 
 
 def complain(text: str) -> None:

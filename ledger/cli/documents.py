@@ -6,11 +6,11 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import say, say_faults, text_of
-from ledger.cli.opening import AsOf, Cluster, Season, ValidOn, actor, day, moment, opened
+from ledger.cli.opening import AsOf, Cluster, Season, ValidOn, actor, day, moment, reading_ledger
 from ledger.cli.output_files import Out, Replace, write_files
 from ledger.exports.documents.kinds import PaperKind
 from ledger.kernel.bilingual import both
-from ledger.kernel.json_input import FaultyInput, judged
+from ledger.kernel.json_input import FaultyInput, parse_strictly
 from ledger.kernel.refusals import Refused
 
 app = typer.Typer()
@@ -49,8 +49,8 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
     from ledger.desk.signing.papers import drawing  # noqa: PLC0415 — other commands need no office files
     from ledger.exports.documents.drawing import WantedPaper  # noqa: PLC0415
     from ledger.exports.documents.folder import plain_name  # noqa: PLC0415
-    from ledger.exports.documents.printing import printed  # noqa: PLC0415
-    from ledger.exports.documents.word import written  # noqa: PLC0415
+    from ledger.exports.documents.printing import render_pdf  # noqa: PLC0415
+    from ledger.exports.documents.word import render_docx  # noqa: PLC0415
 
     if word and not kind.trait.word:
         raise Refused(f"{kind.trait.viet} chỉ có bản PDF")
@@ -59,12 +59,12 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
         says = f"--out cần tên tệp .{ending}; có --word là bản Word, không có là bản PDF"
         raise typer.BadParameter(both(says, f"--out needs a .{ending} name; --word chooses Word."))
     try:
-        sheet = judged(citing(kind), text_of(act)) if act else None
+        sheet = parse_strictly(citing(kind), text_of(act)) if act else None
     except FaultyInput as faulty:
         say_faults(faulty)
         raise typer.Exit(2) from None
     request = WantedPaper(kind, about)
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         coming = (
             drafted_as(ledger, season, request, sheet, actor(who, ledger)) if sheet and who else ()
         )
@@ -72,7 +72,7 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
             ledger, season, as_of=moment(as_of), valid_on=day(valid_on), coming=coming
         )
         paper = drafter.paper(request)
-        body = written(paper) if word else printed(paper, drafter.at)
+        body = render_docx(paper) if word else render_pdf(paper, drafter.at)
     file = out or Path(f"{plain_name(f'{kind.trait.viet} {season} {about}')}.{ending}")
     write_files({file: body}, replace=replace)
     say(f"đã ghi {file}")
@@ -92,7 +92,7 @@ def meeting_papers_command(
     from ledger.desk.signing.papers import drawing  # noqa: PLC0415 — other commands need no office files
     from ledger.exports.documents.folder import meeting_folder, plain_name  # noqa: PLC0415
 
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         drafter = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
         body = meeting_folder(drafter, cluster)
     file = out or Path(f"{plain_name(f'Hồ sơ họp {season} {cluster}')}.zip")

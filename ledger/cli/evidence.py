@@ -12,20 +12,20 @@ from ledger.audit.evidence.account import report_of
 from ledger.audit.evidence.bundle import bundle, made_at
 from ledger.audit.evidence.findings import ERASED, SOUND
 from ledger.audit.evidence.glossary import glossary
-from ledger.audit.evidence.verifier import Outside, verified
+from ledger.audit.evidence.verifier import Outside, verify_bundle_file
 from ledger.audit.verification.finding import verdict_line
 from ledger.cli.console import complain, say, tr
-from ledger.cli.opening import Season, actor, opened, recording
+from ledger.cli.opening import Season, actor, reading_ledger, recording
 from ledger.cli.output_files import Out, Replace, expect_free, write_files
 from ledger.cli.pasting import pasteable
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.chosen_language import message_of
 from ledger.kernel.system_errors import in_words
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import log_view
-from ledger.questions.inspecting.proof import awaited, proof_words
+from ledger.questions.inspecting.proof import proof_words, wait_for_proof
 from ledger.settings import Settings
 
 WAIT_SECONDS = 30
@@ -88,7 +88,7 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
     replace: Replace = False,
 ) -> None:
     """Lập gói chứng cứ về điểm của một đơn vị, hoặc về một ý kiến khác nhau, và ghi ra tệp zip."""
-    with recording() if made is None else opened() as ledger:
+    with recording() if made is None else reading_ledger() as ledger:
         if made is None:
             if who is None:
                 raise typer.BadParameter(
@@ -107,7 +107,7 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
         elif (its_season := made_at(ledger, made).facts.season) != season:
             actual = phrase("gói số {made} thuộc năm {season}", made=made, season=its_season)
             mismatch = phrase(", không phải {season}", season=season)
-            raise typer.BadParameter(joined("", [actual, mismatch]))
+            raise typer.BadParameter(join_messages("", [actual, mismatch]))
         file = out or Path(f"goi-chung-cu-{season}-{made}.zip")
         retry_command = pasteable("bundle", season, "--made", str(made))
         try:
@@ -119,14 +119,14 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
                 cause = both(f"hệ điều hành không cho: {in_words(error)}", str(error))
                 retry = phrase("hãy xem quyền và chỗ trống của đĩa, rồi {retry}", retry=retry)
             reassurance = phrase("Việc lập gói đã ghi vào sổ, không mất gì; {retry}", retry=retry)
-            _complain(joined(". ", [cause, reassurance]))
+            _complain(join_messages(". ", [cause, reassurance]))
 
 
 def _write_bundle(
     ledger: Ledger, made: int, file: Path, wait: int, again: str, *, replace: bool
 ) -> None:
     """Write a bundle to a file, once a checkpoint covers it."""
-    is_proven = awaited(ledger, made, wait).size is not None
+    is_proven = wait_for_proof(ledger, made, wait).size is not None
     proof = proof_words(ledger, made)
     if not is_proven:
         _complain(phrase("{proof} Gói cắt sau được bằng: {again}", proof=proof, again=again))
@@ -168,7 +168,7 @@ def verify_bundle(
         None if path is None else str(path) for path in (pin, consistency, tsa)
     )
     outside = Outside(str(policy), checkpoint, proof, roots)
-    outcome = verified(str(bundle), outside, max_age, int(time.time()))
+    outcome = verify_bundle_file(str(bundle), outside, max_age, int(time.time()))
     report = report_of(outcome, glossary() if account else None, as_json=json)
     # The report is the standalone verifier's, which has no English.
     limits = [_LIMITS] * (outcome.code in {SOUND, ERASED})

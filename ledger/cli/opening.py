@@ -9,9 +9,9 @@ import typer
 
 from ledger.cli.console import UNKNOWN, say, tr
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.chosen_language import in_chosen_language
-from ledger.kernel.json_input import shown
+from ledger.kernel.json_input import printable_excerpt
 from ledger.kernel.refusals import Invalid, LedgerError, Sought, Unknown
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.operations.bootstrap.opening import configured
@@ -48,7 +48,7 @@ _MOMENTS = (
 
 
 @contextmanager
-def opened(*, rehearsing: bool = False) -> Iterator[Ledger]:
+def reading_ledger(*, rehearsing: bool = False) -> Iterator[Ledger]:
     """Yield the configured ledger for reading, or for rehearsing acts that it will not record."""
     with configured(Settings()) as ledger, _citing(ledger):
         if not ledger.journal.head()[0]:
@@ -71,11 +71,15 @@ def _with_codes(ledger: Ledger, sought: Sought) -> str:
     if not known_codes or sought.code in known_codes:
         return sought.says
     codes = ", ".join(known_codes[:_LISTED]) + ", …" * bool(known_codes[_LISTED:])
-    says = extended(sought.says, after=both(f"; mã hiện có: {codes}", f"Known codes: {codes}."))
+    says = extend_message(
+        sought.says, after=both(f"; mã hiện có: {codes}", f"Known codes: {codes}.")
+    )
     if similar := next(
         (code for code in known_codes if code.casefold() == sought.code.casefold()), None
     ):
-        return extended(says, after=both(f"; có phải là {similar}?", f"Did you mean {similar}?"))
+        return extend_message(
+            says, after=both(f"; có phải là {similar}?", f"Did you mean {similar}?")
+        )
     return says
 
 
@@ -116,7 +120,7 @@ def moment(option: str | None) -> int | datetime | None:
         return cuts.moment(option)
     except Invalid as invalid:
         says = in_chosen_language(both(invalid.says, _MOMENTS))
-        raise typer.BadParameter(f"«{shown(option)}»: {says}") from None
+        raise typer.BadParameter(f"«{printable_excerpt(option)}»: {says}") from None
 
 
 def day(option: datetime | None) -> date | None:

@@ -5,7 +5,7 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import say
-from ledger.cli.opening import opened
+from ledger.cli.opening import reading_ledger
 from ledger.proofs.merkle.reading import base64_of
 from ledger.questions.inspecting.proof import consistency, proof
 
@@ -17,7 +17,7 @@ def proof_command(
     position: Annotated[int, typer.Argument(min=1, metavar="VỊ_TRÍ", help="Vị trí của sự kiện.")],
 ) -> None:
     """In bằng chứng rằng một sự kiện nằm trong nhật ký minh bạch (C2SP tlog-proof)."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         typer.echo(proof(ledger, position).text(), nl=False)
 
 
@@ -27,6 +27,6 @@ def consistency_command(
     new: Annotated[int, typer.Argument(min=0, metavar="MỚI", help="Cỡ cây lớn.")],
 ) -> None:
     """In bằng chứng rằng cây lớn là cây nhỏ viết tiếp, mỗi dòng một giá trị băm."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         for node_hash in consistency(ledger, old, new):
             say(base64_of(node_hash))

@@ -12,9 +12,9 @@ import typer
 from ledger.acts.act import ACTIONS
 from ledger.cli.act_files import TURN, ActEntry, read_acts
 from ledger.cli.console import content_of, say
-from ledger.cli.opening import As, actor, opened, recording
+from ledger.cli.opening import As, actor, reading_ledger, recording
 from ledger.cli.pasting import again_with, pasteable
-from ledger.cli.screen import All, is_brief, wrapped
+from ledger.cli.screen import All, is_brief, wrap_for_terminal
 from ledger.cli.writing import name_and_value, paper_file, say_receipt
 from ledger.desk.forms.form_fields import FormField
 from ledger.importing.documents.plan import REASON, SEVERAL
@@ -80,7 +80,7 @@ def record_command(
         key=lambda p: p[1].glance.turn if isinstance(p[1], WholeFile) and p[1].glance.kind else TURN
     )
     brief = is_brief(whole=whole or dry)
-    with opened(rehearsing=True) if dry else recording(advice=_RUN_AGAIN) as ledger:
+    with reading_ledger(rehearsing=True) if dry else recording(advice=_RUN_AGAIN) as ledger:
         author, is_behind = actor(who, ledger), False
         for path, file in files:
             if not isinstance(file, WholeFile):
@@ -188,7 +188,7 @@ def _fold_similar(lines: Sequence[tuple[object, str]]) -> list[str]:
 
 
 def _say_points(*texts: str) -> None:
-    say("\n".join(wrapped(*(f"  · {text}" for text in texts))))
+    say("\n".join(wrap_for_terminal(*(f"  · {text}" for text in texts))))
 
 
 def _answer(field: FormField) -> str:

@@ -13,7 +13,7 @@ import typer
 
 from ledger.acts.organising.regulations import other_digest
 from ledger.cli.console import complain, content_of, end_with_json, expect_writable, say, say_json
-from ledger.cli.opening import As, Json, actor, day, opened, recording
+from ledger.cli.opening import As, Json, actor, day, reading_ledger, recording
 from ledger.cli.output_files import Replace, write_files
 from ledger.cli.pasting import pasteable
 from ledger.cli.screen import All, is_brief, show
@@ -57,10 +57,10 @@ def copy_command(
     replace: Replace = False,
 ) -> None:
     """Chép một ví dụ, một quy định kèm chương trình hoặc đã ban hành ra tệp mới để sửa."""
-    expect_writable(file, made=False)
+    expect_writable(file, creates_folders=False)
     text = examples().get(source)
     if text is None and source not in SHIPPED:
-        with opened() as ledger:
+        with reading_ledger() as ledger:
             try:
                 text = ledger.regulations.text(source)
             except Unknown as unknown:
@@ -133,9 +133,11 @@ def publish_command(
             "lệnh này cần một sổ trong THIDUA_LEDGERS: thidua --ledger TÊN regulation publish MÃ. "
             "Với nơi khác thì gửi tệp quy định và mã kiểm"
         )
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         publication = to_publish(ledger, settings, regulation_id)
-        stands = any(state.code(1) == regulation_id for state in ledger.regulations.issued())
+        stands = any(
+            state.code(1) == regulation_id for state in ledger.regulations.issued_regulations()
+        )
     if stop:
         withdraw(directory, publication)
         say(f"đã thôi công bố «{publication.rules.title}»; sổ nào đã tiếp nhận thì vẫn giữ")
@@ -198,7 +200,7 @@ def take_command(
 @commands.command("list")
 def list_command(json: Json = False) -> None:
     """Các quy định mà năm thi đua áp dụng được: kèm chương trình và đã ban hành."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = regulation_list(ledger)
         offers = offered_regulations(ledger, published_for(Settings()))
     end_with_json(answer, wanted=json)
@@ -218,7 +220,7 @@ def list_command(json: Json = False) -> None:
 @commands.command("show")
 def show_command(regulation_id: _Id, json: Json = False) -> None:
     """Một quy định trong sổ cái: ai ban hành, bản tóm tắt, các trường hợp tính thử."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = regulation_view(ledger, regulation_id)
     end_with_json(answer, wanted=json)
     _say_listed(answer.regulation)

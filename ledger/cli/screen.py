@@ -13,7 +13,7 @@ from ledger.cli.console import say, tr
 from ledger.english.phrases import phrase
 from ledger.kernel import patterns as re
 from ledger.kernel.chosen_language import in_chosen_language
-from ledger.kernel.terminal import escaped
+from ledger.kernel.terminal import escape_controls
 
 All = Annotated[bool, typer.Option("--all", help="In đầy đủ, không rút gọn cho vừa màn hình.")]
 _TO_COPY = re.compile(r"\bthidua |(?:^|[\s«'(=])[.~]*/\S|^— ")
@@ -47,7 +47,7 @@ def say_lines(lines: Iterable[str]) -> None:
     """Print an answer without repeated empty lines; on a terminal, wrapped at its width."""
     for before, line in pairwise(["", *lines]):
         if line or before:
-            say("\n".join(wrapped(line)) if is_brief() else line)
+            say("\n".join(wrap_for_terminal(line)) if is_brief() else line)
 
 
 def is_brief(*, whole: bool = False) -> bool:
@@ -55,12 +55,15 @@ def is_brief(*, whole: bool = False) -> bool:
     return not whole and sys.stdout.isatty()
 
 
-def wrapped(*texts: str) -> list[str]:
+def wrap_for_terminal(*texts: str) -> list[str]:
     """Return the lines of texts at the terminal's width, hanging behind a number or a bullet."""
     width = get_terminal_size().columns
     lines = []
     for line in (
-        line for text in texts if text for line in escaped(in_chosen_language(text)).split("\n")
+        line
+        for text in texts
+        if text
+        for line in escape_controls(in_chosen_language(text)).split("\n")
     ):
         if len(line) <= width or _TO_COPY.search(line):
             lines.append(line)
@@ -85,13 +88,15 @@ def show(
     With a `noun` to count them by, rows beyond the screen are left out. `abridged`: `--all` says
     more even if every row fits.
     """
-    top, bottom = wrapped(*head), wrapped(*foot)
+    top, bottom = wrap_for_terminal(*head), wrap_for_terminal(*foot)
     room = get_terminal_size().lines - len(top) - len(bottom) - 5  # gaps, count, hint and prompt
     body: list[str] = []
     for row_count, row in enumerate(rows):
-        lines = wrapped(row)
+        lines = wrap_for_terminal(row)
         if noun and row_count >= _LEAST_ROWS and len(body) + len(lines) > room:
-            body += wrapped(tr("… và {count} {noun} nữa.", count=len(rows) - row_count, noun=noun))
+            body += wrap_for_terminal(
+                tr("… và {count} {noun} nữa.", count=len(rows) - row_count, noun=noun)
+            )
             abridged = True
             break
         body += lines

@@ -8,7 +8,7 @@ import typer
 from ledger.cli.console import say
 from ledger.cli.opening import Json
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.operations.bootstrap import CannotRun, warn
 from ledger.proofs.paper_signatures.reader import pdf_reader
@@ -70,7 +70,7 @@ def signatures_command(
                 say(answer.model_dump_json())
                 continue
             says, *notes = verdict_lines(file, report)
-            say(joined(": ", [str(path), says]))
+            say(join_messages(": ", [str(path), says]))
             signers = (signature.line for signature in answer.signatures)
             for line in filter(None, dict.fromkeys([report.head.line, *signers, *notes])):
                 say(f"  {in_chosen_language(line)}")

@@ -92,12 +92,12 @@ class LocalisedGroup(TyperGroup):
 
 def put_in_english(command: Any) -> None:  # noqa: ANN401 — the library does not export its type
     """Translate the help of a command, of its parameters and of the commands under it."""
-    from ledger.english.descriptions import described  # noqa: PLC0415 — only English help needs it
+    from ledger.english.descriptions import translate_description  # noqa: PLC0415 — only English help needs it
 
     for part in (command, *command.params):
         for attribute in ("help", "epilog", "metavar"):
             if text := getattr(part, attribute, None):
-                setattr(part, attribute, described(text))
+                setattr(part, attribute, translate_description(text))
     for subcommand in getattr(command, "commands", {}).values():
         put_in_english(subcommand)
 

@@ -29,7 +29,7 @@ from ledger.english.phrases import phrase
 from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.kernel.bilingual import both, prefer_english
-from ledger.kernel.chosen_language import in_chosen_language, marked, message_of
+from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated, message_of
 from ledger.kernel.system_errors import in_words
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import addresses, keyring
@@ -104,7 +104,11 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
                 outcome = _verify(settings, request, is_own=not (policy or pin), quiet=json)
     except (psycopg.Error, ServerUnavailable, OSError) as error:
         says = in_words(error) if isinstance(error, OSError) else error
-        english = marked(message_of(error)) if isinstance(error, ServerUnavailable) else str(error)
+        english = (
+            mark_untranslated(message_of(error))
+            if isinstance(error, ServerUnavailable)
+            else str(error)
+        )
         complain(both(f"không kiểm tra được: {says}", f"Not verified: {prefer_english(english)}"))
         raise typer.Exit(2) from None
     if not (quick or since or no_signatures):
@@ -168,8 +172,8 @@ def _lines(request: Request, result: VerificationResult, *, show_all: bool) -> I
     for finding in sorted(findings, key=lambda finding: GRAVEST_FIRST.index(finding.code)):
         counts[finding.check] += 1
         if show_all or counts[finding.check] <= _EXAMPLES:
-            yield f"· {in_chosen_language(marked(finding.line))}"
-    yield from (f"· {in_chosen_language(marked(remark))}" for remark in result.remarks)
+            yield f"· {in_chosen_language(mark_untranslated(finding.line))}"
+    yield from (f"· {in_chosen_language(mark_untranslated(remark))}" for remark in result.remarks)
     if not show_all and max(counts.values(), default=0) > _EXAMPLES:
         yield tr("Muốn xem mọi phát hiện thì thêm --all.")
     del counts[REMARK]

@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import expect_writable, say
-from ledger.cli.opening import AsOf, Season, ValidOn, day, moment, opened
+from ledger.cli.opening import AsOf, Season, ValidOn, day, moment, reading_ledger
 from ledger.cli.output_files import Out, Replace, write_files
 from ledger.exports.workbooks.results import cluster_results, season_results
 from ledger.exports.workbooks.self_score_form import self_score_form
@@ -35,7 +35,7 @@ def results_command(
     expect_writable(file)
     point = moment(as_of)
     on = day(valid_on)
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         if cluster is None:
             results = season_results(ledger, season, as_of=point, valid_on=on)
         else:
@@ -61,7 +61,7 @@ def form_command(
     if not units and cluster is None:
         raise typer.BadParameter("phải nêu mã đơn vị, hoặc --cluster CỤM")
     expect_writable(out / "x")
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         members = standings(ledger, season, cluster).rows if cluster is not None else ()
         unit_codes = [*(units or ()), *(row.unit for row in members if row.left_on is None)]
         forms = [self_score_form(ledger, season, unit) for unit in dict.fromkeys(unit_codes)]

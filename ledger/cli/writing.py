@@ -32,9 +32,9 @@ from ledger.cli.console import (
     text_of,
     tr,
 )
-from ledger.cli.inspecting.wording import AnswerWords, called, listed
+from ledger.cli.inspecting.wording import AnswerWords, event_kind_name, join_parts
 from ledger.cli.language import is_english
-from ledger.cli.opening import As, Json, actor, day, opened, recording
+from ledger.cli.opening import As, Json, actor, day, reading_ledger, recording
 from ledger.cli.operating.first_sign_in import how_to_sign_in
 from ledger.cli.output_files import write_files
 from ledger.cli.pasting import pasteable
@@ -46,10 +46,10 @@ from ledger.importing.season_files import season_load
 from ledger.importing.season_files.comparing import compare_summary
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import both, joined
-from ledger.kernel.chosen_language import marked
+from ledger.kernel.bilingual import both, join_messages
+from ledger.kernel.chosen_language import mark_untranslated
 from ledger.kernel.events import EnteredInError
-from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
+from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, lines_of, parse_strictly
 from ledger.kernel.refusals import Invalid, LedgerError, NotAllowed
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
@@ -120,7 +120,7 @@ def act_command(
         action = action_named(name) if name else None
         if not action or wants_help:
             page = help_of(action) if action else [context.get_help()] * wants_help
-            say(joined("\n", page or list_of_acts()))
+            say(join_messages("\n", page or list_of_acts()))
             return
         if who is None:
             raise typer.BadParameter(
@@ -132,7 +132,7 @@ def act_command(
     text = text_of(Path(request.file)) if request.file else request.body
     locate_errors = partial(_at_lines, name=action.name, text=text) if request.file else at_options
     try:
-        body = judged(action.body, text)
+        body = parse_strictly(action.body, text)
     except FaultyInput as faulty:
         say_faults(faulty, as_options=not request.file)
         if isinstance(faulty, PartlyRead):
@@ -196,7 +196,7 @@ def submit(
         return Receipt(tuple(rehearsal.events), notices=tuple(rehearsal.notices))
     receipt = record_as_seen(
         storing, name, path, body, by=by, command=command, marks=rehearsal.marks,
-        beside=[paper.storing for paper in papers],
+        extra_writes=[paper.storing for paper in papers],
     )  # fmt: skip
     return with_outdated(ledger, body, receipt)
 
@@ -239,7 +239,7 @@ def _say_refused_besides(
     locate_errors: Callable[[LedgerError], LedgerError],
     actor_option: str,
 ) -> None:
-    with opened(rehearsing=True) as ledger:
+    with reading_ledger(rehearsing=True) as ledger:
         author = actor(actor_option, ledger)
         refusal = refused_besides(ledger, name, path, partly.value, partly.unread, by=author)
         if refusal:
@@ -282,14 +282,16 @@ def say_receipt(ledger: Ledger, receipt: Receipt) -> None:
                 continue
             changes = "; ".join(event.corrects.changes)
             note = both(f"[đã sửa: {changes}]", "[corrected]") if changes else tr("[tính lại]")
-        facts = listed(called(event), listed(*wording.facts(recorded.facts)), between=": ")
-        description = joined(" ", [both(event.says, facts), *([note] if note else [])])
-        say(joined("  ", (f"{event.position:>7}", event.stream, description)))
+        facts = join_parts(
+            event_kind_name(event), join_parts(*wording.facts(recorded.facts)), between=": "
+        )
+        description = join_messages(" ", [both(event.says, facts), *([note] if note else [])])
+        say(join_messages("  ", (f"{event.position:>7}", event.stream, description)))
     if any(recorded.corrects for recorded in receipt.events):
         first = receipt.events[0].position
         say(tr("muốn trở lại như trước: bỏ cả lần ghi của sự kiện số {event}", event=first))
     for notice in receipt.notices:
-        say(tr("chú ý: {notice}", notice=marked(notice)))
+        say(tr("chú ý: {notice}", notice=mark_untranslated(notice)))
 
 
 def record_act(
@@ -355,7 +357,7 @@ def season_compare_command(
     decimal: Decimal = None,
 ) -> None:
     """Đối chiếu bảng tổng hợp điểm của một cụm, khối với sổ cái; không ghi gì."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         comparison = compare_summary(
             ledger, season_code, cluster, file.name, content_of(file, READ_BYTES), Answers(decimal)
         )

@@ -42,7 +42,7 @@ class KeyHolder(NamedTuple):
         return Certificate.load(self.der), PrivateKeyInfo.load(key)
 
 
-def certified(
+def new_key_holder(
     name: str,
     certifier: KeyHolder | None = None,
     *extensions: x509.ExtensionType,
@@ -69,7 +69,7 @@ def certified(
 def timestamp_service(root: KeyHolder) -> KeyHolder:
     """Return a holder that may stamp times."""
     stamping = x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.TIME_STAMPING])
-    return certified("Dấu thời gian giả định", root, stamping)
+    return new_key_holder("Dấu thời gian giả định", root, stamping)
 
 
 def signed_pdf(

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from ledger.acts.awarding.award_procedure import CountedVotes
 from ledger.aggregates.award import StandardFound
 from ledger.aggregates.guidance import DossierItem, Quota
-from ledger.demo.awards import VERIFIED, nominated, proposed
+from ledger.demo.awards import VERIFIED, nominations_of, proposed_level
 from ledger.demo.persons import CLERK, DISTRICT
 from ledger.demo.places import ALL, SEASON
 from ledger.demo.steps import DemoSeeder, on, paper
@@ -32,8 +32,8 @@ STANDARDS = {
 def up_for() -> Iterator[tuple[str, str]]:
     """Yield each unit with verified figures, and the award for which it will be proposed."""
     for cluster in VERIFIED:
-        for unit, level in nominated(cluster).items():
-            yield unit, proposed(unit, level)
+        for unit, level in nominations_of(cluster).items():
+            yield unit, proposed_level(unit, level)
     yield from ((A, "CITY_MERIT"), (C, "CITY_MERIT"))
 
 

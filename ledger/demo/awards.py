@@ -55,7 +55,7 @@ def conferences(seeder: DemoSeeder) -> None:
     """Hold the year-end conferences and nominate (A.II.3.3)."""
     for cluster in CLUSTERS:
         meeting = hold(seeder, cluster, MeetingKind.YEAREND)
-        for unit, level in nominated(cluster).items():
+        for unit, level in nominations_of(cluster).items():
             seeder.put(
                 "award.nominate",
                 f"{SEASON}/{unit}",
@@ -83,12 +83,12 @@ def council_moves_a_figure(seeder: DemoSeeder) -> None:
 def proposals(seeder: DemoSeeder) -> None:
     """Propose, as the council, what the verified clusters nominated."""
     for cluster in VERIFIED:
-        for unit, level in nominated(cluster).items():
+        for unit, level in nominations_of(cluster).items():
             seeder.put(
                 "award.propose",
                 f"{SEASON}/{unit}",
                 SECRETARY.actor(),
-                level=proposed(unit, level),
+                level=proposed_level(unit, level),
                 document=paper("Tờ trình mẫu số 40/TTr-HĐTĐKT ngày 30/12/2024"),
             )
 
@@ -97,14 +97,14 @@ def proposals(seeder: DemoSeeder) -> None:
 def decisions(seeder: DemoSeeder) -> None:
     """Grant, as the City, the awards it may grant; the Government's flag is passed on."""
     for cluster in VERIFIED:
-        for unit, level in nominated(cluster).items():
+        for unit, level in nominations_of(cluster).items():
             if level != "GOV_FLAG":
                 seeder.put(
                     "award.decide",
                     f"{SEASON}/{unit}",
                     CITY.actor(),
                     outcome="GRANTED",
-                    level=proposed(unit, level),
+                    level=proposed_level(unit, level),
                     document=paper("Quyết định mẫu số 120/QĐ-UBND ngày 10/01/2025"),
                 )
 
@@ -116,7 +116,7 @@ def council_moves_a_figure_after_the_award(seeder: DemoSeeder) -> None:
     _determine(seeder, "PM02", "I.3", "-6", document=document)
 
 
-def nominated(cluster: DemoCluster) -> dict[str, str]:
+def nominations_of(cluster: DemoCluster) -> dict[str, str]:
     """Return a cluster's nominations: two flags, three merits, and the three late units."""
     levels: dict[str, str] = {unit: "CITY_FLAG" for unit in LATE if cluster is CLUSTERS[0]}
     ranking = sorted(cluster.members, key=lambda m: (-m.points, m.code))
@@ -130,7 +130,7 @@ def nominated(cluster: DemoCluster) -> dict[str, str]:
     return levels
 
 
-def proposed(unit: str, level: str) -> str:
+def proposed_level(unit: str, level: str) -> str:
     """Return the award that the council proposes after changing the figure of a nominated unit."""
     return "CITY_MERIT" if unit in {"PM01", "PM03"} else level
 

@@ -23,10 +23,10 @@ SMALLEST = Decimal(20)
 Lines = dict[str, Decimal]
 
 
-def drawn(many: int, *names: str) -> int:
+def stable_random(many: int, *names: str) -> int:
     """Return a number below `many` that depends only on the names.
 
-    >>> drawn(10, "PM01", "I.1") == drawn(10, "PM01", "I.1") < 10
+    >>> stable_random(10, "PM01", "I.1") == stable_random(10, "PM01", "I.1") < 10
     True
     """
     return int.from_bytes(sha256("/".join(names).encode()).digest()[:8]) % many
@@ -51,7 +51,7 @@ def self_scored(cluster: DemoCluster, member: Member, keep: Collection[str] = ()
 def _bonus(cluster: DemoCluster, lines: Lines, member: Member) -> Decimal:
     """Give bonus in steps of ten, enough for the total or ten more; return the excess."""
     shortfall = member.points - sum(lines.values(), NOTHING)
-    tens = max(ceil(shortfall / 10), 0) + drawn(2, member.code, "bonus")
+    tens = max(ceil(shortfall / 10), 0) + stable_random(2, member.code, "bonus")
     for leaf in (leaf for leaf in cluster.leaves if leaf.type == "bonus"):
         bonus = min(Decimal(tens * 10), Decimal(leaf.max))
         lines[leaf.code] = bonus
@@ -68,11 +68,11 @@ def _deduct_excess(
         for leaf in cluster.leaves
         if leaf.type in MOVABLE and Decimal(leaf.max) >= SMALLEST and leaf.code not in keep
     ]
-    order = sorted(movable, key=lambda leaf: drawn(10_000, member.code, leaf.code))
+    order = sorted(movable, key=lambda leaf: stable_random(10_000, member.code, leaf.code))
     while spare > 0:
         for leaf in order:
             most = Decimal(leaf.max)
-            part = ceil(most * (4 + drawn(7, leaf.code, member.code)) / 100 / HALF) * HALF
+            part = ceil(most * (4 + stable_random(7, leaf.code, member.code)) / 100 / HALF) * HALF
             room = lines[leaf.code] - most * 2 / 3
             deduction = min(part, spare, max(room.quantize(HALF), NOTHING))
             lines[leaf.code] -= deduction

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime, time, timedelta
 
-from ledger.demo.figures import drawn
+from ledger.demo.figures import stable_random
 from ledger.kernel.values import VIETNAM
 
 RECORDED_LATE = {
@@ -22,6 +22,6 @@ def office_time(on: date, act: int) -> datetime:
     >>> f"{office_time(date(2024, 9, 10), 1):%d/%m}", f"{office_time(date(2024, 1, 3), 999):%H:%M}"
     ('15/10', '17:00')
     """
-    work_seconds = min(drawn(90 * 60, on.isoformat()) + act * _EACH, _WORK)
+    work_seconds = min(stable_random(90 * 60, on.isoformat()) + act * _EACH, _WORK)
     opens = datetime.combine(RECORDED_LATE.get(on, on), time(8), VIETNAM)
     return opens + timedelta(seconds=work_seconds + _LUNCH * (work_seconds > _MORNING))

@@ -7,7 +7,7 @@ from typing import Any
 from ledger.acts.scoring.adjustments import Adjusted
 from ledger.aggregates.scorecard import Conflicted, Scorecard
 from ledger.demo.cards import LATE, addressees, on_cards
-from ledger.demo.figures import drawn, self_scored
+from ledger.demo.figures import self_scored, stable_random
 from ledger.demo.persons import CLERK, lead
 from ledger.demo.places import CLUSTERS, SEASON, DemoCluster, Member
 from ledger.demo.steps import DemoSeeder, on, paper
@@ -22,10 +22,10 @@ ADJUSTED = 4
 def reviews_opened(seeder: DemoSeeder) -> None:
     """Open the review of every card of a cluster."""
     for cluster in CLUSTERS:
-        on_cards(seeder, "scorecard.open-review", cluster, lead(cluster.head), opened)
+        on_cards(seeder, "scorecard.open-review", cluster, lead(cluster.head), opening_decisions)
 
 
-def opened(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecard], Any]]:
+def opening_decisions(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecard], Any]]:
     """Yield the decision that opens the review of a card."""
     yield lambda card: card.open_review()
 
@@ -51,7 +51,9 @@ def scored_by(body: str) -> Callable[[DemoCluster, Member], Iterator[Callable[[S
         is_own_unit = body == "HEAD" and member.code == cluster.head
         leaves = [leaf.code for leaf in cluster.leaves if leaf.scored_by == body]
         self_scores = self_scored(cluster, member)
-        is_lowered = body == "HEAD" and member.code not in LATE and not drawn(LOWERED, member.code)
+        is_lowered = (
+            body == "HEAD" and member.code not in LATE and not stable_random(LOWERED, member.code)
+        )
         for code in leaves:
             less = Decimal(1) if is_lowered and code == leaves[-1] else Decimal(0)
             yield _score(code, self_scores[code] - less, body, "OWN_UNIT" if is_own_unit else None)
@@ -75,7 +77,7 @@ def adjustments(seeder: DemoSeeder) -> None:
             _lowering(cluster, member)
             for member in cluster.members
             if member.code not in {*LATE, cluster.head}
-            and not drawn(ADJUSTED, member.code, "lower")
+            and not stable_random(ADJUSTED, member.code, "lower")
         ]
         if lines:
             seeder.put(
@@ -104,8 +106,8 @@ def adjustments(seeder: DemoSeeder) -> None:
 def _lowering(cluster: DemoCluster, member: Member) -> Adjusted:
     self_scores = self_scored(cluster, member)
     graded_leaves = [c for c in cluster.leaves if c.type == "graded" and c.scored_by == "SELF"]
-    leaf = graded_leaves[drawn(len(graded_leaves), member.code, "which")]
-    less = Decimal(2) + drawn(4, member.code, "less")
+    leaf = graded_leaves[stable_random(len(graded_leaves), member.code, "which")]
+    less = Decimal(2) + stable_random(4, member.code, "less")
     before = self_scores[leaf.code].quantize(Decimal("0.01"))
     return Adjusted(unit=member.code, criterion=leaf.code, points=before - less, seen=before)
 
@@ -114,10 +116,14 @@ def _lowering(cluster: DemoCluster, member: Member) -> Adjusted:
 def reviews_completed(seeder: DemoSeeder) -> None:
     """Complete the review of every card."""
     for cluster in CLUSTERS:
-        on_cards(seeder, "scorecard.complete-review", cluster, lead(cluster.head), completed)
+        on_cards(
+            seeder, "scorecard.complete-review", cluster, lead(cluster.head), completing_decisions
+        )
 
 
-def completed(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorecard], Any]]:
+def completing_decisions(
+    cluster: DemoCluster, member: Member
+) -> Iterator[Callable[[Scorecard], Any]]:
     """Yield the decision that completes the review of a card."""
     conflict: Conflicted = "OWN_UNIT" if member.code == cluster.head else None
     yield lambda card: card.complete_review(with_deputy=True, conflict=conflict)

@@ -14,10 +14,10 @@ from ledger.acts.scoring.whole_cluster import SentLine
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.meeting import MeetingKind
 from ledger.demo.cards import hold, on_cards
-from ledger.demo.figures import drawn, self_scored
+from ledger.demo.figures import self_scored, stable_random
 from ledger.demo.persons import CLERK, PARTY, SECRETARY, lead, member
 from ledger.demo.places import CLUSTERS, COUNCIL, RUNNING, SEASON, STORY, DemoCluster, Member
-from ledger.demo.reviews import opened
+from ledger.demo.reviews import opening_decisions
 from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION, regulation_text, span, years
 from ledger.demo.steps import DemoSeeder, ago, paper
 from ledger.demo.story import F, G
@@ -44,7 +44,7 @@ def _a_year_on(cluster: DemoCluster) -> DemoCluster:
     members = tuple(
         unit._replace(
             points=_JUST_BELOW.get(
-                unit.code, unit.points + Decimal(drawn(61, unit.code, RUNNING) - 30) / 2
+                unit.code, unit.points + Decimal(stable_random(61, unit.code, RUNNING) - 30) / 2
             )
         )
         for unit in cluster.members
@@ -158,7 +158,7 @@ def self_scores_of_schools(seeder: DemoSeeder) -> None:
     for cluster, unit_count in zip(SCHOOLS, (8, 5, 3), strict=True):
         _enter(seeder, cluster, cluster.members[:unit_count])
     first = replace(SCHOOLS[0], members=SCHOOLS[0].members[:4])
-    on_cards(seeder, "scorecard.open-review", first, lead(first.head), opened)
+    on_cards(seeder, "scorecard.open-review", first, lead(first.head), opening_decisions)
 
 
 def _enter(seeder: DemoSeeder, cluster: DemoCluster, units: Sequence[Member]) -> None:

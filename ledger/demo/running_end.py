@@ -14,7 +14,7 @@ from ledger.demo.cards import addressees, card_of, hold, on_cards
 from ledger.demo.figures import self_scored
 from ledger.demo.persons import CLERK, DISTRICT, INSPECTORATE, SECRETARY, lead, member
 from ledger.demo.places import RUNNING
-from ledger.demo.reviews import completed, opened, scored_by
+from ledger.demo.reviews import completing_decisions, opening_decisions, scored_by
 from ledger.demo.running import AHEAD, DISPUTING, OFFICES, of_today, only
 from ledger.demo.steps import Decision, DemoSeeder, ago
 from ledger.demo.story import HEAD, OPEN_LAND, A, B, C, D
@@ -59,7 +59,7 @@ NOMINATED = dict(
 def reviews(seeder: DemoSeeder) -> None:
     """Open the reviews, and score the lines of the Head and of the standing body."""
     for cluster in REVIEWED:
-        on_cards(seeder, "scorecard.open-review", cluster, lead(cluster.head), opened)
+        on_cards(seeder, "scorecard.open-review", cluster, lead(cluster.head), opening_decisions)
         on_cards(seeder, "scorecard.score", cluster, lead(cluster.head), scored_by("HEAD"))
         on_cards(seeder, "scorecard.score", cluster, CLERK.actor(), scored_by("STANDING_BODY"))
 
@@ -80,7 +80,9 @@ def adjustments(seeder: DemoSeeder) -> None:
 def notices(seeder: DemoSeeder) -> None:
     """Complete the reviews and announce their results."""
     for cluster, full_cluster in zip(REVIEWED, (AHEAD, OFFICES, DISPUTING), strict=True):
-        on_cards(seeder, "scorecard.complete-review", cluster, lead(cluster.head), completed)
+        on_cards(
+            seeder, "scorecard.complete-review", cluster, lead(cluster.head), completing_decisions
+        )
         seeder.put(
             "cluster.notify-results",
             f"{RUNNING}/{cluster.code}",

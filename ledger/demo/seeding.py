@@ -162,7 +162,9 @@ def _loaded_on(ledger: Ledger) -> date | None:
 def _is_unsigned(ledger: Ledger) -> bool:
     """Return whether the log has taken nothing yet; of one on another machine that is unknown."""
     log = ledger.log
-    return log is None or not (log.policy_text() is None or log.integrated() or log.published())
+    return log is None or not (
+        log.policy_text() is None or log.integrated_size() or log.published()
+    )
 
 
 def _at_story_times(ledger: Ledger) -> bool:

@@ -9,7 +9,7 @@ from ledger.demo.persons import ADMIN
 from ledger.demo.steps import PREFIX, DemoSeeder
 from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
 from ledger.exports.documents.parts import Paragraph
-from ledger.exports.documents.printing import PDF, printed
+from ledger.exports.documents.printing import PDF, render_pdf
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import DocumentRef, printed_day, printed_number
 from ledger.proofs.paper_signatures.trust import TrustItem
@@ -44,7 +44,7 @@ def with_signed_file(
     def pdf(text: str) -> bytes:
         parts = Paragraph(text), letter.closing(_INVENTED.rstrip("."), ("Lưu: VT",))
         title = paper.printed.partition(" số ")[0]
-        return printed(letter.paper(title=title, about="", parts=parts), seeder.time())
+        return render_pdf(letter.paper(title=title, about="", parts=parts), seeder.time())
 
     root, clock, signer = _holders()
     seeder.ledger.certificates.add([TrustItem("ROOT", root.der, confirmed=True)], ADMIN.id)
@@ -56,7 +56,7 @@ def with_signed_file(
 
 @cache
 def _holders() -> tuple[KeyHolder, KeyHolder, KeyHolder]:
-    from ledger.demo.authority import certified, timestamp_service  # noqa: PLC0415 — likewise
+    from ledger.demo.authority import new_key_holder, timestamp_service  # noqa: PLC0415 — likewise
 
-    root = certified("Nơi cấp giả định")
-    return root, timestamp_service(root), certified("Nguyễn Văn Mẫu", root)
+    root = new_key_holder("Nơi cấp giả định")
+    return root, timestamp_service(root), new_key_holder("Nguyễn Văn Mẫu", root)

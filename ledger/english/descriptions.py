@@ -16,10 +16,10 @@ _DATA = frozenset({"examples", "example", "default", "const", "enum"})
 """The keys of a schema whose values are data, which stays as it is."""
 
 
-def described(text: str) -> str:
+def translate_description(text: str) -> str:
     """Return a description with its Vietnamese sentences in English.
 
-    >>> described("A unit (đơn vị) is scored. Bắt buộc: thiếu thì việc bị từ chối.")
+    >>> translate_description("A unit (đơn vị) is scored. Bắt buộc: thiếu thì việc bị từ chối.")
     'A unit (đơn vị) is scored. Required: the act is refused without it.'
     """
     return "".join(map(_sentence, _BETWEEN_SENTENCES.split(text)))
@@ -64,5 +64,5 @@ def _member(key: str, part: Any) -> Any:  # noqa: ANN401 — any JSON
     if key == "properties":
         return {name: in_english(schema, name) for name, schema in part.items()}
     if key in {"description", "bearerFormat", "x-unit"} and isinstance(part, str):
-        return described(part)
+        return translate_description(part)
     return part if key in _DATA else in_english(part)

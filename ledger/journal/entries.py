@@ -15,12 +15,12 @@ from ledger.aggregates.log import STREAM, AppKeyRecovered
 from ledger.journal.checking.checked_reads import CheckedReads
 from ledger.journal.checking.known_keys import KeysMoved, KeyUnknown, KnownSigner, signer
 from ledger.journal.mapper import Stored
-from ledger.journal.statements import Write, columns, inserted
+from ledger.journal.statements import Write, columns, insert_statement
 from ledger.kernel.events import AnyRecorded
 from ledger.proofs.merkle.reading import HASH_BYTES
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import (
-    committed,
+    commitment_to,
     message_over,
     oid_of,
     unsigned_entry,
@@ -52,7 +52,7 @@ class Made(NamedTuple):
 
     def writes(self) -> list[Write]:
         """Return the statements that insert these entries and stream keys."""
-        statements = [inserted(_ENTRY, _ENTRIES, self.entries)] if self.entries else []
+        statements = [insert_statement(_ENTRY, _ENTRIES, self.entries)] if self.entries else []
         return [*statements, (_KEYS, columns(self.keys))] if self.keys else statements
 
 
@@ -137,14 +137,14 @@ class SignedEntries:
         if self.promises:
             self.promises.compare(connection)
         if (current := self._signer) is None or again:
-            self._signer = current = self._found(connection)
+            self._signer = current = self._find_signer(connection)
         return current.key
 
     def hold(self, connection: Connection[Any]) -> AppKey:
         """Return the accepted key and keep it in memory, though nothing is recorded."""
-        return self._found(connection).key
+        return self._find_signer(connection).key
 
-    def _found(self, connection: Connection[Any]) -> KnownSigner:
+    def _find_signer(self, connection: Connection[Any]) -> KnownSigner:
         local_keys, ring = self._local_keys(), self._keyring
         if ring:
             local_keys += [*ring.waiting(), *(ring.former() if self._former else ())]
@@ -250,7 +250,7 @@ class SignedEntries:
                 )
             if (oid := oids.get(row.stream)) is None:
                 oid = oids[row.stream] = oid_of(key, row.stream).hex().encode()
-            commitment = committed(row.salt, row.state)
+            commitment = commitment_to(row.salt, row.state)
             body = unsigned_entry(row.recorded_at, commitment, signer_id, oid, row.version, leaf)
             entry = with_signature(body, sign(message_over(body, origin)))
             leaf = leaf_hash(entry)

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection
 
-from ledger.journal.beside.accounts import IssuerAccount, all_accounts, erased
+from ledger.journal.beside.accounts import IssuerAccount, accounts_deletion, all_accounts
 from ledger.journal.server.connecting import connect
 
 REWRITTEN = (
@@ -114,5 +114,5 @@ def erase_again(connection: Connection[Any]) -> Erased:
         to_erase = [
             account for account in all_accounts(connection) if account.mark in unlinked_marks
         ]
-        connection.execute(*erased(to_erase))
+        connection.execute(*accounts_deletion(to_erase))
     return Erased(int(parts), names, len(to_erase))

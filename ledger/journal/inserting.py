@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 from psycopg import Cursor
 
 from ledger.journal.mapper import Stored
-from ledger.journal.statements import Write, inserted, write_together
+from ledger.journal.statements import Write, insert_statement, write_together
 
 Row = tuple[Any, ...]
 
@@ -51,9 +51,9 @@ def insert(
     other_writes: Sequence[Write],
 ) -> None:
     """Write the events of an act, their erasable parts, its command, and rows of other tables."""
-    writes = [inserted(_ONE, _MANY, [row[:8] for row in rows])]
+    writes = [insert_statement(_ONE, _MANY, [row[:8] for row in rows])]
     if private := [(r.position, r.erasable, r.erasable_salt) for r in rows if r.erasable]:
-        writes.append(inserted(_ERASABLE_ONE, _ERASABLE_MANY, private))
+        writes.append(insert_statement(_ERASABLE_ONE, _ERASABLE_MANY, private))
     if command:
         writes.append((_COMMAND, (*command, *span)))
     writes += other_writes

@@ -27,7 +27,7 @@ from warnings import warn
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.name_register import NameRegister
 from ledger.journal.checking.deletions import DELETION_MARK, Deletions
-from ledger.journal.reads import ANY, all_under, changed_by, note, traced
+from ledger.journal.reads import ANY, all_under, changed_by, note, run_tracing_reads
 from ledger.journal.reckoning import ReckonedMemory
 from ledger.journal.recorder import LedgerRecorder
 
@@ -203,7 +203,7 @@ class Kept:
             is_known = cache.memory.begun <= position <= cache.head[0]
             return cache.memory if is_ours and is_known else None
 
-    def cached[T](
+    def cached_result[T](
         self, key: Hashable, ask: Callable[[], T], *, at: int | None = None, source: object = None
     ) -> T:
         """Return the cached result of the query `ask`, running it if its dependencies have changed.
@@ -230,7 +230,7 @@ class Kept:
             if entry.source is not source:  # identical objects compare faster than equal ones
                 cache.answers[key] = entry._replace(source=source)
             return value
-        value, reads = traced(ask)
+        value, reads = run_tracing_reads(ask)
         note(reads)
         if (streams := self._streams(reads, key)) is not None and cache.last_change(streams) <= at:
             if len(cache.answers) >= MOST:

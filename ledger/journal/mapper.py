@@ -22,13 +22,13 @@ from ledger.kernel.actors import Actor, Role, pass_correlation
 from ledger.kernel.events import TOPICS, AnyRecorded, Event, InPlace, Recorded
 from ledger.kernel.values import DocumentRef
 from ledger.proofs.merkle.reading import base64_of
-from ledger.proofs.signing.entry import committed, instant
+from ledger.proofs.signing.entry import commitment_to, instant
 from ledger.rulebook.regulation import Regulation, regulation
 
 
 def commitment(salt: bytes, body: bytes) -> str:
     """Return a salted hash of `body`: its HMAC-SHA256 with `salt` as the key, in base64."""
-    return base64_of(committed(salt, body))
+    return base64_of(commitment_to(salt, body))
 
 
 class Stored(NamedTuple):

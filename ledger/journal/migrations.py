@@ -17,7 +17,7 @@ from psycopg import Connection
 from ledger.journal.server.connecting import connect
 from ledger.journal.server.roles import APP_ROLE, grant, make_role, serving, without_rights
 
-__all__ = ["APP_ROLE", "EditedMigration", "Migration", "migrate", "shipped"]
+__all__ = ["APP_ROLE", "EditedMigration", "Migration", "migrate", "shipped_migrations"]
 
 _LOCK = 7_271_900_001
 _NAME = re.compile(r"(\d{4})_[a-z_]+\.sql")
@@ -40,7 +40,7 @@ class Migration(NamedTuple):
         return sha256(self.text.encode()).hexdigest()
 
 
-def shipped() -> list[Migration]:
+def shipped_migrations() -> list[Migration]:
     """Return the migrations in the package, in order, numbered 1, 2, 3, … without a gap."""
     migrations = sorted(_files())
     if [m.number for m in migrations] != list(range(1, len(migrations) + 1)):
@@ -56,12 +56,12 @@ def _files() -> Iterator[Migration]:
             yield Migration(int(match[1]), file.name, file.read_text("utf-8"))
 
 
-def unfinished(connection: Connection[Any]) -> bool:
+def needs_migration(connection: Connection[Any]) -> bool:
     """Return whether the migrations run on a database differ from those in the package."""
     if connection.execute("select where to_regclass('public.migrations') is null").rowcount:
         return True
     ran = connection.execute("select number, sha256 from public.migrations").fetchall()
-    return {*ran} != {(m.number, m.digest) for m in shipped()}
+    return {*ran} != {(m.number, m.digest) for m in shipped_migrations()}
 
 
 def migrate(
@@ -92,7 +92,7 @@ def migrate(
         )
         rows = connection.execute("select number, name, sha256 from public.migrations order by 1")
         history = {number: (name, digest) for number, name, digest in rows}
-        required_files = list(migrations) if migrations is not None else shipped()
+        required_files = list(migrations) if migrations is not None else shipped_migrations()
         if unknown := [history[n][0] for n in history.keys() - {m.number for m in required_files}]:
             raise EditedMigration(
                 f"cơ sở dữ liệu đã chạy {', '.join(unknown)} mà chương trình này không có; "

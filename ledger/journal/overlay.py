@@ -108,19 +108,19 @@ class Overlay(Journal):
     def later(self, streams: Sequence[str], after: int, until: Cut) -> list[AnyRecorded]:
         """Return the events of these streams after the position `after`."""
         from_base = self.base.later(streams, after, until)
-        return self._shown(from_base, lambda e: e.stream in streams and e.position > after)
+        return self._merge_visible(from_base, lambda e: e.stream in streams and e.position > after)
 
     def errors(self, streams: Sequence[str], until: Cut) -> list[AnyRecorded]:
         """Return the `EnteredInError` events of these streams."""
         from_base = self.base.errors(streams, until)
-        return self._shown(
+        return self._merge_visible(
             from_base, lambda e: e.stream in streams and type(e.facts) is EnteredInError
         )
 
     def since(self, position: int, *, limit: int = PAGE, whole: bool = True) -> list[AnyRecorded]:
         """Return the next events after a position, at most `limit`."""
         from_base = self.base.since(position, limit=LAST_POSITION, whole=whole)
-        return self._shown(from_base, lambda event: event.position > position)[:limit]
+        return self._merge_visible(from_base, lambda event: event.position > position)[:limit]
 
     def matching(
         self,
@@ -139,11 +139,11 @@ class Overlay(Journal):
             return is_within and has_topic and (is_named or not (streams or prefixes))
 
         from_base = self.base.matching(span, LAST_POSITION, streams, prefixes, topics)
-        return self._shown(from_base, passes)[:limit]
+        return self._merge_visible(from_base, passes)[:limit]
 
     def recorded_after(self, instant: datetime) -> list[AnyRecorded]:
         """Return the events whose recording time is later than `instant`."""
-        return self._shown(
+        return self._merge_visible(
             self.base.recorded_after(instant), lambda event: event.recorded_at > instant
         )
 
@@ -163,7 +163,7 @@ class Overlay(Journal):
     def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
         """Return the events at these positions, leaving out positions that do not exist."""
         position_set = {*positions}
-        return self._merged(
+        return self._merge(
             self.base.chosen(positions), lambda event: event.position in position_set
         )
 
@@ -178,7 +178,7 @@ class Overlay(Journal):
     def with_their_acts(self, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
         """Return all events of the same commands as `events`."""
         acts = {event.act for event in events}
-        return self._merged(self.base.with_their_acts(events), lambda event: event.act in acts)
+        return self._merge(self.base.with_their_acts(events), lambda event: event.act in acts)
 
     def _cut(self, until: Cut | None) -> Cut | None:
         """Return the earlier of a caller's point in time and the overlay's."""
@@ -201,7 +201,7 @@ class Overlay(Journal):
             from_base[stream] += self.appended.get(stream, ())
         return from_base
 
-    def _merged(
+    def _merge(
         self, from_base: Iterable[AnyRecorded], is_wanted: Callable[[AnyRecorded], bool]
     ) -> list[AnyRecorded]:
         """Merge events of `base` with the overlay's own that pass `is_wanted`, by position."""
@@ -211,7 +211,7 @@ class Overlay(Journal):
             {e.position: e for e in (*from_base, *own_events)}.values(), key=attrgetter("position")
         )
 
-    def _shown(
+    def _merge_visible(
         self, from_base: Sequence[AnyRecorded], is_wanted: Callable[[AnyRecorded], bool]
     ) -> list[AnyRecorded]:
         """Like `_merged`, but without the events that the overlay's histories leave out."""
@@ -225,4 +225,4 @@ class Overlay(Journal):
             for event in from_base
             if event.stream not in changed_streams or event.position in positions
         )
-        return self._merged(visible, is_wanted)
+        return self._merge(visible, is_wanted)

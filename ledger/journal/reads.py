@@ -31,7 +31,7 @@ def note(names: Iterable[str]) -> None:
         reads.update(names)
 
 
-def traced[T](ask: Callable[[], T]) -> tuple[T, set[str]]:
+def run_tracing_reads[T](ask: Callable[[], T]) -> tuple[T, set[str]]:
     """Run a query, and return its result with the names of what it read.
 
     An enclosing traced query receives those names only if this one raises.

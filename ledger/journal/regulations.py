@@ -104,7 +104,7 @@ class Regulations:
         stream = IssuedRegulation.stream_id(id)
         history = self._journal.histories([stream])[stream]
         if not history or not isinstance(facts := history[0].facts, RegulationIssued):
-            ids = ", ".join(rules.id for rules in self.offered())
+            ids = ", ".join(rules.id for rules in self.adoptable())
             raise Unknown(
                 both(
                     f"không có quy định «{id[:40]}»; hiện có: {ids}",
@@ -121,7 +121,7 @@ class Regulations:
         rules = self.by_id(id)
         if rules.is_shipped:
             return Adoptable(rules, ending(rules), {})
-        state = next((state for state in self.issued() if state.code(1) == id), None)
+        state = next((state for state in self.issued_regulations() if state.code(1) == id), None)
         if state is None:
             raise Unknown(f"việc ban hành quy định {id} đã được tuyên bố ghi nhầm")
         if state.council not in {None, council}:
@@ -159,17 +159,20 @@ class Regulations:
         seasons = (Season.folded(stream, past) for stream, past in histories.items())
         return [s for s in seasons if any(entry.regulation == id for entry in s.regulations)]
 
-    def offered(self) -> list[Regulation]:
+    def adoptable(self) -> list[Regulation]:
         """Return those that a season can adopt: the shipped ones, then the issued ones in order."""
-        return [*map(regulation, SHIPPED), *(self.by_id(s.code(1)) for s in self.issued())]
+        return [
+            *map(regulation, SHIPPED),
+            *(self.by_id(s.code(1)) for s in self.issued_regulations()),
+        ]
 
-    def issued(self) -> list[IssuedRegulation]:
+    def issued_regulations(self) -> list[IssuedRegulation]:
         """Return the issued regulations that were not declared errors, the earliest first."""
         return _standing(self._journal.below(REGULATIONS))
 
     def taken_over(self) -> set[str]:
         """Return the ids of the issued regulations that came from another office."""
-        return {s.code(1) for s in self.issued() if s.issued and s.issued.taken_from}
+        return {s.code(1) for s in self.issued_regulations() if s.issued and s.issued.taken_from}
 
     def of(self, season: Season, day: date) -> Regulation:
         """Return a season's regulation on a day; the default regulation if it adopted none."""
@@ -201,7 +204,7 @@ class Regulations:
 
         None: the council works under a shipped regulation.
         """
-        if not self.issued():
+        if not self.issued_regulations():
             return None
         rules = self.nearest(council, day)
         return None if rules.is_shipped else rules

@@ -28,7 +28,7 @@ class SealedEvent(NamedTuple):
     erasable_salt: bytes | None
 
 
-def sealed(
+def sealed_events(
     connection: Connection[Any], streams: Collection[str], upto: int, others: Collection[int] = ()
 ) -> list[SealedEvent]:
     """Return in order all events of streams up to a position, and those at other positions."""
@@ -60,7 +60,8 @@ def erasures(connection: Connection[Any], positions: Collection[int]) -> dict[in
         )
     )
     orders = {
-        row.position: row for row in sealed(connection, (), 0, list(order_positions.values()))
+        row.position: row
+        for row in sealed_events(connection, (), 0, list(order_positions.values()))
     }
     return {position: orders[order] for position, order in order_positions.items()}
 

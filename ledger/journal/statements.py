@@ -15,7 +15,7 @@ def columns(rows: Iterable[Sequence[Any]]) -> list[list[Any]]:
     return [list(column) for column in zip(*rows, strict=True)]
 
 
-def inserted(for_one_row: str, for_many_rows: str, rows: Sequence[Sequence[Any]]) -> Write:
+def insert_statement(for_one_row: str, for_many_rows: str, rows: Sequence[Sequence[Any]]) -> Write:
     """Return the insert for rows: the cheaper statement if there is only one row."""
     return (for_one_row, rows[0]) if len(rows) == 1 else (for_many_rows, columns(rows))
 

@@ -30,7 +30,7 @@ class Turns:
         self._here = threading.local()
         self._crowded: dict[str, float] = {}
 
-    def crowded(self, stream: str) -> bool:
+    def is_contended(self, stream: str) -> bool:
         """Return whether the stream had a concurrency conflict in the last `CROWDED_SECONDS`."""
         return self._crowded.get(stream, 0.0) > time.monotonic()
 
@@ -41,7 +41,7 @@ class Turns:
         self._crowded[stream] = time.monotonic() + CROWDED_SECONDS
 
     @contextmanager
-    def taken(self, stream: str | None) -> Iterator[None]:
+    def take_turn(self, stream: str | None) -> Iterator[None]:
         """Within the block, whoever else takes this stream's turn waits; None: nobody does.
 
         A thread has one turn at a time, so that no two can wait for each other: within a turn,

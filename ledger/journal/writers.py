@@ -57,7 +57,7 @@ class Writers:
         self._last_progress = 0.0
 
     @contextmanager
-    def admitted(self) -> Iterator[None]:
+    def admit(self) -> Iterator[None]:
         """Hold a slot within the block, unless this thread has one. Busy: none came free."""
         if getattr(self._thread, "has_slot", False):
             yield

@@ -32,10 +32,11 @@ def as_recorded(name: str) -> str:
     return str(in_chosen_language(name))
 
 
-def marked(message: str) -> str:
+def mark_untranslated(message: str) -> str:
     """Return a message that, if it has no English, tells an English reader so.
 
-    >>> english_of(marked("để trống")), english_of(marked(both("để trống", "It is empty.")))
+    >>> texts = "để trống", both("để trống", "It is empty.")
+    >>> tuple(english_of(mark_untranslated(text)) for text in texts)
     ('(in Vietnamese) để trống', 'It is empty.')
     """
     return both(message, english_of(message) or f"(in Vietnamese) {message}")

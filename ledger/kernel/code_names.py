@@ -63,13 +63,13 @@ def _codes(codes: Any) -> tuple[str, ...]:  # noqa: ANN401 — a Literal or an E
     return get_args(codes) or tuple(str(member.value) for member in codes)
 
 
-def named(codes: Collection[str]) -> str:
+def codes_with_names(codes: Collection[str]) -> str:
     """Format codes for a message, each followed by its Vietnamese display name.
 
     The names come from the registered list with exactly these codes, or else from any list.
 
     >>> name_codes(Literal["ODD", "EVEN"], {"ODD": "lẻ", "EVEN": "chẵn"})
-    >>> named(["EVEN", "ODD"])
+    >>> codes_with_names(["EVEN", "ODD"])
     'EVEN (chẵn), ODD (lẻ)'
     """
     labels = next((names for names in _LISTS.values() if names.keys() == {*codes}), None)

@@ -34,7 +34,7 @@ class Differs(Exception):  # noqa: N818 — describes the file, not an error of 
 def replace(file: Path, content: bytes, *, mode: int = 0o644) -> None:
     """Create or overwrite a file atomically, and sync it to disk. Assumes a single writer."""
     make_directory(file.parent)
-    draft = _drafted(_draft_of(file), content, mode)
+    draft = _write_draft(_draft_of(file), content, mode)
     draft.replace(file)
     sync_directory(file.parent)
 
@@ -57,7 +57,7 @@ def place(
     make_directory(file.parent)
     draft = file.with_name(f".{file.name}.{secrets.token_hex(4)}.new")
     try:
-        _drafted(draft, content, mode).replace(file)
+        _write_draft(draft, content, mode).replace(file)
     finally:
         draft.unlink(missing_ok=True)
     sync_directory(file.parent)
@@ -73,10 +73,10 @@ def write_once(files: Mapping[Path, bytes], *, mode: int = 0o644) -> None:
     for directory in {file.parent for file in fresh}:
         make_directory(directory)
     if len(fresh) == 1:
-        drafts = [_drafted(_draft_of(fresh[0]), files[fresh[0]], mode)]
+        drafts = [_write_draft(_draft_of(fresh[0]), files[fresh[0]], mode)]
     else:
         with ThreadPoolExecutor(_AT_ONCE) as pool:
-            drafts = list(pool.map(lambda f: _drafted(_draft_of(f), files[f], mode), fresh))
+            drafts = list(pool.map(lambda f: _write_draft(_draft_of(f), files[f], mode), fresh))
     for draft, file in zip(drafts, fresh, strict=True):
         try:
             rename_new(draft, file)
@@ -95,7 +95,7 @@ def write_first(file: Path, content: bytes, *, mode: int = 0o644) -> bool:
     """
     draft = file.with_name(f".{file.name}.{secrets.token_hex(4)}")
     try:
-        _drafted(draft, content, mode)
+        _write_draft(draft, content, mode)
         try:
             rename_new(draft, file)
         except FileExistsError:
@@ -180,7 +180,7 @@ def _draft_of(file: Path) -> Path:
     return file.with_name(f".{file.name}.new")
 
 
-def _drafted(draft: Path, content: bytes, mode: int) -> Path:
+def _write_draft(draft: Path, content: bytes, mode: int) -> Path:
     """Write and sync the temporary file `draft`, replacing any leftover. Return its path."""
     draft.unlink(missing_ok=True)
     descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)

@@ -12,7 +12,7 @@ from datetime import date
 from decimal import Decimal
 from typing import Any, ClassVar, Literal, NamedTuple, Self, TypedDict, Unpack, cast
 
-from ledger.kernel.bilingual import both, english_of, extended
+from ledger.kernel.bilingual import both, english_of, extend_message
 
 Path = tuple[str | int, ...]
 """The path to a value in a request body: field names and list indexes, outermost first."""
@@ -229,7 +229,7 @@ class RecordedLater(Unknown):
             f"For what had happened by a day, whenever it was recorded, use {option} instead.",
         )
         self.tell(
-            [fault._replace(says=extended(fault.says, after=advice)) for fault in self.errors]
+            [fault._replace(says=extend_message(fault.says, after=advice)) for fault in self.errors]
         )
 
 
@@ -293,7 +293,7 @@ class Faults:
             self._found.append(Refused(says, under=under, field=field, path=path, **detail))
         return bool(sound)
 
-    def given[T](
+    def require[T](
         self, value: T | None, says: str, *, under: str | None = None, field: str | None = None
     ) -> T:
         """Return a required value, and collect the error `says` if it is None or an empty string.

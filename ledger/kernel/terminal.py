@@ -7,12 +7,12 @@ _CONTROL = re.compile(
 )
 
 
-def escaped(text: str) -> str:
+def escape_controls(text: str) -> str:
     r"""Replace control characters with JSON-style escapes, so that text is safe in a terminal.
 
     If the text is JSON, it still parses to the same value.
 
-    >>> print(escaped("A\x1b[8m\r"))
+    >>> print(escape_controls("A\x1b[8m\r"))
     A\u001b[8m\u000d
     """
     return _CONTROL.sub(lambda code: f"\\u{ord(code[0]):04x}", text)

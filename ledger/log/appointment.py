@@ -25,7 +25,7 @@ from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.log.guard import policy_of
 from ledger.log.view import ABOUT_LINE, INDEPENDENT, SAME_OPERATOR, LogView
-from ledger.log.web import OK, NoAnswer, below, sent
+from ledger.log.web import OK, NoAnswer, below, send_request
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.policy import NONE, Policy
@@ -87,7 +87,7 @@ class Appointment:
     def expect_answer(self) -> None:
         """Check that this very witness answers at the address and takes the secret. CannotRun."""
         try:
-            answer = sent(below(self.address_for(self.key), "key"))
+            answer = send_request(below(self.address_for(self.key), "key"))
         except NoAnswer as away:
             reason = str(away).rpartition("/key: ")[2]
             raise CannotRun(f"không gặp được nhân chứng ở {self.address}: {reason}") from None

@@ -15,7 +15,7 @@ from typing import IO, Any, Self
 import psycopg
 
 from ledger.log.alarm import Alarm
-from ledger.log.entry_checks import Checked, CheckedEntry, Span, Trust, opened, sound
+from ledger.log.entry_checks import Checked, CheckedEntry, Span, Trust, connect_to_journal, sound
 
 _AHEAD = 3
 """How many ranges per process may be in progress or wait to be integrated."""
@@ -90,7 +90,7 @@ def serve() -> None:
     requests, answers = sys.stdin.buffer, sys.stdout.buffer
     conninfo, trust = pickle.load(requests)  # noqa: S301 — from the process that started this one
     try:
-        with opened(conninfo) as connection:
+        with connect_to_journal(conninfo) as connection:
             while True:
                 first, last = pickle.load(requests)  # noqa: S301
                 leaves, alarm = sound(connection, first, last, trust)

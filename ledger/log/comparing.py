@@ -18,7 +18,7 @@ from psycopg.rows import tuple_row
 
 from ledger.journal.server.connecting import expect_primary
 from ledger.log.home import SecondLog, expect_home
-from ledger.log.restored import restored
+from ledger.log.restored import restore_mark
 from ledger.log.signer import SignerRefuses, SignerStateLost, last_signed
 from ledger.log.succession import directories, first_of, promise_file_of
 from ledger.log.view import LogView
@@ -51,7 +51,7 @@ def expect_history(connection: Connection[Any], view: LogView, *, at_home: bool)
     first = first_of(view.directory)
     if directories(first)[-1] != view.directory:
         raise PromisesLost(_SUCCEEDED)
-    if copy := restored(first):
+    if copy := restore_mark(first):
         raise PromisesLost(copy.says())
     if at_home:
         try:
@@ -62,7 +62,7 @@ def expect_history(connection: Connection[Any], view: LogView, *, at_home: bool)
     leaves = [(position, leaf, "báo là đã ghi") for position, leaf in promises]
     sizes = [0]
     with suppress(ValueError):  # the log reports its own damaged files
-        sizes.append(view.integrated())
+        sizes.append(view.integrated_size())
     with suppress(MerkleError, SignerStateLost, SignerRefuses):
         if latest := view.published():
             sizes.append(size := latest.checkpoint.size)

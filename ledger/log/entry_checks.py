@@ -24,7 +24,7 @@ from ledger.proofs.merkle.reading import MalformedText
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import (
     Entry,
-    committed,
+    commitment_to,
     instant,
     leaf_linked,
     message_over,
@@ -108,7 +108,7 @@ class Trust(NamedTuple):
         return all(key_id != reign.k for reign in self.reigns[1:])
 
 
-def opened(conninfo: str) -> WatchedConnection:
+def connect_to_journal(conninfo: str) -> WatchedConnection:
     """Return a connection for reading the journal, in UTC, in autocommit."""
     return connect(
         conninfo, autocommit=True, patience=CONNECT_SECONDS, application_name="thidua log"
@@ -162,7 +162,7 @@ def _check_by_rebuilding(
     leaf = leaf_hash(data)
     oid, oid_hex = _oid_of(key, row.stream)
     previous = None if row.version == 1 else leaf_linked(data)
-    commitment = committed(row.salt, row.state)
+    commitment = commitment_to(row.salt, row.state)
     signature_parts = signature_if_made(
         data, row.recorded_at, commitment, oid_hex, row.version, previous
     )
@@ -190,7 +190,7 @@ def _check_by_parsing(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -
         ("COLUMNS", not _columns_match(row), "các cột khác với nội dung được ký"),
         (
             "COMMITMENT",
-            not hmac.compare_digest(committed(row.salt, row.state), entry.c),
+            not hmac.compare_digest(commitment_to(row.salt, row.state), entry.c),
             "nội dung không mở được cam kết",
         ),
         (

@@ -28,7 +28,7 @@ from ledger.log.web import (
     NoAnswer,
     WebResponse,
     below,
-    sent,
+    send_request,
 )
 from ledger.log.witness import Witness
 from ledger.proofs.merkle.checkpoint import Checkpoint
@@ -104,14 +104,14 @@ class Feeder:
         if policy.skipped and not policy.satisfied_by(policy.witnesses):
             self.troubles[NONE] = Trouble("POLICY_UNUSABLE", policy.warnings()[-1])
 
-    def cosigned(self, note: Note, read_tile: TileReader) -> tuple[SignatureLine, ...]:
+    def collect_cosignatures(self, note: Note, read_tile: TileReader) -> tuple[SignatureLine, ...]:
         """Return the cosignatures of a signed checkpoint that are available now.
 
         Alarm: a witness has cosigned another tree, or a larger one.
         """
         now = self._clock()
         due = [door for door in self._doors if door.is_due(now)]
-        lines = _at_once(partial(self._asked, note=note, read_tile=read_tile), due)
+        lines = _at_once(partial(self._ask_witness, note=note, read_tile=read_tile), due)
         return tuple(line for line in lines if line)
 
     def ask_again(self, note: Note, read_tile: TileReader, *, for_time: bool = False) -> None:
@@ -122,7 +122,7 @@ class Feeder:
         now = self._clock()
         doors = (door for door in self._doors if door.failures or (for_time and door.elsewhere))
         _at_once(
-            partial(self._asked, note=note, read_tile=read_tile),
+            partial(self._ask_witness, note=note, read_tile=read_tile),
             [d for d in doors if d.is_due(now)],
         )
 
@@ -156,7 +156,9 @@ class Feeder:
             self._away(door, str(reason))
             return None
 
-    def _asked(self, door: _WitnessLink, note: Note, read_tile: TileReader) -> SignatureLine | None:
+    def _ask_witness(
+        self, door: _WitnessLink, note: Note, read_tile: TileReader
+    ) -> SignatureLine | None:
         try:
             line = _cosignature(door, note, read_tile)
             self._compare_time(door, line)
@@ -215,9 +217,9 @@ def _door(
         return _WitnessLink(name, key, _nowhere, _nowhere)
 
     def last(origin: str) -> WebResponse:
-        return sent(below(url, checkpoint_path(origin)), seconds=patience)
+        return send_request(below(url, checkpoint_path(origin)), seconds=patience)
 
-    add = partial(sent, below(url, "add-checkpoint"), seconds=patience)
+    add = partial(send_request, below(url, "add-checkpoint"), seconds=patience)
     return _WitnessLink(name, key, add, last, elsewhere=True)
 
 

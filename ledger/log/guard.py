@@ -23,9 +23,9 @@ from ledger.kernel.system_errors import is_there
 from ledger.log.advice import ALARMS
 from ledger.log.alarm import Alarm, CannotRun
 from ledger.log.beginning import PolicyUnusable, missing, policy_file
-from ledger.log.entry_checks import opened
+from ledger.log.entry_checks import connect_to_journal
 from ledger.log.feeder import UNTOLD, Feeder
-from ledger.log.restored import restored
+from ledger.log.restored import restore_mark
 from ledger.log.signer import Signed, SignerAway, SignerRefuses, SignerStateLost
 from ledger.log.succession import common_part, first_of, follows_another, promise_file_of
 from ledger.log.tree_state import Growing, growing_file
@@ -56,7 +56,7 @@ class Keepers(NamedTuple):
     signed: Callable[[], Signed]
     witnesses: Callable[[Policy], Feeder]
 
-    def known(self) -> dict[str, KnownTree]:
+    def known_trees(self) -> dict[str, KnownTree]:
         """Return what each of them has stored, except those that do not answer.
 
         Alarm: the signer's state belongs to another log. PolicyUnusable.
@@ -106,7 +106,7 @@ def refuse_behind(conninfo: str, keepers: Keepers) -> None:
     contradict each other. They are read before the ledger, because the log may be growing
     meanwhile.
     """
-    if copy := restored(first_of(keepers.view.directory)):
+    if copy := restore_mark(first_of(keepers.view.directory)):
         raise LedgerBehind(copy.says())
     file, view = growing_file(keepers.view.directory), keepers.view
     try:
@@ -139,7 +139,7 @@ def _trees_and_promises(keepers: Keepers) -> Mapping[str, KnownTree]:
     place, the log would stop for good at the first broken promise.
     """
     promised_size = last_promised(promise_file_of(keepers.view.directory))
-    return {**keepers.known(), "sổ hứa": KnownTree(promised_size, UNTOLD)}
+    return {**keepers.known_trees(), "sổ hứa": KnownTree(promised_size, UNTOLD)}
 
 
 def _expect_recorded(connection: Connection[TupleRow], origin: str) -> None:
@@ -158,7 +158,7 @@ def _expect_recorded(connection: Connection[TupleRow], origin: str) -> None:
 @contextmanager
 def _judging(conninfo: str) -> Iterator[Connection[TupleRow]]:
     """Yield a connection; a standby or a deposed primary that is behind counts as away."""
-    with opened(conninfo) as connection:
+    with connect_to_journal(conninfo) as connection:
         try:
             yield connection
         except LedgerBehind:

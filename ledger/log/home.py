@@ -28,7 +28,7 @@ from psycopg.rows import tuple_row
 
 from ledger.kernel import durable
 from ledger.log.alarm import Alarm, CannotRun
-from ledger.log.integrator import Elsewhere, held, lock_log
+from ledger.log.integrator import Elsewhere, hold_directory, lock_log
 from ledger.log.succession import directories
 
 _FILE = "log-home"
@@ -159,7 +159,7 @@ def _is_up_to_date(home: _HomeRow | None, directory: Path) -> bool:
 
 def _runs_elsewhere(connection: Connection[Any], directory: Path) -> bool:
     """Say whether a process has the log's lock in the database, and none has that in the files."""
-    with suppress(Elsewhere), held(directories(directory / "log")[-1]):
+    with suppress(Elsewhere), hold_directory(directories(directory / "log")[-1]):
         return not lock_log(connection, until_commit=True)
     return False
 

@@ -23,7 +23,7 @@ from ledger.kernel.durable import make_directory
 from ledger.log.alarm import Alarm
 from ledger.log.announced import with_announced
 from ledger.log.checker_processes import Checkers
-from ledger.log.entry_checks import Checked, Trust, opened, sound
+from ledger.log.entry_checks import Checked, Trust, connect_to_journal, sound
 from ledger.log.publisher import Publisher
 from ledger.log.tree_state import Growing, growing_file
 from ledger.proofs.merkle.keys import VerifierKey
@@ -70,7 +70,7 @@ class Elsewhere(Exception):  # noqa: N818 — an answer to the operator
 
 
 @contextmanager
-def held(directory: Path) -> Iterator[str]:
+def hold_directory(directory: Path) -> Iterator[str]:
     """Lock the log of a directory. Elsewhere: another process has locked it.
 
     Yields a name for the locked file that no copy has, not even on a cloned disk.
@@ -128,7 +128,7 @@ class Integrator:
     def __enter__(self) -> Self:
         """Lock the directory. Elsewhere: another process holds the lock."""
         with ExitStack() as stack:
-            self._lock_file = stack.enter_context(held(self._directory))
+            self._lock_file = stack.enter_context(hold_directory(self._directory))
             self._growing = stack.enter_context(closing(Growing(growing_file(self._directory))))
             self._held = stack.pop_all()
         return self
@@ -185,7 +185,7 @@ class Integrator:
         if head > self.size:
             wait_replicated(self._database())  # nothing is signed that a failover could lose
             self._trust = with_announced(self._database(), self._given_trust)
-        for batch in self._checked(self.size + 1, int(head)):
+        for batch in self._checked_batches(self.size + 1, int(head)):
             self._take(batch, waiting)
         if late := [position for position in waiting if position > head]:
             raise Alarm(
@@ -220,7 +220,7 @@ class Integrator:
     def _database(self) -> Connection[TupleRow]:
         try:
             if self._connection is None or self._connection.closed:
-                self._connection = connection = opened(self._conninfo)
+                self._connection = connection = connect_to_journal(self._conninfo)
                 # Its statements are short, so one that goes on and on has frozen halfway.
                 connection.longest = 3 * connection.silent_most
                 self._connection.execute(_WATCHED)
@@ -282,7 +282,7 @@ class Integrator:
         if row is None or row[0] != last_leaf:
             raise Alarm("OTHER", f"mục số {size} trong sổ không còn là mục đã tích hợp", size)
 
-    def _checked(self, first: int, last: int) -> Iterator[Checked]:
+    def _checked_batches(self, first: int, last: int) -> Iterator[Checked]:
         """Yield the checked leaves of these positions in batches, up to the first error."""
         spans = [(start, min(start + RUN - 1, last)) for start in range(first, last + 1, RUN)]
         if last - first < MANY or self._processes == 1:
@@ -305,11 +305,11 @@ class Integrator:
         if grown.size > self.size:
             self._publisher.write(grown.tiles, grown.bundles)
             self._tree.keep(grown)
-            self._say(grown.size)
+            self._write_size(grown.size)
         if alarm := broken or fault:
             raise alarm
 
-    def _say(self, size: int) -> None:
+    def _write_size(self, size: int) -> None:
         """Write the size for readers; they may see an older number, but always a complete one."""
         draft = self._directory / "integrator" / "integrated.new"
         draft.write_text(str(size))

@@ -14,8 +14,8 @@ from psycopg.rows import scalar_row
 
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import Alarm
-from ledger.log.entry_checks import opened
-from ledger.log.integrator import RUN, held
+from ledger.log.entry_checks import connect_to_journal
+from ledger.log.integrator import RUN, hold_directory
 from ledger.log.publisher import Publisher
 from ledger.log.signer import Signed
 from ledger.log.tree_state import Growing, growing_file
@@ -38,7 +38,7 @@ def rebuild(
     stopped first.
     """
     draft = directory / "rebuilt"
-    with held(directory), closing(Growing(growing_file(directory))) as tree:
+    with hold_directory(directory), closing(Growing(growing_file(directory))) as tree:
         shutil.rmtree(draft, ignore_errors=True)
         size = tree.size
         if last_signed.size > size:
@@ -47,7 +47,7 @@ def rebuild(
             publisher = Publisher(draft / "public")
             read_draft = LogView(draft, verify).tile
             for entries in _runs(conninfo, size):
-                grown = new_tree.extended(entries, leaf_hashes(entries))
+                grown = new_tree.with_entries(entries, leaf_hashes(entries))
                 publisher.write(grown.tiles, grown.bundles)
                 new_tree.keep(grown)
                 report(new_tree.size, size)
@@ -67,7 +67,7 @@ def rebuild(
 
 def _runs(conninfo: str, size: int) -> Iterator[list[bytes]]:
     """Yield all entries up to a position, in order, in batches."""
-    with opened(conninfo) as connection:
+    with connect_to_journal(conninfo) as connection:
         cursor = connection.cursor(row_factory=scalar_row, binary=True)
         for first in range(1, size + 1, RUN):
             yield cursor.execute(_ENTRIES, (first, min(first + RUN - 1, size))).fetchall()

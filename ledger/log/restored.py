@@ -47,7 +47,7 @@ class Restored(NamedTuple):
         )
 
 
-def restored(directory: Path) -> Restored | None:
+def restore_mark(directory: Path) -> Restored | None:
     """Return the mark in a log's directory; None if there is none."""
     file = directory / _FILE
     try:

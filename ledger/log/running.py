@@ -154,7 +154,7 @@ class RunningLog:
         raise_alarm(self.directory, with_advice(alarm), timestamp)
 
     def _publish_next(self, size: int) -> None:
-        latest = self._published()
+        latest = self._published_checkpoint()
         for_time, self._asks_time = self._asks_time, False
         if not size or (latest and latest.size >= size):
             if (for_time or self._feeder.troubles) and (newest := self._view.published()):
@@ -162,11 +162,11 @@ class RunningLog:
                 self._feeder.ask_again(newest.note, self._integrator.read, for_time=for_time)
             return self._stamp_published()
         if self._note is None or Checkpoint.parse(self._note.text).size != size:
-            self._note = self._signed(size)
+            self._note = self._sign_checkpoint(size)
         policy = self._read_policy()
         if self._witness and self._is_clock_confirmed(latest.size if latest else 0):
             self._witness.trust_clock()
-        lines = self._feeder.cosigned(self._note, self._integrator.read)
+        lines = self._feeder.collect_cosignatures(self._note, self._integrator.read)
         # Each round's cosignature bears another time, and a note may have one line of each key.
         by_key = {(line.name, line.key_id): line for line in (*self._note.signatures, *lines)}
         self._note = Note(self._note.text, tuple(by_key.values()))
@@ -194,7 +194,7 @@ class RunningLog:
                 note_witnesses(self._integrator.database(), other)
             self._other_time = other
 
-    def _signed(self, size: int) -> Note:
+    def _sign_checkpoint(self, size: int) -> Note:
         """Return the checkpoint of a size, signed by the log, after publishing its tiles."""
         self._integrator.write_partial()
         last = self._signer.last()
@@ -206,7 +206,7 @@ class RunningLog:
         line = self._signer.sign(SignRequest(last.size, proof, checkpoint))
         return Note(checkpoint.text(), (line,))
 
-    def _published(self) -> Checkpoint | None:
+    def _published_checkpoint(self) -> Checkpoint | None:
         """Return the newest checkpoint that the current policy accepts."""
         try:
             latest = self._view.published()

@@ -24,7 +24,7 @@ from ledger.log.web import (
     NoAnswer,
     WebResponse,
     below,
-    sent,
+    send_request,
 )
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note, SignatureLine, open_note, sign
@@ -173,7 +173,7 @@ class Signer:
     def sign(self, request: SignRequest) -> SignatureLine:
         """Return the log's signature of a checkpoint that extends the last signed one."""
         with self._one:
-            new_state = self._judged(request, self.last())
+            new_state = self._check_request(request, self.last())
             try:
                 self._keep(new_state)
             except OSError as error:
@@ -181,7 +181,7 @@ class Signer:
                 raise SignerAway(says) from error
             return sign(request.checkpoint.text(), self._key.signer, self._key.sign)
 
-    def _judged(self, request: SignRequest, last: Signed) -> Signed:
+    def _check_request(self, request: SignRequest, last: Signed) -> Signed:
         """Return the state to store if a request extends the last signed tree. SignerRefuses."""
         new = request.checkpoint
         if new.origin != self._key.name or new.extensions:
@@ -237,12 +237,12 @@ class RemoteSigner:
     def last(self) -> Signed:
         """Return what was signed last."""
         with self._understood():
-            size, root = lines_of(self._asked("signed"), "trả lời của người ký")
+            size, root = lines_of(self._send_request("signed"), "trả lời của người ký")
             return Signed(decimal_of(size, at_line(1)), bytes_of(root, at_line(2), HASH_BYTES))
 
     def sign(self, request: SignRequest) -> SignatureLine:
         """Return the log's signature."""
-        answer = self._asked("sign", request.text().encode())
+        answer = self._send_request("sign", request.text().encode())
         with self._understood():
             (line,) = lines_of(answer, "trả lời của người ký")
             return SignatureLine.parse(line)
@@ -255,9 +255,11 @@ class RemoteSigner:
         except ValueError as error:  # wrong number of lines, or a malformed line
             raise SignerAway(f"không hiểu trả lời của người ký {self._url}: {error}") from None
 
-    def _asked(self, path: str, body: bytes | None = None) -> bytes:
+    def _send_request(self, path: str, body: bytes | None = None) -> bytes:
         try:
-            answer = sent(below(self._url, path), body, self._headers, seconds=self._patience)
+            answer = send_request(
+                below(self._url, path), body, self._headers, seconds=self._patience
+            )
         except NoAnswer as away:
             raise SignerAway(f"không gặp được người ký: {away}") from None
         if answer.status == CONFLICT:

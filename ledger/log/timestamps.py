@@ -19,7 +19,7 @@ from rfc3161_client import (
 )
 
 from ledger.log.alarm import StampAway
-from ledger.log.web import OK, NoAnswer, sent
+from ledger.log.web import OK, NoAnswer, send_request
 
 EVERY_SECONDS = 3600
 """How often a checkpoint is timestamped while new ones are published."""
@@ -54,7 +54,7 @@ class Authority:
                 raise self._away
             return None
         try:
-            answer, self._away = self._asked(note), None
+            answer, self._away = self._request_stamp(note), None
         except StampAway as away:
             self._away = away
             self._not_before = self._clock() + _PAUSE_SECONDS
@@ -62,10 +62,10 @@ class Authority:
         self._not_before = self._clock() + EVERY_SECONDS
         return answer
 
-    def _asked(self, note: bytes) -> bytes:
+    def _request_stamp(self, note: bytes) -> bytes:
         request = TimestampRequestBuilder(note, HashAlgorithm.SHA256).build()
         try:
-            answer = sent(self._url, request.as_bytes(), {"Content-Type": _QUERY})
+            answer = send_request(self._url, request.as_bytes(), {"Content-Type": _QUERY})
         except NoAnswer as away:
             raise StampAway(f"không gặp được nơi cấp dấu thời gian: {away}") from None
         if answer.status != OK:

@@ -76,7 +76,7 @@ class Growing:
         self._at = datetime.min.replace(tzinfo=UTC)
         self._tail: list[bytes] = []
         self._edge: dict[int, bytes] = {}
-        with self._whole():
+        with self._alarm_if_corrupt():
             # WAL mode needs memory that all readers share, and two hosts have none. A file of an
             # earlier release stays in that mode while a process of that release has it open.
             with suppress(sqlite3.OperationalError):
@@ -88,7 +88,7 @@ class Growing:
 
     def load(self) -> None:
         """Read the state from disk. Alarm: it is corrupt."""
-        with self._whole(), self._connection:
+        with self._alarm_if_corrupt(), self._connection:
             self._connection.execute("begin")  # another process may be integrating
             size, last_time, tail = self._connection.execute(
                 "select size, at, tail from tree"
@@ -140,10 +140,10 @@ class Growing:
             streams[leaf.oid] = leaf.version, leaf.leaf
             last_time, count = leaf.at, count + 1
         leaves = leaves[:count]
-        grown = self.extended([e.entry for e in leaves], b"".join([e.leaf for e in leaves]))
+        grown = self.with_entries([e.entry for e in leaves], b"".join([e.leaf for e in leaves]))
         return grown._replace(at=last_time, streams=streams), alarm
 
-    def extended(self, entries: Sequence[bytes], leaves: bytes) -> Grown:
+    def with_entries(self, entries: Sequence[bytes], leaves: bytes) -> Grown:
         """Return the tree with more entries and their joined leaf hashes, without their streams."""
         tiles: dict[Tile, bytes] = {}
         edge = dict(self._edge)
@@ -181,7 +181,7 @@ class Growing:
         self._tail, self._edge = grown.tail, grown.edge
 
     @contextmanager
-    def _whole(self) -> Iterator[None]:
+    def _alarm_if_corrupt(self) -> Iterator[None]:
         """Turn errors of a corrupt file into an alarm; temporary errors are raised unchanged."""
         try:
             yield

@@ -121,7 +121,7 @@ class LogView:
         latest = self.published()
         return 0 if latest is None else latest.checkpoint.size
 
-    def integrated(self) -> int:
+    def integrated_size(self) -> int:
         """Return how many entries are in the tiles."""
         content = _content(self.directory / "integrator" / "integrated")
         return int(content) if content else 0
@@ -223,7 +223,7 @@ class LogView:
             return ProofState(
                 position, Proven.WITNESSED, first.checkpoint.size, self.witnesses(first), alarm
             )
-        is_integrated = 0 < position <= self.integrated()
+        is_integrated = 0 < position <= self.integrated_size()
         return ProofState(
             position, Proven.INTEGRATED if is_integrated else Proven.RECORDED, alarm=alarm
         )

@@ -128,7 +128,7 @@ class Vouching(OutsideEvidence):
         self._is_log_outdated = not (is_newest or self._has_history_of_log(connection))
         return not self._is_log_outdated
 
-    def unchecked(self, connection: Connection[Any]) -> dict[str, str]:
+    def impossible_checks(self, connection: Connection[Any]) -> dict[str, str]:
         """Return the checks that are impossible on this host, by code, with the reason."""
         positions = [self._size() + 1, self._unchecked_position]
         cursor = connection.cursor(row_factory=tuple_row, binary=True)
@@ -167,13 +167,13 @@ class Vouching(OutsideEvidence):
         with suppress(OSError, MerkleError):
             if self._log:
                 promises = PromiseReader(promise_file_of(self._log.directory))
-                return (position, leaf) in promises.promised(position - 1)
+                return (position, leaf) in promises.promises_after(position - 1)
         self._unchecked_position = position
         return None
 
     def _size(self) -> int:
         with suppress(OSError, ValueError):  # the log reports its own damaged files
-            return self._log.integrated() if self._log else 0
+            return self._log.integrated_size() if self._log else 0
         return 0
 
     def _read_ends(self, oids: Collection[bytes]) -> dict[bytes, tuple[int, int]]:

@@ -39,7 +39,7 @@ class NoAnswer(Exception):  # noqa: N818 — a condition outside the program
     """There was no HTTP answer from an address in time; the text says why."""
 
 
-def sent(
+def send_request(
     url: str,
     body: bytes | None = None,
     headers: Mapping[str, str] | None = None,

@@ -23,7 +23,7 @@ from ledger.kernel.values import VIETNAM
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.mail import letters
 from ledger.mail.letters import QueuedLetter
-from ledger.mail.mail_replies import Refusing, quoted, refusing
+from ledger.mail.mail_replies import Refusing, quote_reply, refusing
 from ledger.mail.reminders import queue_due
 from ledger.questions.organising.directory import people
 from ledger.settings import Settings
@@ -309,20 +309,20 @@ def _record_refusal(
     ledger: Ledger, letter: QueuedLetter, reply: smtplib.SMTPResponseException, *, is_claimed: bool
 ) -> None:
     if refusing(reply) is Refusing.LETTER_FOR_GOOD:
-        letters.end(ledger, letter.id, f"{REFUSED}; {quoted(reply)}")
+        letters.end(ledger, letter.id, f"{REFUSED}; {quote_reply(reply)}")
     else:
-        letters.put_off(ledger, [letter.id], quoted(reply), refused=is_claimed)
+        letters.put_off(ledger, [letter.id], quote_reply(reply), was_refused=is_claimed)
 
 
 def cause(error: OSError) -> str:
     """Return for the administrator why letters could not be sent."""
     match error:
         case smtplib.SMTPAuthenticationError():
-            return f"THIDUA_SMTP_USER và THIDUA_SMTP_PASSWORD không được nhận; {quoted(error)}"
+            return f"THIDUA_SMTP_USER và THIDUA_SMTP_PASSWORD không được nhận; {quote_reply(error)}"
         case smtplib.SMTPNotSupportedError():
             return f"máy chủ thư không mã hóa được, hoặc không cho đăng nhập: {error}"
         case smtplib.SMTPResponseException():
-            return quoted(error)
+            return quote_reply(error)
         case ssl.SSLCertVerificationError():
             return f"chứng thư của máy chủ thư không được tin: {error.verify_message}"
         case _ if error.filename is not None:

@@ -178,12 +178,17 @@ def end(ledger: Ledger, letter: int, fault: str | None = None) -> None:
     ledger.execute(_END, (fault, letter))
 
 
-def put_off(ledger: Ledger, ids: Sequence[int], fault: str, *, refused: bool = False) -> None:
+def put_off(ledger: Ledger, ids: Sequence[int], fault: str, *, was_refused: bool = False) -> None:
     """Try letters again after a pause, or give them up after the last one.
 
-    `refused`: the server answered that it did not take them, so they may be handed over again.
+    `was_refused`: the server answered that it did not take them, so they may be handed over again.
     """
-    parameters = {"ids": ids, "fault": fault, "refused": refused, "pauses": list(PAUSES_MINUTES)}
+    parameters = {
+        "ids": ids,
+        "fault": fault,
+        "refused": was_refused,
+        "pauses": list(PAUSES_MINUTES),
+    }
     ledger.execute(_PUT_OFF, parameters)
 
 

@@ -46,7 +46,7 @@ def refusing(reply: smtplib.SMTPResponseException) -> Refusing:
     return Refusing.LETTER_FOR_GOOD
 
 
-def quoted(reply: smtplib.SMTPResponseException) -> str:
+def quote_reply(reply: smtplib.SMTPResponseException) -> str:
     """Return a reply on one line. Addresses are left out: no erasure would reach them there."""
     text = _ADDRESS.sub("…", _text(reply))[:SHOWN_LENGTH]
     return f"máy chủ thư trả lời {reply.smtp_code}: {text}"

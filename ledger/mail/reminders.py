@@ -12,7 +12,7 @@ from ledger.inspection.signals.override_list import bodies_concerned
 from ledger.inspection.signals.overriding import override_deed
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
-from ledger.kernel.values import VIETNAM, counted, viet, viet_day
+from ledger.kernel.values import VIETNAM, viet, viet_day, viet_integer
 from ledger.ledger import Ledger
 from ledger.mail import letters
 from ledger.mail.letters import NewLetter, Round
@@ -144,7 +144,7 @@ def _role_paragraph(
 def _duty_line(work: WorkView, role: PresentRole, names: NamesView) -> str:
     other = work.cluster if work.cluster != role.cluster else None
     cluster_note = f", {names.get(other, other)}" if other else ""
-    late = f"quá hạn {counted(work.days)} ngày, " if work.days else ""
+    late = f"quá hạn {viet_integer(work.days)} ngày, " if work.days else ""
     return f"{work.name}{cluster_note}: {late}hạn {viet_day(work.due) if work.due else ''}"
 
 

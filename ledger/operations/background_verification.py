@@ -19,7 +19,7 @@ from subprocess import PIPE, Popen
 from typing import Self
 
 from ledger.journal.checking.verdict import VerdictFile
-from ledger.journal.migrations import shipped, unfinished
+from ledger.journal.migrations import needs_migration, shipped_migrations
 from ledger.journal.server.connecting import connect
 from ledger.operations.bootstrap import speaking_of, warn
 from ledger.operations.bootstrap.verdicts import NotVerified, verify_unattended
@@ -96,7 +96,7 @@ class BackgroundVerification:
 
 def _release() -> str:
     """Return what identifies the tables that the installed code expects."""
-    return f"{len(shipped())}-{definition()}"
+    return f"{len(shipped_migrations())}-{definition()}"
 
 
 def _working_seconds() -> float:
@@ -135,7 +135,7 @@ def _verify(settings: Settings, owner: str, release_of_service: str) -> None:
         raise NotVerified("chương trình đã được thay, hãy khởi động lại dịch vụ")
     # The service has prepared these tables, and they could not be compared if they seemed outdated.
     with connect(owner) as connection:
-        if unfinished(connection) or stale(connection, PROJECTIONS):
+        if needs_migration(connection) or stale(connection, PROJECTIONS):
             failure = "tables", "cấu trúc của cơ sở dữ liệu đã bị đổi trong lúc dịch vụ chạy"
             VerdictFile(settings.log_home).note_failures([failure])
     verify_unattended(settings, owner, in_one_process=True)

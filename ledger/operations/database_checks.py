@@ -15,7 +15,7 @@ import psycopg
 
 from ledger.journal.event_rows import last_position
 from ledger.journal.server.connecting import connect
-from ledger.journal.server.passwords import file_of, kept
+from ledger.journal.server.passwords import file_of, stored_login
 from ledger.kernel.bilingual import both
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
@@ -41,21 +41,21 @@ def refuse_many(settings: Settings) -> None:
         )
 
 
-def refuse_second(settings: Settings, *, there: bool, logged: bool) -> None:
+def refuse_second(settings: Settings, *, must_exist: bool, log_counts: bool) -> None:
     """Refuse to create an embedded database if the ledger is in another one. CannotRun.
 
-    `there`: the ledger must exist already. `logged`: a log without its database counts as a sign of
-    another one; only a restore may create a database next to a log.
+    `must_exist`: the ledger must exist already. `log_counts`: a log without its database counts as
+    a sign of another one; only a restore may create a database next to a log.
     """
     if settings.database_url is not None or is_there(settings.data / "postgres"):
         return
     if (
         says := _sign_of_password(settings)
-        or (logged and _sign_of_log(settings))
+        or (log_counts and _sign_of_log(settings))
         or _sign_of_office(settings)
     ):
         raise CannotRun(f"thiếu DATABASE_URL, địa chỉ cơ sở dữ liệu của sổ: {says}")
-    if there:
+    if must_exist:
         raise CannotRun(
             both(
                 f"chưa có sổ nào trong {settings.data}: nếu sổ ở máy chủ PostgreSQL thì đặt "
@@ -149,7 +149,7 @@ def _awaits_office(settings: Settings) -> bool:
 
 def _sign_of_password(settings: Settings) -> str | None:
     """Return in words that the stored service password points to another database, or None."""
-    if kept(settings.data) is None:
+    if stored_login(settings.data) is None:
         return None
     return f"{file_of(settings.data)} là mật khẩu của dịch vụ vào cơ sở dữ liệu đó"
 

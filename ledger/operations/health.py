@@ -117,13 +117,13 @@ class LedgerHealth:
     """
 
     def __init__(
-        self, settings: Settings, service: str | None, *, shared: Faults | None = None
+        self, settings: Settings, service: str | None, *, common_faults: Faults | None = None
     ) -> None:
         """Take the address of the database; without one, only files are looked at.
 
-        `shared` is the answer of `shared_faults`, if the ledger is one of many.
+        `common_faults` is the answer of `shared_faults`, if the ledger is one of many.
         """
-        self._settings, self._service, self._shared = settings, service or "", shared
+        self._settings, self._service, self._shared = settings, service or "", common_faults
         self._found: Faults = {}
         self.unchecked: dict[str, str] = {}
         """The checks of reads that are impossible on this host, as `faults` last found them."""
@@ -183,7 +183,7 @@ class LedgerHealth:
             }
             if not faults[ServicePart.HISTORY]:
                 faults |= self._credentials(connection)
-                self.unchecked = self._read_check().outside.unchecked(connection)
+                self.unchecked = self._read_check().outside.impossible_checks(connection)
             if (says := failed_act(promises)) is not None and not faults[ServicePart.STANDBY]:
                 write_faults = _rehearse_write(connection, self._service)
                 faults |= write_faults or {ServicePart.ACTS: says}
@@ -301,7 +301,7 @@ class ServiceHealth(LedgerHealth):
 
     def act_failed(self, error: BaseException, request: str) -> None:
         """Let all processes know that a request which records has failed; returns at once."""
-        culprit = self.blamed(error)
+        culprit = self.find_culprit(error)
         says = (
             f"yêu cầu {request} lúc {datetime.now(VIETNAM):%H:%M:%S} không ghi được "
             f"({type(error).__name__}), và từ đó chưa có việc nào được ghi; xem mã yêu cầu này ở "
@@ -319,7 +319,7 @@ class ServiceHealth(LedgerHealth):
         if not self._noting.locked():
             threading.Thread(target=note, daemon=True).start()
 
-    def blamed(self, error: BaseException) -> tuple[ServicePart, Callable[[], str]] | None:
+    def find_culprit(self, error: BaseException) -> tuple[ServicePart, Callable[[], str]] | None:
         """Return the part that caused an error, and the check that finds the reason; else None.
 
         The check is useful because a request only learns that it got no connection in time.

@@ -21,7 +21,7 @@ from ledger.journal.clock import ClockWatch, ClockWrong
 from ledger.journal.entries import SignedEntries
 from ledger.journal.server.addresses import for_role, servers_of
 from ledger.journal.server.connecting import cause, connect, only_reads, reason, refusal
-from ledger.journal.server.passwords import kept
+from ledger.journal.server.passwords import stored_login
 from ledger.kernel.system_errors import why
 from ledger.log.view import LogView
 from ledger.proofs.merkle.reading import MerkleError
@@ -100,7 +100,7 @@ def why_locked_out(owner: str, data: Path) -> str | None:
     """Return why the server refuses the service's login that is stored in a data directory."""
     login = None
     with suppress(OSError):  # another account may ask
-        login = kept(data)
+        login = stored_login(data)
     if login:
         service = for_role(owner, login.role, login.password)
         try:

@@ -25,8 +25,8 @@ from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.log_history import log_state
 from ledger.kernel import durable
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import both, extended, joined
-from ledger.kernel.chosen_language import marked, message_of
+from ledger.kernel.bilingual import both, extend_message, join_messages
+from ledger.kernel.chosen_language import mark_untranslated, message_of
 from ledger.kernel.events import Event
 from ledger.kernel.refusals import LedgerError, Refused
 from ledger.kernel.system_errors import is_there
@@ -34,11 +34,11 @@ from ledger.kernel.values import VIETNAM, DocumentRef
 from ledger.ledger import Ledger
 from ledger.log.alarm import Alarm, CannotRun
 from ledger.log.beginning import HERE, first_policy, policy_file
-from ledger.log.entry_checks import opened
+from ledger.log.entry_checks import connect_to_journal
 from ledger.log.feeder import UNTOLD
 from ledger.log.guard import Keepers
-from ledger.log.integrator import Elsewhere, held
-from ledger.log.restored import restored
+from ledger.log.integrator import Elsewhere, hold_directory
+from ledger.log.restored import restore_mark
 from ledger.log.signer import SignerAway, SignerRefuses, SignerStateLost
 from ledger.log.succession import (
     Keeps,
@@ -99,11 +99,11 @@ def behind(
     older copy but a different ledger. CannotRun: the stored checkpoints cannot be read.
     """
     log_keepers = keepers(settings, keys)
-    copy = restored(first_log(settings))
+    copy = restore_mark(first_log(settings))
     copied_at = (
         datetime.fromisoformat(copy.made_at).astimezone(VIETNAM).isoformat() if copy else None
     )
-    with opened(addresses.service) as connection:
+    with connect_to_journal(addresses.service) as connection:
         if not is_there(policy_file(log_keepers.view.directory)):
             log_keepers = log_keepers._replace(
                 origin=log_state(connection).origin or log_keepers.origin
@@ -193,7 +193,9 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
                 has_signed = journal.has_signed(app)
             except KeyUnknown as unknown:
                 raise KeyUnusable(
-                    extended(message_of(unknown), after=joined("", [both(". ", ""), LOST_KEY]))
+                    extend_message(
+                        message_of(unknown), after=join_messages("", [both(". ", ""), LOST_KEY])
+                    )
                 ) from None
 
             def decision(state: Log) -> list[Event]:
@@ -233,7 +235,7 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
 def lost_keys(settings: Settings, keys: Keyring) -> set[str]:
     """Return which keys are missing here and do not belong to another machine."""
     policy = log_view(settings).policy()
-    has_log = policy or settings.database_url is None or restored(first_log(settings))
+    has_log = policy or settings.database_url is None or restore_mark(first_log(settings))
     is_needed = {
         APP: True,
         LOG: has_log and settings.signer is None,
@@ -298,7 +300,7 @@ def adopt(
 
     This is for a machine that runs the log if the act was recorded on another machine.
     """
-    with opened(addresses.service) as connection:
+    with connect_to_journal(addresses.service) as connection:
         origin = log_state(connection).origin
     if origin is None or name_of(log_directory(settings)) == origin:
         return None
@@ -335,7 +337,7 @@ def follow(settings: Settings, keys: Keyring, origin: str) -> str:
 def _lock_log(directory: Path) -> Iterator[None]:
     """Lock the log, so that nobody runs it meanwhile."""
     try:
-        with held(directory):
+        with hold_directory(directory):
             yield
     except Elsewhere as running:
         raise CannotRun(
@@ -393,7 +395,7 @@ def _keepers_checkpoints(log_keepers: Keepers) -> Iterator[Keeps]:
             yield Keeps("người ký", *log_keepers.signed())
         return
     try:
-        for keeper, checkpoint_held in log_keepers.known().items():
+        for keeper, checkpoint_held in log_keepers.known_trees().items():
             if checkpoint_held.size:
                 root = None if checkpoint_held.root == UNTOLD else checkpoint_held.root
                 yield Keeps(
@@ -431,7 +433,7 @@ def _readers_checkpoints(
                 phrase(
                     "{file}: không phải điểm kiểm của nhật ký này: {error}",
                     file=file,
-                    error=marked(message_of(error)),
+                    error=mark_untranslated(message_of(error)),
                 )
             ) from None
         if checkpoint.origin != log_keepers.origin:
@@ -456,6 +458,6 @@ def _log_keys(log_keepers: Keepers, keys: Keyring) -> list[VerifierKey]:
 
 def _last_promise(settings: Settings, connection: Connection[TupleRow]) -> Iterator[Keeps]:
     """Yield the last promised event, if the ledger does not have that many events."""
-    promises = PromiseReader(promise_file(settings)).promised(last_position(connection))
+    promises = PromiseReader(promise_file(settings)).promises_after(last_position(connection))
     if positions := [position for position, _ in promises]:
         yield Keeps("sổ hứa", max(positions), None)

@@ -140,7 +140,7 @@ class MemberResult:
         """
         if not self.rules.tie_criteria or self.score.layer is None:
             return {}
-        figures, points = self.card.counted(Layer(self.score.layer)), {}
+        figures, points = self.card.counted_points(Layer(self.score.layer)), {}
         for code in self.rules.tie_criteria:
             if lines := {c: p for c, p in figures.items() if f"{c}.".startswith(f"{code}.")}:
                 limits = Summing(self.card.scale, rests=self.card.summing.rests).tally(lines).limits
@@ -232,7 +232,7 @@ class ClusterResult:
         return frozenset(a.code for a in self.rules.awards if a.is_limited or a.code in self.quotas)
 
     @cached_property
-    def omitted(self) -> frozenset[str]:
+    def omitted_levels(self) -> frozenset[str]:
         """The awards that neither the quota document nor the regulation offers the cluster."""
         return omitted_awards(self.rules, self.quotas)
 

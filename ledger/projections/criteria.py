@@ -82,7 +82,7 @@ class CardCriteriaDraft(RowBuilder):
 
     tables: ClassVar[tuple[Table, ...]] = (CARD_CRITERIA,)
 
-    def submitted(self, recorded: AnyRecorded, e: SelfScoreSubmitted) -> None:
+    def on_self_score(self, recorded: AnyRecorded, e: SelfScoreSubmitted) -> None:
         """Store a self-score's criteria set version, and the criteria that do not apply."""
         full_marks = " ".join(line.criterion for line in e.lines if line.full_marks)
         rows, key = self.rows[CARD_CRITERIA.name], (self.path[1], self.path[2])
@@ -92,7 +92,7 @@ class CardCriteriaDraft(RowBuilder):
             rows[key] = [*row, recorded.position]
 
     folds: ClassVar[Mapping[type, Callable[[Any, AnyRecorded, Any], None]]] = {
-        SelfScoreSubmitted: submitted
+        SelfScoreSubmitted: on_self_score
     }
 
 

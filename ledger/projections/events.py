@@ -12,7 +12,7 @@ from typing import ClassVar
 
 from ledger.aggregates.scorecard.movements import LineMovement, lines_set
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError
-from ledger.projections.papers import cited
+from ledger.projections.papers import citation_columns
 from ledger.projections.projection import Projection, RowBuilder, Table
 
 EVENT = Table(
@@ -100,7 +100,7 @@ class EventDraft(RowBuilder):
                 loss, gain = _lost_and_gained(lines)
             else:
                 criteria = fields.get("criterion")
-            papers, words = cited(facts, envelope["source"])
+            papers, words = citation_columns(facts, envelope["source"])
             corrects = envelope["corrects"]
             entered_at = recorded.first_recorded_at if corrects else envelope["recorded_at"]
             rows[(position,)] = [

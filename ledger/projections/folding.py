@@ -22,7 +22,7 @@ from ledger.journal.checking.checked_reads import CheckedReads, Histories
 from ledger.journal.event_rows import WITH_ENTRIES
 from ledger.journal.server.connecting import connect
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table, in_memory, kind_of
-from ledger.projections.row_text import CSV, as_csv, supported
+from ledger.projections.row_text import CSV, as_csv, can_encode
 from ledger.projections.tables import SHADOW, TableSet
 
 FLUSH_ROWS = 12_000
@@ -44,7 +44,9 @@ EVERYTHING = StreamSpan("", "\U0010ffff")
 """The span that covers every stream id."""
 
 
-def divided(connection: Connection[TupleRow], upto: int, max_spans: int) -> tuple[StreamSpan, ...]:
+def split_into_spans(
+    connection: Connection[TupleRow], upto: int, max_spans: int
+) -> tuple[StreamSpan, ...]:
     """Partition all stream ids into at most `max_spans` ranges with similar numbers of events.
 
     The boundaries come from a sample of the events up to position `upto`.
@@ -58,7 +60,7 @@ def divided(connection: Connection[TupleRow], upto: int, max_spans: int) -> tupl
     return tuple(StreamSpan(after, last) for after, last in pairwise(bounds) if after != last)
 
 
-def estimated(connection: Connection[TupleRow], upto: int, kinds: Sequence[str]) -> int:
+def estimate_event_count(connection: Connection[TupleRow], upto: int, kinds: Sequence[str]) -> int:
     """Estimate by sampling how many events up to position `upto` are in streams of these kinds.
 
     An exact count would take a twentieth as long as folding them.
@@ -134,7 +136,7 @@ class _Copy:
 
     def __init__(self, connection: Connection[TupleRow], table: Table, place: TableSet) -> None:
         self._connection = connection
-        self._csv = all(supported(kind) for _, kind in table.columns)
+        self._csv = all(can_encode(kind) for _, kind in table.columns)
         options = SQL(CSV if self._csv else "")
         self._statement = SQL("copy {} from stdin {}").format(place.of(table), options)
         self._waiting: list[Any] = []

@@ -37,7 +37,9 @@ def every_paper(facts: Event, source: DocumentRef | None = None) -> list[Documen
     return references
 
 
-def cited(facts: Event, source: DocumentRef | None = None) -> tuple[str | None, str | None]:
+def citation_columns(
+    facts: Event, source: DocumentRef | None = None
+) -> tuple[str | None, str | None]:
     """Return (titles, search vector) for indexing the documents an event cites, and `source`.
 
     The titles are normalised for searching, one per line. Both values are None if there are no

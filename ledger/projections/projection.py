@@ -142,7 +142,7 @@ def carry_on(
     return draft
 
 
-def drafted(kind: type[RowBuilder], stream: str, history: Sequence[AnyRecorded]) -> RowBuilder:
+def fold_stream(kind: type[RowBuilder], stream: str, history: Sequence[AnyRecorded]) -> RowBuilder:
     """Fold all of a stream's events with a new row builder, and return it with its rows final."""
     draft = carry_on(kind(stream), (), history)
     draft.finish()
@@ -156,4 +156,4 @@ def in_memory(
 
     This serves queries about past points in time and what-if scenarios.
     """
-    return drafted(kind, stream, history).rows
+    return fold_stream(kind, stream, history).rows

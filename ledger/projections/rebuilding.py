@@ -30,8 +30,13 @@ from ledger.journal.checking.checked_reads import CheckedReads, Damaged
 from ledger.journal.checking.damage_scan import damaged_events, in_one_message
 from ledger.journal.event_rows import WITH_ENTRIES, last_position
 from ledger.journal.server.connecting import connect
-from ledger.kernel.bilingual import both, extended
-from ledger.projections.folding import Spans, divided, estimated, fold_into_shadows
+from ledger.kernel.bilingual import both, extend_message
+from ledger.projections.folding import (
+    Spans,
+    estimate_event_count,
+    fold_into_shadows,
+    split_into_spans,
+)
 from ledger.projections.projection import Projection, Table
 from ledger.projections.tables import (
     SHADOW,
@@ -96,7 +101,7 @@ class Rebuild:
             if not (damages := [*filter(self._stops, damages)]):
                 raise
             preamble = both("chưa dựng lại được bảng đọc, vì ", "The read models were not rebuilt.")
-            raise Damaged(extended(in_one_message(damages), before=preamble)) from None
+            raise Damaged(extend_message(in_one_message(damages), before=preamble)) from None
 
     def _stops(self, damage: Damaged) -> bool:
         return not (self.without_damaged or damage.subject in self.checked.verdicts.read().losses)
@@ -128,11 +133,11 @@ class Rebuild:
 
     def _fold(self, owner: Connection[TupleRow], upto: int, report: Report) -> None:
         kinds = sorted({kind for p in self.projections for kind in p.drafts})
-        estimate = estimated(owner, upto, kinds)
+        estimate = estimate_event_count(owner, upto, kinds)
         own_count = 0
         helpers = self.workers - 1 if estimate > WORTH_HELP else 0
         span_count = self.workers * SPANS_EACH if helpers else 1
-        with Spans(divided(owner, upto, span_count)) as spans, ExitStack() as stack:
+        with Spans(split_into_spans(owner, upto, span_count)) as spans, ExitStack() as stack:
 
             def work(on_progress: Callable[[int], None]) -> None:
                 read_histories = partial(self.checked.histories, on_damage=self._on_damage)

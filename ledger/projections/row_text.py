@@ -20,7 +20,7 @@ _ESCAPE = re.compile(rb"\\(?:u[0-9a-fA-F]{4}|.)")
 _IN_CSV = {rb"\"": b'""'}
 
 
-def supported(sql_type: str) -> bool:
+def can_encode(sql_type: str) -> bool:
     """Return whether this module can encode an SQL type. Other types are left to the driver."""
     return _SUPPORTED.fullmatch(sql_type) is not None
 

@@ -86,14 +86,14 @@ def vector(text: str, *marks: str) -> str:
     `marks` are extra tokens, such as `=unit`, which are added unchanged.
     """
     words = words_of(text)
-    terms = {*marks, *(word[:_WORD_LENGTH] for word in (*words, *shortened(words)))}
+    terms = {*marks, *(word[:_WORD_LENGTH] for word in (*words, *abbreviate(words)))}
     return " ".join(f"'{word}'" for word in sorted(terms, key=str.encode))
 
 
-def shortened(words: list[str]) -> list[str]:
+def abbreviate(words: list[str]) -> list[str]:
     """Replace common administrative phrases in a list of words with their abbreviations.
 
-    >>> shortened(["quyet", "dinh", "5"])
+    >>> abbreviate(["quyet", "dinh", "5"])
     ['qd', '5']
     """
     text = f" {' '.join(words)} "

@@ -24,7 +24,7 @@ from ledger.projections.projection import (
     carry_on,
     kind_of,
 )
-from ledger.projections.row_text import as_array, supported
+from ledger.projections.row_text import as_array, can_encode
 from ledger.projections.tables import LIVE, SCHEMA, TableSet
 
 
@@ -55,7 +55,7 @@ def _upsert(table: Table, rows: Sequence[tuple[Any, ...]], place: TableSet) -> W
     if len(rows) == 1:
         return _upsert_one_sql(table, place), rows[0]
     return _upsert_many_sql(table, place), [
-        as_array(column) if supported(kind) else column
+        as_array(column) if can_encode(kind) else column
         for (_, kind), column in zip(table.columns, columns(rows), strict=True)
     ]
 
@@ -83,7 +83,9 @@ def _upsert_one_sql(table: Table, place: TableSet) -> str:
 
 @cache
 def _upsert_many_sql(table: Table, place: TableSet) -> str:
-    arrays = ", ".join(f"%{'s' if supported(kind) else 'b'}::{kind}[]" for _, kind in table.columns)
+    arrays = ", ".join(
+        f"%{'s' if can_encode(kind) else 'b'}::{kind}[]" for _, kind in table.columns
+    )
     return _insert(table, place, f"select * from unnest({arrays})")
 
 

@@ -21,7 +21,7 @@ from ledger.aggregates.season import Season, SeasonOpened
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.events import (
     TOPICS,
     AnyRecorded,
@@ -176,7 +176,7 @@ class EventTold:
         is_line = self.topic == "scorecard.council-score-determined.v1"
         return is_line and self.author.role == Role.STANDING_BODY
 
-    def titled(self, role: str) -> str:
+    def author_title(self, role: str) -> str:
         """Return the author's display title, given the name of their role.
 
         If a meeting made the decision, the title names the meeting, and the role only as its chair.
@@ -212,7 +212,9 @@ class EventTold:
                 else author
             )
         return (
-            replace(author, role_name=self.titled(author.role_name)) if self.by_meeting else author
+            replace(author, role_name=self.author_title(author.role_name))
+            if self.by_meeting
+            else author
         )
 
 
@@ -241,7 +243,9 @@ def no_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
         sorted(code for code, state in ledger.states(Season).items() if state.starts_on)
     )
     says = both(f"không có năm thi đua {season}", f"There is no season {season}.")
-    with_seasons = extended(says, after=both("", f"Seasons in this ledger: {codes or 'none'}."))
+    with_seasons = extend_message(
+        says, after=both("", f"Seasons in this ledger: {codes or 'none'}.")
+    )
     return Unknown(with_seasons, field=field).among(Season.stream_prefix(), season, says)
 
 
@@ -311,10 +315,11 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     """Return the constructor arguments of an event's `EventTold`, in a new dictionary."""
     fields = recorded.__dict__.copy()  # most fields have the same names
     facts: Event = fields.pop("facts")
+    # The attributes of a model are slow to read.
     payload, recorder = (
         facts.__dict__,
         fields["by"].__dict__,
-    )  # the attributes of a model are slow to read
+    )
     del fields["command"], fields["commitment"], fields["act_from"]
     reason, papers, conflict, meeting = _shape(type(facts))
     fields["by"] = _author_view(

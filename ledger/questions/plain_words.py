@@ -97,19 +97,21 @@ def for_officials(
     names: NamesView,
     on: date | None = None,
     *,
-    about: Iterable[str] = (),
+    context_codes: Iterable[str] = (),
     keep: Iterable[str] = (),
 ) -> str:
     """Return a sentence with names in place of codes, as an official would say it.
 
-    `about` are codes that tell whose head it speaks of, where the sentence names no unit itself.
-    `keep` are parts that stay as they are written, such as the names of documents.
+    `context_codes` are codes that tell whose head it speaks of, where the sentence names no unit
+    itself. `keep` are parts that stay as they are written, such as the names of documents.
     """
     text = _OWN_POINTS.sub(r"\1", plainly(text))
     text = _UNIT_OR_NAMED.sub(lambda match: _code_alone(match, names), text)
     if names.meetings:
         ledger = names.meetings.ledger
-        text = with_titles(ledger, text, chain(map(itemgetter(0), _WORD.finditer(text)), about), on)
+        text = with_titles(
+            ledger, text, chain(map(itemgetter(0), _WORD.finditer(text)), context_codes), on
+        )
         text = _ITEMS.sub(lambda match: _items_named(ledger, match[0], on), text)
         text = _AFTER_ITS_KIND.sub(lambda match: _with_its_kind(ledger, *match.groups()), text)
     return _SAID_TWICE.sub("", names.within(text, on, keep))
@@ -151,7 +153,7 @@ def item_named(ledger: Ledger, code: str, on: date | None = None) -> str:
                 names[item.code].append((recorded.on, item.name))
         return dict(names)
 
-    names_by_code = ledger.kept.cached("papers of a file", load_names)
+    names_by_code = ledger.kept.cached_result("papers of a file", load_names)
     return _value_on(names_by_code[code], on or date.max) if code in names_by_code else code
 
 
@@ -163,7 +165,7 @@ def with_titles(ledger: Ledger, text: str, codes: Iterable[str], on: date | None
     """
     if not _has_title(text):
         return text
-    kinds_by_code = ledger.kept.cached("kinds of clusters", lambda: _kinds(ledger))
+    kinds_by_code = ledger.kept.cached_result("kinds of clusters", lambda: _kinds(ledger))
     kinds = {
         _value_on(kinds_by_code[code], on or date.max) for code in codes if code in kinds_by_code
     }

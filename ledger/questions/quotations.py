@@ -11,7 +11,7 @@ from ledger.english import english
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.events import Event
-from ledger.kernel.values import DocumentRef, counted, signed, viet_whole
+from ledger.kernel.values import DocumentRef, viet_integer, viet_signed, viet_whole
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
 from ledger.rulebook.regulation import AWARDS, Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -45,7 +45,7 @@ def with_others(name: str, others: int) -> str:
     return phrase("{name} và {count} đơn vị khác", name=name, count=others) if others > 0 else name
 
 
-def capitalised(text: str) -> str:
+def capitalise(text: str) -> str:
     """Return a text with a capital first letter in both languages."""
     in_english = prefer_english(text)
     return both(text[:1].upper() + text[1:], in_english[:1].upper() + in_english[1:])
@@ -63,17 +63,17 @@ def whole_points(points: Decimal) -> str:
 
 def signed_change(points: Decimal) -> str:
     """Return a change of points with its sign."""
-    return both(signed(points), f"{points:+.2f}" if points else "0.00")
+    return both(viet_signed(points), f"{points:+.2f}" if points else "0.00")
 
 
 def in_figures(count: int) -> str:
     """Return a whole number as each language writes it."""
-    return both(counted(count), str(count))
+    return both(viet_integer(count), str(count))
 
 
 def days_in_english(days: int) -> str:
     """Return a number of days: in Vietnamese the figure alone, in English with its noun."""
-    return both(counted(days), "1 day" if days == 1 else f"{days} days")
+    return both(viet_integer(days), "1 day" if days == 1 else f"{days} days")
 
 
 def verdict_quoted(verdict: Verdict, names: Wording) -> str:

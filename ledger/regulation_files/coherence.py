@@ -13,7 +13,7 @@ from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Path
 from ledger.kernel.topics import topics
 from ledger.kernel.values import MOST_POINTS, is_code, viet, viet_day
-from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
+from ledger.regulation_files.flaws import FaultList, choices, nearest, quote_value
 from ledger.regulation_files.summary import PARTS
 from ledger.rulebook.formulas import KINDS
 from ledger.rulebook.quota import share_of
@@ -102,13 +102,15 @@ def _check_reference(
     if any(key not in row for _, row in _rows(tables, *table_names)):
         return
     label = "điều khoản" if kind == "clauses" else "hình thức khen thưởng hay bậc xếp loại"
-    faults.add(f"quy định không có {label} {quoted(code)}; {choices(code, known_codes)}", *path)
+    faults.add(
+        f"quy định không có {label} {quote_value(code)}; {choices(code, known_codes)}", *path
+    )
 
 
 def _check_identity(tables: Table, faults: FaultList) -> None:
     for key in ("id", "replaces"):
         if key in tables and not is_code(tables[key]):
-            faults.add(f"mã {quoted(tables[key])} không dùng được; {_CODE}", key)
+            faults.add(f"mã {quote_value(tables[key])} không dùng được; {_CODE}", key)
     if tables.get("id") in SHIPPED:
         faults.add(f"«{tables['id']}» là mã của quy định kèm chương trình; hãy đặt mã khác", "id")
     if "replaces" in tables and tables["replaces"] == tables.get("id"):
@@ -137,13 +139,13 @@ def _check_topics(tables: Table, faults: FaultList) -> None:
                 faults.add(says, *path, "about", index)
             elif topic in PARTS or topic in topics():
                 clause_by_topic[topic] = (
-                    f"điều khoản {quoted(clause.get('cited') or clause.get('id'))}"
+                    f"điều khoản {quote_value(clause.get('cited') or clause.get('id'))}"
                 )
             elif topic is not None:
                 part = (nearest(topic, [*PARTS, *topics()]) or topic).partition(".")[0]
                 near = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
                 hint = choices(topic, {part: "cả nhóm", **near} if near else PARTS)
-                faults.add(f"không có nội dung {quoted(topic)}; {hint}", *path, "about", index)
+                faults.add(f"không có nội dung {quote_value(topic)}; {hint}", *path, "about", index)
 
 
 def _levels(tables: Table, faults: FaultList) -> dict[str, str]:
@@ -153,14 +155,14 @@ def _levels(tables: Table, faults: FaultList) -> dict[str, str]:
         if (code := row.get("code")) is None:
             continue
         if not is_code(code) or code == "CLUSTER":
-            faults.add(f"mã {quoted(code)} không dùng được; {_CODE}, như CO-TP", *path, "code")
+            faults.add(f"mã {quote_value(code)} không dùng được; {_CODE}, như CO-TP", *path, "code")
         elif code in names:
-            says = f"mã «{code}» đã là của {quoted(names[code])}; hãy đặt mã khác"
+            says = f"mã «{code}» đã là của {quote_value(names[code])}; hãy đặt mã khác"
             faults.add(says, *path, "code")
         names.setdefault(code, row.get("name", ""))
     for path, row in _rows(tables, "conditions"):
         if not is_code(code := row.get("code", "A")):
-            faults.add(f"mã {quoted(code)} không dùng được; {_CODE}", *path, "code")
+            faults.add(f"mã {quote_value(code)} không dùng được; {_CODE}", *path, "code")
         elif len(code) > _LONGEST_CONDITION:
             faults.add(f"mã này dài quá {_LONGEST_CONDITION} ký tự", *path, "code")
     return names
@@ -189,7 +191,7 @@ def _check_unique(tables: Table, name: str, keys: tuple[str, ...], faults: Fault
         identity = tuple(row.get(key, "LEADERS" if key == "who" else None) for key in keys)
         if first.setdefault(identity, number) != number:
             says = (
-                f"{quoted(row[keys[0]])} đã có ở mục thứ {first[identity]} của bảng này; "
+                f"{quote_value(row[keys[0]])} đã có ở mục thứ {first[identity]} của bảng này; "
                 "chỉ giữ một"
             )
             faults.add(says, *path, keys[0])
@@ -210,7 +212,7 @@ def _check_scale(tables: Table, faults: FaultList) -> None:
     for key in ("leaf_types", "outside"):
         for index, kind in enumerate(scale.get(key, ())):
             if kind is not None and kind not in KINDS:
-                says = f"không có loại tiêu chí {quoted(kind)}; {choices(kind, KINDS)}"
+                says = f"không có loại tiêu chí {quote_value(kind)}; {choices(kind, KINDS)}"
                 faults.add(says, "scale", key, index)
     outside = {*scale.get("outside", ["penalty"])}
     allowed_types = {"penalty"} if scale.get("bonus_inside", True) else {"penalty", "bonus"}
@@ -246,9 +248,9 @@ def _check_thresholds(tables: Table, name: str, faults: FaultList) -> None:
                 value > higher_value or (value == higher_value and not may_equal)
             ):
                 says = (
-                    f"mốc {label} của {quoted(row.get('name', ''))} "
+                    f"mốc {label} của {quote_value(row.get('name', ''))} "
                     f"không thấp hơn mốc {higher_label} của "
-                    f"{quoted(higher.get('name', ''))} đứng trên; ghi từ cao xuống thấp"
+                    f"{quote_value(higher.get('name', ''))} đứng trên; ghi từ cao xuống thấp"
                 )
                 faults.add(says, *path, key)
             above[unit] = value, label, row
@@ -270,7 +272,7 @@ def _check_level_conditions(tables: Table, levels: Mapping[str, str], faults: Fa
             not _SHARE.fullmatch(share_text)
             or not 0 < share_of(ShareLimit(share=share_text), _MANY) <= _MANY
         ):
-            says = f"ghi {quoted(share['share'])}; cần một tỷ lệ không quá 1, như 1/3 hoặc 20%"
+            says = f"ghi {quote_value(share['share'])}; cần một tỷ lệ không quá 1, như 1/3 hoặc 20%"
             faults.add(says, *path, "at_most", "share")
         if "party_least" in row and not tables.get("party_levels"):
             says = "đòi xếp loại tổ chức đảng, nhưng quy định chưa ghi các mức xếp loại đảng"
@@ -298,7 +300,7 @@ def _check_ties(tables: Table, faults: FaultList) -> None:
         faults.add(says, "ties")
     for index, code in enumerate(criteria):
         if code is not None and (not is_code(code) or code in criteria[:index]):
-            says = f"{quoted(code)}: cần mã của tiêu chí, như II hoặc II.1; mỗi mã một lần"
+            says = f"{quote_value(code)}: cần mã của tiêu chí, như II hoặc II.1; mỗi mã một lần"
             faults.add(says, "tie_criteria", index)
     if "WOMEN" in ties and not 0 < tables.get("women_percent", 0) <= _HUNDRED:
         faulty_key = "women_percent" if "women_percent" in tables else "ties"

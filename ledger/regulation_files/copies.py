@@ -9,7 +9,7 @@ from typing import Any
 from ledger.kernel import patterns as re
 from ledger.kernel.topics import topics
 from ledger.regulation_files.shapes import SHIPPED_ONLY
-from ledger.regulation_files.writing import to_toml, written
+from ledger.regulation_files.writing import to_toml, toml_value
 from ledger.rulebook.regulation import Regulation
 
 
@@ -35,7 +35,7 @@ def copy_of(rules: Regulation, text: str | None, new_id: str) -> str:
         )
     tables = tomllib.loads(text.removeprefix("\ufeff")) | {"id": new_id}
     tables.pop("replaces", None)
-    copy = re.sub(r"(?m)^id *= *[^\s#]+", lambda _: f"id = {written(new_id)}", text, count=1)
+    copy = re.sub(r"(?m)^id *= *[^\s#]+", lambda _: f"id = {toml_value(new_id)}", text, count=1)
     copy = re.sub(r"(?m)^replaces *=.*\n", "", copy, count=1)
     return copy if tomllib.loads(copy.removeprefix("\ufeff")) == tables else to_toml(tables)
 

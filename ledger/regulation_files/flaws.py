@@ -60,7 +60,7 @@ class FaultList:
         return any(place[: len(path)] == path for place in self._places)
 
 
-def quoted(value: object) -> str:
+def quote_value(value: object) -> str:
     """Return the beginning of a value in quotation marks, without characters that do not print."""
     return f"«{printable(str(value), _QUOTED)}»"
 

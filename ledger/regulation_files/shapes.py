@@ -18,8 +18,8 @@ from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid, Path
 from ledger.kernel.values import TEXT_LENGTH, line, text, with_point
-from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
-from ledger.regulation_files.writing import written
+from ledger.regulation_files.flaws import FaultList, choices, nearest, quote_value
+from ledger.regulation_files.writing import toml_value
 from ledger.rulebook.regulation import FRACTION, AwardRule
 from ledger.text.damage import damage_typed
 
@@ -64,7 +64,9 @@ def sound_part(model: type[BaseModel], table: object, path: Path, faults: FaultL
             faults.add(says, *path, key)
         else:
             misspelt.add(nearest(key, fields))
-            faults.add(f"ở đây không có mục {quoted(key)}; {choices(key, [*fields])}", *path, key)
+            faults.add(
+                f"ở đây không có mục {quote_value(key)}; {choices(key, [*fields])}", *path, key
+            )
     for key, field in fields.items():
         if key not in table and key not in misspelt and field.is_required():
             faults.add(f"chưa ghi «{key}»: cần {_describe_type(field.annotation)}", *path, key)
@@ -142,7 +144,7 @@ def _value_fault(kind: type, marks: Sequence[object], value: Any, key: str | int
         if pattern and not re.fullmatch(pattern, value):
             digits = re.fullmatch(pattern, "97.25") and not re.fullmatch(pattern, "A")
             form = "số như 97.25" if digits else "mã ngắn, không có dấu cách, như 7.2 hoặc II.5"
-            return f"{quoted(value)} không dùng được; cần một {form}"
+            return f"{quote_value(value)} không dùng được; cần một {form}"
         return _text_fault(value, key)
     if kind is int:
         least, most = _limit(marks, "ge", 0), _limit(marks, "le", _LARGEST)
@@ -160,10 +162,10 @@ def _number_fault(value: object) -> str | None:
         return None
     if _NUMBER.fullmatch(with_dot := with_point(str(value))):
         advice = " có dấu phẩy; viết với dấu chấm thập phân:" if "," in str(value) else ": hãy viết"
-        return f'{quoted(value)}{advice} "{with_dot}"'
+        return f'{quote_value(value)}{advice} "{with_dot}"'
     if re.fullmatch(r"[0-9]{1,3}\.[0-9]{3}", str(value)):
-        return f'{quoted(value)}: dấu chấm là dấu thập phân; một nghìn thì viết "1000.00"'
-    return f"ghi {quoted(value)}; cần {_KINDS[Decimal]}"
+        return f'{quote_value(value)}: dấu chấm là dấu thập phân; một nghìn thì viết "1000.00"'
+    return f"ghi {quote_value(value)}; cần {_KINDS[Decimal]}"
 
 
 def _text_fault(value: str, key: str | int) -> str | None:
@@ -199,4 +201,4 @@ def _describe_type(hint: Any) -> str:  # noqa: ANN401 — any annotation
 
 
 def _quote_toml(value: object) -> str:
-    return quoted(value if isinstance(value, str) else written(value))
+    return quote_value(value if isinstance(value, str) else toml_value(value))

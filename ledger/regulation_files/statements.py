@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Path
-from ledger.regulation_files.flaws import FaultList, TooManyFaultsError, nearest, quoted
+from ledger.regulation_files.flaws import FaultList, TooManyFaultsError, nearest, quote_value
 
 _PART = r"""(?:[\w-]{1,64}|"[^"\\\n]{1,64}"|'[^'\n]{1,64}')"""
 _NAME = rf"{_PART}(?:[ \t]*\.[ \t]*{_PART}){{0,3}}"
@@ -104,7 +104,7 @@ class _Reader:
         self._place = place = (name, *row, *inner)
         if name != original_name:
             self._faults.add(
-                f"không có bảng {quoted(original_name)}; có phải là [[{name}]]?", line=line
+                f"không có bảng {quote_value(original_name)}; có phải là [[{name}]]?", line=line
             )
         elif _try_parse(heading.string) is None or (heading[1] == "[[") != is_list:
             right = f"[[{name}]]" if is_list else f"[{heading[2]}]"
@@ -121,7 +121,7 @@ class _Reader:
         path = (*self._place, *outer, last)
         if path in self.lines:
             says = (
-                f"{quoted(key[1])} đã ghi ở dòng {self.lines[path]}; chỉ giữ một, "
+                f"{quote_value(key[1])} đã ghi ở dòng {self.lines[path]}; chỉ giữ một, "
                 "hoặc thêm dòng tên bảng nếu đây là một mục mới"
             )
             self._faults.add(says, line=line)
@@ -217,6 +217,6 @@ _ADVICE = (
 def _advice(key: str, value: str) -> str:
     """Return how to mend a key or a value that cannot be read."""
     if not key.isascii():
-        return f"tên {quoted(key)} phải viết không dấu, đúng như trong tệp mẫu"
+        return f"tên {quote_value(key)} phải viết không dấu, đúng như trong tệp mẫu"
     advice = (says for begins, says in _ADVICE if re.match(begins, value.strip()))
     return next(advice, 'chữ phải đặt trong dấu nháy, như "Giấy khen"')

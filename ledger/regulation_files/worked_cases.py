@@ -14,7 +14,7 @@ from pydantic import Field, ValidationError
 
 from ledger.kernel.refusals import LedgerError, Path
 from ledger.kernel.values import Points, Value, viet, viet_day
-from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
+from ledger.regulation_files.flaws import FaultList, choices, nearest, quote_value
 from ledger.regulation_files.shapes import add_refused, sound_part
 from ledger.regulation_files.summary import level_name
 from ledger.rulebook.assessments import AssessmentRequest
@@ -75,7 +75,8 @@ class CaseOutcome(NamedTuple):
         """Return what to tell the writer of a case that does not come out."""
         grounds = f" ({'; '.join(self.grounds)})" if self.grounds else ""
         return (
-            f"trường hợp tính thử {quoted(self.says)} ghi là: {self.expected}; theo quy định thì: "
+            f"trường hợp tính thử {quote_value(self.says)} "
+            f"ghi là: {self.expected}; theo quy định thì: "
             f"{self.found}{grounds}. Hãy sửa trường hợp này hoặc quy định cho đúng văn bản"
         )
 
@@ -103,7 +104,7 @@ class WorkedCase(Value):
 def _unknown(code: str | None, rows: Collection[Any], label: str, *path: str | int) -> _Faults:
     names_by_code = {row.code: row.name for row in rows}
     if code and code not in names_by_code:
-        yield f"quy định không có {label} {quoted(code)}; {choices(code, names_by_code)}", path
+        yield f"quy định không có {label} {quote_value(code)}; {choices(code, names_by_code)}", path
 
 
 def _faults_of_facts(facts: AssessmentRequest, rules: Regulation, *path: str | int) -> _Faults:
@@ -195,7 +196,7 @@ class _Criterion(Value):
         if leaf := self.leaf():
             measurement = self.result if self.each is None else str(self.count)
             part = leaf.type if leaf.type in OUTSIDE_BASE else "base"
-            return {part: leaf.settled("", None, Measured("", measurement))[0]}
+            return {part: leaf.resolve_points("", None, Measured("", measurement))[0]}
         rule = Quantitative(
             kind="quantitative",
             formula="LINEAR_CAPPED",
@@ -204,7 +205,7 @@ class _Criterion(Value):
             surplus_percent=self.surplus_percent,
         )
         leaf = Leaf(rule.kind, self.max, "", rule=rule)
-        points, _ = leaf.settled("", None, Measured("", self.result))
+        points, _ = leaf.resolve_points("", None, Measured("", self.result))
         return {"base": min(points, self.max), "surplus": max(points - self.max, NOTHING)}
 
 
@@ -420,7 +421,7 @@ class _UnitsCase(WorkedCase):
         for index, unit in enumerate(self.units):
             yield from _faults_of_facts(unit, rules, "units", index)
             if codes[unit.code] > 1:
-                yield f"đơn vị {quoted(unit.code)} ghi hai lần", ("units",)
+                yield f"đơn vị {quote_value(unit.code)} ghi hai lần", ("units",)
         for code in self.places:
             yield from _unknown(code, rules.awards, "hình thức", "places", code)
         for code, units in self.expect.items():
@@ -429,7 +430,7 @@ class _UnitsCase(WorkedCase):
                 yield from _unknown(code, levels, "hình thức hay bậc xếp loại", "expect", code)
             for unit_code in (unit_code for unit_code in units if unit_code not in codes):
                 says = (
-                    f"trường hợp này không có đơn vị {quoted(unit_code)}; "
+                    f"trường hợp này không có đơn vị {quote_value(unit_code)}; "
                     f"{choices(unit_code, [*codes])}"
                 )
                 yield says, ("expect", code)

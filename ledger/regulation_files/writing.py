@@ -34,14 +34,14 @@ def to_toml(tables: Mapping[str, object], comment: str = "") -> str:
 
 
 def _pairs(table: Mapping[str, object]) -> str:
-    return "".join(f"{_key(k)} = {written(v)}\n" for k, v in table.items() if v is not None)
+    return "".join(f"{_key(k)} = {toml_value(v)}\n" for k, v in table.items() if v is not None)
 
 
 def _key(name: str) -> str:
-    return name if _BARE_KEY.fullmatch(name) else written(name)
+    return name if _BARE_KEY.fullmatch(name) else toml_value(name)
 
 
-def written(value: object) -> str:
+def toml_value(value: object) -> str:
     """Return one value as it stands in a file, on one line."""
     match value:
         case bool():
@@ -53,6 +53,6 @@ def written(value: object) -> str:
         case Mapping():
             return f"{{ {', '.join(_pairs(value).split(chr(10))[:-1])} }}"
         case Sequence():
-            return f"[{', '.join(map(written, value))}]"
+            return f"[{', '.join(map(toml_value, value))}]"
         case _:
             return str(value)

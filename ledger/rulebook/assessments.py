@@ -30,10 +30,10 @@ from ledger.kernel.json_input import (
     JsonNumber,
     entries,
     is_json_lines,
-    located,
+    locate_errors,
     long_lists,
+    printable_excerpt,
     read,
-    shown,
 )
 from ledger.kernel.values import MOST_POINTS, Code, Text, Value
 from ledger.rulebook.case import (
@@ -71,13 +71,15 @@ _MISSING = "thiếu, đây là trường bắt buộc"
 def _parse_points(raw: object) -> Decimal:
     """Return the points in a text with at most two decimals, up to any scale; refuse others."""
     if isinstance(raw, bool | int | JsonNumber | Decimal) or not isinstance(raw, str):
-        says = f'phải là chuỗi như "900.00", không phải {shown(raw)}'
+        says = f'phải là chuỗi như "900.00", không phải {printable_excerpt(raw)}'
     elif not _POINTS.fullmatch(raw):
-        says = f"«{shown(raw)}» không phải là điểm viết bằng chữ số với dấu chấm thập phân"
+        says = (
+            f"«{printable_excerpt(raw)}» không phải là điểm viết bằng chữ số với dấu chấm thập phân"
+        )
     elif len(raw.partition(".")[2]) > _TWO_DECIMALS:
-        says = f"«{shown(raw)}» có quá hai chữ số thập phân"
+        says = f"«{printable_excerpt(raw)}» có quá hai chữ số thập phân"
     elif Decimal(raw) > MOST_POINTS:
-        says = f"«{shown(raw)}» lớn hơn mọi thang điểm"
+        says = f"«{printable_excerpt(raw)}» lớn hơn mọi thang điểm"
     else:
         return Decimal(raw)
     raise _invalid(says)
@@ -91,7 +93,7 @@ def _require_one_of(raw: object, names_by_code: Mapping[str, str]) -> None:
     if not isinstance(raw, str) or raw not in names_by_code:
         names = ", ".join(f"{code} ({name})" for code, name in names_by_code.items())
         choices = f"các giá trị được nhận: {names}" if names else "quy định không có mục này"
-        raise _invalid(f"«{shown(raw)}» không được nhận; {choices}")
+        raise _invalid(f"«{printable_excerpt(raw)}» không được nhận; {choices}")
 
 
 AssessedPoints = Annotated[
@@ -133,7 +135,7 @@ class ExceptionAsked(Value):
         ),
     ]
 
-    def approved(self) -> DeferralException:
+    def as_deferral_exception(self) -> DeferralException:
         """Return it as an argument of the rule."""
         return DeferralException(self.authority, self.document)
 
@@ -310,7 +312,7 @@ class AssessmentRequest(Value):
                 Inspection(
                     inspection.signs_of_violation,
                     inspection.status,
-                    inspection.exception.approved() if inspection.exception else None,
+                    inspection.exception.as_deferral_exception() if inspection.exception else None,
                 )
                 for inspection in self.inspections
             ),
@@ -428,10 +430,10 @@ def _parse_requests(
         if value is None and entry_faults:
             continue
         if too_long := long_lists(AssessmentRequest, value):
-            faults += located(entry, too_long)
+            faults += locate_errors(entry, too_long)
             continue
         try:
             requests.append(AssessmentRequest.model_validate(value, context=rules))
         except ValidationError as error:
-            faults += located(entry, error.errors(include_url=False))
+            faults += locate_errors(entry, error.errors(include_url=False))
     return requests, faults

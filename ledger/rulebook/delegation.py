@@ -65,8 +65,8 @@ def in_writing(
 ) -> tuple[str, date, DocumentRef]:
     """Return what a delegation must say, or refuse one that lacks scope, period or document."""
     faults = Faults(DELEGATION)
-    stated_scope = faults.given(scope, "ủy quyền phải nêu phạm vi công việc", field="scope")
-    last = faults.given(to_day, "ủy quyền phải có thời hạn", field="to_day")
+    stated_scope = faults.require(scope, "ủy quyền phải nêu phạm vi công việc", field="scope")
+    last = faults.require(to_day, "ủy quyền phải có thời hạn", field="to_day")
     with faults.at():
         in_order(from_day, to_day, under=DELEGATION)
     paper = faults.basis(document, "ủy quyền phải bằng văn bản", field="document")

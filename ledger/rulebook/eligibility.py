@@ -747,7 +747,7 @@ class UnitGrounds:
             rule_id, clause, "PARTY_RATING", effect, says, "party_rating", positions, gist
         )
 
-    def _sets(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
+    def _limits_of(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
         """Build the limits that a rule imposes; `ceiling` is an award or grade code, or None."""
         award, grade = (
             ranks.get(ceiling or "", 0) for ranks in (self.rules.rank, self.rules.grade_rank)
@@ -771,7 +771,7 @@ class UnitGrounds:
         if ceiling and (not excludes or ceiling in self.rules.grade_rank):
             says = f"{finding.says}: {_at_most(ceiling, self.rules)}"
             capped_finding = finding._replace(effect="EXCLUDES" if excludes else "UNMET", says=says)
-            self._add(capped_finding, self._sets(ceiling, excludes=excludes))
+            self._add(capped_finding, self._limits_of(ceiling, excludes=excludes))
         elif excludes:
             self._add(finding, _EXCLUDED)
 
@@ -888,7 +888,7 @@ class UnitGrounds:
             finding = self._about_party("R-22", worst.clause, "PENDING", says)
             imposed_limits = _EXCLUDED
             if rules.grades or not worst.excludes:
-                each = [self._sets(level.ceiling, excludes=level.excludes) for level in levels]
+                each = [self._limits_of(level.ceiling, excludes=level.excludes) for level in levels]
                 imposed_limits = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
             self._missing.append(_Ground(finding, imposed_limits))
             return
@@ -933,7 +933,7 @@ class UnitGrounds:
                 )
                 if of_chiefs and case.chief is None:
                     says += "; chưa ghi người đó có phải người đứng đầu hoặc cấp phó hay không"
-                    imposed_limits = self._sets(row.ceiling, excludes=row.excludes)
+                    imposed_limits = self._limits_of(row.ceiling, excludes=row.excludes)
                     self._missing.append(
                         _Ground(finding._replace(effect="PENDING", says=says), imposed_limits)
                     )
@@ -979,7 +979,9 @@ class UnitGrounds:
                 answer = Confirmation(rule.code, facts.no_self_score, facts.points_positions)
             if not (answer.applies if answer else facts.must_confirm):
                 continue
-            imposed_limits = self._sets(rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0)
+            imposed_limits = self._limits_of(
+                rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0
+            )
             gist = f"thuộc trường hợp «{condition_name(rule)}»"
             says = f"Đơn vị {gist}"
             fact = "no_self_score" if rule.fact else "conditions"

@@ -212,7 +212,7 @@ class Computed(Value):
     @property
     def points(self) -> Decimal:
         """Return the exact value rounded half up to two places."""
-        return rounded(Fraction(self.unrounded))
+        return round_points(Fraction(self.unrounded))
 
 
 class Measured(NamedTuple):
@@ -223,10 +223,10 @@ class Measured(NamedTuple):
     others: Sequence[Achieved] = ()
 
 
-def rounded(exact: Fraction) -> Decimal:
+def round_points(exact: Fraction) -> Decimal:
     """Return an exact value rounded half up, away from zero, to two places.
 
-    >>> rounded(Fraction(1, 200)), rounded(Fraction(-1, 200)), rounded(Fraction(125, 3))
+    >>> tuple(map(round_points, (Fraction(1, 200), Fraction(-1, 200), Fraction(125, 3))))
     (Decimal('0.01'), Decimal('-0.01'), Decimal('41.67'))
     """
     hundredths = abs(exact) * 100 + HALF
@@ -239,7 +239,7 @@ def rounded(exact: Fraction) -> Decimal:
 def highest_points(most: Decimal, rule: Rule | None) -> Decimal:
     """Return the most that a leaf gives: its maximum, and the bonus for exceeding its plan."""
     if isinstance(rule, Quantitative) and rule.surplus_percent:
-        return rounded(most_with_surplus(Fraction(most), rule.surplus_percent))
+        return round_points(most_with_surplus(Fraction(most), rule.surplus_percent))
     return most
 
 
@@ -274,11 +274,11 @@ def against_leader(most: Fraction, ratio: Fraction, leading: Fraction) -> Fracti
     return HALF * most + HALF * most * (ratio - 1) / (leading - 1)
 
 
-def computed(rule: Rule, span: tuple[Decimal, Decimal], measurement: Measured) -> Computed:
+def compute_points(rule: Rule, span: tuple[Decimal, Decimal], measurement: Measured) -> Computed:
     """Return the points that a rule gives within a leaf's span. Refused: nothing can be computed.
 
     >>> pf = PassFail(kind="pass_fail")
-    >>> computed(pf, (Decimal(0), Decimal("15.00")), Measured("PX01", "PASS")).unrounded
+    >>> compute_points(pf, (Decimal(0), Decimal("15.00")), Measured("PX01", "PASS")).unrounded
     '15'
     """
     low, high = map(Fraction, span)

@@ -236,18 +236,18 @@ def fill_places(
     entrants: Sequence[Entrant],
     rules: Regulation,
     quotas: Mapping[str, int] | None = None,
-    decided: Mapping[str, Sequence[str]] | None = None,
+    council_orders: Mapping[str, Sequence[str]] | None = None,
     ceilings: Mapping[str, int] | None = None,
     requests: Mapping[str, Collection[str]] | None = None,
 ) -> Placing:
     """Return the grades and awards of a cluster.
 
     `quotas` are the numbers of the annual guidance, which override the regulation's `places`.
-    `decided` is the council's order of tied units, by award. `ceilings` lower the numbers that are
-    set; an award that needs a title, or is a share of it, goes by the title's full number.
+    `council_orders` is the council's order of tied units, by award. `ceilings` lower the numbers
+    that are set; an award that needs a title, or is a share of it, goes by the title's full number.
     `requests` has the units that are up for each of the `awards_on_request`.
     """
-    cluster = _Cluster(entrants, rules, quotas or {}, decided or {})
+    cluster = _Cluster(entrants, rules, quotas or {}, council_orders or {})
     grades = cluster.limit_grades() if rules.grades else {}
     awards = cluster.fill_titles()
     cluster.ceilings, cluster.requests = ceilings or {}, requests or {}
@@ -371,7 +371,7 @@ class _Cluster:
             units = [
                 unit
                 for unit in self.ranks
-                if unit not in placed_units and self._open(unit, award, falls_to)
+                if unit not in placed_units and self._competes_for(unit, award, falls_to)
             ]
             quota = self._number(award, seats_given)
             number = quota and min(quota, self.ceilings.get(award.code, quota))
@@ -390,9 +390,8 @@ class _Cluster:
             tied_at = min((self.ranks[unit] for unit in waiting), default=0)
             ahead = sum(self.ranks[unit] < tied_at for unit in units) if waiting else 0
             equal = [unit for unit in units if self.ranks[unit] == tied_at and unit not in open_tie]
-            if (
-                0 < free_seats - ahead < min(losers, len(waiting)) + len(equal)
-            ):  # they tie with those
+            # They tie with those.
+            if 0 < free_seats - ahead < min(losers, len(waiting)) + len(equal):
                 waiting, open_tie = (*waiting, *equal), (*open_tie, *equal)
                 losers += len(equal)
             reserved_seats = min(losers, len(waiting), max(free_seats - ahead, 0))
@@ -460,7 +459,9 @@ class _Cluster:
                 holders = (unit for unit in places.inside if award.code in holds[unit])
                 yield from (unit for unit in holders if unit in grantees or not is_full)
 
-    def _open(self, unit: str, award: AwardRule, falls_to: Mapping[str, str | None]) -> bool:
+    def _competes_for(
+        self, unit: str, award: AwardRule, falls_to: Mapping[str, str | None]
+    ) -> bool:
         """Return whether a unit takes part in the filling of an award."""
         grounds, rank = self.grounds[unit], self.rules.rank
         if unit not in self.requests.get(award.code, self.ranks):
@@ -490,14 +491,16 @@ class _Cluster:
 
     def _is_tiny(self, limit: ShareLimit) -> bool:
         """Return whether a share of a non-empty group rounds down to no unit."""
-        base = self._whole(limit)
+        base = self._share_base(limit)
         return base > 0 and not share_of(limit, base)
 
     def _allowed_number(self, limit: ShareLimit, higher: int) -> int:
         """Return the number that a share allows."""
-        return max(share_of(limit, self._whole(limit)) - (higher if limit.with_higher else 0), 0)
+        return max(
+            share_of(limit, self._share_base(limit)) - (higher if limit.with_higher else 0), 0
+        )
 
-    def _whole(self, limit: ShareLimit) -> int:
+    def _share_base(self, limit: ShareLimit) -> int:
         """Return of how many units a share is; a share of a grade is of that grade and above."""
         ranks = self.rules.grade_rank
         units: Collection[str] = self.entrants

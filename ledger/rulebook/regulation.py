@@ -593,7 +593,7 @@ class Regulation(Value):
         if clause is None or self.is_shipped:
             return clause and str(clause)
         if isinstance(clause, ClauseAbout):
-            clause_id = self._about.get(clause.topic) or self._about.get(
+            clause_id = self._clause_by_topic.get(clause.topic) or self._clause_by_topic.get(
                 clause.topic.partition(".")[0]
             )
             if clause_id is None and clause.topic == "reprimand.batch":
@@ -646,10 +646,10 @@ class Regulation(Value):
 
     def asks_for(self, topic: str) -> bool:
         """Return whether a clause names this very topic; only then is it anybody's duty."""
-        return self.is_shipped or topic in self._about
+        return self.is_shipped or topic in self._clause_by_topic
 
     @cached_property
-    def _about(self) -> Mapping[str, str]:
+    def _clause_by_topic(self) -> Mapping[str, str]:
         return {topic: clause.id for clause in self.clauses for topic in clause.about}
 
     @property

@@ -161,14 +161,14 @@ def observer_clause(meeting: str, rules: Regulation | None = None) -> str | None
     return rules.cite(clause) if rules else clause
 
 
-def untreated(
+def missing_agenda_items(
     meeting: str, agenda: Iterable[AgendaItem], rules: Regulation | None = None
 ) -> tuple[AgendaItem, ...]:
     """Return what a conference had to cover and was not recorded to have covered.
 
     By A.II.3.1.b, A.II.3.2.b and A.II.3.3.b.
 
-    >>> untreated("YEAREND", ["YEAR_ASSESSED", "AWARDS_DELIBERATED"])
+    >>> missing_agenda_items("YEAREND", ["YEAR_ASSESSED", "AWARDS_DELIBERATED"])
     ('LEADERSHIP_INTRODUCED',)
     """
     if not _is_required(CONTENTS.get(meeting), rules):

@@ -76,17 +76,17 @@ def first_points(scoring: ScoringSteps) -> str:
     return "tự chấm" if scoring.self else "ban đầu"
 
 
-def layers_under(scoring: ScoringSteps, *, reviewed: bool = True) -> dict[str, str]:
+def layers_under(scoring: ScoringSteps, *, has_review: bool = True) -> dict[str, str]:
     """Return the names of the layers of figures that exist, by code.
 
-    `reviewed`: the review changed something; if not, a review that need not be is left out.
+    `has_review`: the review changed something; if not, a review that need not be is left out.
 
-    >>> list(layers_under(ScoringSteps(review=False, agreed=False), reviewed=False).values())
+    >>> list(layers_under(ScoringSteps(review=False, agreed=False), has_review=False).values())
     ['Tự chấm', 'Hội đồng']
     """
     exists = {
         "SELF": scoring.self,
-        "REVIEW": scoring.review or reviewed or not scoring.self,
+        "REVIEW": scoring.review or has_review or not scoring.self,
         "AGREED": scoring.agreed,
         "COUNCIL": True,
     }

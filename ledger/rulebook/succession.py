@@ -90,9 +90,11 @@ def must_be_parts(shares: Sequence[Share], *, under: str | None) -> None:
         )
 
 
-def must_be_there(name: str, from_day: date, *, there: bool, under: str | None, field: str) -> None:
+def must_be_there(
+    name: str, from_day: date, *, exists: bool, under: str | None, field: str
+) -> None:
     """Refuse a successor that does not exist on the day from which it takes over."""
-    if not there:
+    if not exists:
         raise Refused(
             f"ngày {viet_day(from_day)} {name} không hoạt động nên không kế thừa được; "
             "bên kế thừa phải đang hoạt động, hoặc được lập mới trong cùng lần ghi này",

@@ -80,7 +80,7 @@ def answers_in(fields: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def answered(fields: Mapping[str, str], preview: Preview | None = None) -> Answers:
+def parse_answers(fields: Mapping[str, str], preview: Preview | None = None) -> Answers:
     """Return the answers that stand in some fields, by the keys of their questions."""
     answers = answers_in(fields)
     choices = tuple(sorted((key, value) for key, value in answers.items() if key not in QUESTIONS))

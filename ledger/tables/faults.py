@@ -8,8 +8,8 @@ are sheets and cells.
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ledger.kernel.bilingual import Bilingual, both, joined, prefer_english
-from ledger.kernel.chosen_language import marked
+from ledger.kernel.bilingual import Bilingual, both, join_messages, prefer_english
+from ledger.kernel.chosen_language import mark_untranslated
 from ledger.kernel.refusals import Invalid
 from ledger.tables.files.limits import FAULTS_LISTED, MOST_FAULTS
 from ledger.tables.questions import QUESTIONS, FileQuestion
@@ -50,16 +50,16 @@ class FileFault(NamedTuple):
         """
         place = self.file
         if self.in_word:
-            return f"{place}, {self.in_word}, cột {shown(self.column)}"
+            return f"{place}, {self.in_word}, cột {printable_excerpt(self.column)}"
         if self.sheet:
-            place += f", trang «{shown(self.sheet)}»"
+            place += f", trang «{printable_excerpt(self.sheet)}»"
         if self.sheet and self.cell:
             return f"{place}, ô {self.cell}"
         if self.line:
             place += f", dòng {self.line}"
         if self.column:
             column_word = "mục" if self.file.endswith(".toml") else "cột"
-            place += f", {column_word} {shown(self.heading or self.column)}"
+            place += f", {column_word} {printable_excerpt(self.heading or self.column)}"
         return place
 
     @property
@@ -68,7 +68,7 @@ class FileFault(NamedTuple):
         if self.found is None:
             return self.says
         content = self.found.replace("\n", " ")
-        return f"«{shown(content)}» {self.says}"
+        return f"«{printable_excerpt(content)}» {self.says}"
 
     @property
     def message(self) -> str:
@@ -94,9 +94,9 @@ class FileFault(NamedTuple):
         row, column = ("line", "key") if self.file.endswith(".toml") else ("row", "column")
         parts = [
             self.file,
-            self.sheet and f"sheet «{shown(self.sheet)}»",
+            self.sheet and f"sheet «{printable_excerpt(self.sheet)}»",
             f"{row} {self.line}" if self.line else "",
-            self.column and f"{column} {shown(self.heading or self.column)}",
+            self.column and f"{column} {printable_excerpt(self.heading or self.column)}",
         ]
         cell = f" (cell {self.cell})" if self.sheet and self.cell and self.column else ""
         return ", ".join(filter(None, parts)) + cell
@@ -110,8 +110,10 @@ class FileFault(NamedTuple):
         >>> english_of(FileFault("criteria.csv", 7, "max", says, "ten", "12.5").bilingual)
         'criteria.csv, row 7, column max, «ten»: This is not a number. Accepted: 12.5.'
         """
-        content = ", «{}»".format(shown(self.found.replace("\n", " "))) if self.found else ""
-        says = prefer_english(marked(self.says))
+        content = (
+            ", «{}»".format(printable_excerpt(self.found.replace("\n", " "))) if self.found else ""
+        )
+        says = prefer_english(mark_untranslated(self.says))
         accepts = f" Accepted: {prefer_english(self.accepts)}." if self.accepts else ""
         return both(str(self), f"{self.english_place}{content}: {says}{accepts}")
 
@@ -128,7 +130,7 @@ class Detail(Bilingual):
 
 def remark_on(file: str, says: str) -> str:
     """Return a remark with the name of its file, in both languages."""
-    remark = joined(": ", [file, marked(says)])
+    remark = join_messages(": ", [file, mark_untranslated(says)])
     return Detail(remark) if isinstance(says, Detail) else remark
 
 
@@ -161,15 +163,15 @@ class FaultyFiles(Invalid):
             lines.append(
                 both(f"và {unlisted_count} lỗi khác", f"Further faults: {unlisted_count}.")
             )
-        super().__init__(joined("\n", lines))
+        super().__init__(join_messages("\n", lines))
         self.faults = faults
         self.unjudged = skipped_checks
 
 
-def shown(content: str) -> str:
+def printable_excerpt(content: str) -> str:
     """Return what was found in a printable form: short, on one line, nothing invisible.
 
-    >>> shown("a" + chr(0) + "b"), shown("x" * 99)[-3:]
+    >>> printable_excerpt("a" + chr(0) + "b"), printable_excerpt("x" * 99)[-3:]
     ('a<U+0000>b', 'xx…')
     """
     visible = "".join(

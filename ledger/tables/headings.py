@@ -6,7 +6,7 @@ from string import ascii_lowercase
 from typing import Literal, NamedTuple
 
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.tables.cells import words
 from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters
 from ledger.tables.grids import IGNORED
@@ -159,10 +159,10 @@ def row_number(number: Cell, name: Cell = "") -> RowNumber:
     return RowNumber("", _BULLETS.get(text[:1], ""), says)
 
 
-def numbered(cell: Cell) -> str:
+def row_number_text(cell: Cell) -> str:
     """Return the number of a row. Spreadsheets keep 1.2 as a figure, and may save it as 1,2.
 
-    >>> numbered(1.2), numbered("1,2"), numbered("I.1."), numbered("a)")
+    >>> row_number_text(1.2), row_number_text("1,2"), row_number_text("I.1."), row_number_text("a)")
     ('1.2', '1.2', 'I.1', 'a')
     """
     return row_number(cell, IGNORED).number
@@ -174,7 +174,7 @@ def is_number(cell: Cell) -> bool:
     >>> is_number("II."), is_number("a1.1"), is_number(1.2), is_number("STT"), is_number(250)
     (True, True, True, False, False)
     """
-    return re.fullmatch(_NUMBER, numbered(cell)) is not None
+    return re.fullmatch(_NUMBER, row_number_text(cell)) is not None
 
 
 def number_and_words(number: Cell, name: Cell) -> tuple[str, str]:
@@ -255,7 +255,7 @@ class Header(NamedTuple):
         """Return the heading of a column; nothing if it has none."""
         return self.headings[index] if index < len(self.headings) else ""
 
-    def named(self, index: int) -> str:
+    def quoted_heading(self, index: int) -> str:
         """Return the heading of a column in quotes, with the one above it if it is not unique."""
         heading = self.headings[index]
         if self.blocks.get(index) and self.headings.count(heading) > 1:
@@ -265,9 +265,11 @@ class Header(NamedTuple):
     def label(self, index: int) -> str:
         """Return a column as a question names it: its letter and its heading."""
         name = (
-            self.named(index) if self.heading(index) else both("không có tiêu đề", "(no heading)")
+            self.quoted_heading(index)
+            if self.heading(index)
+            else both("không có tiêu đề", "(no heading)")
         )
-        return joined(" ", [both("cột", "column"), letters(index), name])
+        return join_messages(" ", [both("cột", "column"), letters(index), name])
 
     def again(self, cells: Sequence[Cell]) -> Literal["same", "moved"] | None:
         """Return whether a row is the header once more, and whether its columns have moved."""
@@ -529,10 +531,11 @@ def _with_lower_rows(header: Header, rows: Sequence[SheetRow], lookup: _HeadingL
                 "",
                 column,
             }:
+                # A heading that is repeated instead of merged.
                 parts[index], blocks[index] = (
                     lower,
                     above,
-                )  # a heading that is repeated instead of merged
+                )
             else:
                 return header
         if not parts:

@@ -10,12 +10,21 @@ from inspect import unwrap
 from itertools import pairwise
 
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, joined, prefer_english
-from ledger.kernel.chosen_language import marked
+from ledger.kernel.bilingual import both, join_messages, prefer_english
+from ledger.kernel.chosen_language import mark_untranslated
 from ledger.tables.answers import Answers
 from ledger.tables.candidates import NO, FileReading, at_header, choose, column_of, question_key
-from ledger.tables.cells import BadCell, Reader, a_code, a_criterion, a_day, a_text, entered, words
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.cells import (
+    BadCell,
+    Reader,
+    a_code,
+    a_criterion,
+    a_day,
+    a_text,
+    an_achieved_result,
+    words,
+)
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import Column, Layout
 from ledger.tables.files.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.grids import IGNORED
@@ -74,7 +83,7 @@ _USUAL = {
     _RESULTS: ("award", "title", "grade", "party"),
 }
 _NO_LAYOUT = Layout("", ())
-_FREE_TEXT_READERS = (a_text, a_code, a_criterion, entered)
+_FREE_TEXT_READERS = (a_text, a_code, a_criterion, an_achieved_result)
 _FEWEST_RUNNING, _FEWEST_CELLS = 3, 2
 _ALIKE = 0.8
 """How similar a name must be to count as a misspelling; 1 is equal."""
@@ -206,7 +215,7 @@ def _possible_meanings(
         if column.name not in header.places and (is_alike or is_author or is_state or fits):
             names.append(column.name)
     return {
-        name: joined(" ", [both("đọc thay cho", "read it instead of"), header.label(place)])
+        name: join_messages(" ", [both("đọc thay cho", "read it instead of"), header.label(place)])
         if (place := header.places.get(name)) is not None
         else both(f"đọc là «{_display_name(header, name)}»", f"read it as «{name}»")
         for name in names
@@ -226,9 +235,8 @@ def with_unread_asked(
     if reading.answers.is_second_reading:
         return header
     settled_columns = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
-    settled_columns.update(
-        index for name in header.twice for index in header.rivals.get(name, ())
-    )  # an error
+    # An error.
+    settled_columns.update(index for name in header.twice for index in header.rivals.get(name, ()))
     width = width_of(sheet.rows[header.last :])
     if sheet.delimiter == ",":  # Further cells come from commas, and are errors of their rows.
         width = len(header.headings)
@@ -265,7 +273,9 @@ def with_unread_asked(
 
 def ask_to_waive(reading: FileReading, fault: FileFault, readings: Mapping[str, str] = {}) -> str:
     """Ask about the file, sheet or row at a place; return one of `readings`, or else NO."""
-    place = joined(" ", [both(fault.place, fault.english_place), *filter(None, [fault.found])])
+    place = join_messages(
+        " ", [both(fault.place, fault.english_place), *filter(None, [fault.found])]
+    )
     asks = both(f"Có đọc {place} không?", f"Is {prefer_english(place)} read?")
     candidates = {**readings, NO: both("bỏ qua", "leave it out")}
     return choose(reading, fault, asks, candidates, question_key(asks, {})) or NO
@@ -338,7 +348,7 @@ def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
             continue
         if plain(heading) or (heading != IGNORED and any(column_of(sheet, header, index))):
             if heading:
-                names.append(header.named(index))
+                names.append(header.quoted_heading(index))
             else:
                 names.append(both(f"{letters(index)} (không có tiêu đề)", letters(index)))
     if names and not sheet.marks.listed:  # a table made from prose has only our own columns
@@ -359,12 +369,15 @@ def rows_left_out(sheet: Sheet, rows: Sequence[SheetRow], reason: str) -> Iterat
             row.number, "total" if any(map(is_total, row.cells or ())) else "out", reason
         )
     if rows:
-        row_labels = [f"{row.number} «{shown(row_words(row))}»" for row in rows[:_MOST_QUOTED]]
+        row_labels = [
+            f"{row.number} «{printable_excerpt(row_words(row))}»" for row in rows[:_MOST_QUOTED]
+        ]
         row_labels += [str(row.number) for row in rows[_MOST_QUOTED:]]
         sheet_suffix = f" của trang «{sheet.name}»" if sheet.name else ""
         sheet_name = f" of the sheet «{sheet.name}»" if sheet.name else ""
         english = (
-            f"Ignored rows{sheet_name}: {', '.join(row_labels)}. {prefer_english(marked(reason))}"
+            f"Ignored rows{sheet_name}: {', '.join(row_labels)}. "
+            f"{prefer_english(mark_untranslated(reason))}"
         )
         yield both(f"bỏ qua dòng {', '.join(row_labels)}{sheet_suffix}: {reason}", english)
 

@@ -11,7 +11,7 @@ from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
 from ledger.tables.candidates import NO, YES, FileReading, at_header, choose, column_of, remark
 from ledger.tables.cells import AS_TEXT, MADE_A_DAY, changed_by_spreadsheet, words
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters, texts_in
 from ledger.tables.headings import YEARLY, Header, plain
@@ -267,4 +267,4 @@ def _ask_to_read_rows(
 
 
 def _source_label(reading: FileReading, sheet: Sheet) -> str:
-    return f"Trang «{shown(sheet.name)}»" if sheet.name else f"Tệp {reading.file}"
+    return f"Trang «{printable_excerpt(sheet.name)}»" if sheet.name else f"Tệp {reading.file}"

@@ -20,7 +20,7 @@ def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) ->
             try:
                 return a_code(cell, answers)
             except BadCell:
-                if code := unit_named(words(cell), names, whole=True):
+                if code := unit_named(words(cell), names, keep_brackets=True):
                     return code
                 if hint := suggestion(words(cell), names):
                     raise NearName(names, hint) from None

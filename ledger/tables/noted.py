@@ -202,9 +202,8 @@ def _workbook_from_text(file: str, raw: bytes, unsplit_lines: Container[int]) ->
         width = width_of(sheet.rows)
         for row in sheet.rows:
             cells = row.cells
-            if (
-                cells is None or row.number in unsplit_lines
-            ):  # errors, until somebody types the row again
+            # Errors, until somebody types the row again.
+            if cells is None or row.number in unsplit_lines:
                 cells = [*["#N/A"] * width, sheet.delimiter.join(map(str, cells or ()))]
             for column, value in enumerate(cells):
                 if value != "":

@@ -6,7 +6,7 @@ One answer leaves them all out.
 from collections.abc import Mapping
 
 from ledger.tables.candidates import NO, YES, choose, confirmed_unit
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.questions import CHOICE
 from ledger.tables.table import TableReading
 
@@ -33,7 +33,7 @@ def listed_unit(
 
 def ask_about_outsiders(table: TableReading) -> None:
     """Ask once whether to leave out all the bodies that `listed_unit` did not know."""
-    if not (names := ", ".join(f"«{shown(name)}»" for name in table.outsiders)):
+    if not (names := ", ".join(f"«{printable_excerpt(name)}»" for name in table.outsiders)):
         return
     fault = FileFault(table.file, 0, "", f"{len(table.outsiders)} tên không có trong sổ")
     candidates = {YES: "bỏ qua, ghi phần còn lại", NO: "không, có tên viết sai"}

@@ -12,7 +12,7 @@ from hashlib import sha256
 from ledger.kernel import patterns as re
 from ledger.tables.answers import Answers, Preview
 from ledger.tables.cells import words
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.files.sheets import Sheet, SheetRow, Sheets, letters
 from ledger.tables.grids import IGNORED, ROW_ROLES, SheetGrid
 from ledger.tables.personal import looks_personal
@@ -23,7 +23,7 @@ EMPTIED = "(trống)"
 _PLACE = re.compile(r"([A-Z]{0,2})([0-9]{0,7})")
 
 
-def overruled(sheets: Sheets, answers: Answers) -> Sheets:
+def apply_rulings(sheets: Sheets, answers: Answers) -> Sheets:
     """Return the sheets with their grids and corrected cells; the preview gets them as they are."""
     if answers.preview is None:
         return sheets
@@ -68,7 +68,10 @@ def not_followed(preview: Preview) -> Iterator[FileFault]:
     for (file, name), sheet in preview.sheets.items():
         for index, heading in sheet.grid.ruled_columns.items():
             if heading != IGNORED and index not in sheet.grid.meanings:
-                says = f"ở bảng kiểu này, cột {letters(index)} không đọc được là «{shown(heading)}»"
+                says = (
+                    f"ở bảng kiểu này, cột {letters(index)} không "
+                    f"đọc được là «{printable_excerpt(heading)}»"
+                )
                 yield FileFault(file, 0, "", says, sheet=name)
         for row, ruled_role in sheet.grid.ruled_rows.items():
             role, reason = sheet.grid.role(row)
@@ -99,7 +102,7 @@ def _anonymous_name(name: str) -> str:
 def _describe_rulings(sheet: Sheet) -> Iterator[str]:
     grid = sheet.grid
     for index, heading in sorted(grid.ruled_columns.items()):
-        read_as = "bỏ qua" if heading == IGNORED else f"đọc là «{shown(heading)}»"
+        read_as = "bỏ qua" if heading == IGNORED else f"đọc là «{printable_excerpt(heading)}»"
         yield f"cột {letters(index)}: {read_as}"
     for row in sheet.rows if grid.ruled_rows or grid.ruled_cells else ():
         if role := grid.ruled_rows.get(row.number):

@@ -102,7 +102,7 @@ class TableHead(NamedTuple):
         """Return whether its owner has a name only as a part, as «Công đoàn phường Mẫu» does."""
         owner = _first_match(_OWNER, self.lines[::-1]) or self.issuer
         parts = (owner, *re.split(r"(?i)[,;]| [-–] | (?:quận|huyện|thành phố|tỉnh) ", owner))
-        is_whole = any(unit_named(part, names, whole=True) for part in parts)
+        is_whole = any(unit_named(part, names, keep_brackets=True) for part in parts)
         return not is_whole and bool(unit_in_head([owner], "", names))
 
     def owner(self, names: Mapping[str, str]) -> str:

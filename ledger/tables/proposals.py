@@ -17,7 +17,7 @@ from ledger.tables.candidates import (
     with_named_columns,
 )
 from ledger.tables.cells import a_text, words
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import Column
 from ledger.tables.headings import find_header, plain
 from ledger.tables.occasions import Occasion, occasion
@@ -197,7 +197,7 @@ def name_prose_grants(
             if award and (
                 lacking := [units[u] for u in sorted(grantees) if (u, level) not in listed_awards]
             ):
-                says = f"không ghi «{shown(award)}» của {', '.join(lacking)}"
+                says = f"không ghi «{printable_excerpt(award)}» của {', '.join(lacking)}"
                 table.remark(f"{says}, vì chỉ nêu trong câu văn, không có trong bảng, {LOOK_AGAIN}")
 
 
@@ -266,20 +266,20 @@ class _List:
         """Read a row as a heading, a person or a collective, or say that it is none of these."""
         texts = [text for cell in row.cells if (text := words(cell))]
         name = row.text("name")
-        award_cells = filter(None, map(row.said, ("title", "award")))
+        award_cells = filter(None, map(row.text_unless_none, ("title", "award")))
         name = without_own_place(name, self.units, self.bodies)
         award = "; ".join(award_cells) or row.text("award") or row.text("title")
         if not row.is_usable():
             is_line = (name and award) or texts[0].isdigit()
             self.award_above = self.award_above if is_line else ""
         elif row.ruled == "line":
-            self._listed(row, name, award)
+            self._read_nominee(row, name, award)
         elif row.ruled:
             self.award_above = " ".join(texts) if row.ruled == "group" else self.award_above
         elif not name and award_named(award, self.award_above, self.awards):
             self.table.fault(row, "name", "để trống")
         elif name and (award or self._is_listed(row, name)):
-            self._listed(row, name, award)
+            self._read_nominee(row, name, award)
         else:
             self._read_heading(row, name or " ".join(texts))
 
@@ -316,7 +316,7 @@ class _List:
         elif not is_award:
             self.table.leave_out(row, "không phải là một đề nghị")
 
-    def _listed(self, row: RowReading, name: str, award: str) -> None:
+    def _read_nominee(self, row: RowReading, name: str, award: str) -> None:
         """Read the row of a person or of a collective; a collective may have a workplace too."""
         unit = unit_named(name, self.units)
         stated_kind = plain(row.text("kind"))
@@ -335,7 +335,7 @@ class _List:
             self.table.leave_out(row, "không đề nghị khen thưởng")
             return
         self.collectives.add(unit or name)
-        if not (in_doubt or unit_named(name, self.units, whole=True)):
+        if not (in_doubt or unit_named(name, self.units, keep_brackets=True)):
             fault = row.at("name", "không rõ là đơn vị nào trong sổ cái")
             if (unit := listed_unit(self.table, fault, name, self.units)) == "":
                 row.took("out", OUTSIDE)
@@ -372,7 +372,9 @@ class _List:
             self.table, fault, f"«{longer_texts[0]}» có phải là «{name}» không?", candidates
         )
         if answer == NO:
-            self.table.leave_out(row, f"«{shown(longer_texts[0])}» không thuộc quy định này")
+            self.table.leave_out(
+                row, f"«{printable_excerpt(longer_texts[0])}» không thuộc quy định này"
+            )
         return level if answer == level else None
 
     def _chosen_level(self, row: RowReading, award: str) -> str | None:
@@ -382,7 +384,11 @@ class _List:
         if "award" in row.part.places and (not award or _DENIED.search(plain(award))):
             self.table.add(fault)
             return None
-        subject = f"«{shown(award)}»" if award else f"Danh sách từ {self._line(row, first=True)}"
+        subject = (
+            f"«{printable_excerpt(award)}»"
+            if award
+            else f"Danh sách từ {self._line(row, first=True)}"
+        )
         candidates = {**self.awards, NO: "khen thưởng khác; không ghi"}
         answer = choose(self.table, fault, f"{subject} là khen thưởng nào?", candidates)
         if answer == NO:
@@ -395,7 +401,7 @@ class _List:
             return int(votes[1]), int(votes[2]) if votes[2] else None
         if text:
             self.result.remarks.append(
-                f"{self._line(row)}: không đọc được số phiếu «{shown(text)}»"
+                f"{self._line(row)}: không đọc được số phiếu «{printable_excerpt(text)}»"
             )
         return None, None
 

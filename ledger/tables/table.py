@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 from unicodedata import normalize
 
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, extended, joined
+from ledger.kernel.bilingual import both, extend_message, join_messages
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
     choose,
@@ -36,15 +36,15 @@ from ledger.tables.cells import (
     a_code,
     a_criterion,
     a_day,
+    a_score,
     a_text,
     points,
-    scored,
-    swapped,
+    swap_day_and_month,
     words,
     written_day_first,
 )
 from ledger.tables.days import time_in
-from ledger.tables.faults import Detail, FileFault, given_up, questions_of, shown
+from ledger.tables.faults import Detail, FileFault, given_up, printable_excerpt, questions_of
 from ledger.tables.file_table import (
     Column,
     FileRow,
@@ -82,7 +82,7 @@ from ledger.tables.left_out import (
     with_unread_asked,
 )
 from ledger.tables.meant_rows import AS_WRITTEN, NONE_OF_SEASON, meant_rows
-from ledger.tables.overruling import overruled
+from ledger.tables.overruling import apply_rulings
 from ledger.tables.paper_head import is_signing
 from ledger.tables.questions import QUESTIONS, FileQuestion, Key
 from ledger.tables.scores.printed_sums import LOOK_AGAIN, figure
@@ -181,7 +181,7 @@ class RowReading(NamedTuple):
         text = normalize("NFC", words(cell_at(self, self.part.places.get(column))))
         return text or self.part.stated.get(column, "")
 
-    def said(self, column: str) -> str:
+    def text_unless_none(self, column: str) -> str:
         """Return a cell as `text` does; empty also if it says «none»."""
         return "" if is_none(text := self.text(column)) else text
 
@@ -194,7 +194,7 @@ class RowReading(NamedTuple):
 
     def fails(self, column: str) -> bool:
         """Return whether a cell says something that cannot be read; if so, add the error."""
-        return bool(self.said(column)) and self.value(column) is None
+        return bool(self.text_unless_none(column)) and self.value(column) is None
 
     def is_signing(self) -> bool:
         """Return whether it belongs to the signatures, unless a person has said otherwise."""
@@ -229,7 +229,7 @@ def read_table(
     """Return the table with these columns in a file; its errors are in `faults`."""
     file = file or layout.file
     try:
-        sheets = overruled(open_sheets(file, raw), answers)
+        sheets = apply_rulings(open_sheets(file, raw), answers)
     except UnreadableFile as unreadable:
         return unreadable_table(layout, file, unreadable)
     return find_table(layout, sheets, answers, years=years)
@@ -241,12 +241,12 @@ def find_table(
     answers: Answers = NOTHING_ANSWERED,
     *,
     years: Sequence[int] = (),
-    read: Callable[[TableReading, Sheet, Header], None] | None = None,
+    read_sheet: Callable[[TableReading, Sheet, Header], None] | None = None,
 ) -> FileTable:
     """Return the rows under the headings of a layout, from every visible sheet that has them.
 
-    A title with a year that is not among the season's `years` is a question. `read` reads a sheet
-    in place of `TableReading.read`.
+    A title with a year that is not among the season's `years` is a question. `read_sheet` reads a
+    sheet in place of `TableReading.read`.
     """
     layout = replace(layout, years=years or layout.years)
     reading = TableReading(layout, sheets.file, answers)
@@ -255,9 +255,9 @@ def find_table(
     if not reading.missing:
         for part in reading.parts:
             header = part.header
-            if not read:
+            if not read_sheet:
                 header = with_unread_asked(reading, part.sheet, header, layout)
-            (read or TableReading.read)(reading, part.sheet, header)
+            (read_sheet or TableReading.read)(reading, part.sheet, header)
         reading.name_other_sheets()
     elif not reading.faults:
         return _no_table(reading)
@@ -332,7 +332,7 @@ def _unknown_header(layout: Layout, row: SheetRow) -> str:
     ]
     if not (first_row and missing):
         return "No header row was found."
-    headings = ", ".join(f"«{shown(heading)}»" for heading in first_row)
+    headings = ", ".join(f"«{printable_excerpt(heading)}»" for heading in first_row)
     return f"{layout.lacking(missing)} The first row has these headings: {headings}."
 
 
@@ -435,7 +435,7 @@ class TableReading:
             for sheet in self.sheets.sheets
         }
         self.parts, self.missing = (), ()
-        for sheet, before in self.meant([(p.sheet, p.header) for p in tables], self.years):
+        for sheet, before in self.meant_tables([(p.sheet, p.header) for p in tables], self.years):
             if header := with_chosen_columns(self, sheet, before, asked_names):
                 sheets[sheet.name] = sheet
                 self.parts += (replace(parts[sheet.name], sheet=sheet).with_header(header),)
@@ -443,7 +443,7 @@ class TableReading:
                 self.whole = False
         self.sheets = replace(self.sheets, sheets=tuple(sheets.values()))
 
-    def meant(
+    def meant_tables(
         self, tables: Sequence[tuple[Sheet, Header]], years: Sequence[int]
     ) -> list[tuple[Sheet, Header]]:
         """Return the tables without the sheets and rows that a person said are not meant."""
@@ -523,7 +523,7 @@ class TableReading:
         columns = [(c, header.places[c.name]) for c in self.columns if c.name in part.places]
         widths = {len(row.cells) for row in sheet.rows[header.last + 1 :] if row.cells is not None}
         width = len(header.headings) if sheet.delimiter else 0
-        figures = [(c.name, index) for c, index in columns if c.reader in {points, scored}]
+        figures = [(c.name, index) for c, index in columns if c.reader in {points, a_score}]
 
         def is_other(row: RowReading) -> bool:
             return not row.ruled and self._is_other(row.cells, part)
@@ -630,7 +630,11 @@ class TableReading:
         broken: list[str] = []
         times: tuple[tuple[str, time], ...] = ()
         for column, raw_cell in given:
-            cell = self._as_typed(part, line, column, raw_cell) if swapped(raw_cell) else raw_cell
+            cell = (
+                self._as_typed(part, line, column, raw_cell)
+                if swap_day_and_month(raw_cell)
+                else raw_cell
+            )
             if cell is None:
                 broken.append(column.name)
                 continue
@@ -672,14 +676,14 @@ class TableReading:
             if any(
                 isinstance(candidate, date)
                 and candidate.day != candidate.month
-                and not swapped(candidate)
+                and not swap_day_and_month(candidate)
                 for candidate in cells
             ):
                 self._has_true_days.add(place)
         if not self._has_text_days[place]:
             return cell
         if (key := (*place, cell if place in self._has_true_days else None)) not in self._swaps:
-            shown_day, other = words(cell), words(swapped(cell) or "")
+            shown_day, other = words(cell), words(swap_day_and_month(cell) or "")
             says = both(
                 "là ô ngày giữa các ngày gõ dạng chữ; bảng tính có thể đã đảo ngày với tháng",
                 "The spreadsheet may have swapped day and month in this cell.",
@@ -687,11 +691,13 @@ class TableReading:
             fault = fault_at(self.file, part, line, column.name, says, shown_day)
             scope_note = "" if key[-1] else "; các ô như vậy trong cột cũng thế"
             options = {
-                _SWAPPED: both(f"{other}, bị đảo{scope_note}", f"it means {swapped(cell)}"),
+                _SWAPPED: both(
+                    f"{other}, bị đảo{scope_note}", f"it means {swap_day_and_month(cell)}"
+                ),
                 "dung": both(f"{shown_day}, không bị đảo{scope_note}", f"it means {cell}"),
             }
             self._swaps[key] = choose(self, fault, f"Ô ghi {shown_day} là ngày nào?", options)
-        return {_SWAPPED: swapped(cell), None: None}.get(self._swaps[key], cell)
+        return {_SWAPPED: swap_day_and_month(cell), None: None}.get(self._swaps[key], cell)
 
     def _value(self, column: Column, cell: Cell) -> object:
         content = cell.strip() if isinstance(cell, str) else cell
@@ -750,7 +756,7 @@ class TableReading:
         self._asked[key] += 1
         if self._asked[key] == 1:
             way = both("ghi rõ trong tệp, hoặc chọn", "a correction in the file, or")
-            accepts = joined(" ", [way, QUESTIONS[key].option])
+            accepts = join_messages(" ", [way, QUESTIONS[key].option])
             self.faults.append(fault_at(self.file, part, line, column, says, found, accepts, key))
 
     def remark(self, says: str) -> None:
@@ -798,7 +804,7 @@ class TableReading:
                 suffix = both(
                     f" (và {further_count} ô khác như vậy)", f"Further such cells: {further_count}."
                 )
-                self.faults[index] = fault._replace(says=extended(fault.says, after=suffix))
+                self.faults[index] = fault._replace(says=extend_message(fault.says, after=suffix))
         return FileTable(
             self.layout,
             tuple(self.taken),
@@ -844,7 +850,7 @@ def _has_values(row: RowReading, columns: Iterable[tuple[Column, int]]) -> bool:
     """Return whether a row has points or a day, and so is no heading and no signature."""
     for column, index in columns:
         text = words(cell_at(row, index))
-        if column.reader in {points, scored} and (is_figure(text) or no_value(text)):
+        if column.reader in {points, a_score} and (is_figure(text) or no_value(text)):
             return True
         if column.reader is a_day and _DAY.fullmatch(text):
             return True

@@ -140,10 +140,11 @@ def numbers_differ(name: str, other: str) -> bool:
     return bool(numbers and other_numbers) and numbers != other_numbers
 
 
-def unit_named(name: str, units: Mapping[str, str], *, whole: bool = False) -> str | None:
+def unit_named(name: str, units: Mapping[str, str], *, keep_brackets: bool = False) -> str | None:
     """Return the code of the only unit with this code or name; «UBND» and the like do not matter.
 
-    `whole`: added words in brackets do, such as «(cơ sở 2)», unless they say who leads a cluster.
+    `keep_brackets`: added words in brackets do, such as «(cơ sở 2)», unless they say who leads a
+    cluster.
 
     >>> units = {"A": "UBND phường Mẫu Thành", "B": "UBND phường Hoà Mẫu"}
     >>> [unit_named(name, units) for name in ("HÒA MẪU", "phuong Mau Thanh", "phường Mẫu Thạnh")]
@@ -155,7 +156,7 @@ def unit_named(name: str, units: Mapping[str, str], *, whole: bool = False) -> s
         return name
     if not (key := spelling(name)):
         return None
-    idle = _A_LEAD if whole else _IN_BRACKETS
+    idle = _A_LEAD if keep_brackets else _IN_BRACKETS
     short = _without_body(spelling(idle.sub(" ", unicodedata.normalize("NFC", name))))
     forms = [(code, _forms(unit_name)) for code, unit_name in _codes_and_names(units)]
     for normalise in _readings(key):
@@ -197,7 +198,7 @@ def without_own_place(text: str, units: Mapping[str, str], bodies: Iterable[str]
     if not _PLACE.search(nfc_text := unicodedata.normalize("NFC", text)):
         return text
     places = "|".join(re.escape(place[1]) for body in bodies if (place := _PLACE.search(body)))
-    if not places or unit_named(text, units, whole=True):
+    if not places or unit_named(text, units, keep_brackets=True):
         return text
     above = r"(?:, ?(?:thành phố|tp\.?|tỉnh) [^,;\n]+)?"
     return re.sub(rf"(?i)(?:,| [-–]| thuộc)\s+(?:{places}){above}(?=[,;.\n]| và |$)", "", nfc_text)

@@ -11,7 +11,7 @@ from openpyxl import load_workbook
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
-from ledger.exports.documents.word import written
+from ledger.exports.documents.word import render_docx
 from ledger.exports.workbooks.results import cluster_results
 from ledger.kernel.refusals import Refused
 from ledger.questions.disagreements import hearing
@@ -75,7 +75,7 @@ def test_contested_words_reach_the_council_with_the_objection(office, case):
         assert f"chấp nhận. (Thường trực ghi thay; bị phản đối tại sự kiện số {raised})" in paper
         assert WHY in paper.partition("BlankBallot")[0]
         assert r"Đã đủ.\nĐơn vị" in paper
-    word = written(drawing.paper(WantedPaper(PaperKind.DISAGREEMENT_REPORT, "YK1")))
+    word = render_docx(drawing.paper(WantedPaper(PaperKind.DISAGREEMENT_REPORT, "YK1")))
     assert WHY in docx.Document(BytesIO(word)).paragraphs[-1].text
     assert case.readers.follow("disagreements")["2024", "YK1"]["objected_by"] == A
     assert check_ledger(office.stand.owner) == []

@@ -207,7 +207,7 @@ def claims_hold(office):
 
 def gains_and_losses(ledger, since="FIRST_SCORE"):
     asked = SeasonOutcomes(ledger, "2024", None, None, None)
-    return {row.unit: row for row in asked.rows(asked.moved(since))}
+    return {row.unit: row for row in asked.rows(asked.moved_since(since))}
 
 
 @pytest.mark.parametrize(

@@ -202,7 +202,7 @@ def test_a_conference_changes_and_agrees_open_cards_where_a_preparatory_meeting_
     )
     assert (office.total(A, "review"), office.total(A, "agreed")) == (947.5, 949.5)
     assert [r.facts.at_conference for r in (done.events[-1], *later.events)] == [True, True]
-    said = [*(r.facts.words() for r in done.events), office.card(A).stands()]
+    said = [*(r.facts.words() for r in done.events), office.card(A).describe_stage()]
     assert "trừ bị" not in " ".join(said)
 
 

@@ -72,7 +72,7 @@ def test_no_kept_answer_outlasts_an_order(told):
 
     def request(answer):
         kept.look()
-        return kept.cached("words", lambda: answer)
+        return kept.cached_result("words", lambda: answer)
 
     assert [copy_context().run(request, words) for words in (SECRET, "")] == [SECRET, SECRET]
     order(office, position)

@@ -13,7 +13,7 @@ from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.glossary import glossary
 from ledger.audit.evidence.manifest import WHOLE
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
-from ledger.audit.evidence.zip import unpacked
+from ledger.audit.evidence.zip import unpack_zip
 from ledger.audit.verification import check_bundles
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
@@ -97,7 +97,7 @@ def check(log, data):
 
 
 def streams(data):
-    return json.loads(unpacked(data)["manifest.json"])["streams"]
+    return json.loads(unpack_zip(data)["manifest.json"])["streams"]
 
 
 def cut(office, log):
@@ -138,7 +138,7 @@ def test_a_contested_entry_comes_with_its_objection_which_nobody_can_take_out(of
     assert f"«{A} không gửi KẾT LUẬN 1»" in step(found, objection)
     assert f"{UNITS[1]} không gửi".encode() not in data
 
-    parts = {n: p for n, p in unpacked(data).items() if f"events/{objection:06d}" not in n}
+    parts = {n: p for n, p in unpack_zip(data).items() if f"events/{objection:06d}" not in n}
     manifest = json.loads(parts["manifest.json"])
     del manifest["streams"][f"objection/{A}"]
     forged = check(log, repacked(parts | {"manifest.json": json.dumps(manifest)}))
@@ -217,7 +217,7 @@ def test_a_bundle_of_a_score_is_sound_and_tells_its_four_layers(office, log):
     data = bundle(office.stand.ledger, made.position)
     found = check(log, data)
     assert found.code == 0, found.text()
-    told = json.loads(unpacked(data)["result.json"])
+    told = json.loads(unpack_zip(data)["result.json"])
     totals = {layer: told["score"]["layers"][layer]["total"] for layer in told["score"]["layers"]}
     assert totals == {
         "SELF": "947.50", "REVIEW": "935.50", "AGREED": "935.50", "COUNCIL": "938.50"
@@ -226,7 +226,7 @@ def test_a_bundle_of_a_score_is_sound_and_tells_its_four_layers(office, log):
         "criteria/2024/C1/CHUNG", "dispute/2024/YK1", "reprimand/2024/2024-11", "season/2024",
         f"party-rating/2024/DB-{A}", f"scorecard/2024/{A}", f"unit/{A}",
     }  # fmt: skip
-    assert "rules/ha-dong-2024.toml" in unpacked(data)
+    assert "rules/ha-dong-2024.toml" in unpack_zip(data)
 
 
 def test_the_same_bundle_is_cut_again_byte_for_byte_whatever_happened_since(office, log):
@@ -247,8 +247,8 @@ def test_a_bundle_of_a_disagreement_shows_it_and_the_score_it_is_about(office, l
     data = bundle(office.stand.ledger, made.position)
     assert check(log, data).code == 0
     assert streams(data)["dispute/2024/YK1"] == "whole"
-    assert "ý kiến khác nhau YK1" in unpacked(data)["README.vi.md"].decode()
-    decided = json.loads(unpacked(data)["result.json"])["decision"]
+    assert "ý kiến khác nhau YK1" in unpack_zip(data)["README.vi.md"].decode()
+    decided = json.loads(unpack_zip(data)["result.json"])["decision"]
     assert decided["outcome"] == "OTHERWISE"
     effect = {"unit": A, "criterion": "I.3", "before": "70.00", "after": "73.00"}
     assert decided["effects"] == [effect]
@@ -262,7 +262,7 @@ def test_reasons_can_be_left_out_for_those_who_may_not_see_them(office, log):
     found = check(log, data)
     assert found.code == 0, found.text()
     assert "không kèm phần ghi lý do" in found.text()
-    assert not any(".erasable" in name for name in unpacked(data))
+    assert not any(".erasable" in name for name in unpack_zip(data))
     assert "thiếu minh chứng".encode() not in data
 
 

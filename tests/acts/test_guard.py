@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from api.desk.forms.places import chosen
+from api.desk.forms.places import choose_place
 from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows, is_open
@@ -162,7 +162,7 @@ def test_a_form_asks_before_it_takes_another_matter_than_its_address_names(offic
     put, place = Typist(office), {"season": "2024", "meeting": "HOP"}
     put("meeting.propose", kind="MIDYEAR", cluster="C1", **place)
     put("meeting.propose", STANDING, kind="COUNCIL", meeting="PHIEN")
-    opened = chosen(office.stand.ledger, STANDING, ACTIONS["meeting.arrange"], place)
+    opened = choose_place(office.stand.ledger, STANDING, ACTIONS["meeting.arrange"], place)
     assert ([field.name for field in opened.asked], opened.codes) == (
         ["meeting"],
         {"season": "2024"},

@@ -7,7 +7,7 @@ import pytest
 from ledger.aggregates.dispute import Dispute, HearingFileFrozen
 from ledger.journal.journal import Act, Mandate
 from ledger.questions.disagreements import dispute as questions
-from ledger.questions.disagreements.hearing import digest, prepared
+from ledger.questions.disagreements.hearing import digest, prepare_hearing
 from ledger.questions.working_year.calendar import findings_of_cluster
 from ledger.questions.working_year.findings import READING
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, UNITS, A, Office
@@ -85,7 +85,7 @@ def test_what_is_found_or_cured_after_the_report_does_not_move_the_file(office):
 def frozen_with(office: Office, procedure) -> questions.HearingFileTold:
     """Freeze a file with this part on findings, as another version of the program would have."""
     journal = office.stand.journal
-    file, sha256, _ = prepared(STREAM, journal.histories, procedure)
+    file, sha256, _ = prepare_hearing(STREAM, journal.histories, procedure)
     journal.record(
         [
             Act(

@@ -14,7 +14,7 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Mandate
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.questions.inspecting.entries import contested
+from ledger.questions.inspecting.entries import contested_entries
 from ledger.questions.inspecting.entry import entry
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
@@ -560,7 +560,7 @@ def test_an_objection_outlasts_a_correction(office, unit):
     wrong = cut(office).position
     office.put("event.object", member(HEAD_UNIT), entry=wrong, reason="không có")
     right = cut(office, unit, reason="thiếu.", **mends(wrong)).position
-    assert [r.position for r in contested(office.stand.ledger)] == [right]
+    assert [r.position for r in contested_entries(office.stand.ledger)] == [right]
 
 
 def test_erasing_a_wrong_text_leaves_the_right_one(office):

@@ -5,7 +5,7 @@ from datetime import date
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.requests import request_of
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.questions.inspecting.inquiries import inquiries, unanswered
+from ledger.questions.inspecting.inquiries import inquiries, unanswered_inquiries
 from tests.acts.conftest import (
     HEAD,
     HEAD_UNIT,
@@ -26,7 +26,7 @@ def test_a_unit_answers_also_late_and_in_a_closed_season(office):
     asked = office.put(
         "inquiry.ask", INSPECTOR, ASKED, question="Vì sao?", due=DUE, events=[3, 2], **of
     ).position
-    assert [one.position for one in unanswered(ledger, A)] == [asked]
+    assert [one.position for one in unanswered_inquiries(ledger, A)] == [asked]
     late = [inquiries(ledger, "2024", valid_on=date(2024, 12, day)) for day in (12, 13)]
     assert [one.inquiries[0].late for one in late] == [0, 1]
     office.refused(
@@ -41,7 +41,7 @@ def test_a_unit_answers_also_late_and_in_a_closed_season(office):
         ("Vì thế.", True),
         ("Bổ sung.", False),
     ]
-    assert unanswered(ledger, A) == ()
+    assert unanswered_inquiries(ledger, A) == ()
     assert inquiries(ledger, "2024", as_of=asked).inquiries[0].answers == ()
 
 

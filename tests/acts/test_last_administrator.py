@@ -96,7 +96,7 @@ def test_a_successor_can_be_invited_again_before_their_first_day(office):
     local_accounts.invite(ledger, SECOND.person, by=ADMIN)
     office.put("role.end", ADMIN, person=ADMIN.person, to_day="2024-12-31", **ROLE)
     again = local_accounts.invite(ledger, SECOND.person, by=ADMIN)
-    assert local_accounts.invited(ledger, again.secret)
+    assert local_accounts.invited_account(ledger, again.secret)
 
 
 def test_the_link_of_an_interrupted_invitation_ends_with_the_next(office):

@@ -305,7 +305,7 @@ def test_a_delegation_ends_early(office):
     )  # fmt: skip
     stream = "cluster/C1"
     cluster = Cluster.folded(stream, office.stand.journal.history(stream))
-    assert cluster.delegated(date(2024, 3, 2), "2024") == ()
+    assert cluster.delegations_in_force(date(2024, 3, 2), "2024") == ()
 
 
 def test_a_term_ends_early_with_its_reason(office):

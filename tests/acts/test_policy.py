@@ -8,7 +8,7 @@ import pytest
 import ledger.acts  # noqa: F401 — fills the table
 from ledger.acts.act import ACTIONS
 from ledger.acts.matrix import NOTHING_TO_PUT, policy_page
-from ledger.acts.policy import TABLE, held, may_read
+from ledger.acts.policy import TABLE, may_read, right_held
 from ledger.acts.scope import Scope
 from ledger.aggregates.cluster import (
     Cluster,
@@ -130,7 +130,7 @@ def allowed(
     by = Actor(person="p", body=body, role=role)
     roles = bound((body, LEADS.get(role, role)))
     standing = {"HD": "PNV", "HD2": "PNV2"}
-    return held(TABLE[act].may, by, on, where, roles, standing, serves) is not None
+    return right_held(TABLE[act].may, by, on, where, roles, standing, serves) is not None
 
 
 def test_every_act_has_a_row_in_the_matrix():

@@ -11,7 +11,7 @@ from ledger.projections.rosters import MemberPlace
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.scorecard import scorecard
-from ledger.questions.scoring.standings import ranked, standings
+from ledger.questions.scoring.standings import rank_members, standings
 from ledger.rulebook.regulation import regulation
 from tests.acts.conftest import COUNCIL, CRITERIA, DISTRICT, HEAD, PAPER, UNITS, A, Office, member
 from tests.importing.summary_check.summaries import passed
@@ -118,4 +118,4 @@ def test_a_regulation_may_rank_by_totals_as_they_are_cut():
     rules = regulation()
     as_cut = rules.model_copy(update={"scale": rules.scale.model_copy(update={"ranked": "CAPPED"})})
     for under, expected in ((rules, {B: 1, A: 2, C: 3}), (as_cut, {A: 1, B: 1, C: 3})):
-        assert {r.unit: r.rank for r in ranked(places, scores, {}, under)} == expected
+        assert {r.unit: r.rank for r in rank_members(places, scores, {}, under)} == expected

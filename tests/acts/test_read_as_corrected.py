@@ -19,7 +19,7 @@ from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.disagreements.dispute import dispute, hearing_file
 from ledger.questions.inspecting.attribution import concerning, objections_at
-from ledger.questions.inspecting.entries import contested, entered_for
+from ledger.questions.inspecting.entries import contested_entries, entered_for
 from ledger.questions.inspecting.event_list import Wanted, whole_list
 from ledger.questions.inspecting.history import history
 from ledger.questions.reporting.feeds import feed
@@ -234,15 +234,15 @@ def test_an_objection_follows_a_carried_entry_and_a_correction_is_an_entry_of_it
     assert [
         (a.event.order[0], a.more, a.objected) for a in entered_for(ledger, HEAD_UNIT)
     ] == before
-    assert [r.position for r in contested(ledger)] == [year.position("cut")]
+    assert [r.position for r in contested_entries(ledger)] == [year.position("cut")]
     assert len(concerning(objections_at(ledger), {year.position("cut")})) == 1
     year.mend("cut", points="113")
     year.mend("sheet", day=4)
     latest = entered_for(ledger, HEAD_UNIT)[0]
     assert (latest.event.corrects.locked, latest.objected) == (True, False)
-    assert [r.position for r in contested(ledger)] == [latest.event.position]
+    assert [r.position for r in contested_entries(ledger)] == [latest.event.position]
     office.put("event.object", member(HEAD_UNIT), entry=latest.event.position, reason="vẫn sai")
-    assert [r.position for r in contested(ledger)] == [year.position("cut")]
+    assert [r.position for r in contested_entries(ledger)] == [year.position("cut")]
 
 
 def test_the_feed_of_changes_tells_a_replacement_from_a_new_act(office):

@@ -4,7 +4,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.accounts.passes.secret import issue_acting
-from ledger.acts.correcting.replaying import Past, reproduced
+from ledger.acts.correcting.replaying import Past, reproduce
 from ledger.kernel.refusals import NotAllowed, Refused
 from tests.acts.conftest import ADMIN, FIRST, STANDING, actor
 from tests.pages.conftest import application
@@ -33,7 +33,7 @@ def test_its_holder_and_their_pass_lose_it_and_their_events_stay(office, is_new)
     assert "ngay trong ngày" in ended.facts.words()
     for event in (earlier, ended):
         (past := Past(ledger)).go_to(event)
-        assert [again.facts for again in reproduced(event, past)[1]] == [event.facts]
+        assert [again.facts for again in reproduce(event, past)[1]] == [event.facts]
     office.stand.check()
 
     office.put("role.grant", ADMIN, **role | {"from_day": ledger.today()})

@@ -13,7 +13,7 @@ from ledger.desk.forms.choices import Choices
 from ledger.desk.signing import papers
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PaperKind
-from ledger.exports.documents.printing import printed
+from ledger.exports.documents.printing import render_pdf
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.inspecting.search import search
@@ -158,7 +158,7 @@ def test_a_paper_of_an_earlier_point_in_time_keeps_its_bytes(office):
     def drawn(as_of):
         drawing = papers.drawing(office.stand.ledger, "2024", as_of=as_of, valid_on=None)
         paper = drawing.paper(WantedPaper(PaperKind.SELF_SCORE, A))
-        return "Phường Viết Đúng" in " ".join(texts(paper)), printed(paper, drawing.at)
+        return "Phường Viết Đúng" in " ".join(texts(paper)), render_pdf(paper, drawing.at)
 
     issued = drawn(before)
     corrected(office, first_of(office, f"unit/{A}").position, "Phường Viết Đúng")

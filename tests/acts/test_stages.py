@@ -43,9 +43,9 @@ def test_an_act_is_refused_for_the_stage_of_the_card_exactly_outside_its_own_sta
         try:
             rehearse(ledger, act, office.of(A), body, by=by)
         except LedgerError as answer:
-            if any(card.stands() in fault.says for fault in answer.errors) or card.stands() in str(
-                answer.says
-            ):
+            if any(
+                card.describe_stage() in fault.says for fault in answer.errors
+            ) or card.describe_stage() in str(answer.says):
                 refused.add(act)
             assert isinstance(answer, WrongStage) == (act in refused), act  # noqa: PT017
     assert refused == {act for act in BODIES if stage not in ACTIONS[act].stages}

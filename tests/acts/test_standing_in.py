@@ -14,7 +14,7 @@ from ledger.projections.papers import paper_code
 from ledger.questions.answer import event_view
 from ledger.questions.inspecting.attribution import concerning, objections_at
 from ledger.questions.inspecting.document import document
-from ledger.questions.inspecting.entries import contested, entered_for
+from ledger.questions.inspecting.entries import contested_entries, entered_for
 from ledger.questions.inspecting.event_list import Wanted, event_list
 from ledger.questions.inspecting.history import event as event_whole
 from ledger.questions.working_year.calendar import findings_of_cluster
@@ -275,12 +275,12 @@ def test_the_body_sees_its_entries_and_objects_and_only_it_takes_that_back(offic
     assert [one.reason for one in concerning(objections_at(ledger), {entry})] == [
         "Biên bản ghi 375"
     ]
-    assert [one.position for one in contested(ledger)] == [entry]
+    assert [one.position for one in contested_entries(ledger)] == [entry]
     for other in (STANDING, COUNCIL):
         office.refused(NotAllowed, "event.declare-error", other, position=raised, reason="Bỏ")
 
     office.put("event.declare-error", STANDING, position=entry, reason="Nhầm", along="ACT")
-    assert (contested(ledger), entered_for(ledger, HEAD_UNIT)) == ([], [])
+    assert (contested_entries(ledger), entered_for(ledger, HEAD_UNIT)) == ([], [])
     assert concerning(objections_at(ledger), {entry})
     office.put("event.declare-error", head, position=raised, reason="Xem nhầm")
     assert not concerning(objections_at(ledger), {entry})
@@ -333,7 +333,7 @@ def test_a_body_objects_at_once_to_an_entry_that_is_dated_ahead(office):
     day = office.stand.ledger.today() + timedelta(5)
     entry = office.put("cluster.delegate", STANDING, day, from_day=day, to_day=day, **DELEGATION)
     office.put("event.object", member(HEAD_UNIT), entry=entry.position, reason="Không ủy quyền")
-    assert [one.position for one in contested(office.stand.ledger)] == [entry.position]
+    assert [one.position for one in contested_entries(office.stand.ledger)] == [entry.position]
 
 
 def test_an_entry_tells_that_its_paper_was_recalled(office):

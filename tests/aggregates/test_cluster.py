@@ -412,11 +412,13 @@ def delegating(**changes: object):
 def test_the_head_authorises_the_deputy_on_paper_with_scope_and_period():
     cluster(*LED).when(delegating()).then(GRANTED)
     state = cluster(*LED, GRANTED).state
-    assert state.delegated(date(2024, 6, 30)) == ()
-    assert [d.scope for d in state.delegated(date(2024, 7, 1))] == ["đôn đốc báo cáo quý III"]
-    assert len(state.delegated(date(2024, 9, 30), "2024")) == 1
-    assert state.delegated(date(2024, 9, 30), "2025") == ()
-    assert state.delegated(date(2024, 10, 1)) == ()
+    assert state.delegations_in_force(date(2024, 6, 30)) == ()
+    assert [d.scope for d in state.delegations_in_force(date(2024, 7, 1))] == [
+        "đôn đốc báo cáo quý III"
+    ]
+    assert len(state.delegations_in_force(date(2024, 9, 30), "2024")) == 1
+    assert state.delegations_in_force(date(2024, 9, 30), "2025") == ()
+    assert state.delegations_in_force(date(2024, 10, 1)) == ()
 
 
 @pytest.mark.parametrize(
@@ -438,8 +440,8 @@ def test_a_delegation_that_lacks_something_is_refused(changes, saying):
 def test_a_delegation_lapses_when_a_unit_loses_its_role():
     ended = LeadershipEnded(unit="PX02", role="DEPUTY", to_day=date(2024, 7, 31), season="2024")
     state = cluster(*LED, GRANTED, ended).state
-    assert len(state.delegated(date(2024, 7, 31))) == 1
-    assert state.delegated(date(2024, 8, 1)) == ()
+    assert len(state.delegations_in_force(date(2024, 7, 31))) == 1
+    assert state.delegations_in_force(date(2024, 8, 1)) == ()
 
 
 def test_a_running_delegation_is_ended_by_naming_the_event_that_granted_it():
@@ -451,8 +453,8 @@ def test_a_running_delegation_is_ended_by_naming_the_event_that_granted_it():
         lambda c: c.end_delegation(position, to_day=date(2024, 8, 15))
     ).then(ended)
     state = cluster(*LED, GRANTED, ended).state
-    assert len(state.delegated(date(2024, 8, 15))) == 1
-    assert state.delegated(date(2024, 8, 16)) == ()
+    assert len(state.delegations_in_force(date(2024, 8, 15))) == 1
+    assert state.delegations_in_force(date(2024, 8, 16)) == ()
     for at, day in ((1, date(2024, 8, 15)), (position, date(2024, 9, 30))):
         cluster(*LED, GRANTED).when(lambda c, a=at, d=day: c.end_delegation(a, to_day=d)).refused(
             under="A.II.2.2", saying=str(at)
@@ -461,7 +463,7 @@ def test_a_running_delegation_is_ended_by_naming_the_event_that_granted_it():
 
 def test_an_ended_delegation_whose_grant_was_void_still_replays():
     stray = DelegationEnded(delegation=99, head="PX01", deputy="PX02", to_day=END)
-    assert cluster(*LED, stray).state.delegated(END) == ()
+    assert cluster(*LED, stray).state.delegations_in_force(END) == ()
 
 
 # Words

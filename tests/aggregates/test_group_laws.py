@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from ledger.aggregates.scorecard import Adjustment, Layer, Scorecard, SelfScored
-from ledger.aggregates.scorecard.movements import covered
+from ledger.aggregates.scorecard.movements import covered_criteria
 from ledger.aggregates.scorecard.statement import statement
 from ledger.audit.evidence.card import card_of, figures_recorded
 from ledger.audit.evidence.events import Shown
@@ -109,7 +109,7 @@ class Drawn:
                 document=PAPER,
             )  # fmt: skip
             card, figures = self.card.knowing(code, GROUPS.get(code)), {code: applied.after}
-            self.record(*card.reconciled(applied, itemises=itemises))
+            self.record(*card.with_group_figures(applied, itemises=itemises))
         else:
             lines = [
                 Adjustment(code, points, seen[code], "rà soát", (PAPER,), itemises=itemises)
@@ -150,7 +150,7 @@ def test_a_command_leaves_every_figure_that_it_states(seed):
         card = drawn.card
         for code, points in figures.items():
             assert card.knowing(code, GROUPS.get(code)).figure(code, Layer.COUNCIL) == points
-    assert any(covered(r.facts) for r in drawn.history)
+    assert any(covered_criteria(r.facts) for r in drawn.history)
 
 
 def test_itemising_changes_no_figure_above_it_and_a_new_change_keeps_the_differences():
@@ -161,7 +161,9 @@ def test_itemising_changes_no_figure_above_it_and_a_new_change_keeps_the_differe
             if len(figures) != 1:
                 continue
             (code,), card = figures, drawn.card
-            for group in before.knowing(code, GROUPS.get(code)).unitemised(code, Layer.COUNCIL):
+            for group in before.knowing(code, GROUPS.get(code)).unitemised_groups(
+                code, Layer.COUNCIL
+            ):
                 met[itemises, group == TOTAL_LINE] += 1
                 was, now = (
                     one.figure(group, Layer.COUNCIL) if itemises
@@ -182,7 +184,7 @@ def test_postings_and_rows_add_up_to_the_total(seed):
         assert total in {None, postings[-1].total}
         layer = score["layer"]
         assert card.total == postings[-1].total
-        assert score["figure"] == card.summing.total(card.counted(Layer(layer)))
+        assert score["figure"] == card.summing.total(card.counted_points(Layer(layer)))
         assert card.sum(Layer(layer))[0] in {None, score["figure"]}
         if card.sum(Layer(layer))[0] is not None and card.summing.is_sum(score["figure"]):
             assert sum(line[layer.lower()] or 0 for line in lines.values()) == score["figure"]

@@ -146,7 +146,7 @@ CITED = ReprimandCited(batch=LATER, code="VB9")
 def test_the_council_cites_a_paper_that_came_after_the_lock(history):
     event = determine({"P.1": "-5"}, {"P.1": "0"}, papers=[LATE])(state(*history))
     assert event.reprimands == (CITED,)
-    assert state(*history, event).applied(LATE.places).criteria == ("P.1",)
+    assert state(*history, event).first_application(LATE.places).criteria == ("P.1",)
 
 
 @pytest.mark.clause("C.3-2")

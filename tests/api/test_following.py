@@ -294,14 +294,14 @@ def test_each_topic_names_the_address_of_its_schema(reviewed):
 @contextmanager
 def waiting_readers(web, monkeypatch, many, query):
     """Yield a client of a real server, and the answers of readers that all wait by now."""
-    began, moved = threading.Semaphore(0), routes._moved
+    began, moved = threading.Semaphore(0), routes._wait_for_new_head
 
     async def counted(*given):
         *others, until = given
         began.release()
         return await moved(*others, until + PATIENCE)
 
-    monkeypatch.setattr(routes, "_moved", counted)
+    monkeypatch.setattr(routes, "_wait_for_new_head", counted)
     signed_in = web.bearer("p-thanhtra")
     with (
         served(web.app) as address,
@@ -348,7 +348,7 @@ def test_whoever_hangs_up_while_waiting_frees_the_slot(
     review, monkeypatch, tmp_path, who, is_one_of_many
 ):
     began, slot = threading.Event(), threading.BoundedSemaphore(1)
-    moved, share = routes._moved, heavy_work.LedgerShare()
+    moved, share = routes._wait_for_new_head, heavy_work.LedgerShare()
 
     async def never_timing_out(*given):
         began.set()
@@ -363,7 +363,7 @@ def test_whoever_hangs_up_while_waiting_frees_the_slot(
             await heavy_work.within_share(share, review.app, scope, receive, send)
 
     monkeypatch.setattr(heavy_work, "_FOLLOWERS" if who == "reader" else "_WAITERS", slot)
-    monkeypatch.setattr(routes, "_moved", never_timing_out)
+    monkeypatch.setattr(routes, "_wait_for_new_head", never_timing_out)
     monkeypatch.setattr("api.routes.acts.WAIT_SECONDS", PATIENCE + 20)
     monkeypatch.setattr(proof, "_state", never_witnessed)
     monkeypatch.setattr(review.ledger, "log", LogView(tmp_path, verify))

@@ -23,7 +23,7 @@ from api.sign_in.keys import (
     SET_BYTES,
     IssuerKeys,
     KeysAway,
-    fetched,
+    fetch_in_time,
     key_set,
     keys_at,
 )
@@ -537,7 +537,7 @@ def answering(raw):
 )
 def test_an_answer_that_is_cut_off_or_no_http_is_no_answer(raw):
     with answering(raw) as address:
-        keys = IssuerKeys(lambda: fetched(address), clock=lambda: 0.0)
+        keys = IssuerKeys(lambda: fetch_in_time(address), clock=lambda: 0.0)
         with pytest.raises(KeysAway):
             keys.holding(None)
 
@@ -545,13 +545,13 @@ def test_an_answer_that_is_cut_off_or_no_http_is_no_answer(raw):
 def test_keys_are_not_taken_from_where_a_redirect_leads():
     redirect = b"HTTP/1.1 302 Found\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n"
     with answering(redirect) as address, pytest.raises(OSError, match="trả lời 302"):
-        fetched(address)
+        fetch_in_time(address)
 
 
 def test_a_set_that_is_too_large_is_refused():
     large = b"HTTP/1.1 200 OK\r\n\r\n" + b" " * (SET_BYTES + 1)
     with answering(large) as address, pytest.raises(OSError, match="quá lớn"):
-        fetched(address)
+        fetch_in_time(address)
 
 
 def test_a_set_that_drips_is_given_up_as_a_whole(monkeypatch):
@@ -570,7 +570,7 @@ def test_a_set_that_drips_is_given_up_as_a_whole(monkeypatch):
         dripping, began = pool.submit(drip), time.monotonic()
         try:
             with pytest.raises(OSError, match="không trả lời xong"):
-                fetched(f"http://127.0.0.1:{made.getsockname()[1]}/jwks")
+                fetch_in_time(f"http://127.0.0.1:{made.getsockname()[1]}/jwks")
             assert time.monotonic() - began < 5
         finally:
             done.set()

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.kernel.json_input import FaultyInput, judged, long_lists
+from ledger.kernel.json_input import FaultyInput, long_lists, parse_strictly
 from ledger.rulebook.assessments import assess_input
 from tests.api.office import CARD, LINES, UNIT
 
@@ -49,7 +49,7 @@ def test_every_list_of_every_act_is_refused_just_above_the_limit_that_is_describ
                 most = listed["maxItems"]
                 assert long_lists(action.body, {name: [0] * most}) == []
                 with pytest.raises(FaultyInput, match=f"{name}: không được quá {most} mục"):
-                    judged(action.body, json.dumps({name: [0] * (most + 1)}))
+                    parse_strictly(action.body, json.dumps({name: [0] * (most + 1)}))
                 tried += 1
     assert tried > 50
 

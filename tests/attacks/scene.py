@@ -27,7 +27,7 @@ from ledger.operations.bootstrap import rebuild
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.reading import base64_of
-from ledger.proofs.signing.entry import committed
+from ledger.proofs.signing.entry import commitment_to
 from ledger.proofs.signing.keys import SigningKey
 from ledger.proofs.signing.promises import PromiseReader, Promises
 from ledger.proofs.signing.signatures import verify
@@ -143,7 +143,7 @@ class Scene(Logged):
     def sign_one(self, position: int) -> None:
         """Sign an entry again for its row as it stands, wherever its stream is."""
         (row,) = [row for row in self.rows() if row.position == position]
-        c = base64_of(committed(row.salt, row.state))
+        c = base64_of(commitment_to(row.salt, row.state))
         resigned(self, position, lambda entry: re.sub(r'"c":"[^"]*"', f'"c":"{c}"', entry))
 
     def rebuild(self) -> None:

@@ -180,7 +180,7 @@ def test_8_a_forged_event_is_inserted_without_the_key(scene):
     resigned(scene, EVENTS + 1, lambda entry: entry, AppKey.new(KEY.name))
     scene.promises.unlink()  # the thief would have
     assert scene.alarm() == "SIGNATURE"
-    assert scene.view.integrated() == EVENTS
+    assert scene.view.integrated_size() == EVENTS
     expect(scene, 1, "vị trí 121: chữ ký của ứng dụng trên mục ký sai")
 
 
@@ -202,7 +202,7 @@ MOVED = (
 def test_8b_a_genuine_row_is_played_again(scene, state, alarm):
     scene.spoil(*(statement.format(state=state) for statement in REPLAYED))
     assert scene.alarm() == alarm
-    assert scene.view.integrated() == EVENTS
+    assert scene.view.integrated_size() == EVENTS
     expect(
         scene, 1,
         "vị trí 121: giờ ghi của", "vị trí 121: mục ký không nối về mục trước của chuỗi",

@@ -35,7 +35,7 @@ def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
     events = ledger.journal.chosen(range(1, ledger.journal.head()[0] + 1))
     typed = {text for r in events for text in _typed(r.facts.model_dump())}
     typed |= {r.source.printed for r in events if r.source}
-    for rules in ledger.regulations.offered():
+    for rules in ledger.regulations.adoptable():
         if not rules.is_shipped:
             typed |= {*_typed(rules.model_dump())}
     for text in sorted(filter(_LETTER.search, typed), key=len, reverse=True):

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from ledger.accounts.local_accounts import invited
+from ledger.accounts.local_accounts import invited_account
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
@@ -56,10 +56,10 @@ def test_an_administrator_invites_people_and_gets_what_to_open(office, thidua, m
     assert set(links) == {"p-admin", "p-donvi"}
     address, secret = links["p-donvi"].rsplit("/", 1)
     assert address.endswith(": http://127.0.0.1:8123/sign-in/invitations")
-    assert invited(office.ledger, secret)
+    assert invited_account(office.ledger, secret)
     standing = ("--as", "p-thuongtruc:TT:STANDING_BODY")
     assert thidua(office, "account", "invite", "p-donvi", *standing)[0] == 1
-    assert invited(office.ledger, secret)
+    assert invited_account(office.ledger, secret)
 
 
 def test_the_address_of_a_calendar_begins_with_the_public_one(web, thidua, monkeypatch):

@@ -1,6 +1,6 @@
 """Papers written to files by commands, as the pages offer them."""
 
-from ledger.audit.evidence.zip import unpacked
+from ledger.audit.evidence.zip import unpack_zip
 
 
 def test_a_draft_is_written_to_a_file(thidua, review, tmp_path):
@@ -28,4 +28,4 @@ def test_what_cannot_be_written_is_said(thidua, review, tmp_path):
 def test_the_papers_for_a_meeting_are_one_file(thidua, review, tmp_path):
     file = tmp_path / "hop.zip"
     assert thidua(review, "meeting-papers", "2024", "C1", "--out", file)[0] == 0
-    assert any(name.endswith(".xlsx") for name in unpacked(file.read_bytes()))
+    assert any(name.endswith(".xlsx") for name in unpack_zip(file.read_bytes()))

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
-from ledger.cli.inspecting.wording import AnswerWords, listed
+from ledger.cli.inspecting.wording import AnswerWords, join_parts
 from ledger.kernel.chosen_language import speaking
 from ledger.kernel.events import TOPICS
 from ledger.kernel.fields import values_in
@@ -53,7 +53,7 @@ def test_every_kind_of_event_has_the_same_facts_in_both_languages(facts_in):
 def test_every_name_that_an_event_registers_is_told(facts_in, english):
     for kind in (kind for kind in TOPICS.values() if "name" in kind.model_fields):
         event = sample(kind)
-        assert event.name in listed(*facts_in(event, english=english), reason_of(event)), kind
+        assert event.name in join_parts(*facts_in(event, english=english), reason_of(event)), kind
 
 
 @pytest.mark.parametrize("english", [False, True])

@@ -26,7 +26,7 @@ MODULES = [
     for module in pkgutil.iter_modules(findings.__path__)
 ]
 SOURCES = [
-    *MODULES, awarding, ground_conflicts, council_size._faults, signatures.mistyped,
+    *MODULES, awarding, ground_conflicts, council_size._faults, signatures.describe_mismatch,
     lowering.lost_place, place_views.outside_places, OutOfDate, duty, *working_year.PARTS,
 ]  # fmt: skip
 """Where the sentences of findings and the names of duties are made."""
@@ -74,7 +74,7 @@ def test_the_duties_of_a_shipped_regulation_have_english_names(shipped):
     rules = regulation(shipped)
     deadlines = (deadline for deadline in rules.deadlines if deadline.code != "PARTY_CUTOFF")
     for rule in (*deadlines, *rules.windows, rules.lead("PREPARATORY")):
-        assert not VIETNAMESE.search(english_of(working_year._translated(rule.name)) or rule.name)
+        assert not VIETNAMESE.search(english_of(working_year._with_english(rule.name)) or rule.name)
 
 
 @pytest.mark.parametrize("command", ["findings 2024", "findings 2024 --all", "calendar 2024 C1"])

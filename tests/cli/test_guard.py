@@ -12,7 +12,7 @@ from psycopg.conninfo import make_conninfo
 from typer.main import get_command
 
 from ledger.aggregates.unit import Unit
-from ledger.cli.opening import opened
+from ledger.cli.opening import reading_ledger
 from ledger.cli.program import program
 from ledger.log.running import Running
 from ledger.log.serving import witness_app
@@ -189,7 +189,7 @@ def test_a_bundle_that_was_made_is_cut_and_the_ledger_is_verified(at, thidua, tm
 
 def test_a_ledger_that_a_command_opened_to_read_records_nothing(written, thidua):
     """So none that records can be without the guard unnoticed."""
-    with opened() as ledger, pytest.raises(RuntimeError, match="records nothing"):
+    with reading_ledger() as ledger, pytest.raises(RuntimeError, match="records nothing"):
         ledger.journal.decide(Unit, "unit/PX09", rename, under=UNDER)
     assert written.head() == written.before + 1
 

@@ -428,7 +428,7 @@ def test_a_paper_of_a_mistyped_year_is_corrected_and_not_revised(stand, run):
 
 def test_a_file_that_is_dropped_takes_its_unrecorded_form_along(stand, drop):
     def waiting():
-        return len(shared.begun(stand.ledger, CLERK))
+        return len(shared.unfinished_drafts(stand.ledger, CLERK))
 
     for paper, answers in (DECISION, {}), (with_cell(DECISION, 1, name=MAI), CORRECTING):
         clerk = drop(paper)

@@ -79,7 +79,7 @@ def test_rows_beyond_the_screen_are_counted(terminal, capsys):
 @pytest.mark.parametrize("kept", ["/srv/so thi dua/app.key", "thidua log status", "0f" * 64])
 def test_wrapping_breaks_no_path_command_or_hash(terminal, kept):
     terminal()
-    assert any(kept in line for line in screen.wrapped("chữ " * 18 + kept))
+    assert any(kept in line for line in screen.wrap_for_terminal("chữ " * 18 + kept))
 
 
 def test_many_faults_of_one_check_hide_none_of_another(terminal, capsys):

@@ -15,7 +15,7 @@ import pytest
 from ledger.log.beginning import first_policy, witness_file
 from ledger.log.signer import RemoteSigner
 from ledger.log.view import LogView
-from ledger.log.web import below, sent
+from ledger.log.web import below, send_request
 from ledger.proofs.merkle.note import Note, open_note, signed_with
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.witnessing import checkpoint_path, read_signatures
@@ -88,15 +88,17 @@ def test_another_office_runs_a_witness_with_one_command(tmp_path, logs):
     with started(tmp_path / "w", *words) as lines:
         vkey = lines.get(timeout=60).removeprefix("Nhân chứng ")
         at = address(lines)
-        (line,) = read_signatures(sent(below(at, "add-checkpoint"), TREE.to_cosign(0, 200)).body)
+        (line,) = read_signatures(
+            send_request(below(at, "add-checkpoint"), TREE.to_cosign(0, 200)).body
+        )
         accepts = Policy.parse(f"log {LOG.vkey}\nwitness w {vkey}\nquorum w\n")
         assert accepts.open(TREE.note(200).with_signatures(line), verify).checkpoint.size == 200
     with started(tmp_path / "w", "witness", "--logs", logs) as lines:
         assert lines.get(timeout=60) == f"Nhân chứng {vkey}"
         at = address(lines)
-        kept = Note.parse(sent(below(at, checkpoint_path(ORIGIN))).body)
+        kept = Note.parse(send_request(below(at, checkpoint_path(ORIGIN))).body)
         assert open_note(kept, accepts.witnesses.values(), verify)
-        assert sent(below(at, "add-checkpoint"), TREE.to_cosign(0, 300)).body == b"200\n"
+        assert send_request(below(at, "add-checkpoint"), TREE.to_cosign(0, 300)).body == b"200\n"
     assert (tmp_path / "w" / "keys" / "witness.key").stat().st_mode & 0o777 == 0o600
 
 
@@ -105,7 +107,9 @@ def test_a_witness_serves_the_other_logs_where_one_has_a_key_of_another_kind(tmp
     with started(tmp_path / "w", "witness", "--name", "w.vi-du", "--logs", logs) as lines:
         said = [lines.get(timeout=60) for _ in range(2)]
         at = address(lines)
-        assert read_signatures(sent(below(at, "add-checkpoint"), TREE.to_cosign(0, 200)).body)
+        assert read_signatures(
+            send_request(below(at, "add-checkpoint"), TREE.to_cosign(0, 200)).body
+        )
     assert ["ML-DSA-44" in line for line in said] == [True, True]
     logs.write_text(f"{ML_DSA}\n")
     status, said = answered(tmp_path / "x", "witness", "--name", "w.vi-du", "--logs", logs)

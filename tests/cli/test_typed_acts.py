@@ -13,7 +13,7 @@ from ledger.acts.act_help import SAMPLE_CLERK, SAMPLE_EXAMPLES, example_of, help
 from ledger.acts.typed_fields import typed_request
 from ledger.demo.directory import FLAT_EXAMPLE
 from ledger.kernel.bilingual import prefer_english
-from ledger.kernel.json_input import judged
+from ledger.kernel.json_input import parse_strictly
 from ledger.kernel.refusals import Invalid
 from tests.cli.english import vietnamese_lines
 
@@ -60,8 +60,8 @@ def test_the_help_of_an_act_is_english_and_its_example_is_well_formed(name):
     for example in (example_of(action), prefer_english(example_of(action))):
         words = shlex.split(example.partition(" --attach ")[0].partition(" --as ")[0])[3:]
         typed = typed_request(action, words, [])
-        action.located(typed.path)
-        judged(action.body, typed.body)
+        action.parse_path(typed.path)
+        parse_strictly(action.body, typed.body)
 
 
 def test_the_examples_on_the_sample_run_and_answer_in_english(run):

@@ -10,7 +10,7 @@ from ledger import public
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
-from ledger.exports.documents.printing import printed
+from ledger.exports.documents.printing import render_pdf
 from ledger.exports.reporting.feed_requests import SERVED, FeedRequest, read_whole
 from ledger.inspection.case_files import cases, pinning
 from ledger.inspection.case_files.reading import case_file
@@ -63,7 +63,7 @@ def test_a_search_and_two_clicks_give_the_answer_and_its_paper(open_page):
 @pytest.mark.parametrize("unit", ["PM01", "PM02", "PM10", "PA", "TH07"])
 def test_the_statement_is_one_sheet(ledger, unit):
     drawing = Drawing(ledger, "2024", lambda _: OfficeSettings())
-    pdf = printed(drawing.paper(WantedPaper(PaperKind.RESULT_STATEMENT, unit)), drawing.at)
+    pdf = render_pdf(drawing.paper(WantedPaper(PaperKind.RESULT_STATEMENT, unit)), drawing.at)
     assert len(re.findall(rb"/Type\s*/Page\b", pdf)) == 1
 
 

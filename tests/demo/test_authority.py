@@ -7,7 +7,7 @@ from io import BytesIO
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.pdf_utils.writer import PageObject, PdfFileWriter
 
-from ledger.demo.authority import certified, signed_pdf
+from ledger.demo.authority import new_key_holder, signed_pdf
 
 
 def test_it_signs_while_an_event_loop_runs_as_in_tests_with_a_browser():
@@ -16,7 +16,7 @@ def test_it_signs_while_an_event_loop_runs_as_in_tests_with_a_browser():
     writer.write(blank)
 
     async def sign() -> bytes:
-        return signed_pdf(blank.getvalue(), certified("Nơi cấp giả định"))
+        return signed_pdf(blank.getvalue(), new_key_holder("Nơi cấp giả định"))
 
     # On a thread of its own, since a browser's loop may already run on this one.
     with ThreadPoolExecutor(1) as apart:

@@ -65,7 +65,7 @@ class Proofreader:
         names, streams = names_now(ledger), ledger.journal.streams("")
         persons = [listed.person for listed in people(ledger)]
         unnamed = [s.rpartition("/")[2] for s in streams if s.startswith(_NAMED_ELSEWHERE)]
-        regulations = [rules.id for rules in ledger.regulations.offered()]
+        regulations = [rules.id for rules in ledger.regulations.adoptable()]
         guidance = [r.facts for told in ledger.journal.below("guidance/").values() for r in told]
         items = [item.code for one in guidance for item in getattr(one, "dossier_items", ())]
         codes = {*names, *streams, *persons, *unnamed, *regulations, *items, *every_name()}

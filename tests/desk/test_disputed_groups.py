@@ -17,7 +17,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.refusals import OutOfRange, Refused
 from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.disagreements.dispute_list import disputes
-from ledger.questions.disagreements.hearing import prepared, reproduced
+from ledger.questions.disagreements.hearing import prepare_hearing, reproduce_hearing
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.owed.debts import debts
 from ledger.rulebook.tariffs import TARIFF_LINE
@@ -226,7 +226,7 @@ def _check_file_sealed_without_parts(stand):
     journal, stream = stand.ledger.journal, Dispute.stream_id(SEASON, "KN")
     frozen = journal.history(stream)[-1].facts
     read = stand.ledger.reckoning(Cut(frozen.escalated - 1)).histories
-    earlier = prepared(stream, read, with_parts=False)
+    earlier = prepare_hearing(stream, read, with_parts=False)
     assert not any(step.criterion for step in earlier.file.steps)
     sealed = frozen.model_copy(update={"file": earlier.file, "sha256": earlier.sha256})
-    assert reproduced(stream, sealed, stand.ledger.reckoning).sha256 == earlier.sha256
+    assert reproduce_hearing(stream, sealed, stand.ledger.reckoning).sha256 == earlier.sha256

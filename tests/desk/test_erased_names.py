@@ -9,7 +9,7 @@ import docx
 import psycopg
 import pytest
 
-from ledger.acts.correcting.remaining_names import _likely, remaining
+from ledger.acts.correcting.remaining_names import _rough_pattern, remaining
 from ledger.aggregates.overruling import Overrulings, ReadingOverruled
 from ledger.desk.drafts import forms, shared, uploads
 from ledger.desk.signing import letterheads, papers
@@ -59,9 +59,12 @@ def test_a_shared_draft_loses_the_fields_with_the_whole_name_and_no_others(named
     uploads.keep(ledger, form, "a.upload", "Đơn NGUYỄN VĂN AN.pdf", "application/pdf", b"1")
     uploads.keep(ledger, form, "b.upload", "Nguyen Van Anh.pdf", "application/pdf", b"2")
     told = named.put("person.erase", STANDING, **LAW, **OF).notices
-    (kept,) = shared.begun(ledger, member(A))
+    (kept,) = shared.unfinished_drafts(ledger, member(A))
     assert [text for _, text in kept.typed] == [*[""] * len(SAME), *OTHERS]
-    assert [file.name for file in uploads.listed(ledger, kept)] == ["tệp.pdf", "Nguyen Van Anh.pdf"]
+    assert [file.name for file in uploads.list_uploads(ledger, kept)] == [
+        "tệp.pdf",
+        "Nguyen Van Anh.pdf",
+    ]
     with ledger.glancing() as connection:
         saved = {text for (text,) in connection.execute("select unnest(typed) from desk.saves")}
     assert saved == {"", *OTHERS}
@@ -155,7 +158,7 @@ def test_a_sheet_left_open_does_not_save_the_erased_name_again(named, at_desk):
 
     def saved(page: dict[str, str], **typed: str) -> dict[str, str]:
         clerk.send(f"{desk}/acts/scorecard.submit", **page | typed | {"_do": "save"})
-        return dict(shared.begun(ledger, member(A))[0].typed)
+        return dict(shared.unfinished_drafts(ledger, member(A))[0].typed)
 
     assert saved(opened(), **{note: NAME})[note] == NAME
     left_open = opened()
@@ -216,8 +219,8 @@ def test_the_quick_search_finds_every_spelling_and_passes_over_other_texts(named
     query = "select encode(%s, 'escape') ~* %s"
     with named.stand.ledger.glancing() as connection:
         for text in (*spellings, "Biên bản họp cụm"):
-            (found,) = connection.execute(query, (text.encode(), _likely([name]))).fetchone()
-            in_file = bool(re.search(_likely([name]), text, re.IGNORECASE))
+            (found,) = connection.execute(query, (text.encode(), _rough_pattern([name]))).fetchone()
+            in_file = bool(re.search(_rough_pattern([name]), text, re.IGNORECASE))
             assert found == in_file == (text in spellings), text
 
 

@@ -7,7 +7,7 @@ import pytest
 from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.filled import body_of
 from ledger.desk.forms.form_fields import Filled, every
 from ledger.desk.forms.paper_lines import details_in
@@ -83,7 +83,7 @@ def test_a_row_that_only_the_desk_filled_in_is_left_out():
 
 def test_every_act_can_be_drawn_without_a_ledger():
     for action in ACTIONS.values():
-        names = [field.name for field in every(drawn(action.body, Filled()))]
+        names = [field.name for field in every(draw_fields(action.body, Filled()))]
         assert len(names) == len({*names}), action.name
 
 
@@ -105,7 +105,7 @@ def test_only_what_is_beyond_doubt_is_read_from_the_line_of_a_document(line, det
 
 
 def test_no_hint_begins_by_saying_its_label_again():
-    fields = [f for action in ACTIONS.values() for f in every(drawn(action.body, Filled()))]
+    fields = [f for action in ACTIONS.values() for f in every(draw_fields(action.body, Filled()))]
     hints = {(field.label, field.hint) for field in fields if field.hint}
     again = r"(Mã của |Tên )?{}( của việc này|( (?!hoặc)\w+){{0,2}})[.;]"
     assert not [
@@ -117,7 +117,7 @@ def test_no_hint_begins_by_saying_its_label_again():
 
 @pytest.mark.parametrize("act", ACTIONS)
 def test_the_day_of_an_act_stands_in_sight_after_its_paper(act):
-    fields = drawn(ACTIONS[act].body, Filled())
+    fields = draw_fields(ACTIONS[act].body, Filled())
     at = [field.name for field in fields].index("on")
     assert not fields[at].seldom
     assert not fields[at].is_optional
@@ -129,7 +129,7 @@ def test_the_day_of_an_act_stands_in_sight_after_its_paper(act):
 
 @pytest.mark.parametrize("act", ACTIONS)
 def test_required_fields_come_first_and_none_is_marked_optional(act):
-    fields = drawn(ACTIONS[act].body, Filled())
+    fields = draw_fields(ACTIONS[act].body, Filled())
     required = [field.required for field in fields if field.name != "on"]
     assert required == sorted(required, reverse=True)
     assert not [f.name for f in every(fields) if f.is_optional and "Bắt buộc" in f.hint]
@@ -138,7 +138,7 @@ def test_required_fields_come_first_and_none_is_marked_optional(act):
 
 
 def test_an_objection_to_a_score_is_figure_reason_and_evidence():
-    fields = drawn(ACTIONS["dispute.raise"].body, Filled([("kind", "SCORE")]))
+    fields = draw_fields(ACTIONS["dispute.raise"].body, Filled([("kind", "SCORE")]))
     assert [field.name for field in fields] == [
         "objection", "unit", "criterion", "claimed", "reason", "documents", "on_behalf_of", "on",
     ]  # fmt: skip
@@ -146,17 +146,19 @@ def test_an_objection_to_a_score_is_figure_reason_and_evidence():
 
 
 def test_like_rows_are_lines_of_a_table():
-    (lines,) = drawn(ACTIONS["scorecard.enter"].body, Filled(), only=("lines",))
+    (lines,) = draw_fields(ACTIONS["scorecard.enter"].body, Filled(), only=("lines",))
     assert lines.rows[0].is_line
 
 
 @pytest.mark.parametrize("act", ACTIONS)
 def test_a_form_says_optional_once_and_never_of_a_paper_s_day(act):
-    for field in every(drawn(ACTIONS[act].body, Filled())):
+    for field in every(draw_fields(ACTIONS[act].body, Filled())):
         assert not field.hint.endswith(", nếu có.")
         assert not (field.name.endswith(".date") and field.is_optional)
 
 
 def test_a_batch_asks_for_its_reprimands_before_the_day_and_the_month_that_they_give():
-    fields = drawn(ACTIONS["reprimand.forward"].body, Filled(), only=("documents", "on", "month"))
+    fields = draw_fields(
+        ACTIONS["reprimand.forward"].body, Filled(), only=("documents", "on", "month")
+    )
     assert [field.label for field in fields] == ["Văn bản", "Ngày của việc", "Tháng"]

@@ -19,7 +19,7 @@ from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.refusals import Refused
 from ledger.questions.disagreements.dispute import dispute
-from ledger.questions.disagreements.hearing import digest, reproduced
+from ledger.questions.disagreements.hearing import digest, reproduce_hearing
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.dossier import Upto
@@ -373,7 +373,9 @@ def test_files_that_call_a_card_with_a_decided_line_verified_still_agree_with_th
     heard.put("dispute.reopen", member(A), **YK, reason="Có tài liệu mới")
     (frozen,) = (r.facts for r in report(heard).events if isinstance(r.facts, HearingFileFrozen))
     assert frozen.file.card.stage == "AGREED"
-    again = partial(reproduced, "dispute/2024/YK-01", readings=partial(Upto, heard.stand.journal))
+    again = partial(
+        reproduce_hearing, "dispute/2024/YK-01", readings=partial(Upto, heard.stand.journal)
+    )
     for stage, sound in (("AGREED", True), ("VERIFIED", True), ("CLOSED", False)):
         card = frozen.file.card.model_copy(update={"stage": stage})
         file = frozen.file.model_copy(update={"card": card})

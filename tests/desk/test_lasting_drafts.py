@@ -116,8 +116,8 @@ def test_a_self_score_follows_its_criteria(office, clerk, saved_first, criteria,
     after = Sheet(clerk, SHEET)
     assert after.typed("points") == points
     assert remark in after.page.main.text
-    (form,) = shared.begun(clerk.ledger, member(A))
-    (file,) = uploads.listed(clerk.ledger, form)
+    (form,) = shared.unfinished_drafts(clerk.ledger, member(A))
+    (file,) = uploads.list_uploads(clerk.ledger, form)
     assert after.fields[file.field.partition(".evidence")[0] + ".points"] == ["70"]
     assert clerk.client.get(f"{SHEET}.xlsx", headers=HTML).status_code == 200
 
@@ -132,7 +132,7 @@ def test_a_draft_from_before_one_more_line_can_be_finished_and_sent(office, cler
 def test_who_checks_a_presented_draft_sends_its_figures_on_their_own_lines(office, clerk):
     Sheet(clerk, SHEET).type("points", OWN | {"I.2": "60"}).send("present")
     reissue(office, SWAPPED)
-    (form,) = shared.begun(clerk.ledger, member(A))
+    (form,) = shared.unfinished_drafts(clerk.ledger, member(A))
     confirm(clerk, clerk.read(f"/desk/{A}:MEMBER/forms/{form.id}"))
     sent = {line.criterion: line.points for line in office.card(A).past[-1].facts.lines}
     assert (sent["I.2"], sent["I.3"]) == (75, 60)

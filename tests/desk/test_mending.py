@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from api.desk.correcting.refilling import refilled
+from api.desk.correcting.refilling import refill_form
 from api.desk.hats import Hat
 from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
@@ -127,7 +127,7 @@ def test_a_body_that_is_not_the_standing_body_has_no_room_with_an_act(office, at
 
 def reopened(office, act, receipt):
     hat = Hat(receipt.events[0].by)
-    return dict(refilled(office.stand.ledger, hat, ACTIONS[act], receipt.events).typed)
+    return dict(refill_form(office.stand.ledger, hat, ACTIONS[act], receipt.events).typed)
 
 
 def test_an_entry_reopens_in_the_role_that_its_body_had_on_that_day(office):

@@ -102,7 +102,7 @@ def test_a_concluded_inspection_is_offered_for_its_remediation_and_no_second_con
 
 
 def drafts(office, by) -> list[str]:
-    return [form.act for form in shared.begun(office.stand.ledger, by)]
+    return [form.act for form in shared.unfinished_drafts(office.stand.ledger, by)]
 
 
 def test_the_drafts_on_a_disagreement_go_when_it_is_decided(heard, at_desk):  # noqa: F811

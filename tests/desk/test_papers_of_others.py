@@ -3,8 +3,8 @@
 from dataclasses import replace
 from datetime import date
 
-from api.desk.forms.places import chosen
-from api.pages.words import attributed, is_own_decision
+from api.desk.forms.places import choose_place
+from api.pages.words import attributed_sentence, is_own_decision
 from ledger.acts.act import ACTIONS
 from ledger.acts.days import out_of_order
 from ledger.questions.answer import event_view
@@ -44,7 +44,7 @@ def test_a_verification_is_asked_about_if_its_total_was_decided_later(office):
 
 def test_a_head_is_not_named_for_what_others_did(office):
     missed = office.put("scorecard.miss", STANDING, reason="Không nộp", **office.of(A)).events[0]
-    assert attributed(event_view(missed)) == "Ghi nhận đơn vị không gửi điểm tự chấm"
+    assert attributed_sentence(event_view(missed)) == "Ghi nhận đơn vị không gửi điểm tự chấm"
     assert event_view(missed).author.role == "STANDING_BODY"
     office.reviewed(HEAD_UNIT)
     completed = event_view(step(office, f"scorecard/2024/{HEAD_UNIT}", "review-completed"))
@@ -53,10 +53,10 @@ def test_a_head_is_not_named_for_what_others_did(office):
     for at in ("", " tại cuộc họp TK"):
         says = f"Cụm, khối suy tôn Cờ{at} (đơn vị cụm trưởng, khối trưởng tự suy tôn)"
         view = replace(completed, topic="award.nominated.v1", says=says, by_meeting=bool(at))
-        assert is_own_decision(view) == ("tự suy tôn" in attributed(view)) == (not at)
-        assert "tự suy tôn" not in attributed(replace(view, documents=(PAPER,)))
+        assert is_own_decision(view) == ("tự suy tôn" in attributed_sentence(view)) == (not at)
+        assert "tự suy tôn" not in attributed_sentence(replace(view, documents=(PAPER,)))
 
 
 def test_the_cluster_follows_from_the_unit(office):
     action, given = ACTIONS["cluster.submit-scores"], {"season": "2024", "unit": A}
-    assert chosen(office.stand.ledger, STANDING, action, given).codes["cluster"] == "C1"
+    assert choose_place(office.stand.ledger, STANDING, action, given).codes["cluster"] == "C1"

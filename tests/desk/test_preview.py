@@ -7,7 +7,7 @@ import pytest
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.importing.enrolment.unit_list import read_unit_list
-from ledger.tables.answers import Preview, answered
+from ledger.tables.answers import Preview, parse_answers
 from tests.acts.conftest import HEAD, STANDING, member
 from tests.desk.test_office_files import PRINTED, A, load, score, workbook
 from tests.pages.clerk import Clerk
@@ -179,7 +179,7 @@ def test_a_row_that_is_left_out_later_leaves_the_shared_draft_and_another_file_a
 def test_a_unit_that_is_left_out_still_begins_its_cluster_and_doubtful_cells_are_asked_about():
     def read(*rows, **said):
         raw, preview = workbook(("Tên đơn vị", "Cụm"), *rows), Preview()
-        return read_unit_list("a", raw, answered(said, preview)), *preview.sheets.values()
+        return read_unit_list("a", raw, parse_answers(said, preview)), *preview.sheets.values()
 
     rows = ("Xã An", "Cụm 1"), ("Xã Cao", "Cụm 2"), ("Xã Dài", None)
     table, _ = read(*rows, **{f"{read(*rows)[1].grid.key}3": "out"})

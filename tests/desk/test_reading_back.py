@@ -9,7 +9,7 @@ import pytest
 from ledger.desk.forms.filled import body_of
 from ledger.desk.forms.form_fields import Filled
 from ledger.desk.regulation_drafts import entries
-from ledger.kernel.json_input import FaultyInput, judged
+from ledger.kernel.json_input import FaultyInput, parse_strictly
 from ledger.kernel.values import Day, Points, Value, viet, viet_day, viet_moment, viet_whole
 from ledger.questions.cuts import day_written, moment
 from ledger.tables import cells
@@ -25,7 +25,7 @@ class Line(Value):
 
 
 def from_form(**typed: str) -> Line:
-    return judged(Line, json.dumps(body_of(Line, Filled([*typed.items()]))))
+    return parse_strictly(Line, json.dumps(body_of(Line, Filled([*typed.items()]))))
 
 
 @pytest.mark.parametrize("printer", [viet, viet_whole])
@@ -48,7 +48,7 @@ def test_three_digits_after_a_dot_are_no_thousands_where_no_points_are_so_many(t
 @pytest.mark.parametrize(("printed", "figure"), [("−5", "-5"), ("−1.000,50", "-1000.5")])
 def test_a_file_of_acts_may_have_the_printed_minus_sign(printed, figure, escaped):
     text = json.dumps({"points": printed}, ensure_ascii=escaped)
-    assert judged(Line, text).points == Decimal(figure)
+    assert parse_strictly(Line, text).points == Decimal(figure)
 
 
 @pytest.mark.parametrize("printed", [viet_day(DAY), "ngày 05/02/2025", "ngày 05 tháng 02 năm 2025"])

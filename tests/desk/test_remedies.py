@@ -14,7 +14,7 @@ from ledger.aggregates.dispute import Dispute, Kind
 from ledger.aggregates.dispute.terms import KINDS
 from ledger.audit.evidence.bundle import bundle
 from ledger.desk.forms.choices import Choices
-from ledger.desk.signing.paper_drafts import drafted
+from ledger.desk.signing.paper_drafts import rehearse_draft
 from ledger.desk.signing.papers import drawing
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
@@ -154,7 +154,9 @@ def test_the_decision_that_is_drafted_for_signing_says_what_the_recorded_one_say
     report(office, case := CASES[kind])
     ledger, act = office.stand.ledger, "dispute.decide"
     given = {**(case.ruling or {"outcome": "ACCEPTED"}), **DECISION}
-    wanted, coming = drafted(ledger, act, YK, ACTIONS[act].body.model_validate(given), COUNCIL)
+    wanted, coming = rehearse_draft(
+        ledger, act, YK, ACTIONS[act].body.model_validate(given), COUNCIL
+    )
     draft = drawing(ledger, "2024", coming=coming).paper(wanted)
     uphold(office, case)
     assert draft.parts == drawing(ledger, "2024").paper(wanted).parts
@@ -226,7 +228,7 @@ def test_an_overtaken_nominee_is_a_task_and_no_longer_preset(office):
     def presets():
         ballot = Choices(ledger, STANDING, ACTIONS["award.record-ballot"], YEAR)
         rows = candidates(ledger, "2024", "C1", award_register(ledger, "2024"))
-        proposed = {row.unit: row.suggested(ballot.rules) for row in rows}
+        proposed = {row.unit: row.suggested_award(ballot.rules) for row in rows}
         return ballot.without_ballot(FLAG), proposed[A]
 
     assert presets() == ([A], FLAG)

@@ -59,11 +59,11 @@ def test_the_id_of_a_session_is_not_kept(stand, ledger):
 
 def test_people_end_their_own_sessions_and_nobody_elses(ledger):
     mine, theirs = sessions.begin(ledger, "p-01", "Firefox"), sessions.begin(ledger, "p-02")
-    (listed,) = sessions.listed(ledger, "p-01")
-    (other,) = sessions.listed(ledger, "p-02")
+    (listed,) = sessions.open_sessions(ledger, "p-01")
+    (other,) = sessions.open_sessions(ledger, "p-02")
     assert (listed.person, listed.browser) == ("p-01", "Firefox")
     assert not sessions.end_marked(ledger, other.mark, "p-01")
     assert sessions.end_marked(ledger, listed.mark, "p-01")
     assert [sessions.person_of(ledger, s) for s in (mine, theirs)] == [None, "p-02"]
     assert sessions.end_marked(ledger, other.mark)
-    assert sessions.listed(ledger) == []
+    assert sessions.open_sessions(ledger) == []

@@ -5,7 +5,7 @@ import threading
 import psycopg
 import pytest
 
-from api.desk.forms.trying import body_from, tried
+from api.desk.forms.trying import body_from, try_form
 from ledger.acts.rehearsal import record_as_seen
 from ledger.desk.drafts import forms, shared, uploads
 from ledger.kernel.refusals import Conflict
@@ -44,13 +44,13 @@ def confirmed(ledger):
     """A self-score that somebody has seen on the check page, and a function that records it."""
 
     form = save(ledger, ME)
-    seen = tried(ledger, form).rehearsal
-    form = forms.shown(ledger, form, seen.marks)
+    seen = try_form(ledger, form).rehearsal
+    form = forms.remember_marks(ledger, form, seen.marks)
 
     def record():
         return record_as_seen(
             ledger, form.act, form.place, body_from(form, form.typed, ()),
-            by=ME, command=form.command, marks=seen.marks, beside=forms.recording(form),
+            by=ME, command=form.command, marks=seen.marks, extra_writes=forms.recording(form),
         )  # fmt: skip
 
     return form, record

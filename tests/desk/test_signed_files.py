@@ -7,7 +7,7 @@ from io import BytesIO
 
 from docx import Document
 
-from ledger.demo.authority import certified
+from ledger.demo.authority import new_key_holder
 from tests.acts.conftest import ADMIN, STANDING
 from tests.desk.test_recording import DESK, NEW, confirm
 from tests.proofs.paper_signatures.signing import (
@@ -77,7 +77,7 @@ def test_each_file_that_is_of_no_use_is_named_with_its_cause(office, at_desk):
     page = admin.send(TRUST, 422, [("files", (name, mistaken[name][0])) for name in mistaken])
     for name, (_, cause) in mistaken.items():
         assert re.search(f"«{name}» [^;]*{cause}", page.main.text)
-    endless = certified("Gốc vô hạn", until=datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC))
+    endless = new_key_holder("Gốc vô hạn", until=datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC))
     file = bundle(endless, misnamed_root(), lists=[revocations(endless)])
     text = admin.send(TRUST, files=[("files", ("a.p7b", file))]).main.text
     assert "Danh sách thu hồi: Gốc vô hạn" in text

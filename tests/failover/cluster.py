@@ -235,8 +235,8 @@ def cluster(directory, ports):
 
 def _programs(directory, account):
     """Return the folder of the embedded PostgreSQL; a copy of it gets what Patroni needs besides."""
-    shipped = Programs.found(None, None, copies=directory).folder
-    folder = Programs.found(None, account, copies=directory).folder
+    shipped = Programs.locate(None, None, copies=directory).folder
+    folder = Programs.locate(None, account, copies=directory).folder
     for program in shipped.glob("pg_*"):
         if not (folder / program.name).exists():
             shutil.copy2(program, folder)

@@ -14,7 +14,7 @@ import psycopg
 from ledger.journal.mapper import canonical
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.merkle.tree import leaf_hash
-from ledger.proofs.signing.entry import KEY_AT, Entry, committed
+from ledger.proofs.signing.entry import KEY_AT, Entry, commitment_to
 
 CARD = "scorecard/2024/PX07"
 FILE = "34738dbbd4f7e8666d8c5b479dacefd8b9a38d05f4e5cf8373ee2f2251962905"
@@ -49,7 +49,9 @@ def forged_rows(owner, position=106, key_id=None):
     forged = state.replace(b"330.00", b"337.25").replace(b"897.50", b"904.75")
     forged = forged.replace(b'"after":"345.00"', b'"after":"337.25"')
     assert forged != state
-    true, false = (base64_of(c).encode() for c in (Entry.parse(entry).c, committed(salt, forged)))
+    true, false = (
+        base64_of(c).encode() for c in (Entry.parse(entry).c, commitment_to(salt, forged))
+    )
     entry = entry.replace(true, false)
     if key_id:
         entry = entry[:KEY_AT] + key_id + entry[KEY_AT + len(key_id) :]
@@ -141,7 +143,7 @@ def append(owner, like, version, key_id=b"0badc0de", **fields):
     event |= {"position": position, "version": version, **fields}
     state = canonical(event)
     entry = replace(
-        template, c=committed(salt, state), k=key_id.decode(), ov=version, p=template.leaf
+        template, c=commitment_to(salt, state), k=key_id.decode(), ov=version, p=template.leaf
     ).bytes
     row = (
         event["stream"],

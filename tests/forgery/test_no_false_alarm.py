@@ -45,7 +45,7 @@ def read_everything(place):
     """Return the damage that reads find, and what they cannot check."""
     checked = configured_read_check(Settings(data=place.data))
     with psycopg.connect(place.owner) as connection:
-        return all_damage(checked, connection), checked.outside.unchecked(connection).keys()
+        return all_damage(checked, connection), checked.outside.impossible_checks(connection).keys()
 
 
 def test_every_format_is_tried():

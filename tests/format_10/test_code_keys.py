@@ -6,7 +6,7 @@ import psycopg
 import pytest
 
 from ledger.accounts import local_accounts
-from ledger.operations.backup.restoring import checked
+from ledger.operations.backup.restoring import check_backup
 from ledger.proofs.signing.keys import Keyring
 from ledger.public import put
 from tests.acts.conftest import ADMIN
@@ -49,7 +49,7 @@ def test_a_backup_hides_the_keys_of_codes_and_the_keys_saved_before_the_upgrade_
     own, backup, thidua, elsewhere
 ):
     with backup.open("rb") as file:
-        parts = {part.name: b"".join(data) for part, data in checked(file).parts()}
+        parts = {part.name: b"".join(data) for part, data in check_backup(file).parts()}
     assert b"van.mau" in parts["ledger.local_accounts"]
     for key in CODE_KEYS.values():
         assert key.hex().encode() not in parts["ledger.local_accounts"]

@@ -55,7 +55,7 @@ def test_its_passwords_its_one_time_codes_and_its_invitation_hold(ledger):
     assert [local_accounts.signed_in(ledger, name, PASSWORD) for name in CODE_KEYS] == [None, None]
     assert [signed_in_with_code(ledger, name) for name in CODE_KEYS] == ["q-01", "n-PX04"]
     assert local_accounts.signed_in(ledger, "thi.mau", PASSWORD).person == "n-PX05"
-    invited = local_accounts.invited(ledger, INVITATION)
+    invited = local_accounts.invited_account(ledger, INVITATION)
     assert local_accounts.invited_person(ledger, invited) == "n-PX06"
 
 

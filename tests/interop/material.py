@@ -4,7 +4,7 @@ import shutil
 from collections.abc import Callable
 from pathlib import Path
 
-from ledger.audit.evidence.zip import unpacked
+from ledger.audit.evidence.zip import unpack_zip
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.note import Note, sign
 from ledger.proofs.merkle.reading import HASH_BYTES
@@ -37,7 +37,7 @@ def made(folder: Path) -> World:
     world, number = told(world)
     stamp = {}
     if shutil.which("openssl"):
-        stamp = timestamped(folder, unpacked(world.bundle(number))["checkpoint"])
+        stamp = timestamped(folder, unpack_zip(world.bundle(number))["checkpoint"])
     laid(folder, world, world.bundle(number, whole=(CARD, SEASON), extra=stamp), KEPT)
     return world
 

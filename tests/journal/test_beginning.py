@@ -15,7 +15,7 @@ from ledger.audit.verification import SIGNED
 from ledger.exports.reporting.feed_requests import FeedRequest, read_page
 from ledger.importing.season_files import init
 from ledger.journal.journal import NOT_BEGUN, Act
-from ledger.journal.migrations import migrate, shipped
+from ledger.journal.migrations import migrate, shipped_migrations
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import NotAllowed, Refused
@@ -44,7 +44,7 @@ BEGIN = ACTIONS["log.begin"].body()
 def upgraded(postgres):
     """A database as it stood before entries, with nine events, brought up to date: its addresses."""
     with server.database(postgres) as owner:
-        migrate(owner, shipped()[:5])
+        migrate(owner, shipped_migrations()[:5])
         ensure_read_models(owner)
         with psycopg.connect(owner) as connection:  # today's writer stands in, and asks this table
             connection.execute("create schema desk; create table desk.clocks (doubt text)")

@@ -394,7 +394,7 @@ def test_as_root_the_server_runs_as_another_account_and_no_directory_above_is_to
 
 @as_root
 def test_programs_that_the_account_cannot_read_are_copied_for_it(directory):
-    shipped = Programs.found(None, None, copies=directory).folder
+    shipped = Programs.locate(None, None, copies=directory).folder
     package = shipped.parent.parent
     hidden = directory.parent / "hidden"
     hidden.mkdir(mode=0o700)

@@ -32,7 +32,7 @@ def asked(stand):
                 stand.ledger.kept.look()
                 read = stand.ledger.reckoning()
                 assert read.streams("unit/") == stand.journal.streams("unit/", read.cut)
-            return stand.ledger.kept.cached("units", count, at=at)
+            return stand.ledger.kept.cached_result("units", count, at=at)
 
         return copy_context().run(request), len(counted)
 
@@ -66,7 +66,7 @@ def test_who_came_before_somebody_else_looked_need_not_look(stand, asked):
 
     def request(since):
         kept.look(since)
-        return kept.cached("units", lambda: -1)
+        return kept.cached_result("units", lambda: -1)
 
     assert copy_context().run(request, came) == 0  # it may not know of what came after it
     assert copy_context().run(request, time.monotonic()) == -1
@@ -94,7 +94,9 @@ def test_a_crowd_is_never_told_less_than_was_recorded_before_it_asked(stand, ask
 def test_an_answer_that_rests_on_one_stream_outlasts_changes_of_the_others(stand):
     def request(answer):
         stand.ledger.kept.look()
-        return stand.ledger.kept.cached("name", lambda: (answer, stand.ledger.state(Unit, "PA")))[0]
+        return stand.ledger.kept.cached_result(
+            "name", lambda: (answer, stand.ledger.state(Unit, "PA"))
+        )[0]
 
     assert copy_context().run(request, "first") == "first"
     add_unit(stand, "PB")
@@ -112,7 +114,7 @@ def through_a_reckoning(ledger):
 
 def through_an_answer(ledger):
     def inner():
-        return ledger.kept.cached("inner", lambda: ledger.state(Unit, "PA").version)
+        return ledger.kept.cached_result("inner", lambda: ledger.state(Unit, "PA").version)
 
     inner()
     return inner
@@ -140,7 +142,7 @@ def test_an_answer_is_outdated_by_what_it_has_read_and_by_nothing_else(stand, wa
     def request(n):
         stand.ledger.kept.look()
         ask = WAYS_TO_READ[way](stand.ledger)
-        return stand.ledger.kept.cached("asked", lambda: (n, ask()))[0]
+        return stand.ledger.kept.cached_result("asked", lambda: (n, ask()))[0]
 
     add_unit(stand, "PB")
     assert copy_context().run(request, 1) == 1
@@ -162,7 +164,7 @@ def test_an_answer_that_reads_what_no_event_changes_is_not_kept_and_warns(stand,
     def request(n):
         stand.ledger.kept.look()
         with pytest.warns(UserWarning, match="which no event changes"):
-            return stand.ledger.kept.cached("asked", lambda: (n, read(stand.ledger)))[0]
+            return stand.ledger.kept.cached_result("asked", lambda: (n, read(stand.ledger)))[0]
 
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 2]
 
@@ -171,7 +173,7 @@ def test_an_answer_as_of_today_is_kept_until_any_event(stand):
     def request(n):
         stand.ledger.kept.look()
         today = end_of_day(stand.ledger.clocks().now.astimezone(VIETNAM).date())
-        return stand.ledger.kept.cached("asked", lambda: (n, stand.ledger.cut(today)))[0]
+        return stand.ledger.kept.cached_result("asked", lambda: (n, stand.ledger.cut(today)))[0]
 
     add_unit(stand, "PA")
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]
@@ -182,7 +184,7 @@ def test_an_answer_as_of_today_is_kept_until_any_event(stand):
 def test_an_answer_is_made_again_from_another_source(stand):
     def request(n, source):
         stand.ledger.kept.look()
-        return stand.ledger.kept.cached("made", lambda: n, source=[source])
+        return stand.ledger.kept.cached_result("made", lambda: n, source=[source])
 
     assert [copy_context().run(request, *one) for one in enumerate("aab")] == [0, 0, 2]
 
@@ -210,7 +212,7 @@ def test_nothing_is_kept_when_the_head_went_back_or_its_hash_differs(stand, aske
 def test_an_answer_about_everything_is_asked_anew_after_an_event_of_any_kind(stand):
     def request(answer):
         stand.ledger.kept.look()
-        return stand.ledger.kept.cached("all", lambda: (answer, stand.journal.since(0)))[0]
+        return stand.ledger.kept.cached_result("all", lambda: (answer, stand.journal.since(0)))[0]
 
     add_unit(stand, "PA")
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]

@@ -7,7 +7,7 @@ from eventsourcing.persistence import EventStore
 
 from ledger.acts.judging import Rehearsing
 from ledger.aggregates.unit import Unit
-from ledger.journal.decided_events import FIRST_PART, DecidedEvent, placed
+from ledger.journal.decided_events import FIRST_PART, DecidedEvent, assign_positions
 from ledger.journal.journal import Act
 from ledger.journal.recorder import AppendRequest
 from tests.journal.putting import UNDER, rename
@@ -38,7 +38,9 @@ def test_an_act_on_several_streams_is_saved_by_the_library_too(stand, monkeypatc
 
 def test_outside_an_act_nothing_is_saved(stand):
     (event,) = stand.journal.decide(Unit, "unit/PA", rename, under=UNDER).events
-    ((next_one,),) = placed([DecidedEvent("unit/PA", 2, event.facts, UNDER)], 2, event.recorded_at)
+    ((next_one,),) = assign_positions(
+        [DecidedEvent("unit/PA", 2, event.facts, UNDER)], 2, event.recorded_at
+    )
     for anything in event, next_one, stand.journal.repository.get("unit/PA"):
         with pytest.raises(NotImplementedError, match="only an act"):
             stand.journal.save(anything)

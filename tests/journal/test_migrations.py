@@ -9,7 +9,7 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger.journal import migrations
-from ledger.journal.migrations import EditedMigration, Migration, migrate, shipped
+from ledger.journal.migrations import EditedMigration, Migration, migrate, shipped_migrations
 from ledger.operations.bootstrap import ensure_read_models
 from tests import server
 
@@ -34,7 +34,7 @@ SECOND = Migration(2, "0002_second.sql", "create table two (x int)")
 
 
 def test_each_file_runs_once_and_what_ran_is_told(empty):
-    names = [m.name for m in shipped()]
+    names = [m.name for m in shipped_migrations()]
     assert migrate(empty) == names
     before = tables(empty)
     assert migrate(empty) == []
@@ -64,10 +64,10 @@ def test_a_database_that_knows_more_than_this_program_is_refused(empty):
 def test_a_gap_in_the_numbers_is_refused_before_anything_runs(monkeypatch):
     monkeypatch.setattr(migrations, "_files", lambda: iter([FIRST, SECOND._replace(number=3)]))
     with pytest.raises(RuntimeError, match="without a gap"):
-        shipped()
+        shipped_migrations()
     monkeypatch.setattr(migrations, "_files", lambda: iter([FIRST, SECOND._replace(number=1)]))
     with pytest.raises(RuntimeError, match="without a gap"):
-        shipped()
+        shipped_migrations()
 
 
 def test_a_file_that_fails_leaves_nothing_of_itself_and_runs_again_when_mended(empty):
@@ -94,7 +94,7 @@ def test_starts_at_once_run_each_file_once(empty):
     for thread in threads:
         thread.join()
     assert errors == []
-    assert ran == [m.name for m in shipped()]
+    assert ran == [m.name for m in shipped_migrations()]
 
 
 def test_processes_started_at_once_run_each_file_once(empty):
@@ -109,7 +109,7 @@ def test_processes_started_at_once_run_each_file_once(empty):
     ]  # fmt: skip
     told = [process.communicate()[0].split() for process in started]
     assert [process.returncode for process in started] == [0, 0, 0]
-    assert sorted(told) == [[], [], [m.name for m in shipped()]]
+    assert sorted(told) == [[], [], [m.name for m in shipped_migrations()]]
 
 
 def test_the_service_may_not_migrate(empty):

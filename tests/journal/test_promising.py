@@ -40,7 +40,7 @@ def test_every_recorded_event_is_promised_with_its_leaf_and_nothing_else_is(stan
     with psycopg.connect(stand.owner) as owner:
         leaves = owner.execute("select position, leaf from ledger.entries order by 1").fetchall()
     assert len(leaves) == 6
-    assert list(PromiseReader(file).promised(0)) == leaves
+    assert list(PromiseReader(file).promises_after(0)) == leaves
 
 
 def test_what_was_recorded_though_the_connection_was_lost_at_the_commit_is_promised_too(
@@ -54,7 +54,7 @@ def test_what_was_recorded_though_the_connection_was_lost_at_the_commit_is_promi
     receipt = promising.decide(Unit, "unit/PX00", rename, under=under("lệnh-1"), content=b"1")
     assert (receipt.position, receipt.again) == (1, True)
     assert promising.wait_promised(1, seconds=10)
-    assert [position for position, _ in PromiseReader(file).promised(0)] == [1]
+    assert [position for position, _ in PromiseReader(file).promises_after(0)] == [1]
 
 
 def test_where_nothing_can_be_promised_nothing_is_recorded(stand, tmp_path):
@@ -66,7 +66,7 @@ def test_where_nothing_can_be_promised_nothing_is_recorded(stand, tmp_path):
         assert ledger.journal.head()[0] == 0
         (tmp_path / "file").unlink()
         ledger.journal.decide(Unit, "unit/PX00", rename, under=UNDER)
-    assert [p for p, _ in PromiseReader(tmp_path / "file" / "promises").promised(0)] == [1]
+    assert [p for p, _ in PromiseReader(tmp_path / "file" / "promises").promises_after(0)] == [1]
 
 
 def test_reading_a_ledger_opens_no_promise_journal(stand, file):

@@ -277,7 +277,7 @@ def test_the_log_signs_nothing_that_a_silent_standby_lacks(primary, tmp_path):
         with unconfirmed():
             logged.record()
         assert logged.round() != set()
-        assert (logged.view.integrated(), logged.signer.last().size) == (head, head)
+        assert (logged.view.integrated_size(), logged.signer.last().size) == (head, head)
         receiver.send_signal(signal.SIGCONT)
         assert logged.round() == set()
         assert logged.signer.last().size == head + 1
@@ -347,8 +347,8 @@ def test_an_answer_is_not_kept_from_one_server_to_the_next_though_the_head_is_th
     def request(answer):
         ledger.kept.look()
         given.append(answer)
-        assert last(ledger.reckoning()) == ledger.kept.cached("name", lambda: answer)
-        return ledger.kept.cached("name", lambda: answer)
+        assert last(ledger.reckoning()) == ledger.kept.cached_result("name", lambda: answer)
+        return ledger.kept.cached_result("name", lambda: answer)
 
     with primary.opened() as ledger:
         assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]

@@ -45,7 +45,7 @@ ONE = policy(f"witness một {WITNESS.vkey}")
 
 def fed(feeder, tree, size):
     note = tree.note(size)
-    return note.with_signatures(*feeder.cosigned(note, tree.read))
+    return note.with_signatures(*feeder.collect_cosignatures(note, tree.read))
 
 
 def test_a_new_feeder_learns_from_the_witness_where_it_is(here, clock):
@@ -65,14 +65,14 @@ def test_a_larger_tree_at_a_witness_is_an_alarm(here, clock):
     here.add(TREE.to_cosign(0, 700))
     small = Tree(600)
     with pytest.raises(Alarm, match="cây 700 mục, nhật ký ở đây chỉ còn 600") as raised:
-        Feeder(ONE, here, clock).cosigned(small.note(600), small.read)
+        Feeder(ONE, here, clock).collect_cosignatures(small.note(600), small.read)
     assert raised.value.code == "WITNESS_AHEAD"
 
 
 def test_another_tree_at_a_witness_is_an_alarm_and_the_witness_keeps_the_evidence(here, clock):
     here.add(TREE.to_cosign(0, 600))
     with pytest.raises(Alarm, match="không nối tiếp") as raised:
-        Feeder(ONE, here, clock).cosigned(FORK.note(700), FORK.read)
+        Feeder(ONE, here, clock).collect_cosignatures(FORK.note(700), FORK.read)
     assert raised.value.code == "WITNESS_REFUSES"
     assert [size for _, size, _ in here.evidence()] == [700]
 
@@ -134,7 +134,7 @@ def test_another_root_of_the_same_size_is_an_alarm_by_the_older_answer_too(here,
     with served(app) as address:
         at = policy(f"witness một {WITNESS.vkey} {address}")
         with pytest.raises(Alarm, match="gốc khác") as raised:
-            Feeder(at, None, clock).cosigned(TREE.note(700), TREE.read)
+            Feeder(at, None, clock).collect_cosignatures(TREE.note(700), TREE.read)
     assert raised.value.code == "WITNESS_REFUSES"
 
 
@@ -148,7 +148,7 @@ def test_a_quorum_that_skipped_keys_put_out_of_reach_is_among_the_troubles(here,
         quorum="đủ",
     )
     feeder = Feeder(two, here, clock)
-    assert feeder.cosigned(TREE.note(700), TREE.read)
+    assert feeder.collect_cosignatures(TREE.note(700), TREE.read)
     (trouble,) = feeder.troubles.values()
     assert trouble.code == "POLICY_UNUSABLE"
     assert "không đủ cho đủ" in trouble.words
@@ -167,12 +167,12 @@ def test_one_that_is_away_is_asked_ever_more_seldom_and_forgiven(here, clock):
     feeder._doors[0].add, well = away, feeder._doors[0].add
     begun = clock.now
     while clock.now < begun + 1000:
-        assert feeder.cosigned(TREE.note(700), TREE.read) == ()
+        assert feeder.collect_cosignatures(TREE.note(700), TREE.read) == ()
         clock.now += 1
     assert [at - begun for at in asked] == [0, 1, 3, 7, *range(15, 1000, 15)]
     feeder._doors[0].add = well
     clock.now += 15
-    assert feeder.cosigned(TREE.note(700), TREE.read)
+    assert feeder.collect_cosignatures(TREE.note(700), TREE.read)
     assert feeder.troubles == {}
 
 
@@ -200,13 +200,13 @@ def test_nonsense_is_no_cosignature(answer, says, clock):
     with served(app) as address:
         at = policy(f"witness một {WITNESS.vkey} {address}")
         feeder = Feeder(at, None, clock)
-        assert feeder.cosigned(TREE.note(700), TREE.read) == ()
+        assert feeder.collect_cosignatures(TREE.note(700), TREE.read) == ()
     assert says in feeder.troubles["một"].words
 
 
 def test_a_witness_without_an_address_whose_key_is_not_here_is_told(clock):
     feeder = Feeder(ONE, None, clock)
-    assert feeder.cosigned(TREE.note(700), TREE.read) == ()
+    assert feeder.collect_cosignatures(TREE.note(700), TREE.read) == ()
     assert "không ghi địa chỉ" in feeder.troubles["một"].words
 
 

@@ -10,7 +10,7 @@ import pytest
 
 from ledger.aggregates.unit import Unit
 from ledger.log.alarm import CannotRun
-from ledger.log.entry_checks import opened
+from ledger.log.entry_checks import connect_to_journal
 from ledger.log.home import SecondLog, move_home
 from ledger.log.tree_state import growing_file
 from ledger.operations import bootstrap
@@ -99,7 +99,7 @@ def test_a_copy_on_another_machine_is_the_home_only_when_told_and_then_the_only_
     with pytest.raises(SecondLog, match=r"máy may-a.*bản chép.*move-here"):
         Host(stand, copy).log()
     (tmp_path / "down").rename(first)
-    with opened(stand.service) as connection:
+    with connect_to_journal(stand.service) as connection:
         move_home(connection, copy)
     assert Host(stand, copy).log().catch_up()
     assert not log.catch_up()

@@ -16,7 +16,7 @@ from ledger.log.integrator import Elsewhere
 from ledger.log.tree_state import Growing, growing_file
 from ledger.proofs.merkle.reading import HASH_BYTES
 from ledger.proofs.merkle.tree import leaf_hash
-from ledger.proofs.signing.entry import committed
+from ledger.proofs.signing.entry import commitment_to
 from ledger.proofs.signing.promises import PromiseReader
 from ledger.questions.inspecting.log_root import log_root
 from tests.conftest import built
@@ -38,7 +38,7 @@ def test_what_is_recorded_is_integrated_bit_by_bit_or_at_once(logged):
     for many in (1, 254, 1, 1, 300):
         head = logged.record(many)
         assert integrated(logged) == head
-        assert logged.view.integrated() == head
+        assert logged.view.integrated_size() == head
         assert integrated(logged) == head
     logged.round()
     logged.sound()
@@ -159,7 +159,7 @@ def test_it_stops_where_something_was_spoiled_and_keeps_what_stands_before(spoil
     with pytest.raises(Alarm) as raised:
         integrated(spoiled)
     assert (raised.value.code, raised.value.position) == (code, position)
-    assert spoiled.view.integrated() == position - 1
+    assert spoiled.view.integrated_size() == position - 1
 
 
 def resigned(logged, position, change, key=KEY):
@@ -250,7 +250,7 @@ def test_with_the_stolen_key_a_stream_is_still_not_begun_twice_nor_back_dated(sp
         (state, salt) = connection.execute(
             "select state, salt from ledger.events where notification_id = 8"
         ).fetchone()
-    c = base64.b64encode(committed(bytes(salt), bytes(state))).decode()
+    c = base64.b64encode(commitment_to(bytes(salt), bytes(state))).decode()
     resigned(spoiled, 8, lambda entry: re.sub(r'"c":"[^"]*"', f'"c":"{c}"', entry))
     with pytest.raises(Alarm, match="phiên bản 1 sau phiên bản 1") as raised:
         integrated(spoiled)
@@ -289,7 +289,7 @@ def test_what_was_promised_and_is_gone_or_another_is_refused(spoiled):
     spoiled.record(10)
     with pytest.raises(Alarm, match="số 11 không phải là sự kiện đã hứa"):
         integrated(spoiled, promised=after)
-    assert spoiled.view.integrated() == 10
+    assert spoiled.view.integrated_size() == 10
     assert integrated(spoiled) == 20
     with pytest.raises(Alarm, match="số 11 không phải là sự kiện đã hứa"):
         integrated(spoiled, promised=after)
@@ -399,7 +399,7 @@ def test_several_processes_stop_at_the_first_fault(many, monkeypatch, position):
     with pytest.raises(Alarm) as raised:
         integrated(many, processes=2)
     assert (raised.value.code, raised.value.position) == ("COLUMNS", position)
-    assert many.view.integrated() == position - 1
+    assert many.view.integrated_size() == position - 1
 
 
 def test_processes_whose_database_is_away_say_so(logged):

@@ -294,7 +294,7 @@ def test_an_alarm_stops_it_says_why_and_is_looked_at_first_after_a_start(spoiled
         at_once(spoiled)
         assert (alarm(spoiled)["code"], alarm(spoiled)["position"]) == ("COLUMNS", 5)
         assert "An toàn" in spoiled.view.alarm()
-        assert (spoiled.view.size(), spoiled.view.integrated()) == (3, 4)
+        assert (spoiled.view.size(), spoiled.view.integrated_size()) == (3, 4)
     as_superuser(
         spoiled.stand,
         "update ledger.events set topic = rtrim(topic, 'x') where notification_id = 5",

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from ledger.log.serving import witness_app
-from ledger.log.web import PLAIN, below, sent
+from ledger.log.web import PLAIN, below, send_request
 from ledger.log.witness import Witness, WitnessStateLost
 from ledger.proofs.merkle.note import Note, open_note, signed_with
 from ledger.proofs.merkle.reading import TEXT_BYTES
@@ -149,13 +149,13 @@ def test_of_two_trees_at_once_one_is_cosigned(witness):
 def test_over_http(witness):
     with served(witness_app(witness)) as address:
         add = below(address, "add-checkpoint")
-        assert sent(below(address, checkpoint_path(ORIGIN))).status == 404
-        assert cosigned(sent(add, TREE.to_cosign(0, 300)), 300)
-        answer = sent(add, TREE.to_cosign(0, 700))
+        assert send_request(below(address, checkpoint_path(ORIGIN))).status == 404
+        assert cosigned(send_request(add, TREE.to_cosign(0, 300)), 300)
+        answer = send_request(add, TREE.to_cosign(0, 700))
         assert (answer.status, answer.body, answer.media_type) == (409, b"300\n", SIZE_TYPE)
-        assert sent(add, FORK.to_cosign(300, 700)).status == 422
-        kept = sent(below(address, checkpoint_path(ORIGIN)))
+        assert send_request(add, FORK.to_cosign(300, 700)).status == 422
+        kept = send_request(below(address, checkpoint_path(ORIGIN)))
         assert Note.parse(kept.body).text == TREE.checkpoint(300).text()
         assert kept.media_type == PLAIN.partition(";")[0]
-        assert sent(add, b"x" * (TEXT_BYTES + 1)).status == 400
-        assert sent(below(address, "..%2f..%2fetc")).status == 404
+        assert send_request(add, b"x" * (TEXT_BYTES + 1)).status == 400
+        assert send_request(below(address, "..%2f..%2fetc")).status == 404

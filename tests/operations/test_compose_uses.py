@@ -50,7 +50,7 @@ def folder():
 def database(folder, port, given):
     """Run PostgreSQL as its image does with these variables."""
     account, user = account_for(folder), given["POSTGRES_USER"]
-    programs = Programs.found(None, account, copies=folder).folder
+    programs = Programs.locate(None, account, copies=folder).folder
     (folder / "password").write_text(password := given["POSTGRES_PASSWORD"])
     variables = {"PGDATA": "cluster", "PGPORT": str(port), "PGPASSWORD": password}
 

@@ -86,7 +86,7 @@ class Machine:
         found = (each for name in ("pip", *locked) for each in metadata.distributions(name=name))
         tops = {file.parts[0] for each in found for file in each.files} - {"..", "__pycache__"}
         subprocess.run(["cp", "-a", *tops, theirs], cwd=ours, check=True)
-        return theirs / Programs.found(None, None, copies=self.root).folder.relative_to(ours)
+        return theirs / Programs.locate(None, None, copies=self.root).folder.relative_to(ours)
 
     def _repository(self):
         origin = self.root / "origin"

@@ -13,7 +13,7 @@ from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from ledger.aggregates.unit import Unit
 from ledger.journal.server.embedded import Server
 from ledger.journal.server.standbys import missing_standby
-from ledger.log.entry_checks import opened
+from ledger.log.entry_checks import connect_to_journal
 from ledger.operations import bootstrap
 from ledger.settings import Settings
 from tests.journal.putting import UNDER, rename
@@ -149,13 +149,13 @@ def test_a_missing_standby_is_named_and_nothing_is_signed_without_it(own, tmp_pa
         assert unwell(client) == (200, {"standby"})
         with (
             psycopg.connect(server.conninfo(), application_name="db2", replication="database"),
-            opened(reaching(server)["THIDUA_APP_URL"]) as connection,
+            connect_to_journal(reaching(server)["THIDUA_APP_URL"]) as connection,
         ):
             assert "còn nối mà không xác nhận" in missing_standby(connection)
         unreplicated = make_conninfo(server.conninfo(), options="-c synchronous_commit=local")
         with closing(open_ledger(unreplicated, pool=1)) as ledger:
             ledger.journal.decide(Unit, "unit/U1", rename, under=UNDER)
         service.until(lambda _: "chưa xác nhận" in (signed.directory / "status.json").read_text())
-        assert signed.integrated() == before
+        assert signed.integrated_size() == before
         ask_for("")
         service.until(lambda _: signed.size() == before + 1 and unwell(client) == (200, set()))

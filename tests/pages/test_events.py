@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from api.pages.inspecting.facts import DrawnValue, described, rows
+from api.pages.inspecting.facts import DrawnValue, describe_value, rows
 from ledger.aggregates.dispute.hearing import CardHeard, FindingHeard, SessionHeard, StepHeard
 from ledger.aggregates.issued_regulation import OwnNames
 from ledger.aggregates.year import Reminded
@@ -70,7 +70,7 @@ def test_no_kind_of_event_shows_a_raw_code_or_an_english_label(topic):
 
 def test_codes_of_open_lists_and_streams_are_shown_by_their_names():
     def shown(model, name, text):
-        return described(model.model_fields[name], text).value
+        return describe_value(model.model_fields[name], text).value
 
     assert shown(Reminded, "duty", "MODELS/PX05") == "đăng ký mô hình, chuyên đề thi đua (PX05)"
     assert shown(CardHeard, "stage", "AGREED") == "đã thống nhất điểm"

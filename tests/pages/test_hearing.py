@@ -9,7 +9,7 @@ from starlette.testclient import TestClient
 
 from ledger.aggregates.dispute import Dispute
 from ledger.journal.journal import Act, Mandate
-from ledger.questions.disagreements.hearing import prepared, procedure_heard
+from ledger.questions.disagreements.hearing import prepare_hearing, procedure_heard
 from ledger.questions.organising.directory import names_now
 from ledger.questions.plain_words import for_officials
 from ledger.questions.working_year.dossier import Upto
@@ -33,7 +33,7 @@ def again(postgres, template):
         journal.decide(Dispute, DISPUTE, lambda d: d.reopen(reason="Tài liệu mới"), under=under)
         at, _ = journal.head()
         found = procedure_heard(DISPUTE, partial(Upto, journal), "C1", at, under.on)
-        file, sha256, _ = prepared(DISPUTE, journal.histories, found)
+        file, sha256, _ = prepare_hearing(DISPUTE, journal.histories, found)
         report = lambda d: (  # noqa: E731
             d.escalate("PA", "HEAD", reason="Chưa thống nhất"),
             lambda first: d.freeze(file, sha256, escalated=first),

@@ -8,7 +8,7 @@ from api.pages.rendering import Page
 from api.pages.reporting.charts import MOST_ROWS, Measure, ReportCharts
 from api.pages.reporting.routes import heading
 from ledger.exports.season_reports.losses import lost_on
-from ledger.exports.season_reports.years import compared, means, ranked_units
+from ledger.exports.season_reports.years import means, ranked_units, with_previous_season
 from ledger.questions.scoring.season_overview import ClusterOverview
 from tests.pages.test_season_page import unit
 
@@ -30,7 +30,7 @@ def season(out_of="1000", **clusters):
 def test_a_unit_is_compared_with_itself_on_any_scale_and_in_any_cluster():
     before = season(X={"A": "900", "GONE": "500"}, Y={"MOVED": "950", "LATE": None})
     now = season("100", X={"A": "92", "MOVED": "94", "NEW": "60", "LATE": "70", "EMPTY": None})
-    rows = compared(now, before)
+    rows = with_previous_season(now, before)
     assert [(r.unit, r.previous_cluster, r.change_points) for r in rows] == [
         ("A", "X", 2), ("MOVED", "Y", -1), ("NEW", None, None), ("LATE", None, None),
     ]  # fmt: skip
@@ -58,7 +58,7 @@ def test_a_unit_is_compared_with_itself_on_any_scale_and_in_any_cluster():
     ],
 )
 def test_the_heading_says_how_the_units_did(now, before, says):
-    whole = means(compared(now, before), None, None)
+    whole = means(with_previous_season(now, before), None, None)
     assert heading(whole, Measure(whole.compared > 0, whole.out_of), "năm 2024") == says
 
 
@@ -92,7 +92,7 @@ def test_of_600_units_the_chart_keeps_both_ends_and_says_what_it_leaves_out():
         }
 
     units, by = (
-        compared(season(**of(2)), season(**of(0))),
+        with_previous_season(season(**of(2)), season(**of(0))),
         Measure(change=True, scale=Decimal(1000)),
     )
     rows = [means([u for u in units if u.cluster == code], code, code) for code in of(0)]

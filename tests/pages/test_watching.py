@@ -24,7 +24,7 @@ def slept(monkeypatch):
 def watch(stand):
     def request(came, ask):
         stand.ledger.kept.look()
-        return watching.watched(stand.ledger, "2024", came, ask)
+        return watching.shared_answer(stand.ledger, "2024", came, ask)
 
     return lambda *given: copy_context().run(request, *given)
 

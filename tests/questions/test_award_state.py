@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from ledger.aggregates.cluster import MemberLeft
-from ledger.inspection.signals.crossed import crossed
+from ledger.inspection.signals.crossed import crossed_signals
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.award_state import award_state, state_pairs
 from ledger.questions.awarding.deciding_acts import deciding_acts, has_gained
@@ -127,7 +127,7 @@ def test_the_table_keeps_conditions_places_and_grants_apart():
             f"đã được tặng: {merit} → {merit} (ngoài kết quả xét)"
         ),
     ]
-    signal = next(one for one in crossed(year.record()) if one.units[0] == "B")
+    signal = next(one for one in crossed_signals(year.record()) if one.units[0] == "B")
     assert signal.at_stake.startswith(f"{signal.supposes}: Đơn vị B – điểm: 899,00 → 905,00")
 
 

@@ -20,7 +20,7 @@ from ledger.inspection.signals.award_against_rules import award_against_rules
 from ledger.ledger import AsOf
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.eligibility import case
-from ledger.questions.awarding.award_grounds import relied
+from ledger.questions.awarding.award_grounds import verdict_to_record
 from ledger.questions.awarding.award_register import quotas_and_awards
 from ledger.questions.awarding.nominations import ENDINGS, Ending
 from ledger.questions.awarding.outcomes import cluster_outcomes
@@ -75,7 +75,7 @@ class Contest(Played):
     def step(self, kind, unit, level, on=REVIEW_DAY, **more):
         result = self.result()
         member, higher = result.units[unit], result.open_placing.lowered.get(unit)
-        verdict = relied(case(member.known), level, member.award, self.rules, higher)
+        verdict = verdict_to_record(case(member.known), level, member.award, self.rules, higher)
         event = kind(
             level=level, verdict=verdict, contradicts=contradicts(level, verdict, self.rules),
             document=PAPER, wording=Wording.of(self.rules).stored(level, *verdict.awards), **more,

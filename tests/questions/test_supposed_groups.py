@@ -164,7 +164,9 @@ def test_leaving_out_a_command_equals_recording_the_others(stand, seed):
             )
         code = rng.choice(["II.1", "II.1", "II.2", "II", "II", "I", TOTAL_LINE])
         points = points_of(stand, whole, code) + Decimal(rng.choice([-90, -40, 30, 70]) + n) / 100
-        asked = {u: {*card_of(stand, u).unitemised(code, Layer.COUNCIL)} for u in OWN_AND_REVIEWED}
+        asked = {
+            u: {*card_of(stand, u).unitemised_groups(code, Layer.COUNCIL)} for u in OWN_AND_REVIEWED
+        }
         itemises = bool(asked[whole]) and rng.choice([True, False])
         # Nobody was asked about a difference that exists only in the scenario.
         undefined |= {u for u in others if itemises and u != lacking and asked[u] - asked[whole]}

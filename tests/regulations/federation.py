@@ -24,7 +24,7 @@ from ledger.cli.console import refusal_lines
 from ledger.desk.signing import papers
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
-from ledger.exports.documents.word import written
+from ledger.exports.documents.word import render_docx
 from ledger.importing.season_files import init
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError
@@ -424,7 +424,7 @@ class Federation:
             if is_later and when == "before the hearing":
                 continue
             paper = drawing.paper(WantedPaper(kind, about))
-            text = in_file(written(paper)) if kind.trait.word else " ".join(_texts(paper))
+            text = in_file(render_docx(paper)) if kind.trait.word else " ".join(_texts(paper))
             self.read[f"paper {kind} {when}"] = text
 
     def letters(self) -> None:

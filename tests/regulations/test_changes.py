@@ -8,7 +8,7 @@ from api.desk.forms.recording import acts_after
 from api.pages.starting.start import duties
 from ledger.acts.scope import Scope
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
-from ledger.audit.evidence.zip import packed
+from ledger.audit.evidence.zip import pack_zip
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.award_register import award_register
@@ -158,7 +158,7 @@ def test_a_bundle_proves_a_verdict_that_rests_on_a_grade_and_on_conditions(stand
         assert eligibility(stand.ledger, SEASON, unit).verdicts[0].headline == headline
 
     forged = parts | {"result.json": parts["result.json"].replace(b"NOT_ELIGIBLE", b"ELIGIBLE")}
-    assert check_bundle(packed(forged), VerifierInput(log.policy.encode())).code != 0
+    assert check_bundle(pack_zip(forged), VerifierInput(log.policy.encode())).code != 0
 
 
 def test_the_terminal_shows_only_the_layers_that_exist(stand, thidua):  # noqa: F811

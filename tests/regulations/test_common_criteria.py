@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from api.desk.correcting.refilling import refilled
+from api.desk.correcting.refilling import refill_form
 from ledger.acts.act import ACTIONS
 from ledger.acts.rights import FOR_ANYBODY
 from ledger.desk.forms.choices import Choices
@@ -78,5 +78,5 @@ def test_the_correction_of_a_table_without_a_paper_does_not_name_the_head(office
     events = ward.put(ACT, STANDING, **table).events
     hat = SimpleNamespace(actor=STANDING, rights=lambda _: [FOR_ANYBODY])
     assert events[0].on_behalf_of == HEAD.body
-    typed = refilled(ward.stand.ledger, hat, ACTIONS[ACT], events).typed
+    typed = refill_form(ward.stand.ledger, hat, ACTIONS[ACT], events).typed
     assert not dict(typed).get("on_behalf_of")

@@ -108,7 +108,7 @@ def test_a_correction_names_the_old_version_and_its_adoption_shows_what_moves(of
         if "Không khớp" in row.text:
             page = press(clerk, page, f"drop:{row.attributes['id']}")
     confirm(clerk, press(clerk, press(clerk, page, "next"), "check"))
-    new = clerk.ledger.regulations.offered()[-1]
+    new = clerk.ledger.regulations.adoptable()[-1]
     assert (new.replaces, new.awards[2].code) == ("phuong-2026", "GK-PHUONG")
     marked = [one.text for one in clerk.read(f"/regulations/{new.id}/compare").main.all("mark")]
     assert any("970,50" in says for says in marked)
@@ -138,7 +138,7 @@ def test_a_regulation_that_was_declared_an_error_is_issued_again_under_another_i
     review = clerk.send(START, files={"file": ("a.toml", OURS.encode())})
     signed = {"document.printed": "Quyết định số 1/QĐ-UBND", "document.date": ""}
     confirm(clerk, press(clerk, review, "check", signed))
-    assert clerk.ledger.regulations.offered()[-1].id == "2026-vi-du-01-phuong-mau"
+    assert clerk.ledger.regulations.adoptable()[-1].id == "2026-vi-du-01-phuong-mau"
 
 
 def test_a_blank_regulation_has_only_what_was_typed_and_offers_the_rest(clerk):
@@ -166,7 +166,7 @@ def test_a_blank_regulation_has_only_what_was_typed_and_offers_the_rest(clerk):
     page = clerk.read(offered["quorum"])
     review = press(clerk, page, "next", {"quorum.0.present-of": "2/3"})
     confirm(clerk, press(clerk, review, "check"))
-    rules = clerk.ledger.regulations.offered()[-1]
+    rules = clerk.ledger.regulations.adoptable()[-1]
     assert [(a.name, a.party_least) for a in rules.awards] == [("Giấy khen", "GOOD")]
     assert {name for name, _ in rules.parameters()} == {"scale", "awards", "party_levels", "quorum"}
     assert [clause.cited for clause in rules.clauses] == ["Quy chế"]

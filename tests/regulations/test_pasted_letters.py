@@ -91,8 +91,8 @@ def test_an_article_is_quoted_without_the_decisions_and_a_second_letter_replaces
         draft.split_pasted()
     draft.set("grades.clause", "Điều 1")
     written = WrittenDraft(draft)
-    assert "Biên bản họp" in written.quoted("Điều 1")
-    assert "Ban hành kèm theo" not in written.quoted("Điều 1")
+    assert "Biên bản họp" in written.wording_of("Điều 1")
+    assert "Ban hành kèm theo" not in written.wording_of("Điều 1")
     assert written.tables["paper"]["legal_bases"] == split_letter(WRAPPED).legal_bases
     assert "1. Thu ngân sách" in draft.values(LEFT_OUT)
 

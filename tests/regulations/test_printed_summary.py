@@ -12,8 +12,8 @@ from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.parts import WIDE_TEXT
-from ledger.exports.documents.printing import printed
-from ledger.exports.documents.word import written
+from ledger.exports.documents.printing import render_pdf
+from ledger.exports.documents.word import render_docx
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import standings
 from tests.acts.conftest import HEAD, PAPER, UNITS, member
@@ -137,8 +137,8 @@ def test_every_row_adds_up_in_every_layer_and_rows_go_by_rank(stand, office, see
     assert [row.cells[1].text.split()[1] for row in table.rows] == [row.unit for row in ranking]
     assert sum(filter(None, table.widths)) <= WIDE_TEXT - 24
 
-    assert printed(paper, drawing.at).startswith(b"%PDF-")
-    word = docx.Document(BytesIO(written(paper)))
+    assert render_pdf(paper, drawing.at).startswith(b"%PDF-")
+    word = docx.Document(BytesIO(render_docx(paper)))
     page, grid = word.sections[0], word.tables[1]
     room = page.page_width - page.left_margin - page.right_margin
     assert sum(column.width for column in grid.columns) == pytest.approx(room, rel=0.01)

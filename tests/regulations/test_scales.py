@@ -17,7 +17,7 @@ from ledger.aggregates.criteria import CriteriaDraft, CriteriaSet, Criterion
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.card import ReplayedCard
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
-from ledger.audit.evidence.zip import packed, unpacked
+from ledger.audit.evidence.zip import pack_zip, unpack_zip
 from ledger.exports.workbooks.results import cluster_results
 from ledger.exports.workbooks.rule_formulas import points_formula, total_formula
 from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
@@ -126,7 +126,7 @@ LATE = "bands 5=-5 10=-10 15=-20"
 )
 def test_ledger_and_spreadsheet_compute_hung_yens_cases(kind, most, rule, result, points):
     one = Leaf(kind, D(most), "SELF", rule=a_rule(rule))
-    assert str(one.settled("X", None, Measured(A, result))[0]) == points
+    assert str(one.resolve_points("X", None, Measured(A, result))[0]) == points
     assert worked_out(points_formula(one.rule, one, result, A)[1:]) == float(points)
 
 
@@ -137,7 +137,7 @@ def test_all_bonuses_for_exceeding_plans_have_a_limit_of_their_own():
         leaf("E", "780"), leaf("T1", "5", "bonus"), leaf("T2", "5", "bonus"),
     )  # fmt: skip
     of = summing(table, total="1000", highest="1030", surplus_highest="20")
-    figures = {c: of.leaves[c].settled(c, None, Measured(A, "115"))[0] for c in measured}
+    figures = {c: of.leaves[c].resolve_points(c, None, Measured(A, "115"))[0] for c in measured}
     assert "MIN(MAX(SUM(A1)-60" in total_formula(of, {"A": 0}, 0)  # the others have no points yet
     tally = of.tally(figures | {"E": D(780), "T1": D(5), "T2": D(5)})
     assert (tally.base, tally.bonus, tally.total) == (1000, 30, 1030)
@@ -238,7 +238,7 @@ def proven(ward, log, unit):
     made = ward.put("evidence-bundle.make", INSPECTOR, reason="kiểm tra", **ward.of(unit))
     log.publish()
     data = bundle(ward.stand.ledger, made.events[0].position)
-    return unpacked(data), check_bundle(data, VerifierInput(log.policy.encode()))
+    return unpack_zip(data), check_bundle(data, VerifierInput(log.policy.encode()))
 
 
 def totals_in_workbook(ward):
@@ -330,7 +330,7 @@ def test_a_provinces_card_of_100_points_from_its_form_to_its_bundle(office, tmp_
         assert json.loads(parts["result.json"])["score"]["layers"]["SELF"]["total"] == total
     assert parts[rules] == PROVINCE.encode()
     assert "· quy định: «" in found.text()
-    other = packed(parts | {rules: PROVINCE.replace('"110.00"', '"120.00"').encode()})
+    other = pack_zip(parts | {rules: PROVINCE.replace('"110.00"', '"120.00"').encode()})
     assert (
         "không phải văn bản ban hành"
         in check_bundle(other, VerifierInput(log.policy.encode())).text()

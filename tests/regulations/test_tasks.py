@@ -27,7 +27,7 @@ def test_what_presses_comes_first_and_what_is_long_overdue_comes_last():
     assert said(found.first) == ["late", "soon", "turn"]
     assert (said(found.later), said(found.stale)) == (["far"], ["old"])
     assert found.answer == "Bốn việc đang chờ anh/chị"
-    assert said(agenda(tasks, TODAY, presented=2).first) == ["late"]
+    assert said(agenda(tasks, TODAY, presented_count=2).first) == ["late"]
     assert agenda(tasks[:1], TODAY).answer == "Không có việc mới; còn 1 việc quá hạn đã lâu"
     assert agenda([], TODAY).answer == "Không có việc nào đang chờ anh/chị"
     assert agenda([], TODAY)._replace(files=2).answer == "Hai tệp đang chờ ghi"

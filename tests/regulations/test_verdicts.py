@@ -293,7 +293,7 @@ def test_the_loser_of_an_open_tie_keeps_the_next_award_from_those_below():
     placing = fill_places(tied, under)
     assert winners(placing) == {"CO": "", "BK": "", "GK": "C"}
     assert [places.contending for places in placing.awards.values()] == [("A", "B"), ("A", "B"), ()]
-    decided = fill_places(tied, under, decided={"CO": ["B", "A"]})
+    decided = fill_places(tied, under, council_orders={"CO": ["B", "A"]})
     assert winners(decided) == {"CO": "B", "BK": "A", "GK": "C"}
 
 

@@ -8,8 +8,8 @@ from ledger.rulebook.sessions import (
     DELEGATES,
     OBSERVED,
     lacking,
+    missing_agenda_items,
     observer_clause,
-    untreated,
 )
 
 BOTH = ("LEADER", "SECTION")
@@ -71,12 +71,12 @@ def test_the_councils_member_comes_to_the_three_conferences():
 
 @pytest.mark.clause("A.II.3.1.b", "A.II.3.2.b", "A.II.3.3.b")
 def test_a_conference_has_its_items_and_other_meetings_have_none():
-    assert untreated("SIGNING", ["PLEDGE_SIGNED", "REGULATION_ADOPTED", "OTHER"]) == (
+    assert missing_agenda_items("SIGNING", ["PLEDGE_SIGNED", "REGULATION_ADOPTED", "OTHER"]) == (
         "MOVEMENT_LAUNCHED",
         "PROGRAMME_ROLLED_OUT",
         "MEASURES_AGREED",
     )
-    assert untreated("MIDYEAR", []) == (
+    assert missing_agenda_items("MIDYEAR", []) == (
         "HALF_YEAR_REVIEWED",
         "PLEDGE_REVIEWED",
         "EXPERIENCE_SHARED",
@@ -84,8 +84,8 @@ def test_a_conference_has_its_items_and_other_meetings_have_none():
         "SECOND_HALF_PLANNED",
     )
     done = ["LEADERSHIP_INTRODUCED", "YEAR_ASSESSED", "AWARDS_DELIBERATED"]
-    assert untreated("YEAREND", done) == ()
-    assert untreated("PREPARATORY", []) == ()
+    assert missing_agenda_items("YEAREND", done) == ()
+    assert missing_agenda_items("PREPARATORY", []) == ()
 
 
 def test_every_clause_named_here_is_the_regulations():

@@ -13,9 +13,9 @@ from functools import partial
 from hashlib import sha256
 from random import Random
 
-from api.desk.forms.places import chosen
+from api.desk.forms.places import choose_place
 from api.desk.forms.sheets import new_form
-from api.desk.forms.trying import tried
+from api.desk.forms.trying import try_form
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.rehearsal import NotRehearsed, rehearse
 from ledger.acts.steps import present_scopes, rights_among
@@ -23,7 +23,7 @@ from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.desk.drafts.forms import Form
 from ledger.desk.forms.batch_place import place_for
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import GIVEN, Filled, FormField
 from ledger.kernel.actors import Actor
 from ledger.kernel.fields import example_of
@@ -155,7 +155,7 @@ class Clerk:
             body = {"name": f"Tên đúng {self.rng.randrange(1000)}", "reason": "viết sai"}
             return Put(action.name, path, body, (by.person, by.body, by.role.value), None)
         asked = dict(given or {})
-        while (place := chosen(self.ledger, by, action, asked)).asked and not place.lacking:
+        while (place := choose_place(self.ledger, by, action, asked)).asked and not place.lacking:
             field = place.asked[0]
             if field.name in asked:
                 return None
@@ -170,17 +170,17 @@ class Clerk:
             return table
         head = self.ledger.journal.head()[0]
         for _ in range(TRIES):
-            fields = drawn(action.body, Filled(typed, faults), choices=choices)
+            fields = draw_fields(action.body, Filled(typed, faults), choices=choices)
             typing = _Typing(self, action, choices, Filled(typed), first=not faults)
             typed = [*typing.all(fields)]
             form = Form("", by, action.name, where, typed, 0, datetime.now(UTC), None, head)
-            found = tried(self.ledger, form)
+            found = try_form(self.ledger, form)
             if found.body is not None:
                 at = place_for(self.ledger, form, found.body)
                 self.last_try = partial(rehearse, self.ledger, action.name, at, found.body, by=by)
             if not (faults := found.faults):
                 body = found.body.model_dump(exclude_unset=True)
-                path = action.located(at)
+                path = action.parse_path(at)
                 who = by.person, by.body, by.role.value
                 return Put(action.name, path, body, who, body.pop("on", None))
         return None

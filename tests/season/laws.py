@@ -23,8 +23,8 @@ from urllib.parse import parse_qsl, unquote
 
 from openpyxl import load_workbook
 
-from api.desk.correcting.refilling import act_that_records, refilled
-from api.desk.forms.trying import tried
+from api.desk.correcting.refilling import act_that_records, refill_form
+from api.desk.forms.trying import try_form
 from api.pages.hat import Hat
 from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
@@ -309,11 +309,11 @@ def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> Non
     hat = Hat(by, scopes=(scope_of(ledger, made[0], made[0].on),))
     action = act_that_records(hat, made)
     assert action, f"no form records {mistake}"
-    act, place, typed = refilled(ledger, hat, action, made)
+    act, place, typed = refill_form(ledger, hat, action, made)
     if any(r.inserted_at for r in made):  # the check page asks this; a correction keeps its place
         typed = [*typed, ("late", "1")]
     head, at = ledger.journal.head()
-    found = tried(ledger, Form("", by, act, place, typed, 0, at, None, head))
+    found = try_form(ledger, Form("", by, act, place, typed, 0, at, None, head))
     assert found.rehearsal, f"{mistake}\nopens as {act}, with {found.faults}"
     again = [r for r in made if not NameRegister.owns(r.stream)]  # names stay stored
     both = (

@@ -96,7 +96,7 @@ class Readers:
 
         def answer(key: Any, ask: Any, **at: Any) -> Any:
             since, cached, *_ = kept._cache.answers.get(key, (None, object()))
-            given, now = Kept.cached(kept, key, ask, **at), kept._cache.head[0]
+            given, now = Kept.cached_result(kept, key, ask, **at), kept._cache.head[0]
             if "source" in at and isinstance(given, str):  # a template cannot draw a part twice
                 return given
             if given is cached and since < now and self.checked.get(key) != now:

@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from ledger.acts.correcting.replaying import Past, differing, reproduced, valid_from
+from ledger.acts.correcting.replaying import Past, differing, reproduce, valid_from
 from ledger.acts.correcting.requests import acts_that_record
 from tests.season.starts import Start
 
@@ -20,7 +20,7 @@ def test_each_kind_of_step_in_the_demo_is_decided_again_alike(stands):
             if seen[kind] > OF_EACH_KIND or step.facts.nature == "DERIVED":
                 continue
             if acts_that_record([step]):
-                made = (r for r in reproduced(step, past)[1] if r.subject == step.subject)
+                made = (r for r in reproduce(step, past)[1] if r.subject == step.subject)
                 if fields := next((differing(step.facts, r.facts) for r in made), "refused"):
                     other[step.topic] = fields
         assert len(seen) > 60

@@ -8,7 +8,7 @@ import pytest
 from ledger.audit.evidence.awards import case_of, verdicts
 from ledger.audit.evidence.bundle import result_of
 from ledger.audit.evidence.card import card_of, figures_recorded
-from ledger.audit.evidence.decisions import undecided
+from ledger.audit.evidence.decisions import departures_from_decision
 from ledger.kernel.refusals import Unknown
 from ledger.rulebook.regulation import SHIPPED
 from tests.season.verifying import shown
@@ -36,7 +36,7 @@ def compared(ledger):
         history = [event for event in events if event.stream == stream]
         card = card_of(history)
         assert list(figures_recorded(history)) == []
-        assert list(undecided(events, history, unit)) == []
+        assert list(departures_from_decision(events, history, unit)) == []
         assert card.as_result() == told["score"], stream
         cards += 1
         if "eligibility" in told:

@@ -3,7 +3,7 @@
 import json
 
 from ledger.audit.evidence.card import figures_recorded
-from ledger.audit.evidence.decisions import undecided
+from ledger.audit.evidence.decisions import departures_from_decision
 from ledger.audit.evidence.events import Shown
 
 
@@ -21,5 +21,8 @@ def figures_add_up(ledger, cards):
     events = shown(ledger) if cards else []
     for stream in cards:
         history = [event for event in events if event.stream == stream]
-        faults = [*figures_recorded(history), *undecided(events, history, stream.split("/")[2])]
+        faults = [
+            *figures_recorded(history),
+            *departures_from_decision(events, history, stream.split("/")[2]),
+        ]
         assert not faults, f"a bundle of {stream} would not verify: {faults}"

@@ -60,7 +60,7 @@ def test_codes_stay_on_if_an_invitation_fails_after_the_old_account_has_ended(of
         with pytest.raises(psycopg.IntegrityError):
             invite(ledger)
         owner.execute("alter table ledger.local_accounts drop constraint x")
-    assert local_accounts.invited(ledger, invite(ledger).secret).asks_codes
+    assert local_accounts.invited_account(ledger, invite(ledger).secret).asks_codes
 
 
 def test_the_page_says_that_codes_stay_on_and_the_link_alone_lets_nobody_in(

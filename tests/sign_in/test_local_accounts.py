@@ -54,7 +54,7 @@ def test_an_invitation_is_used_once(ledger):
     secret = invited(ledger).secret
     chosen = {"name": "van.an", "password": PASSWORD, "again": PASSWORD}
     assert local_accounts.accept(ledger, secret, **chosen) == "p-donvi"
-    assert local_accounts.invited(ledger, secret) is None
+    assert local_accounts.invited_account(ledger, secret) is None
     assert local_accounts.accept(ledger, secret, **{**chosen, "name": "ke.gian"}) is None
     assert signed_in(ledger, "ke.gian", PASSWORD) is None
 
@@ -63,7 +63,7 @@ def test_an_invitation_is_used_once(ledger):
 def test_an_invitation_ends_after_seven_days(office, ledger, days, there):
     secret = invited(ledger).secret
     older(office.stand, "ledger.local_accounts", "invited_until", days)
-    assert (local_accounts.invited(ledger, secret) is not None) == there
+    assert (local_accounts.invited_account(ledger, secret) is not None) == there
     chosen = {"name": "van.an", "password": PASSWORD, "again": PASSWORD}
     assert (local_accounts.accept(ledger, secret, **chosen) is not None) == there
 
@@ -91,7 +91,7 @@ def test_a_new_invitation_ends_the_password_and_the_sessions_before_it_and_the_l
     again = invited(ledger)
     assert signed_in(ledger, "van.an", PASSWORD) is None
     assert sessions.person_of(ledger, session) is None
-    assert local_accounts.invited(ledger, again.secret).name == "van.an"
+    assert local_accounts.invited_account(ledger, again.secret).name == "van.an"
     told = [e.facts.topic for e in ledger.journal.history("account/p-donvi")]
     assert told == ["account.linked.v1", "account.linked.v1", "account.unlinked.v1"]
 
@@ -110,7 +110,7 @@ def test_all_that_is_wrong_is_told_at_once_and_the_invitation_stays(ledger):
             ledger, secret, name="a", password="ngắn", again="khác", email="không phải thư"
         )
     assert [f.path[0] for f in refused.value.errors] == ["name", "email", "password", "again"]
-    assert local_accounts.invited(ledger, secret)
+    assert local_accounts.invited_account(ledger, secret)
 
 
 @pytest.mark.parametrize(
@@ -134,7 +134,9 @@ def test_a_password_is_long_and_hard_to_guess_and_nothing_else_is_asked(password
 
 
 def test_a_password_is_the_same_from_every_keyboard():
-    assert passwords.matches(passwords.hashed("cây b\u01b0\u1edfi"), "cây bu\u031bo\u031b\u0309i")
+    assert passwords.matches(
+        passwords.hash_password("cây b\u01b0\u1edfi"), "cây bu\u031bo\u031b\u0309i"
+    )
 
 
 def test_after_five_wrong_passwords_each_try_must_wait_whether_the_name_exists_or_not(

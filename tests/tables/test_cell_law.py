@@ -15,9 +15,9 @@ from ledger.tables.cells import (
     BadCell,
     a_code,
     a_day,
+    a_score,
     a_text,
     points,
-    scored,
     typed_day,
     written_day_first,
 )
@@ -28,7 +28,7 @@ LAYOUT = Layout(
     "table.csv",
     (
         Column("code", a_code),
-        Column("points", scored),
+        Column("points", a_score),
         Column("day", a_day),
         Column("document", a_text),
     ),

@@ -9,7 +9,7 @@ import pytest
 import xlsxwriter
 
 from ledger.tables import Answers, Column, Layout, open_sheets, read_table
-from ledger.tables.cells import a_code, a_day, a_text, measured, points
+from ledger.tables.cells import a_code, a_day, a_measurement, a_text, points
 from ledger.tables.files import limits
 from ledger.tables.files.limits import MOST_BYTES
 from ledger.text.unreadable import UnreadableFile
@@ -104,7 +104,7 @@ def test_a_percentage_is_read_as_people_see_it():
     (page,) = open_sheets("ket-qua.xlsx", out.getvalue()).sheets
     cells = [row.cells[-1] for row in page.rows]
     assert cells == ["97.25%", "100%", "97.2550%", 0.5]
-    assert measured(cells[0]) == "97.25"
+    assert a_measurement(cells[0]) == "97.25"
 
 
 @pytest.mark.parametrize("name", ["ti-le.ods", "ti-le.xls", "ti-le-dai.xls"])

@@ -9,7 +9,7 @@ import pytest
 
 from ledger.importing.documents.recognising import glance_at
 from ledger.tables import Answers, open_sheets
-from ledger.tables.prose_lists.prose_confirming import confirmed
+from ledger.tables.prose_lists.prose_confirming import confirm_prose_rows
 from tests.tables.papers_in_prose import paper
 
 NAMES = (
@@ -67,7 +67,7 @@ VARIED = (
 def read(raw, units=UNITS, **chosen):
     """Return the rows that would be recorded, and the open questions."""
     answers = Answers(chosen=(*chosen.items(),))
-    sheets, questions = confirmed(open_sheets("a.docx", raw), answers, units)
+    sheets, questions = confirm_prose_rows(open_sheets("a.docx", raw), answers, units)
     return {r.cells[1:3] for r in sheets.sheets[0].rows if r.cells[0].isdigit()}, questions
 
 

@@ -5,7 +5,7 @@ import pytest
 from ledger.importing.enrolment.unit_list import read_unit_list
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
-from ledger.tables.prose_lists.prose_confirming import confirmed
+from ledger.tables.prose_lists.prose_confirming import confirm_prose_rows
 from ledger.text.names import unit_named
 from tests.tables.papers_in_prose import paper
 
@@ -59,7 +59,7 @@ NEW = [
 def read(raw, chosen=()):
     """Return the unit and value of each row that is taken, and the confirmation if there is one."""
     answers = Answers(chosen=(*dict(chosen).items(),), preview=Preview())
-    sheets, _ = confirmed(open_sheets("a.docx", raw), answers, UNITS, AWARDS)
+    sheets, _ = confirm_prose_rows(open_sheets("a.docx", raw), answers, UNITS, AWARDS)
     rows = [row.cells for row in sheets.sheets[0].rows if row.cells[0].isdigit()]
     taken = sorted((unit_named(cells[1], UNITS) or cells[1], cells[2]) for cells in rows)
     return taken, next(iter(answers.preview.confirmations.values()), None)

@@ -11,7 +11,7 @@ from ledger.importing.season_files.numbering import Numbering
 from ledger.tables import Answers, Sheet, SheetRow, Sheets
 from ledger.tables.answers import Preview
 from ledger.tables.headings import RowNumber
-from ledger.tables.overruling import overruled
+from ledger.tables.overruling import apply_rulings
 from ledger.tables.scores.printed_sums import is_doubt
 from ledger.tables.scores.row_reasons import reasons_by_unit
 from ledger.tables.scores.unit_columns import OWN, REPEATED, REVIEWED
@@ -39,7 +39,7 @@ def opened(text, chosen=(), *, on_page=True):
         for k, page in enumerate(text.split("\f"))
     )
     answers = Answers(chosen=chosen, preview=Preview() if on_page else None)
-    return read_sheets(overruled(Sheets("a.xlsx", (*sheets,)), answers), COLUMNS, answers, {})
+    return read_sheets(apply_rulings(Sheets("a.xlsx", (*sheets,)), answers), COLUMNS, answers, {})
 
 
 def totals(table, *layers, units=UNITS):

@@ -19,7 +19,7 @@ from ledger.importing.season_files.issued_criteria import (
 )
 from ledger.tables import Answers, Sheet, SheetRow, Sheets, read_table
 from ledger.tables.answers import Preview
-from ledger.tables.overruling import overruled
+from ledger.tables.overruling import apply_rulings
 from ledger.tables.scores.printed_sums import is_doubt
 from ledger.tables.table import ask_for_missing, read_sheets
 from tests.tables.generated.drafts import Item
@@ -40,7 +40,7 @@ def sheets(*tables):
 def earlier(*tables, chosen=()):
     """Return unit, year, name and decision of each result that goes into the form, and the errors."""
     answers = Answers(chosen=chosen, preview=Preview())
-    table = read_sheets(overruled(sheets(*tables), answers), results.COLUMNS, answers, {})
+    table = read_sheets(apply_rulings(sheets(*tables), answers), results.COLUMNS, answers, {})
     ask_for_missing(table)
     new = SimpleNamespace(take=lambda *_: True)
     choices = SimpleNamespace(names=lambda _: NAMES, result_list=lambda: new)
@@ -198,7 +198,7 @@ def test_an_earlier_result_of_a_part_of_a_unit_is_not_taken_for_the_units():
 def in_form(kind, rows, *ends):
     """Return the values of some fields that a table fills, and the cells with errors."""
     answers = Answers(preview=Preview())
-    table = read_sheets(overruled(sheets(rows), answers), kind.columns, answers, {})
+    table = read_sheets(apply_rulings(sheets(rows), answers), kind.columns, answers, {})
     blank = [(f"ratings.{n}.unit", unit) for n, unit in enumerate(NAMES)]
     typed = kind.fill(table, season_of(NAMES, ()), blank).typed
     return [v for name, v in typed if name.endswith(ends)], [f.cell for f in table.faults]

@@ -10,7 +10,7 @@ import pytest
 import xlsxwriter
 
 from ledger.tables import Column, Layout, open_sheets, read_table
-from ledger.tables.cells import a_code, a_text, scored
+from ledger.tables.cells import a_code, a_score, a_text
 from ledger.tables.noted import with_notes
 from ledger.text.unreadable import UnreadableFile
 from tests.tables.saving import changed, container, packed
@@ -21,7 +21,7 @@ LAYOUT = Layout(
     "diem.csv",
     (
         Column("code", a_code),
-        Column("points", scored, blank=True),
+        Column("points", a_score, blank=True),
         Column("note", a_text, optional=True, blank=True),
     ),
 )

@@ -32,7 +32,7 @@ class InvitationWays(NamedTuple):
     choices: dict[str, str]
     warning: str
 
-    def chosen(self, way: str) -> Inviting | None:
+    def inviting_for(self, way: str) -> Inviting | None:
         """Return how to invite; what is not offered counts as the usual way."""
         way = way if way in self.choices else next(iter(self.choices))
         return None if way == _NONE else Inviting(self.address, way == _MAIL)

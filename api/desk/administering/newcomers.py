@@ -69,7 +69,7 @@ def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
     from_day = typed_day(inputs.get("from_day", ""))
     if from_day is None:
         return _form(request, ledger, hat, inputs, rows, {"from_day": "cần ngày như 31/12/2026"})
-    inviting = invitation_ways(request, ledger).chosen(inputs.get("way", ""))
+    inviting = invitation_ways(request, ledger).inviting_for(inputs.get("way", ""))
     try:
         namesake_choices = [inputs.get(f"{row_number}.same", "") for row_number in used_rows]
         placements, invitees = enrol(
@@ -78,7 +78,7 @@ def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
             by=hat.actor,
             from_day=from_day,
             inviting=inviting,
-            same=namesake_choices,
+            identities=namesake_choices,
         )
     except Refused as refused:
         faults = {}
@@ -157,7 +157,7 @@ def hand(request: Request, ledger: Asked, hat: Worn, person: Person, sent: SentF
             successor=inputs.get("successor", ""),
             name=inputs.get("name", ""),
             email=inputs.get("email", ""),
-            inviting=invitation_ways(request, ledger).chosen(inputs.get("way", "")),
+            inviting=invitation_ways(request, ledger).inviting_for(inputs.get("way", "")),
         )
     except (Refused, Conflict) as refused:
         places = ("roles", "name", "email")

@@ -13,13 +13,13 @@ from api.bodies import Route
 from api.desk.forms.sent import SentForm, read_as
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
-from ledger.accounts.passes.overview import listed, own_passes, revoke_own
+from ledger.accounts.passes.overview import list_passes, own_passes, revoke_own
 from ledger.accounts.passes.secret import USUAL_LIFE, NewPass, issue, issue_acting
 from ledger.acts.act import ACTIONS
 from ledger.acts.administering.report_sharing import shares_reports
 from ledger.acts.submitting import put
 from ledger.aggregates.reading_pass import LastDay, PassName, PassNumber
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.filled import names_of_faults
 from ledger.desk.forms.form_fields import Filled
 from ledger.kernel import patterns as re
@@ -100,7 +100,9 @@ def _issue_and_show(
 @router.post(_ALL + "/revocations")
 def revoke(ledger: Asked, hat: Worn, number: Annotated[PassNumber, Form()]) -> Response:
     """Revoke a pass; one that is revoked already stays so."""
-    if not any(row.number == number and row.revoked_at for row in listed(ledger, by=hat.actor)):
+    if not any(
+        row.number == number and row.revoked_at for row in list_passes(ledger, by=hat.actor)
+    ):
         body = ACTIONS["reading-pass.revoke"].body(pass_number=number)
         put(ledger, "reading-pass.revoke", {}, body, by=hat.actor)
     return RedirectResponse(hat.link("/reading-passes") + f"?revoked={number}", 303)
@@ -115,7 +117,7 @@ def _page(
     role: str = "",
 ) -> Response:
     person = request.state.caller.person
-    rows = listed(ledger, by=hat.actor) if hat else own_passes(ledger, person)
+    rows = list_passes(ledger, by=hat.actor) if hat else own_passes(ledger, person)
     roles = at_work(ledger, person, ledger.today()).roles
     filled = filled or Filled([("until", viet_day(ledger.today() + USUAL_LIFE))])
     at_first = request.app.state.shares_at_first if hat else None
@@ -134,7 +136,7 @@ def _page(
         revoked=next(
             (row for row in rows if row.revoked_at and str(row.number) == revoked_number), None
         ),
-        fields=drawn(WantedPass, filled),
+        fields=draw_fields(WantedPass, filled),
         wrong=bool(filled.faults),
         new=new,
         shares=None if at_first is None else shares_reports(ledger, at_first=at_first),

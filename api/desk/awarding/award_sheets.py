@@ -17,13 +17,13 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.desk.forms.beside_tables import LETTER, has_letter, letter_in, with_letter
 from api.desk.forms.sharing_state import sharing_state
-from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, shared_or_new_form
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.desk.drafts.forms import Form, kept_until, with_values
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.fields import drawn, elsewhere
+from ledger.desk.forms.fields import draw_fields, elsewhere
 from ledger.desk.forms.form_fields import Filled, FormField, every
 from ledger.desk.forms.line_names import LineNames
 from ledger.desk.forms.rows import FILL
@@ -146,7 +146,7 @@ def page(
     step: AwardSheetStep, request: Request, ledger: Ledger, hat: Hat, place: dict[str, str]
 ) -> Response:
     """Return the sheet of a step with the draft that the people of the office share."""
-    form = begun(ledger, hat, step.act, place)
+    form = shared_or_new_form(ledger, hat, step.act, place)
     if not form.id:
         allowed_fields = {_FOR, UPWARD, "document.printed", "document.issuer", "on"}
         presets = {n: v for n, v in request.query_params.items() if v and n in allowed_fields}
@@ -189,7 +189,7 @@ def draw(
                 row for row in rows if row.name in authority_rows or form_data.is_filled(row.name)
             ]
     by_place = step.act == "award.propose-all" and has_places(choices.rules)
-    fields = drawn(
+    fields = draw_fields(
         action.body, form_data, choices=choices, only=action.body.model_fields.keys() - {"lines"}
     )
     by_cluster: dict[str, list[AwardRow]] = {}
@@ -281,7 +281,7 @@ def _rows(
                 row_data = _prefill_row(form_data, name, step, candidate, award_code, choices)
             fields = {
                 field.name.removeprefix(name): _as_cell(field)
-                for field in drawn(line, row_data, name, choices, only=field_names)
+                for field in draw_fields(line, row_data, name, choices, only=field_names)
             }
             if award and not step.chooses_level:
                 fields["level"] = replace(fields["level"], kind="hidden", value=award.level)
@@ -360,7 +360,8 @@ def _prefill_row(
     if not title:
         is_open = candidate.verdict and candidate.verdict.headline == "PENDING"
         early = candidate.nominated if is_open and step.act != "award.propose-all" else None
-        level = candidate.suggested(choices.rules) or early  # a file may come before the rating
+        # A file may come before the rating.
+        level = candidate.suggested_award(choices.rules) or early
     elif title in candidate.by_place:
         level = title
     else:

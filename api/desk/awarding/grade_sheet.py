@@ -9,7 +9,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.sharing_state import sharing_state
-from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, shared_or_new_form
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
@@ -17,7 +17,7 @@ from ledger.acts.awarding.grades import GradeLine
 from ledger.acts.steps import scopes_of
 from ledger.desk.drafts.forms import Form, Typed, kept_until
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.fields import draw_fields, elsewhere, wrong_fields
 from ledger.desk.forms.form_fields import GIVEN, Filled, FormField
 from ledger.desk.forms.line_names import LineNames
 from ledger.kernel.actors import Actor, Role
@@ -45,7 +45,7 @@ class GradeRow(NamedTuple):
 @router.get(_PATH)
 def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
     """Return the sheet with the draft that the people of the office share."""
-    form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster})
+    form = shared_or_new_form(ledger, hat, ACT, {"season": season, "cluster": cluster})
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
@@ -70,7 +70,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
     names = names_in_season(ledger, season, None, None)
     rows = list(_rows(cluster_grades(ledger, season, form.place["cluster"]), choices, form_data))
     head_fields = action.body.model_fields.keys() - {"lines"}
-    fields = drawn(action.body, form_data, choices=choices, only=head_fields)
+    fields = draw_fields(action.body, form_data, choices=choices, only=head_fields)
     row_faults = {
         (row.grade.name, says): f"{called(row.known.unit, names)}: {says}"
         for row in rows
@@ -108,7 +108,7 @@ def _rows(
     names = LineNames(prefixes, sorted(grades))
     for unit, grading in grades.items():
         name = names("", unit)
-        grade, reason = drawn(GradeLine, form_data, name, choices, only=("grade", "reason"))
+        grade, reason = draw_fields(GradeLine, form_data, name, choices, only=("grade", "reason"))
         faults = tuple(form_data.faults.get(name.removesuffix("."), ()))
         yield GradeRow(name, grading, replace(grade, kind="select"), reason, faults)
 

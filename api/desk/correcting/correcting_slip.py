@@ -31,7 +31,7 @@ from ledger.desk.correcting.wrong_entry import (
 from ledger.desk.drafts.forms import Form
 from ledger.desk.forms.choices import ChoiceGroup, Choices
 from ledger.desk.forms.days import DAY, is_dated_by_paper
-from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.fields import draw_fields, elsewhere, wrong_fields
 from ledger.desk.forms.form_fields import Filled, FormField
 from ledger.desk.forms.proposals import without_what_stands
 from ledger.kernel.values import viet_day
@@ -127,7 +127,7 @@ def _choices_before(entry: WrongEntry, hat: Hat, form: Form) -> Choices:
 def _fields(form: Form, form_data: Filled, choices: Choices, entry_day: date) -> list[FormField]:
     """Return the fields for the entry's subject, then the command's, then the hidden ones."""
     action = ACTIONS[form.act]
-    body_fields = drawn(action.body, form_data, choices=choices)
+    body_fields = draw_fields(action.body, form_data, choices=choices)
     usual = {field.name for field in without_what_stands(body_fields, {}, choices)}
     day_hint = f"Đã ghi là {viet_day(entry_day)}."
     if is_dated_by_paper(form.act, body_fields):
@@ -165,9 +165,8 @@ def _preserve_values(field: FormField, names: Mapping[str, str]) -> FormField:
     """Return a field that submits its current value, even one that a new form would not offer."""
     is_chosen, groups = field.kind in {"select", "radio", "checks", "ordered"}, field.groups
     selection = [*filter(None, (field.value, *field.values))] if is_chosen else []
-    if selection != [
-        code for code in field.choices if code in selection
-    ]:  # boxes are sent in page order
+    # Boxes are sent in page order.
+    if selection != [code for code in field.choices if code in selection]:
         selected_names = {
             code: field.choices.get(code) or called(code, names) for code in selection
         }

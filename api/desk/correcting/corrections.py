@@ -11,8 +11,8 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, page_router
-from api.desk.correcting.refilling import act_that_records, refilled
-from api.desk.forms.recording import described, net_described
+from api.desk.correcting.refilling import act_that_records, refill_form
+from api.desk.forms.recording import describe_for_desk, net_described
 from api.desk.forms.sent import SentForm, read_as
 from api.desk.forms.slips import slip
 from api.desk.hats import Hat, Worn
@@ -89,7 +89,7 @@ def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
     title_events = [
         min(act, key=lambda r: bool(vars(r.facts).get("implied"))) for act in recent_acts
     ]
-    firsts = described(ledger, title_events, names)
+    firsts = describe_for_desk(ledger, title_events, names)
     acts_listed = [*zip(firsts, map(len, recent_acts), strict=True)]
     page = Page("Sửa sai")
     return render(request, "desk/corrections.html", page, hat=hat, names=names, acts=acts_listed)
@@ -118,7 +118,7 @@ def show(
     one, what restoring it would. A name is first offered for respelling, unless `form` is asked.
     """
     query = request.query_params
-    entry = named_entry(ledger, position, whole="whole" in query)
+    entry = named_entry(ledger, position, whole_act="whole" in query)
     if declaration_at := voiding_of(ledger, entry):
         corrected_entry = replacement(ledger, declaration_at)
         url = hat.link(
@@ -174,7 +174,7 @@ def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form 
     hat = hat.about(named_by_stream(named.stream).get("season"))
     if (action := act_that_records(hat, wrong_events)) is None:
         return None
-    act, place, inputs = refilled(ledger, hat, action, wrong_events)
+    act, place, inputs = refill_form(ledger, hat, action, wrong_events)
     head, head_time = ledger.journal.head()
     inputs = [*inputs, (POSITION, str(named.position)), (WHOLE, "1" if whole else "")]
     return Form("", hat.actor, act, place, inputs, 0, head_time, None, head)
@@ -200,7 +200,11 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
         ):
             retry_data = Filled([*sent.typed, ("act", act)])
             return _page(request, ledger, hat, entry, "DEPENDENT", retry_data)
-        if rehearsal and body and (act == RESPELL or _mark(rehearsal) == sent.own.get("_mark")):
+        if (
+            rehearsal
+            and body
+            and (act == RESPELL or _digest_of_targets(rehearsal) == sent.own.get("_mark"))
+        ):
             try:
                 events = record_as_seen(
                     ledger, act, place, body, by=hat.actor, command=command, marks=rehearsal.marks
@@ -236,7 +240,11 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         names=names,
         action=ACTIONS[DECLARE],
         first=event_view(events[0]),
-        lists={title: described(ledger, group, names) for title, group in lists.items() if group},
+        lists={
+            title: describe_for_desk(ledger, group, names)
+            for title, group in lists.items()
+            if group
+        },
         totals=_totals_moved_by(ledger, events) if in_place else (),
         net=net_described(ledger, events, names) if in_place else None,
         card=next((named_by_stream(e.stream) for e in events if Scorecard.owns(e.stream)), {}),
@@ -278,7 +286,7 @@ def _respelling_overrides(
     return overrides_foreseen(ledger, rehearsal.events if rehearsal else ())
 
 
-def _mark(rehearsal: Rehearsal) -> str:
+def _digest_of_targets(rehearsal: Rehearsal) -> str:
     """Return what identifies the events that a correction takes back, whatever its reason."""
     positions = [e.facts.position for e in rehearsal.events if isinstance(e.facts, EnteredInError)]
     return sha256(repr(positions).encode()).hexdigest()
@@ -313,7 +321,7 @@ def _page(
         hat=hat,
         names=names,
         in_sentences=names_over_time(ledger, None, None),
-        named=described(ledger, [named], names)[0],
+        named=describe_for_desk(ledger, [named], names)[0],
         along=along,
         in_its_act=len(act.events),
         preview=_preview(ledger, fallout, events, names),
@@ -324,7 +332,9 @@ def _page(
         notices=[says for says in rehearsal.notices if says not in conflicts] if rehearsal else (),
         totals=_totals_moved_by(ledger, events),
         awards=[award for award in awards_moved(ledger, events) if award.before or award.after],
-        flags=described(ledger, [r for r in flags if r.facts.after.differs(r.facts.before)], names),
+        flags=describe_for_desk(
+            ledger, [r for r in flags if r.facts.after.differs(r.facts.before)], names
+        ),
         caused=(new_findings := findings_caused(ledger, events)),
         raised=not_among(signals_raised(ledger, events), new_findings),
         overriding=overrides_foreseen(ledger, events),
@@ -333,14 +343,14 @@ def _page(
         if spelling
         else (),
         has_form=_form(ledger, hat, named, whole=False) is not None,
-        undone=described(
+        undone=describe_for_desk(
             ledger, [r for r in act.undone if r.corrects and r.corrects.changes], names
         ),
         corrected_since=act.corrected_since,
         filled=filled,
         opened=ledger.journal.head()[0],
         meanwhile=changes_to_entry(ledger, named.position, opened_at) if opened_at else (),
-        mark=_mark(rehearsal) if rehearsal else "",
+        mark=_digest_of_targets(rehearsal) if rehearsal else "",
         id=new_id(),
     )
 
@@ -356,11 +366,11 @@ def _preview(
         for event in staying
     ]
     return _Preview(
-        described(
+        describe_for_desk(
             ledger, [event for event in going if not isinstance(event.facts, EnteredInError)], names
         ),
-        described(ledger, fallout.restored, names),
-        [*zip(described(ledger, staying, names), reasons, strict=True)],
+        describe_for_desk(ledger, fallout.restored, names),
+        [*zip(describe_for_desk(ledger, staying, names), reasons, strict=True)],
     )
 
 

@@ -27,7 +27,7 @@ from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.days import without_days_derived
 from ledger.desk.forms.fields import SEEN
 from ledger.desk.forms.filled import typed_fields
-from ledger.desk.forms.represented import represented
+from ledger.desk.forms.represented import representable_bodies
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.questions.awarding.party_basis import units_covered
@@ -66,7 +66,9 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
     return next(iter(acts), None)
 
 
-def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]) -> Refilled:
+def refill_form(
+    ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]
+) -> Refilled:
     """Return an act's form with what its events say."""
     direct_events = [r for r in events if not isinstance(r.facts, DERIVED)]
     values = request_of(ledger, action, direct_events)
@@ -94,7 +96,7 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
         )
         # On the entry's day a unit may have had more roles than today.
         if (
-            in_role in represented(ledger, hat.actor, action.name, cluster_place)
+            in_role in representable_bodies(ledger, hat.actor, action.name, cluster_place)
             or len(rights_then) > 1
         ):
             values["on_behalf_of"] = in_role
@@ -118,10 +120,10 @@ def on_present_entry(ledger: Ledger, hat: Hat, form: Form) -> Form:
     values, action, head = dict(form.typed), ACTIONS[form.act], ledger.journal.head()[0]
     is_whole_act = values.get(WHOLE) == "1"
     position, seen_events, present = entry_since(
-        ledger, int(values[POSITION]), form.opened, whole=is_whole_act
+        ledger, int(values[POSITION]), form.opened, whole_act=is_whole_act
     )
     before, now = (
-        refilled(ledger, hat, action, events) for events in (seen_events or present, present)
+        refill_form(ledger, hat, action, events) for events in (seen_events or present, present)
     )
     return form._replace(
         place=now.place if form.place == before.place else form.place,

@@ -13,7 +13,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.disagreements.roll_form import ATTENDANCE, HOLD, RollRow, roll_faults, roll_rows
-from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
+from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopen_form
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import CutAsked, Page, render
 from ledger.acts.act import ACTIONS
@@ -173,7 +173,7 @@ def _roll(
 ) -> _Roll:
     """Return the form as it was left, or else with the last session's chair and members."""
     last = last_roll_call(ledger, council, viewer)
-    form_data = reopened(ledger, hat, HOLD, request)
+    form_data = reopen_form(ledger, hat, HOLD, request)
     if not form_data.typed:
         defaults = [("held_on", viet_day(ledger.today()))]
         defaults += [("chair", last.chair.code)] if last else []

@@ -18,7 +18,7 @@ from api.asking import Asked, By, page_router
 from api.desk.disagreements.hearing_stands import cautions, motion_of, option_of
 from api.desk.disagreements.onward import BALLOT, DECISION, next_matter, steps_of
 from api.desk.disagreements.stake_chart import stake_chart
-from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
+from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopen_form
 from api.desk.hats import Hat
 from api.pages.rendering import CutAsked, Page, called, render
 from api.pages.short_names import short_names
@@ -26,7 +26,7 @@ from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import Dispute, DisputeStage
 from ledger.aggregates.dispute.terms import OUTCOMES, Opinion
 from ledger.desk.forms.choices import ChoiceGroup, Choices
-from ledger.desk.forms.fields import drawn, with_file_needed
+from ledger.desk.forms.fields import draw_fields, with_file_needed
 from ledger.desk.forms.form_fields import Filled, FormField
 from ledger.desk.forms.reprimand_fields import asked_together, of_raise, whose_points
 from ledger.journal.journal import Cut
@@ -83,7 +83,7 @@ def hearing_page(
         act: _hat(ledger, caller.person, act, answer.council) if now and possible else None
         for act, possible in ((BALLOT, answer.votable), (DECISION, answer.decidable))
     }
-    vote, decision = (reopened(ledger, hats[act], act, request) for act in (BALLOT, DECISION))
+    vote, decision = (reopen_form(ledger, hats[act], act, request) for act in (BALLOT, DECISION))
     motion = motion_of(answer, figure)
     names = names_in_season(ledger, season, **cut._asdict())
     meeting = vote.value("meeting") or meeting
@@ -149,7 +149,7 @@ def hearing_page(
         labels={
             field.name: field.label
             for act, form_data in ((BALLOT, vote), (DECISION, decision))
-            for field in (drawn(ACTIONS[act].body, form_data) if form_data.faults else ())
+            for field in (draw_fields(ACTIONS[act].body, form_data) if form_data.faults else ())
         },
         ballot_fields=tuple(
             field.within("ballot") for field in _fields(BALLOT, vote, "document", "dissent")
@@ -227,7 +227,7 @@ def _outcome_fields(
     place = {"season": answer.season, "cluster": answer.matter.cluster or ""}
     choices = Choices(ledger, hat.actor, ACTIONS["dispute.raise"], place)
     only = {"chosen", "chosen_level"} if answer.matter.level and answer.matter.unit else {"chosen"}
-    return outcome, *drawn(ACTIONS[DECISION].body, form_data, choices=choices, only=only)
+    return outcome, *draw_fields(ACTIONS[DECISION].body, form_data, choices=choices, only=only)
 
 
 def _decision_fields(
@@ -270,7 +270,7 @@ def _reprimand_fields(
     if not (papers := Choices(ledger, hat.actor, ACTIONS[DECISION], place).reprimands_of(unit)):
         return ()
     likely = () if form_data.typed else _asked_to_deduct(answer, papers)
-    others = {field.name: field for field in drawn(ACTIONS[DECISION].body, form_data)}
+    others = {field.name: field for field in draw_fields(ACTIONS[DECISION].body, form_data)}
     others["withdrawals"] = replace(
         others["withdrawals"], value="", values=tuple(form_data.typed.get("withdrawals", ()))
     )
@@ -304,5 +304,5 @@ def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandTold]) -> l
 
 def _fields(act: str, form_data: Filled, *names: str) -> tuple[FormField, ...]:
     """Return some fields of an act's form, in this order."""
-    fields = {field.name: field for field in drawn(ACTIONS[act].body, form_data)}
+    fields = {field.name: field for field in draw_fields(ACTIONS[act].body, form_data)}
     return tuple(fields[name] for name in names)

@@ -88,7 +88,7 @@ def is_of_letter(ledger: Ledger, hat: Hat, submission: Sent) -> bool:
 
 def has_letter(ledger: Ledger, form: Form, letter: SentFile) -> bool:
     """Return whether a form holds a file."""
-    return any(upload.sha256 == letter.sha256 for upload in uploads.listed(ledger, form))
+    return any(upload.sha256 == letter.sha256 for upload in uploads.list_uploads(ledger, form))
 
 
 def with_letter(
@@ -103,11 +103,11 @@ def with_letter(
 
 def keep_letters(ledger: Ledger, form: Form, removed_field: str) -> None:
     """Give each paper without a file the dropped letter that it cites, unless that was removed."""
-    for field in letters_miscited(ledger, form, uploads.listed(ledger, form)):
+    for field in letters_miscited(ledger, form, uploads.list_uploads(ledger, form)):
         uploads.remove(ledger, form, field)
     for paper, file in letters_cited(ledger, form).items():
         field, has_file = f"{paper}.upload", bool(dict(form.typed).get(f"{paper}.file"))
-        has_file |= any(upload.field == field for upload in uploads.listed(ledger, form))
+        has_file |= any(upload.field == field for upload in uploads.list_uploads(ledger, form))
         if field == removed_field:
             explain(ledger, file, {**file.answers, KEEPS: ""}, file.meanings)
         elif file.answers.get(KEEPS, "1") and not has_file and (copy := as_letter(file)):
@@ -124,6 +124,11 @@ def keep_papers(
     for file in files:
         if file.fault is None:
             uploads.keep(
-                ledger, forms.stored(ledger, holder), file.field, file.name, file.kind, file.body
+                ledger,
+                forms.store_form(ledger, holder),
+                file.field,
+                file.name,
+                file.kind,
+                file.body,
             )
     return {file.field: [file.fault] for file in files if file.fault}

@@ -17,7 +17,7 @@ _APPLY = "scorecard.apply-reprimand"
 _DEDUCTING = frozenset({_APPLY, "scorecard.adjust", "scorecard.score", "scorecard.determine"})
 
 
-def charged(ledger: Ledger, act: str, place: Mapping[str, str]) -> ChargedCard | None:
+def charges_for_form(ledger: Ledger, act: str, place: Mapping[str, str]) -> ChargedCard | None:
     """Return the charges that the form of an act shows; None if it shows none."""
     return charges_of(ledger, place["season"], place["unit"]) if act in _DEDUCTING else None
 

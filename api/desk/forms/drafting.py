@@ -7,14 +7,14 @@ from starlette.responses import RedirectResponse, Response
 
 from api.desk.disagreements.ending_form import missing_order
 from api.desk.forms.slips import slip
-from api.desk.forms.trying import tried
+from api.desk.forms.trying import try_form
 from api.desk.hats import Hat
 from api.pages.rendering import ENVIRONMENT
 from ledger.desk.drafts import forms, uploads
 from ledger.desk.drafts.forms import Form, with_values
 from ledger.desk.forms.filled import typed_from
 from ledger.desk.forms.form_fields import Filled
-from ledger.desk.signing.paper_drafts import STAND_IN, Drafted, drafted, paper_field
+from ledger.desk.signing.paper_drafts import STAND_IN, Drafted, paper_field, rehearse_draft
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
@@ -30,19 +30,19 @@ def draft_of(ledger: Ledger, form: Form, day: date | None = None) -> Drafted | F
     field = paper_field(form.act)
     if field is None or form.recorded is not None:
         raise Unknown("phiếu này không có dự thảo văn bản, hoặc đã được ghi vào sổ")
-    files = uploads.listed(ledger, form)
+    files = uploads.list_uploads(ledger, form)
     form_data = Filled(form.typed)
     paper = dict(typed_from(STAND_IN.model_copy(update={"date": day}), field))
     if form_data.value(f"{field}.printed").strip():
         paper = {f"{field}.file": paper[f"{field}.file"]}
     lacking = {name: value for name, value in paper.items() if not form_data.value(name).strip()}
     ahead = ledger.expecting([str(STAND_IN.file), *(file.sha256 for file in files)])
-    trial = tried(ahead, form._replace(typed=with_values(form.typed, lacking)), files)
+    trial = try_form(ahead, form._replace(typed=with_values(form.typed, lacking)), files)
     faults = {**trial.faults, **missing_order(ledger, form, for_draft=True)}
     if faults or trial.body is None:
         return Filled(form.typed, faults, files)
     try:
-        return drafted(ahead, form.act, form.place, trial.body, form.by)
+        return rehearse_draft(ahead, form.act, form.place, trial.body, form.by)
     except Refused as refusal:
         return Filled(form.typed, {"": [refusal.says]}, files)
 

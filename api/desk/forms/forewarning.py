@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 
-from api.desk.forms.trying import tried
+from api.desk.forms.trying import try_form
 from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
 from ledger.desk.drafts.forms import Form
 from ledger.desk.drafts.uploads import Upload
@@ -34,7 +34,7 @@ def reasons_given(
 
     Conflict: it raises none any more, so the reason would be lost unseen.
     """
-    rehearsal = tried(ledger, form, files).rehearsal
+    rehearsal = try_form(ledger, form, files).rehearsal
     events = rehearsal.events if rehearsal else ()
     by_stream: dict[str, list[SignalView]] = {}
     for signal in signals_raised(ledger, events):

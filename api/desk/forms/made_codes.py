@@ -112,7 +112,7 @@ def with_code(ledger: Ledger, act: str, inputs: Typed) -> Typed:
     return with_values(inputs, {"code": code})
 
 
-def renumbered(ledger: Ledger, form: Form) -> Form:
+def with_free_numbers(ledger: Ledger, form: Form) -> Form:
     """Return a form whose automatically assigned codes are replaced by ones that are still free."""
     action = ACTIONS[form.act]
     choices, offer = Choices(ledger, form.by, action, form.place), action.offer

@@ -3,7 +3,7 @@
 from starlette.requests import Request
 
 from api.desk.forms.sheets import as_stored
-from api.desk.forms.trying import tried
+from api.desk.forms.trying import try_form
 from api.desk.hats import Hat
 from api.pages.rendering import address
 from ledger.desk.drafts import shared
@@ -39,7 +39,7 @@ def page_of(ledger: Ledger, hat: Hat, form: Form, *, faults: bool = False) -> st
     return f"{page}{'&' if '?' in page else '?'}{query}"
 
 
-def reopened(ledger: Ledger, hat: Hat | None, act: str, request: Request) -> Filled:
+def reopen_form(ledger: Ledger, hat: Hat | None, act: str, request: Request) -> Filled:
     """Return what was typed in the form that an address names; nothing if it is another's."""
     id_ = request.query_params.get("form", "")
     form = shared.opened_by(ledger, hat.actor, id_) if hat and id_.isalnum() else None
@@ -48,7 +48,7 @@ def reopened(ledger: Ledger, hat: Hat | None, act: str, request: Request) -> Fil
     form_data = as_stored(ledger, form._replace(typed=[*form.typed, ("_form", form.id)]))
     if "faults" in request.query_params:
         names = names_over_time(ledger, None, None)
-        faults = tried(ledger, form, [*form_data.files.values()]).faults
+        faults = try_form(ledger, form, [*form_data.files.values()]).faults
         form_data.faults = {
             name: [for_officials(says, names) for says in messages]
             for name, messages in faults.items()

@@ -107,7 +107,7 @@ def lacking(action: Action, absent: Container[str]) -> str:
     return ""
 
 
-def chosen(
+def choose_place(
     ledger: Ledger,
     actor: Actor,
     action: Action,
@@ -212,7 +212,7 @@ def about_one(action: Action, form_data: Filled) -> dict[str, str]:
     return subjects
 
 
-def concerned(
+def describe_place(
     action: Action, place: Mapping[str, str], names: Mapping[str, str], choices: Choices
 ) -> list[tuple[str, str]]:
     """Return what an act concerns as (label, name), also if it can no longer be chosen."""

@@ -21,15 +21,15 @@ from api.desk.forms.charges import doubtful_lines, reprimands_moved
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.drafting import to_draft
 from api.desk.forms.forewarning import WHY, fault_of, reasons_given
-from api.desk.forms.made_codes import renumbered
+from api.desk.forms.made_codes import with_free_numbers
 from api.desk.forms.on_page import ON_PAGE, page_of
-from api.desk.forms.places import concerned
+from api.desk.forms.places import describe_place
 from api.desk.forms.replanning import outdated_preview, planned_files
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.forms.sheets import OPEN, SHEETS, new_form
 from api.desk.forms.signed_files import files_checked
 from api.desk.forms.slips import action_of, slip
-from api.desk.forms.trying import MovedFigure, Tried, go_on, tried, whole_body, without
+from api.desk.forms.trying import MovedFigure, Tried, go_on, try_form, whole_body, without
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.starting.preparations import next_preparation
@@ -119,7 +119,7 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
         return _redirect(hat, recorded, "/receipt")
     form = _store_with_files(ledger, hat, act, sent)
     if file_faults := {file.field: [file.fault] for file in sent.files if file.fault}:
-        form_data = Filled(form.typed, file_faults, uploads.listed(ledger, form))
+        form_data = Filled(form.typed, file_faults, uploads.list_uploads(ledger, form))
         return slip(request, ledger, hat.about(form.place.get("season")), form, form_data)
     removed_field = ""
     if field_to_remove := sent.own.get("_remove"):
@@ -134,7 +134,7 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
         return _redirect(hat, form, "/draft" if button == "draft" else "")
     if button == "present" and form.owner:
         shared.present(ledger, form, hat.actor)
-        if tried(ledger, form, uploads.listed(ledger, form)).faults:
+        if try_form(ledger, form, uploads.list_uploads(ledger, form)).faults:
             return _redirect(hat, form)  # it says what the leader would have to correct
     if act in SHEETS and not is_correction(form.typed):  # it stays open where its author works
         open_criterion = sent.own.get("_criterion", "")
@@ -146,7 +146,7 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
 
 
 def _remove_files_of_row(ledger: Ledger, form: Form, submission: Sent, dropped_row: str) -> None:
-    for upload in uploads.listed(ledger, form):
+    for upload in uploads.list_uploads(ledger, form):
         row = _stored_name(ledger, form, submission, f"{dropped_row}.")
         if row and upload.field.startswith(row):
             uploads.remove(ledger, form, upload.field)
@@ -211,7 +211,7 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Sent) -> Form:
             hat.actor.person,
             shared.owners(ledger, hat.actor),
         )
-        files = uploads.listed(ledger, existing_form) if existing_form else []
+        files = uploads.list_uploads(ledger, existing_form) if existing_form else []
         inputs = with_details(ledger, hat.actor, inputs, {file.field: file for file in files})
     is_own = corrects or (not sheet and is_of_letter(ledger, hat, submission))
     if not is_own and (owner := shared.owner(ledger, hat.actor, act, place)):
@@ -236,7 +236,7 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Sent) -> Form:
         )
     id_ = submission.own.get("_form") or None
     return shared.keep_own(
-        ledger, by=hat.actor, act=act, place=place, typed=inputs, id=id_, opened=opened_at
+        ledger, author=hat.actor, act=act, place=place, fields=inputs, id=id_, opened_at=opened_at
     )
 
 
@@ -260,7 +260,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     if form.recorded is not None:
         return _redirect(hat, form, "/receipt")
     hat = hat.about(form.place.get("season"))
-    files = uploads.listed(ledger, form)
+    files = uploads.list_uploads(ledger, form)
     if "edit" in request.query_params:
         if "slip" not in request.query_params and (page := page_of(ledger, hat, form)):
             return RedirectResponse(page, 303)
@@ -311,7 +311,9 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *interested_voters(ledger, main_events),
             *off_the_session(ledger, main_events),
             *left_open(ledger, events, names),
-            *places_left(ledger, () if rewrites else events, names, whole="unit" not in form.place),
+            *places_left(
+                ledger, () if rewrites else events, names, all_clusters="unit" not in form.place
+            ),
         ],
         files=files,
         doubtful=doubtful_lines(papers),
@@ -319,9 +321,9 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         lines_read=lines_read(trial.typed, files).values(),
         details_read={} if corrects else details_read(trial.typed),
         roll=roll_checked(trial.typed, names),
-        events=described(ledger, main_events, names),
+        events=describe_for_desk(ledger, main_events, names),
         net=net_described(ledger, events, names) if corrects else None,
-        adjusted=described(ledger, adjustments_moved(ledger, events), names),
+        adjusted=describe_for_desk(ledger, adjustments_moved(ledger, events), names),
         left_as_typed=left_as_typed(ledger, form.typed, main_events),
         totals=totals_moved(ledger, events),
         units=units_concerned(events),
@@ -338,7 +340,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         drafted_on=None if departing else changed_since(ledger, form, trial.body, events),
         questions=_questions(ledger, form, trial.moved, names),
         agreed=agreed_after(ledger, events),
-        dated_later=described(ledger, out_of_order(ledger, events), names),
+        dated_later=describe_for_desk(ledger, out_of_order(ledger, events), names),
         to_confirm=_to_confirm(ledger, form, events),
         unsure="unsure" in request.query_params,
         has_page=bool(dict(form.typed).get(ON_PAGE)),
@@ -353,17 +355,21 @@ def _try_or_renumber(
 
     Return the form, its trial, and a warning of a possible duplicate if it was renumbered.
     """
-    trial = tried(ledger, form, files)
+    trial = try_form(ledger, form, files)
     if not trial.faults or is_correction(form.typed):
         return form, trial, []
-    free_form = renumbered(ledger, form)
+    free_form = with_free_numbers(ledger, form)
     if free_form == form:
         return form, trial, []
-    retrial = tried(ledger, free_form, files)
+    retrial = try_form(ledger, free_form, files)
     if retrial.faults == trial.faults:
         return form, trial, []
     warning = "Sổ vừa có thêm một việc cùng loại; hãy xem phiếu này có ghi trùng không"
-    return forms.retyped(ledger, free_form, free_form.typed, form.opened), retrial, [warning]
+    return (
+        forms.store_with_fields(ledger, free_form, free_form.typed, form.opened),
+        retrial,
+        [warning],
+    )
 
 
 @router.get("/forms/{id}/draft")
@@ -389,13 +395,13 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     reason = sent.own.get(WHY, "").replace("\r\n", "\n").strip()
     if form.marks is None or sent.own.get("_version") != str(form.version):
         return _back_to_check(ledger, hat, form, reason, "?changed")
-    files = uploads.listed(ledger, form)
+    files = uploads.list_uploads(ledger, form)
     since = ledger.journal.head()[0]
     tables = planned_files(ledger, form)
     if preview := outdated_preview(ledger, hat, tables, since):
         return RedirectResponse(preview, 303)
     is_needed = form.act in _FOUNDING or form.rulings or tables
-    rehearsal = tried(ledger, form, files).rehearsal if is_needed else None
+    rehearsal = try_form(ledger, form, files).rehearsal if is_needed else None
     ruling_acts = noting_rulings(form.by, form.rulings) if rehearsal and rehearsal.events else []
     unsure = not sent.own.get("_sure") and _to_confirm(
         ledger, form, rehearsal.events if rehearsal else ()
@@ -413,9 +419,9 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
             by=form.by,
             command=form.command,
             marks=form.marks,
-            beside=forms.recording(form),
+            extra_writes=forms.recording(form),
             along=[*(reasons_given(ledger, form, files, reason) if reason else ()), *ruling_acts],
-            planned=planned_at(since, rehearsal.events) if tables and rehearsal else None,
+            plan_basis=planned_at(since, rehearsal.events) if tables and rehearsal else None,
         )
     except LedgerError:
         return _back_to_check(ledger, hat, form, reason, "?changed")
@@ -469,9 +475,8 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     is_past = stages and stages_after(ledger, events).isdisjoint(stages)
     is_last = is_adoption or is_past or form.act in IN_SESSION
     following = [] if is_last else _next_steps(ledger, hat, recorded_form, task_paths)
-    if (
-        "dispute" in recorded_form.place
-    ):  # `onward` has its forms, each for the body whose act it is
+    # `onward` has its forms, each for the body whose act it is.
+    if "dispute" in recorded_form.place:
         following = [step for step in following if not step.path]
     return render(
         request,
@@ -483,7 +488,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         in_session=form.act in IN_SESSION,
         action=action_of(form.act),
         place=_place_of(ledger, hat, form, names, events),
-        events=described(ledger, events, names),
+        events=describe_for_desk(ledger, events, names),
         onward=onward,
         debts=owed_after(ledger, form.act, recorded_form.place),
         following=[step for step in following if step.says not in dict(onward)],
@@ -530,10 +535,10 @@ def _place_of(
         meetings := names_over_time(ledger, None, None).meetings
     ):
         labels[meeting] = meetings.on(meeting, None) or meeting
-    return concerned(action, place, labels, Choices(ledger, hat.actor, action, place))
+    return describe_place(action, place, labels, Choices(ledger, hat.actor, action, place))
 
 
-def described(
+def describe_for_desk(
     ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
 ) -> list[tuple[str, str, EventTold]]:
     """Return events with the unit or cluster that each is about, by name, and their words.
@@ -566,9 +571,9 @@ def described(
 def net_described(
     ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
 ) -> dict[str, list[tuple[str, str, EventTold]]]:
-    """Return the parts of a correction's net effect by name, each as `described` gives it."""
+    """Return a correction's net effect by part, each as `describe_for_desk` gives it."""
     parts = net_effect(ledger, events)._asdict()
-    return {part: described(ledger, group, names) for part, group in parts.items()}
+    return {part: describe_for_desk(ledger, group, names) for part, group in parts.items()}
 
 
 class _Question(NamedTuple):
@@ -685,8 +690,8 @@ def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[st
 def _remember_shown(ledger: Ledger, form: Form, inputs: forms.Typed, marks: forms.Marks) -> Form:
     """Return the form with what its check page shows; its version goes up if that is new."""
     if [*inputs] != [*form.typed]:
-        form = forms.retyped(ledger, form, inputs, form.opened)
-    return forms.shown(ledger, form, marks) or form
+        form = forms.store_with_fields(ledger, form, inputs, form.opened)
+    return forms.remember_marks(ledger, form, marks) or form
 
 
 def _apply_choices(ledger: Ledger, hat: Hat, form: Form, buttons: dict[str, str]) -> Response:
@@ -694,9 +699,11 @@ def _apply_choices(ledger: Ledger, hat: Hat, form: Form, buttons: dict[str, str]
     for button in buttons.keys() & _CHOICES:
         field, value = _CHOICES[button], "1" if buttons[button] == "1" else "0"
         if field != KEEP_SIZE or is_correction(form.typed):
-            forms.retyped(ledger, form, with_values(form.typed, {field: value}), form.opened)
+            forms.store_with_fields(
+                ledger, form, with_values(form.typed, {field: value}), form.opened
+            )
         return _redirect(hat, form)
-    moved_figures = tried(ledger, form, uploads.listed(ledger, form)).moved
+    moved_figures = try_form(ledger, form, uploads.list_uploads(ledger, form)).moved
     abandoned_figures = [
         figure for figure in moved_figures if buttons.get(f"_moved.{figure.name}") == "leave"
     ]
@@ -707,7 +714,7 @@ def _apply_choices(ledger: Ledger, hat: Hat, form: Form, buttons: dict[str, str]
         figure for figure in moved_figures if buttons.get(f"_moved.{figure.name}") == "go"
     ]
     if len(accepted_figures) + len(abandoned_figures) == len(moved_figures):
-        forms.retyped(
+        forms.store_with_fields(
             ledger,
             form,
             without(go_on(form.typed, accepted_figures), abandoned_figures),
@@ -720,7 +727,7 @@ def _back_to_check(ledger: Ledger, hat: Hat, form: Form, reason: str, query: str
     """Lead back to the check page, which still has the reason that was typed there."""
     now = opened_form(ledger, hat, form.id) if reason else form
     if now.recorded is None and reason != dict(now.typed).get(WHY, ""):
-        forms.retyped(
+        forms.store_with_fields(
             ledger, now, with_values(now.typed, {WHY: reason.replace("\0", " ")}), now.opened
         )
     return _redirect(hat, form, query)

@@ -16,7 +16,7 @@ from ledger.desk.drafts import shared, uploads
 from ledger.desk.drafts.forms import Form, Typed
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.form_fields import Filled
-from ledger.desk.forms.proposals import proposed
+from ledger.desk.forms.proposals import propose_fields
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger
@@ -58,15 +58,15 @@ def new_form(ledger: Ledger, actor: Actor, action: Action, place: Mapping[str, s
     sheet = SHEETS.get(action.name)
     if sheet is not None and sheet.begin is not None:
         return sheet.begin(ledger, actor, place)
-    return proposed(action, Choices(ledger, actor, action, place), place)
+    return propose_fields(action, Choices(ledger, actor, action, place), place)
 
 
 def as_stored(ledger: Ledger, form: Form) -> Filled:
     """Return what a form has, with its files; one that was never stored has none."""
-    return Filled(form.typed, files=uploads.listed(ledger, form) if form.id else [])
+    return Filled(form.typed, files=uploads.list_uploads(ledger, form) if form.id else [])
 
 
-def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
+def shared_or_new_form(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
     """Return the shared form of an act at a place, or a new one with what can be filled in.
 
     NotAllowed: the role has nothing to do with that place.

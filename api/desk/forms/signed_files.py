@@ -9,7 +9,7 @@ from ledger.proofs.paper_signatures.verdicts import FAULTY
 from ledger.questions.inspecting.signatures import (
     AS_ISSUED,
     SignaturesView,
-    mistyped,
+    describe_mismatch,
     papers_with_files,
     signatures_of,
 )
@@ -34,7 +34,7 @@ def files_checked(ledger: Ledger, events: Sequence[AnyRecorded]) -> FilesChecked
         faults = (
             answer.says.lower() if answer.verdict in FAULTY else "",
             AS_ISSUED["DIFFERENT"].lower() if answer.as_issued == "DIFFERENT" else "",
-            mistyped(paper, answer.number, answer.day),
+            describe_mismatch(paper, answer.number, answer.day),
         )
         if says := "; ".join(filter(None, faults)):
             report.notices.append(

@@ -14,9 +14,9 @@ from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.correcting.correcting_slip import correcting_slip
 from api.desk.forms.beside_tables import LETTER, ballot_form, has_letter, letter_in, with_letter
-from api.desk.forms.charges import charged, with_tariff
+from api.desk.forms.charges import charges_for_form, with_tariff
 from api.desk.forms.made_codes import as_proposed, with_code_folded, with_row_codes_folded
-from api.desk.forms.places import about_one, chosen, concerned, entered_at
+from api.desk.forms.places import about_one, choose_place, describe_place, entered_at
 from api.desk.forms.sheets import SHEETS
 from api.desk.forms.subjects import not_now, subject_of, subjects, usual_first
 from api.desk.hats import Hat, Worn
@@ -28,12 +28,12 @@ from ledger.aggregates.reprimand import batch_named
 from ledger.desk.correcting.wrong_entry import REASON, is_correction
 from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import Form
-from ledger.desk.drafts.uploads import listed
+from ledger.desk.drafts.uploads import list_uploads
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.days import overdue
-from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.fields import draw_fields, elsewhere, wrong_fields
 from ledger.desk.forms.form_fields import Filled, FormField
-from ledger.desk.forms.proposals import proposed, without_what_stands
+from ledger.desk.forms.proposals import propose_fields, without_what_stands
 from ledger.desk.forms.verifying import cards_to_verify, without_tariff_line
 from ledger.importing.documents.inbox import waiting_files
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
@@ -75,7 +75,9 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
         return RedirectResponse(hat.link("/reading-passes"), 303)
     if "position" in action.parameters:
         return _to_correction(hat, query)
-    place = chosen(ledger, hat.actor, action, query, again="choose" in query, whole=act in SHEETS)
+    place = choose_place(
+        ledger, hat.actor, action, query, again="choose" in query, whole=act in SHEETS
+    )
     if place.asked or place.lacking:
         return render(
             request,
@@ -96,7 +98,9 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
         return RedirectResponse(page, 303)
     if draft := _shared_draft(ledger, hat, act, parameters, query):
         form = draft._replace(by=hat.actor)
-        return slip(request, ledger, hat, form, Filled(form.typed, files=listed(ledger, form)))
+        return slip(
+            request, ledger, hat, form, Filled(form.typed, files=list_uploads(ledger, form))
+        )
     choices = Choices(ledger, hat.actor, action, place.codes)
     # A batch that the address does not name is only today's: it says nothing about the month.
     known_codes = {
@@ -114,8 +118,8 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
         pair for pair in request.query_params.multi_items() if pair[0] in action.body.model_fields
     )
     inputs = [(name, value) for name, value in lists if value != query[name]]  # all but the last
-    inputs += proposed(action, choices, {**query, **known_codes})
-    inputs = with_tariff(inputs, act, charged(ledger, act, parameters), choices)
+    inputs += propose_fields(action, choices, {**query, **known_codes})
+    inputs = with_tariff(inputs, act, charges_for_form(ledger, act, parameters), choices)
     inputs = [*as_proposed(ledger, act, choices.season, inputs, query)]
     cut, head = ledger.cut(None)
     form = Form("", hat.actor, act, parameters, inputs, 0, head.recorded_at, None, cut.position)
@@ -130,7 +134,7 @@ def _shared_draft(
         return None
     if LETTER not in query:
         return shared.waiting(ledger, owner, act, parameters)
-    drafts = [form for form in shared.begun(ledger, hat.actor) if form.act == act]
+    drafts = [form for form in shared.unfinished_drafts(ledger, hat.actor) if form.act == act]
     letters = letter_in(ledger, hat, query)
     return next((f for f in drafts for letter in letters if has_letter(ledger, f, letter)), None)
 
@@ -169,7 +173,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
             raise
         action = action_of(form.act)
         names = names_over_time(ledger, None, None)
-        fields = drawn(action.body, Filled(form.typed, files=[*form_data.files.values()]))
+        fields = draw_fields(action.body, Filled(form.typed, files=[*form_data.files.values()]))
         reason = FormField(REASON, "line", "Nhầm ở chỗ nào?", value=form_data.value(REASON))
         return render(
             request, "desk/stranded.html", Page(action.says), hat=hat, names=names, form=form,
@@ -204,7 +208,9 @@ def _form_page(
     besides = about_one(action, form_data)
     at_place = {**entered_at(dict(form.typed)), **form.place, **besides}
     choices = Choices(ledger, hat.actor, action, at_place)
-    fields = without_what_stands(drawn(action.body, form_data, choices=choices), besides, choices)
+    fields = without_what_stands(
+        draw_fields(action.body, form_data, choices=choices), besides, choices
+    )
     fields = with_code_folded(ledger, form.act, fields)
     fields = with_row_codes_folded(ledger, form.act, fields, form_data)
     calendar_url = (
@@ -216,12 +222,12 @@ def _form_page(
         else field
         for field in fields
     )
-    place = chosen(ledger, hat.actor, action, {**form.place, **besides}).named
+    place = choose_place(ledger, hat.actor, action, {**form.place, **besides}).named
     batch = batch_named(form.place.get("batch", ""))
     month = dict(form.typed).get("month")
     if month and f" {month}" in batch:  # another month makes it another batch
         place += [
-            part for part in concerned(action, form.place, names, choices) if part[1] == batch
+            part for part in describe_place(action, form.place, names, choices) if part[1] == batch
         ]
     votes = form.act == AWARD_BALLOT
     return render(
@@ -238,7 +244,7 @@ def _form_page(
         place=place,
         besides=besides,
         hindrance=choices.hindrance,
-        charged=charged(ledger, form.act, form.place),
+        charged=charges_for_form(ledger, form.act, form.place),
         ballot=ballot_ahead(ledger, form.place["season"], choices.rules, form_data)
         if votes
         else None,

@@ -80,7 +80,7 @@ class _Attempt(NamedTuple):
     faults: Sequence[Fault] = ()
 
 
-def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
+def try_form(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
     """Return what a form would record now, or everything that is wrong with it."""
     inputs = [*form.typed]
     if is_entry_replaced(ledger, form):
@@ -166,14 +166,14 @@ def body_from(
     model = ACTIONS[form.act].body
     all_inputs = with_files(inputs, uploads)
     form_data = Filled(
-        wrong.completed(all_inputs, form.place) if wrong else with_details_read(all_inputs)
+        wrong.with_paper_details(all_inputs, form.place) if wrong else with_details_read(all_inputs)
     )
     values = body_of(model, form_data)
     values |= batches_of(form.act, values)
     if sheet := SHEETS.get(form.act):
         values |= {name: value for name, value in inputs if name in sheet.verbatim}
     body: BaseModel = model.model_validate(strict_json(model, json.dumps(values).encode()))
-    return wrong.dated(form.act, body) if wrong else with_paper_day(form.act, body)
+    return wrong.with_effective_day(form.act, body) if wrong else with_paper_day(form.act, body)
 
 
 def whole_body(ledger: Ledger, form: Form, inputs: Typed, uploads: Sequence[Upload]) -> BaseModel:

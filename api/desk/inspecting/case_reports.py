@@ -13,8 +13,8 @@ from api.pages.rendering import Page, render
 from api.routes.evidence import ZIP
 from api.routes.log import read_log
 from ledger.exports.documents.parts import PrintedPaper
-from ledger.exports.documents.printing import PDF, printed
-from ledger.exports.documents.word import DOCX, written
+from ledger.exports.documents.printing import PDF, render_pdf
+from ledger.exports.documents.word import DOCX, render_docx
 from ledger.inspection.case_files.cases import inspecting_as
 from ledger.inspection.case_files.contents import CaseFile
 from ledger.inspection.case_files.reading import case_file
@@ -64,7 +64,7 @@ def report_page(request: Request, ledger: Asked, person: CaseReader, case: str) 
 def report_pdf(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen = ()) -> Response:
     """Return the report as PDF/A."""
     file = case_file(ledger, case, person)
-    body = printed(_paper(ledger, file, person, notes), file.as_of.recorded_at)
+    body = render_pdf(_paper(ledger, file, person, notes), file.as_of.recorded_at)
     return download(body, PDF, "bao-cao-kiem-tra.pdf", file.as_of)
 
 
@@ -72,7 +72,7 @@ def report_pdf(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen 
 def report_docx(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen = ()) -> Response:
     """Return the report as a Word file, in which the conclusion is written."""
     file = case_file(ledger, case, person)
-    body = written(_paper(ledger, file, person, notes))
+    body = render_docx(_paper(ledger, file, person, notes))
     return download(body, DOCX, "bao-cao-kiem-tra.docx", file.as_of)
 
 

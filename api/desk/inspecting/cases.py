@@ -145,7 +145,7 @@ def write(
             return _question_page(request, ledger, person, id, form)
         if form.text("_do") == "rewrite":
             return _case(request, ledger, person, id, CaseForm({**form.typed, "_do": "ask"}, {}))
-        _do(ledger, person, case.id, form)
+        _perform(ledger, person, case.id, form)
     except (Refused, Conflict, Invalid) as error:
         if form.text("_do") == "put":
             form = CaseForm({**form.typed, "_do": "ask"}, {})
@@ -154,7 +154,7 @@ def write(
     return RedirectResponse(f"/cases/{id}{anchor}", 303)
 
 
-def _do(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
+def _perform(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
     case_args, matter, once = (ledger, case, person), form.code("matter"), form.code("_once")
     match form.text("_do"):
         case "note":

@@ -7,7 +7,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, page_router
-from api.desk.file_flow import CHECK, FileFlow, Id, attached, upload_address
+from api.desk.file_flow import CHECK, FileFlow, Id, attachment_response, upload_address
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
@@ -22,7 +22,7 @@ from ledger.importing.summary_check import sample
 from ledger.importing.summary_check.awards import TypedAward, typed_award, typed_rules
 from ledger.importing.summary_check.checking import check_files, conclusion, extent
 from ledger.importing.summary_check.findings import CheckedSummary, notes_on
-from ledger.importing.summary_check.order import by_cluster, grouped, ranked
+from ledger.importing.summary_check.order import by_cluster, group_rows, rank_rows
 from ledger.importing.summary_check.sums import own_total
 from ledger.kernel.refusals import Invalid
 from ledger.ledger import Ledger
@@ -61,7 +61,7 @@ def lead(ledger: Asked, caller: By) -> Response:
 def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the page that takes a summary; with `template`, the sample."""
     if "template" in request.query_params:
-        return attached(sample.NAME, sample.sample())
+        return attachment_response(sample.NAME, sample.sample())
     return _upload_page(request, ledger, hat)
 
 
@@ -119,11 +119,11 @@ class CheckedFile(FileFlow):
         earlier = office_file(self.ledger, file.answers.get(_EARLIER, ""), file.by)
         self.files = [file, *filter(None, [earlier])]
         self.regulations = {
-            rules.id: rules.title for rules in self.ledger.regulations.offered()[::-1]
+            rules.id: rules.title for rules in self.ledger.regulations.adoptable()[::-1]
         }
-        self.typed = [award for n in range(_MOST_AWARDS) if (award := self._typed(n))]
+        self.typed = [award for n in range(_MOST_AWARDS) if (award := self._typed_award(n))]
         self.rules: Regulation | None = typed_rules(self.typed) if self.typed else None
-        issued_ids = (rules.code(1) for rules in self.ledger.regulations.issued()[::-1])
+        issued_ids = (rules.code(1) for rules in self.ledger.regulations.issued_regulations()[::-1])
         self.chosen = "" if self.typed else file.answers.get("regulation", next(issued_ids, ""))
         if self.chosen in self.regulations:
             self.rules = self.ledger.regulations.by_id(self.chosen)
@@ -144,7 +144,7 @@ class CheckedFile(FileFlow):
         self.remarks = [remark for result in self.results for remark in result.remarks]
         self.state = self.faults
 
-    def _typed(self, n: int) -> TypedAward | None:
+    def _typed_award(self, n: int) -> TypedAward | None:
         name, threshold, places = (self.file.answers.get(f"{part}-{n}", "") for part in _OF_AWARD)
         try:
             return typed_award(name, threshold, places) if threshold or places else None
@@ -158,7 +158,7 @@ class CheckedFile(FileFlow):
         rows = (row for result in self.results for row in result.summary.rows)
         names = [
             *dict.fromkeys(
-                name for row in rows for name in several(row.said("award"), AWARD_BEGINS)
+                name for row in rows for name in several(row.text_in("award"), AWARD_BEGINS)
             )
         ]
         groups, label = (ChoiceGroup("", self.regulations),), "Hoặc theo một quy định"
@@ -178,7 +178,7 @@ class CheckedFile(FileFlow):
         }
         return {name: entry for name, entry in notes.items() if entry[1]}
 
-    def drawn(self, _request: Request) -> Mapping[str, object]:
+    def template_context(self, _request: Request) -> Mapping[str, object]:
         """Return the conclusion, and the chart with the names of its rows and dots."""
         if not self.results:
             return {"conclusion": "Chưa soát được bảng này", "chart": None}
@@ -203,8 +203,8 @@ def _chart(summary: CheckedSummary, rules: Regulation) -> tuple[DotChart | None,
     scale = (
         summary.scale or Decimal(10) ** (max(totals.values(), default=Decimal(0)) * 5).adjusted()
     )
-    for index, rows in enumerate(grouped(totals, by_cluster)):
-        ranks = ranked(rows, totals)
+    for index, rows in enumerate(group_rows(totals, by_cluster)):
+        ranks = rank_rows(rows, totals)
         names[f"C{index}"] = rows[0].cluster or rows[0].table.sheet.name or "Cả bảng"
         names |= {f"U{index}-{row.number}": row.unit for row in rows}
         clusters[f"C{index}"] = [
@@ -214,4 +214,4 @@ def _chart(summary: CheckedSummary, rules: Regulation) -> tuple[DotChart | None,
             )
             for row, rank in ranks.items()
         ]  # fmt: skip
-    return dot_chart(clusters, rules, names, named=len(clusters) == 1), names
+    return dot_chart(clusters, rules, names, shows_names=len(clusters) == 1), names

@@ -38,7 +38,7 @@ _TO_SETTLE = frozenset({"SUM", "MAXIMUM", "TWICE"})
 @router.get(_PATH)
 def ask(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
     """Return the form, or with `preview` what its answers would record."""
-    return _Keeping(ledger, hat, id).shown(request, checks="preview" in request.query_params)
+    return _Keeping(ledger, hat, id).render_page(request, checks="preview" in request.query_params)
 
 
 @router.post(_PATH)
@@ -64,7 +64,7 @@ def _record_once(request: Request, ledger: Ledger, hat: Hat, id_: str, seen_mark
     with suppress(Unknown, Conflict):  # perhaps the first click was faster
         _Keeping(ledger, hat, id_).record(seen_mark, command)
     if not (events := already_recorded(ledger, hat.actor, command)):
-        return _Keeping(ledger, hat, id_).shown(request, checks=True, moved=True)
+        return _Keeping(ledger, hat, id_).render_page(request, checks=True, moved=True)
     streams = (event.stream.split("/") for event in events)
     pages = (f"/seasons/{parts[1]}" for parts in streams if parts[0] in _OF_SEASON)
     return RedirectResponse(address(next(pages, "/")), 303)
@@ -93,12 +93,12 @@ class _Keeping:
         if not self.unsettled:
             digest = sha256(file.content).hexdigest() if self.paper else None
             self.plan = SummarySeason(
-                ledger, hat.actor, flow.results[-1], said=file.answers, rules=flow.rules,
-                typed=flow.typed, file=digest,
+                ledger, hat.actor, flow.results[-1], answers=file.answers, rules=flow.rules,
+                typed_awards=flow.typed, file=digest,
             )  # fmt: skip
             self.paper = self.paper if self.plan.records else None  # a correction cites no new one
 
-    def shown(self, request: Request, *, checks: bool, moved: bool = False) -> Response:
+    def render_page(self, request: Request, *, checks: bool, moved: bool = False) -> Response:
         flow, plan = self.flow, self.plan
         fields = [*plan.fields.values()] if plan else []
         fields += [self.offer] if fields and as_paper(flow.file) else []

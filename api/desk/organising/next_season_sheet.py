@@ -11,7 +11,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.sharing_state import sharing_state
-from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, shared_or_new_form
 from api.desk.hats import Hat, Worn
 from api.pages.menu import NEXT_SEASON
 from api.pages.rendering import Page, render
@@ -21,7 +21,7 @@ from ledger.acts.steps import scopes_of
 from ledger.aggregates.criteria import Criterion
 from ledger.desk.drafts.forms import Form, Typed
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.fields import draw_fields, elsewhere, wrong_fields
 from ledger.desk.forms.filled import typed_from
 from ledger.desk.forms.form_fields import GIVEN, Filled, FormField
 from ledger.desk.forms.rows import APART
@@ -64,7 +64,7 @@ class CarriedTable(NamedTuple):
 @router.get(NEXT_SEASON)
 def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
     """Return the sheet with the draft that the people of the standing body share."""
-    form = begun(ledger, hat, ACT, {"season": season})
+    form = shared_or_new_form(ledger, hat, ACT, {"season": season})
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
@@ -95,9 +95,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
     has_review = ledger.regulations.by_id(regulation).scoring.review
     season_state = scope.season_state
     choices = Choices(ledger, hat.actor, action, form.place)
-    of_season = drawn(action.body, form_data, choices=choices, only=_OF_SEASON)
+    of_season = draw_fields(action.body, form_data, choices=choices, only=_OF_SEASON)
     besides = ("from_day", "document", "on") if has_review else ("document", "on")
-    fields = drawn(action.body, form_data, choices=choices, only=besides)
+    fields = draw_fields(action.body, form_data, choices=choices, only=besides)
     clusters = list(_rows(form_data, "clusters", "cluster", _clusters(coming)))
     tables = list(_tables(ledger, hat.actor, season, coming, clusters, form_data))
     all_fields = (*of_season, *fields, *(field for table in tables for field in table.rows))
@@ -190,7 +190,7 @@ def _tables(
                     "group": criteria_set.code(3),
                 }
                 choices = Choices(ledger, actor, ACTIONS["criteria.issue"], place)
-                rows = drawn(NextTable, table_data, name, choices, only=("criteria",))
+                rows = draw_fields(NextTable, table_data, name, choices, only=("criteria",))
             yield CarriedTable(*key, name, rows)
 
 

@@ -19,7 +19,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.file_flow import FileFlow, Id, asking_page, attached, expect_clerk
+from api.desk.file_flow import FileFlow, Id, asking_page, attachment_response, expect_clerk
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received, SentTable
@@ -36,7 +36,7 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
 from ledger.questions.supposing.foreseen_findings import findings_caused
 from ledger.tables import FileQuestion, FileTable
-from ledger.tables.answers import Answers, Preview, answered
+from ledger.tables.answers import Answers, Preview, parse_answers
 from ledger.tables.faults import questions_of
 from ledger.tables.files.limits import check_unpacked
 
@@ -92,9 +92,9 @@ def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
     expect_clerk(hat, f"«{SEASON_LOAD.says}»")
     name = request.query_params.get("template")
     if name == SEASON:
-        return attached(SEASON, SEASON_TO_FILL.encode(), "text/plain; charset=utf-8")
+        return attachment_response(SEASON, SEASON_TO_FILL.encode(), "text/plain; charset=utf-8")
     if layout := next((candidate for candidate in LAYOUTS if candidate.file == name), None):
-        return attached(f"{PurePath(layout.file).stem}.xlsx", to_fill(FileTable(layout)))
+        return attachment_response(f"{PurePath(layout.file).stem}.xlsx", to_fill(FileTable(layout)))
     return _page(request, ledger, hat)
 
 
@@ -106,7 +106,7 @@ def take(
     expect_clerk(hat, f"«{SEASON_LOAD.says}»")
     if sent.fault:
         return _page(request, ledger, hat, fault=sent.fault)
-    return SentTable({}, sent.names, sent.archive).kept(ledger, hat, ACT, {})
+    return SentTable({}, sent.names, sent.archive).store(ledger, hat, ACT, {})
 
 
 @router.get(_PATH + "/{id}")
@@ -161,7 +161,7 @@ class _SeasonFiles(FileFlow):
                 if file.name in self.seen.faulty_tables
             }
 
-    def drawn(self, _request: Request) -> Mapping[str, object]:
+    def template_context(self, _request: Request) -> Mapping[str, object]:
         ledger, outcome = self.ledger, self.seen.loaded
         coming = outcome.events if outcome and not outcome.again else ()
         return {
@@ -173,7 +173,7 @@ class _SeasonFiles(FileFlow):
         if self.faults:
             return self.shown(request)
         twin = recording_as_seen(self.ledger, self.seen.marks)
-        outcome = self._load(twin, answered(self.file.answers, Preview()))
+        outcome = self._load(twin, parse_answers(self.file.answers, Preview()))
         page = Page("Đã ghi vào sổ")
         names = names_now(self.ledger)
         return render(

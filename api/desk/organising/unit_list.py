@@ -62,7 +62,7 @@ def take(request: Request, ledger: Asked, hat: Worn, sent: Received) -> Response
         return asking_page(
             request, ledger, hat, UNITS, _TITLE, fault or "Chưa có năm thi đua.", season=season
         )
-    return sent.kept(ledger, hat, UNITS, {"season": season})
+    return sent.store(ledger, hat, UNITS, {"season": season})
 
 
 @router.get(_PATH + "/{id}")
@@ -106,7 +106,7 @@ class _UnitList(FileFlow):
                     FileFault("Tên văn bản", 0, "", bad.says, settings[name], bad.accepts)
                 )
         document, certificate = (papers.get(name, "") for name in ("document", "certificate"))
-        self.signed = signed_copy = next(iter(uploads.listed(ledger, self.holder)), None)
+        self.signed = signed_copy = next(iter(uploads.list_uploads(ledger, self.holder)), None)
         heads = [paper_head(sheet) for sheet in self.preview.sheets.values() if not sheet.hidden]
         lines = (
             head.document
@@ -159,7 +159,7 @@ class _UnitList(FileFlow):
             FormField("certificate", "line", certificate_label, value=terms.certificate),
         ]
 
-    def drawn(self, request: Request) -> Mapping[str, object]:
+    def template_context(self, request: Request) -> Mapping[str, object]:
         verdicts = signatures_of(
             self.ledger, [self.signed.sha256 if self.signed else None]
         ).values()
@@ -169,14 +169,15 @@ class _UnitList(FileFlow):
 
     def follow(self, request: Request, submission: Sent) -> Response:
         ledger, changes = self.ledger, self.changes
-        holder = forms.stored(ledger, self.holder)  # if its paper changes now, nothing is recorded
+        # If its paper changes now, nothing is recorded.
+        holder = forms.store_form(ledger, self.holder)
         if (
             changes.faults
             or not changes.changed
-            or self.signed != next(iter(uploads.listed(ledger, holder)), None)
+            or self.signed != next(iter(uploads.list_uploads(ledger, holder)), None)
         ):
             raise Conflict("danh sách đã khác lúc xem")
-        way = invitation_ways(request, ledger).chosen(dict(submission.typed).get("way", ""))
+        way = invitation_ways(request, ledger).inviting_for(dict(submission.typed).get("way", ""))
         writes = forms.recording(holder)
         if self.kept:
             writes.append(storing(self.kept.body, self.kept.kind))

@@ -30,7 +30,7 @@ from ledger.desk.drafts import forms, shared, uploads
 from ledger.desk.drafts.forms import Form
 from ledger.desk.forms.adoptions import regulations_named
 from ledger.desk.forms.choices import ChoiceGroup, Choices
-from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.fields import draw_fields, elsewhere, wrong_fields
 from ledger.desk.forms.form_fields import Filled, FormField
 from ledger.desk.regulation_drafts import short_way
 from ledger.desk.regulation_drafts.draft import KEEP, LEFT_OUT, PASTED, Draft
@@ -94,7 +94,7 @@ def _starts(request: Request, ledger: Ledger, hat: Hat, faults: Sequence[str] = 
     action_for(hat, ACT)
     drafts = [
         form
-        for form in shared.begun(ledger, hat.actor)
+        for form in shared.unfinished_drafts(ledger, hat.actor)
         if form.act == ACT and not is_taken(form.typed)
     ]
     return render(
@@ -106,7 +106,7 @@ def _starts(request: Request, ledger: Ledger, hat: Hat, faults: Sequence[str] = 
         examples=[from_text(text) for text in examples().values()],
         published=offered_regulations(ledger, request.app.state.published),
         ready=short_way.examples_for_office(ledger),
-        known=ledger.regulations.offered()[::-1],
+        known=ledger.regulations.adoptable()[::-1],
         titles=regulations_named(ledger),
         drafts=[(form, Filled(form.typed).value("paper.0.title")) for form in drafts],
         faults=faults,
@@ -201,7 +201,9 @@ def review(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # n
     form = _form(ledger, hat, id)
     if form.recorded is not None:
         return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
-    return draw(request, ledger, hat, form, Filled(form.typed, files=uploads.listed(ledger, form)))
+    return draw(
+        request, ledger, hat, form, Filled(form.typed, files=uploads.list_uploads(ledger, form))
+    )
 
 
 @router.post(f"/{{id}}/{_REVIEW}")
@@ -235,7 +237,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
     is_unwritten = bool(output.tables.get("paper", {}).get("unwritten"))
     hidden_fields |= {"document"} if is_unwritten else set()
     shown_fields = action.body.model_fields.keys() - hidden_fields - ONLY_TAKEN
-    fields = drawn(action.body, form_data, choices=choices, only=shown_fields)
+    fields = draw_fields(action.body, form_data, choices=choices, only=shown_fields)
     wrong = [
         (f"#{field.name}", f"{field.label}: {says}")
         for _, field in wrong_fields(fields)
@@ -256,7 +258,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
         written=output,
         is_unwritten=is_unwritten,
         is_short=bool(draft.value(short_way.SHORT)),
-        offered=short_way.offered(draft),
+        offered=short_way.missing_topics(draft),
         sections=summary(rules) if rules and output.is_read else (),
         left_out=sum(bool(draft.value(f"{row}.borrowed")) for row in {*cases} - {*output.cases}),
         fields=fields,
@@ -354,7 +356,7 @@ def _draw_topic(
     def field(prefix: str, entry: RuleEntry) -> FormField:
         name = f"{prefix}.{entry.name}"
         groups, hint = _choice_groups(draft, entry, draft.values(name)), entry.hint
-        if entry.at == CITATION.at and (wording := output.quoted(draft.value(name))):
+        if entry.at == CITATION.at and (wording := output.wording_of(draft.value(name))):
             hint = f"«{wording[:_QUOTED]}{'…' * (len(wording) > _QUOTED)}»"
         elif draft.value(name) in output.unquoted:
             hint = "Nguyên văn đã dán không có điều khoản này."

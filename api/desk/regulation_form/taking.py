@@ -12,7 +12,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.organising.regulations import other_digest
 from ledger.desk.drafts.forms import Form, Typed
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.fields import draw_fields, elsewhere, wrong_fields
 from ledger.desk.forms.form_fields import Filled
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
@@ -75,7 +75,7 @@ def draw_taking(
     action, report = ACTIONS[form.act], check(form_data.value("text"))
     choices = Choices(ledger, hat.actor, action, {})
     shown_fields = ASKED if len(choices.names("council")) > 1 else ASKED - {"council"}
-    fields = drawn(action.body, form_data, choices=choices, only=shown_fields)
+    fields = draw_fields(action.body, form_data, choices=choices, only=shown_fields)
     wrong = [(f"#{f.id}", f"{f.label}: {s}") for _, f in wrong_fields(fields) for s in f.faults]
     own_names = {
         body: name for body in BODIES if (name := form_data.value(f"own_names.{body.lower()}"))

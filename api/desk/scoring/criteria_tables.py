@@ -14,7 +14,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.sharing_state import sharing_state
-from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
+from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, shared_or_new_form
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
@@ -22,7 +22,7 @@ from ledger.aggregates.criteria import VIET_REWARDED, Criterion
 from ledger.desk.drafts.forms import Form, Typed, kept_until
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.days import overdue
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import Filled
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Code, typed_number, viet
@@ -61,7 +61,9 @@ def page(
     request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code, group: Code
 ) -> Response:
     """Return the sheet with the draft that the head and the deputy share."""
-    form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster, "group": group})
+    form = shared_or_new_form(
+        ledger, hat, ACT, {"season": season, "cluster": cluster, "group": group}
+    )
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
@@ -79,7 +81,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
     open_row = next((row for row in rows if f"{open_name}.".startswith(f"{row.name}.")), None)
     is_standing = hat.actor.role is Role.STANDING_BODY
     hidden_fields = {_TABLE} if is_standing else {_TABLE, "all_clusters"}
-    fields = drawn(body, form_data, choices=choices, only=body.model_fields.keys() - hidden_fields)
+    fields = draw_fields(
+        body, form_data, choices=choices, only=body.model_fields.keys() - hidden_fields
+    )
     return render(
         request,
         "desk/criteria.html",
@@ -91,8 +95,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
         source=criteria_source(ledger, season, cluster, group),
         rows=rows,
         filled=form_data,
-        lists={f.name: f.groups for f in drawn(Criterion, Filled(), choices=choices)},
-        folded=drawn(Criterion, form_data, f"{open_row.name}.", choices, only=_FOLDED)
+        lists={f.name: f.groups for f in draw_fields(Criterion, Filled(), choices=choices)},
+        folded=draw_fields(Criterion, form_data, f"{open_row.name}.", choices, only=_FOLDED)
         if open_row
         else (),
         rewarded=VIET_REWARDED,

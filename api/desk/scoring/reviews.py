@@ -15,7 +15,7 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.desk.forms.on_page import PAGES
 from api.desk.forms.sharing_state import sharing_state
-from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
+from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, shared_or_new_form
 from api.desk.hats import Hat, Worn
 from api.desk.scoring.typed_minutes import PATH, typing_page
 from api.pages.rendering import Page, render
@@ -24,7 +24,7 @@ from ledger.aggregates.scorecard import CardStage
 from ledger.desk.drafts import reissues
 from ledger.desk.drafts.forms import Form, Typed, kept_until
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import GIVEN, Filled
 from ledger.desk.forms.line_names import LineNames
 from ledger.kernel.actors import Role
@@ -59,7 +59,7 @@ class Change(NamedTuple):
 @router.get(PATH)
 def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
     """Return the sheet with the draft that the head and the deputy share."""
-    form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster})
+    form = shared_or_new_form(ledger, hat, ACT, {"season": season, "cluster": cluster})
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
@@ -81,7 +81,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
         [row.criterion.code for row in answer.rows],
     )
     rows = _rows_with_fields(answer, lines, form_data)
-    fields = {f.name: f for f in drawn(ACTIONS[ACT].body, form_data, choices=choices, only=_WHOLE)}
+    fields = {
+        f.name: f for f in draw_fields(ACTIONS[ACT].body, form_data, choices=choices, only=_WHOLE)
+    }
     return render(
         request,
         "desk/review.html",

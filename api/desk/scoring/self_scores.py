@@ -10,7 +10,7 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.desk.forms.beside_tables import LETTER, paper_of
 from api.desk.forms.sharing_state import sharing_state
-from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, shared_or_new_form
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from api.routes.workbooks import given_form
@@ -20,7 +20,7 @@ from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import Form, kept_until, with_values
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.days import DAY, overdue
-from ledger.desk.forms.fields import drawn, elsewhere
+from ledger.desk.forms.fields import draw_fields, elsewhere
 from ledger.desk.forms.form_fields import GIVEN, Filled, FormField, FormRow, every
 from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
 from ledger.kernel import patterns as re
@@ -61,7 +61,7 @@ class ScoredRow:
 @router.get(_PATH)
 def page(request: Request, ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
     """Return the sheet with the draft that the people of the unit share."""
-    form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
+    form = shared_or_new_form(ledger, hat, ACT, {"season": season, "unit": unit})
     if LETTER in (query := request.query_params):  # a waiting file is attached once it is cited
         paper = paper_of(hat, ACT)
         citation = {
@@ -77,9 +77,9 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, unit: Code) -
 @router.get(_PATH + ".xlsx")
 def as_workbook(ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
     """Return the sheet as a workbook, with what the unit's people have filled in so far."""
-    form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
+    form = shared_or_new_form(ledger, hat, ACT, {"season": season, "unit": unit})
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
-    drawn_now = drawn(
+    drawn_now = draw_fields(
         ACTIONS[ACT].body, _with_all_criteria(Filled(form.typed), choices), choices=choices
     )
     fields = {field.name: field for field in drawn_now}
@@ -105,7 +105,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
     action = ACTIONS[ACT]
     choices = Choices(ledger, hat.actor, action, form.place)
     form_data = _with_all_criteria(form_data, choices)
-    fields = {field.name: field for field in drawn(action.body, form_data, choices=choices)}
+    fields = {field.name: field for field in draw_fields(action.body, form_data, choices=choices)}
     names = names_in_season(ledger, season, None, None)
     rows = list(_rows(choices, fields, unit))
     lacking = [row.criterion.code for row in rows if _lacks_evidence(row)]
@@ -135,7 +135,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
         scale=summing.scale,
         done=sum(row.counted is not None for row in due_rows),
         of=len(due_rows),
-        presented=shared.presented(ledger, [form]).get(form.id),
+        presented=shared.ready_marks(ledger, [form]).get(form.id),
         kept_until=kept_until(ledger, form),
         **sharing_state(ledger, form),
     )
@@ -156,7 +156,7 @@ def correction_rows(ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> 
     ):
         return []
     form_data = _with_all_criteria(form_data, choices, "" if "unit" in form.place else unit)
-    fields = {field.name: field for field in drawn(action.body, form_data, choices=choices)}
+    fields = {field.name: field for field in draw_fields(action.body, form_data, choices=choices)}
     return [*_rows(choices, fields, unit)]
 
 
@@ -265,7 +265,7 @@ def _row_points(
         return None  # it depends on what the other units achieved
     try:
         points = Decimal(typed_points(values["points"])) if values.get("points") else None
-        return leaf.settled(criterion, points, Measured(unit, measurement, ()))[0]
+        return leaf.resolve_points(criterion, points, Measured(unit, measurement, ()))[0]
     except InvalidOperation, Refused:
         return None
 

@@ -12,7 +12,7 @@ from api.desk.file_flow import expect_clerk, upload_address
 from api.desk.forms.beside_tables import LETTER, letter_in
 from api.desk.forms.on_page import page_of
 from api.desk.forms.sent import SentForm
-from api.desk.forms.sheets import begun
+from api.desk.forms.sheets import shared_or_new_form
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
@@ -76,7 +76,7 @@ def take(
 ) -> Response:
     """Store the table and lead to its preview; or return it with all its errors."""
     expect_clerk(hat, "ghi thay cụm, khối")
-    form = begun(ledger, hat, ACT, {"season": season, "cluster": cluster})
+    form = shared_or_new_form(ledger, hat, ACT, {"season": season, "cluster": cluster})
     cells = {name: value.replace("\0", "").strip() for name, value in sent.typed}
     cards, faults = typed_cards(Choices(ledger, hat.actor, ACTIONS[ACT], form.place), cells)
     if not (cards or faults):
@@ -94,7 +94,7 @@ def take(
     )  # fmt: skip
     for letter in letter_in(ledger, hat, request.query_params):
         if stored_table := office_file(ledger, id_, hat.actor):  # it waits there as the signed copy
-            holder, field = forms.stored(ledger, stored_table.holder(ACT)), "source.upload"
+            holder, field = forms.store_form(ledger, stored_table.holder(ACT)), "source.upload"
             uploads.keep(ledger, holder, field, letter.name, letter.kind, letter.body)
     return RedirectResponse(upload_address(hat, ACT, f"/{id_}"), 303)
 

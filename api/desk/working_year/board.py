@@ -11,7 +11,7 @@ from api.asking import Asked, page_router
 from api.desk.forms.places import about
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import CutAsked, Page, render
-from api.pages.starting.awaited import awaited
+from api.pages.starting.awaited import awaited_papers
 from api.pages.starting.places import address_of, places
 from api.pages.starting.tasks import Task, agenda, of_duties, of_inquiries, of_objections, of_turns
 from ledger.acts.act import ACTIONS
@@ -50,8 +50,8 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
         ledger, (position for work in answer.others for position in work.reminded_by)
     )
     names = names_in_season(ledger, season, **cut._asdict())
-    drafts = shared.begun(ledger, hat.actor)
-    presentations = shared.presented(ledger, drafts)
+    drafts = shared.unfinished_drafts(ledger, hat.actor)
+    presentations = shared.ready_marks(ledger, drafts)
     ready = [
         form
         for form in drafts
@@ -67,7 +67,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
     if hat.actor.role in {Role.MEMBER, Role.HEAD} and cut == (None, None):
         tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)
     tasks += of_objections(ledger, hat.actor, season) if cut == (None, None) else ()
-    others = awaited(ledger, hat, season) if cut == (None, None) else {}
+    others = awaited_papers(ledger, hat, season) if cut == (None, None) else {}
     bygone = bygone_seasons(ledger, ledger.today()) - {season}
     tasks += _tasks_left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
     return render(

@@ -9,7 +9,7 @@ from api.asking import Asked, page_router
 from api.desk.forms.sent import SentForm, read_as
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.filled import as_typed
 from ledger.desk.forms.form_fields import Filled
 from ledger.desk.signing import letterheads
@@ -57,5 +57,5 @@ def _page(request: Request, ledger: Ledger, hat: Hat, office: str, filled: Fille
         names=names_now(ledger),
         office=office,
         stored=letterheads.letterhead(ledger, office),
-        fields=[replace(field, seldom=False) for field in drawn(OfficeSettings, filled)],
+        fields=[replace(field, seldom=False) for field in draw_fields(OfficeSettings, filled)],
     )

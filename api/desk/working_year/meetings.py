@@ -15,7 +15,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.sharing_state import sharing_state
-from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
+from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, shared_or_new_form
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
@@ -23,7 +23,7 @@ from ledger.aggregates.meeting import MeetingKind
 from ledger.desk.drafts.forms import SHARED_DAYS, Form, Typed
 from ledger.desk.forms.choices import ChoiceGroup, Choices
 from ledger.desk.forms.days import overdue
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import GIVEN, Filled, FormField, every
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import Code, viet_day
@@ -85,7 +85,7 @@ def conference(request: Request, ledger: Asked, hat: Worn, season: Code, cluster
 def _page(
     request: Request, ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]
 ) -> Response:
-    form = begun(ledger, hat, act, place)
+    form = shared_or_new_form(ledger, hat, act, place)
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 
@@ -99,7 +99,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
     choices = Choices(ledger, hat.actor, action, form.place)
     fields = {
         field.name: _adapt_field(field, answer)
-        for field in drawn(action.body, form_data, choices=choices)
+        for field in draw_fields(action.body, form_data, choices=choices)
     }
     came = sum(any(form_data.typed.get(f"attendance.{row.number}.came", ())) for row in rows)
     is_usual = kind == agreeing_meeting(choices.rules)

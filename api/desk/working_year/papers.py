@@ -24,12 +24,12 @@ from api.routes.papers import Format, folder_file, paper_file
 from ledger.acts.steps import present_scopes
 from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import Form, new_id
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import Filled, FormField
 from ledger.desk.signing import letterheads, paper_drafts, papers
 from ledger.desk.signing.paper_drafts import Drafted
 from ledger.desk.signing.papers import IssuedPaper
-from ledger.exports.documents.award_proposal import proposed
+from ledger.exports.documents.award_proposal import proposed_awards
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind, kinds_about
 from ledger.exports.documents.office import Particulars
@@ -85,13 +85,15 @@ def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: Cu
     drawing = papers.drawing(ledger, season, **cut._asdict())
     proceedings = _of_proceedings(drawing)
     labels = {
-        paper.about: drawing.named(paper) for paper in proceedings if paper.kind.trait.meeting
+        paper.about: drawing.subject_name(paper)
+        for paper in proceedings
+        if paper.kind.trait.meeting
     }
     labels = _names_with_disputes(dispute_rows, names) | {
         code: f"{label[:1].upper()}{label[1:]}" for code, label in labels.items()
     }
     issuers = {
-        paper.about: drawing.named(paper)
+        paper.about: drawing.subject_name(paper)
         for paper in proceedings
         if paper.kind.trait.about == "council"
     }
@@ -351,14 +353,14 @@ def _steps(
     return render(
         request,
         "desk/paper.html",
-        Page(f"{trait.viet}: {drawing.named(paper_request)}"),
+        Page(f"{trait.viet}: {drawing.subject_name(paper_request)}"),
         status=422 if form_data.faults else 200,
         hat=hat,
         names=names,
         season=season,
         wanted=paper_request,
         trait=trait,
-        about=drawing.named(paper_request),
+        about=drawing.subject_name(paper_request),
         office=office,
         issues=issues,
         from_form=form,
@@ -405,7 +407,7 @@ def _fields(paper_request: WantedPaper, form_data: Filled) -> tuple[FormField, .
     )
     return tuple(
         replace(field, seldom=False, required=False)
-        for field in drawn(Particulars, form_data)
+        for field in draw_fields(Particulars, form_data)
         if field.name not in left_out
     )
 
@@ -415,7 +417,7 @@ def _award_concerns(
 ) -> list[tuple[str, list[str]]]:
     """Return what the ledger holds against proposed awards, by unit: to be seen before signing."""
     against: dict[str, list[str]] = {}
-    for award in proposed(award_register(ledger, season, as_of=as_of, valid_on=valid_on)):
+    for award in proposed_awards(award_register(ledger, season, as_of=as_of, valid_on=valid_on)):
         against.setdefault(award.unit, []).extend(fault.says for fault in award.faults)
     for end in loose_ends(ledger, season, as_of=as_of, valid_on=valid_on) if against else ():
         if end.unit in against:

@@ -4,14 +4,14 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.on_page import PAGES, reopened
+from api.desk.forms.on_page import PAGES, reopen_form
 from api.desk.forms.sheets import action_for
 from api.desk.hats import Worn
 from api.pages.rendering import Page, called, clause_said, render
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import Filled
-from ledger.kernel.values import Code, counted, viet_day
+from ledger.kernel.values import Code, viet_day, viet_integer
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.plain_words import with_titles
@@ -31,14 +31,17 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
     names = names_in_season(ledger, season, None, None)
     answer = reminder_letter(ledger, season, cluster)
     rules = rules_at_hand(ledger, season)
-    form_data = reopened(ledger, hat, ACT, request)
+    form_data = reopen_form(ledger, hat, ACT, request)
 
     def describe(duty: Overdue) -> str:
         whom = (
             f", của {', '.join(called(unit, names) for unit in duty.units)}" if duty.units else ""
         )
         clause = f" ({clause_said(duty.clause, rules)})" if duty.clause else ""
-        return f"{duty.name}{whom}: hạn {viet_day(duty.due)}, quá {counted(duty.days)} ngày{clause}"
+        return (
+            f"{duty.name}{whom}: hạn {viet_day(duty.due)}, "
+            f"quá {viet_integer(duty.days)} ngày{clause}"
+        )
 
     duties_by_unit = [
         (called(unit, names), [describe(duty) for duty in duties])
@@ -59,7 +62,7 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
         owed=duties_by_unit,
         act=ACT,
         form_id=form_data.value("_form"),
-        fields=drawn(
+        fields=draw_fields(
             action.body,
             form_data if form_data.typed else Filled([("sent_on", viet_day(answer.on))]),
             choices=Choices(ledger, hat.actor, action, place),

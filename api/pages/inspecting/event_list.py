@@ -197,9 +197,8 @@ def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
     path = f"/seasons/{season}/events"
     caller = getattr(request.state, "caller", None)
     choices = _choices(ledger, season_info, names, caller.person if caller else "")
-    for name in (
-        choices.keys() & list_query.typed.keys()
-    ):  # a unit that left may be asked for all the same
+    # A unit that left may be asked for all the same.
+    for name in choices.keys() & list_query.typed.keys():
         choices[name].setdefault(
             list_query.typed[name], names.get(list_query.typed[name], list_query.typed[name])
         )

@@ -31,7 +31,7 @@ from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.persons import Seer
 from ledger.questions.organising.season_streams import season_of
-from ledger.questions.scoring.explanation import restated
+from ledger.questions.scoring.explanation import restated_criterion
 from ledger.rulebook.regulation import DEFAULT, Coverage, coverage, readings_of
 from ledger.rulebook.unitemised import rest_name
 
@@ -162,5 +162,5 @@ def _moves(facts: Event) -> Iterator[tuple[str, LineMovement]]:
     groups = {vars(figure)["criterion"] for figure in figures if vars(figure).get("covers")}
     for move in lines_set(facts):
         code = move.criterion
-        if move.before not in {None, move.after} and not restated(facts, code):
+        if move.before not in {None, move.after} and not restated_criterion(facts, code):
             yield rest_name(code) if code in groups else f"Tiêu chí {code}", move

@@ -87,10 +87,14 @@ def _field(kind: type[Value], name: str, value: object, names: Mapping[str, str]
     """Return the value of a field; `says` is a sentence of the ledger's own, with codes in it."""
     if name == "says":
         return DrawnValue("sentence", value)
-    return described(kind.model_fields[name], value, names)
+    return describe_value(kind.model_fields[name], value, names)
 
 
-def described(field: FieldInfo, value: Any, names: Mapping[str, str] = OPEN_NAMES) -> DrawnValue:  # noqa: ANN401, C901, PLR0911 — one row for each kind of value
+def describe_value(  # noqa: C901, PLR0911 — one row for each kind of value
+    field: FieldInfo,
+    value: Any,  # noqa: ANN401 — any stored value
+    names: Mapping[str, str] = OPEN_NAMES,
+) -> DrawnValue:
     """Return one value in the form in which templates draw it."""
     match value:
         case bool():
@@ -108,11 +112,11 @@ def described(field: FieldInfo, value: Any, names: Mapping[str, str] = OPEN_NAME
         case tuple() if value and all(type(v) is type(value[0]) for v in value):
             if isinstance(value[0], Value) and not isinstance(value[0], DocumentRef):
                 return DrawnValue("table", _grid(value, names))
-            return DrawnValue("list", tuple(described(field, v, names) for v in value))
+            return DrawnValue("list", tuple(describe_value(field, v, names) for v in value))
         case tuple():
-            return DrawnValue("list", tuple(described(field, v, names) for v in value))
+            return DrawnValue("list", tuple(describe_value(field, v, names) for v in value))
         case Enum():
-            return described(field, value.value)
+            return describe_value(field, value.value)
         case _:
             return _text(field, str(value), names)
 

@@ -31,7 +31,7 @@ def outcomes_page(
 ) -> Response:
     """Return the units whose outcome differs from that at a baseline, each with its causes."""
     outcomes = SeasonOutcomes(ledger, season, *cut, cluster or None)
-    moved_units = outcomes.moved(since)
+    moved_units = outcomes.moved_since(since)
     clusters = sorted({unit.history.cluster for unit in moved_units})
     is_long = len(clusters) > _CLUSTERS_AT_ONCE
     rows = [] if is_long else outcomes.rows(moved_units)

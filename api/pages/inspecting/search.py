@@ -18,7 +18,7 @@ from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.inspecting.document import EVENTS_SHOWN, document, file_citations
 from ledger.questions.inspecting.search import MOST_LETTERS, Hit, search
-from ledger.questions.inspecting.signatures import file_signatures, mistyped
+from ledger.questions.inspecting.signatures import describe_mismatch, file_signatures
 from ledger.questions.organising.body import body, terms_led
 from ledger.questions.organising.directory import directory, names_over_time
 from ledger.questions.organising.officials import official_called
@@ -142,7 +142,7 @@ def file_page(request: Request, ledger: Asked, sha256: ReadableFile) -> Response
         request,
         "file.html",
         Page("Chữ ký số của tệp"),
-        mistyped=mistyped,
+        mistyped=describe_mismatch,
         signed=file_signatures(ledger, sha256),
         cited=file_citations(ledger, [sha256], ledger.journal.head()[0]),
         names=names_over_time(ledger, None, None),

@@ -17,8 +17,8 @@ from ledger.exports.season_reports.rows import (
     DisagreementCourse,
     UnitYears,
 )
-from ledger.exports.season_reports.years import rounded
-from ledger.kernel.values import signed, viet
+from ledger.exports.season_reports.years import round_points
+from ledger.kernel.values import viet, viet_signed
 from ledger.questions.disagreements.ending import ENDINGS
 from ledger.rulebook.total_line import before_name
 
@@ -81,7 +81,7 @@ class Measure(NamedTuple):
         """Return a figure as it is printed."""
         if figure is None:
             return "—"
-        text = signed(figure) if self.change else viet(figure)
+        text = viet_signed(figure) if self.change else viet(figure)
         return text if self.scale else f"{text}\N{NO-BREAK SPACE}%"
 
     def tone(self, figure: Decimal | None) -> str:
@@ -215,7 +215,7 @@ class ReportCharts:
                 f"{before_name(row.criterion)}{row.criterion_name}",
                 self.loss(row),
                 [Mark("bar", "down", Decimal(0), round(share * 100 / shares[0], 2))],
-                signed(-row.average_lost),
+                viet_signed(-row.average_lost),
                 note=f"{short[row.cluster or '']} · ở {row.units_losing}/{row.units} đơn vị",
                 aside=f"/{brief(row.max)}" if row.max else "",
                 tone="down",
@@ -308,7 +308,7 @@ class ReportCharts:
 
 def mean_days(rows: Sequence[DisagreementCourse]) -> str:
     """Return the mean of the days of some disagreements."""
-    return brief(rounded(Decimal(sum(row.days for row in rows)) / len(rows)))
+    return brief(round_points(Decimal(sum(row.days for row in rows)) / len(rows)))
 
 
 def _ends[T](rows: Sequence[T], most: int) -> list[T]:

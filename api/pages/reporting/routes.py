@@ -66,7 +66,9 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
         for cluster, group in groupby(rows, attrgetter("cluster")):
             cluster_rows, key = [*group], ("report", season, table, cluster)
             source = cluster_rows, page, measure, basis.previous
-            parts.append(ledger.kept.cached(key, partial(caller, cluster_rows), source=source))
+            parts.append(
+                ledger.kept.cached_result(key, partial(caller, cluster_rows), source=source)
+            )
         return Markup().join(parts)
 
     return render(
@@ -78,7 +80,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
         season=season,
         previous=basis.previous,
         heading=heading(reports.whole, measure, reports.before),
-        unranked=basis.unranked(),
+        unranked=basis.unranked_count(),
         provisional=sum(row.provisional for row in reports.units),
         rescaled={row.previous_out_of for row in reports.units} - {None, measure.scale},
         by_cluster=by_cluster,

@@ -132,11 +132,11 @@ def dot_chart(
     rules: Regulation,
     names: Mapping[str, str],
     *,
-    named: bool = False,
+    shows_names: bool = False,
 ) -> DotChart | None:
     """Return the chart of the ranked units of some clusters; None if there is no such unit.
 
-    `named`: every dot has a line of its own and its name, not only those that fell.
+    `shows_names`: every dot has a line of its own and its name, not only those that fell.
     """
     ranked_rows = {code: [row for row in rows if row.rank] for code, rows in clusters.items()}
     scales = {row.out_of or SCALE for rows in ranked_rows.values() for row in rows}
@@ -154,7 +154,7 @@ def dot_chart(
     near = (limit.value for limit in limits if low - reach <= limit.value <= high + reach)
     axis = scale_of([low, high, *near], full_marks)
     assert axis is not None  # noqa: S101 — there are totals
-    frame = _Frame(axis, scale, (*limits,), close=len(clusters) > MANY, named=named)
+    frame = _Frame(axis, scale, (*limits,), close=len(clusters) > MANY, named=shows_names)
     dot_rows = [
         _row(code, (*rows,), tuple(names.get(row.unit, row.unit) for row in rows), frame)
         for code, rows in clusters.items()

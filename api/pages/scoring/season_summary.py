@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from api.pages.scoring.dots import brief
 from api.pages.short_names import short_names
-from ledger.kernel.values import counted, viet_count, viet_day
+from ledger.kernel.values import viet_count, viet_day, viet_integer
 from ledger.questions.awarding.award_register import AwardTold
 from ledger.questions.awarding.place_views import UNVERIFIED
 from ledger.questions.disagreements.dispute_list import DisputeRow
@@ -50,7 +50,7 @@ class Urgent(NamedTuple):
 
 def steps_of(rules: Regulation) -> list[ScoringStep]:
     """Return the steps that every card takes under a regulation."""
-    layers = layers_under(rules.scoring, reviewed=False)
+    layers = layers_under(rules.scoring, has_review=False)
     return [step for step in _STEPS if step.layer in layers]
 
 
@@ -62,7 +62,7 @@ def step_reached(
     return behind[0] if steps[-1] in behind else None  # a unit that sent nothing may have a result
 
 
-def awaited(step: ScoringStep, clusters: Sequence[ClusterOverview]) -> str:
+def awaited_words(step: ScoringStep, clusters: Sequence[ClusterOverview]) -> str:
     """Return the words for units that lack a step; after grants, no verification is awaited."""
     lacking = (cluster for cluster in clusters if len({*cluster.progress[step.layer]}) > 1)
     has_grants = any(row.granted for cluster in lacking for row in cluster.rows)
@@ -104,7 +104,7 @@ def heading(
     if closed:
         return f"Năm thi đua đã kết thúc; {total - verified_count} đơn vị chưa được thẩm định"
     if done_clusters:
-        rest = awaited(step, clusters) if step is steps[-1] else "đang chấm điểm"
+        rest = awaited_words(step, clusters) if step is steps[-1] else "đang chấm điểm"
         return (
             f"{_count_clusters(done_clusters).capitalize()} đã có kết quả; "
             f"{total - verified_count} đơn vị còn {rest}"
@@ -121,7 +121,7 @@ def _at_step(
         return f"{behind} trong {total} đơn vị {step.done}"
     if step is steps[0]:
         return f"{total} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"
-    lacks = awaited(step, clusters)
+    lacks = awaited_words(step, clusters)
     lacks = lacks if lacks == UNVERIFIED else f"đang {lacks}"
     return f"{total} đơn vị {steps[steps.index(step) - 1].done}, {lacks}"
 
@@ -131,7 +131,7 @@ def _count_clusters(clusters: Sequence[ClusterOverview]) -> str:
     return f"{viet_count(len(clusters))} {', '.join(kinds)}"
 
 
-def lapsed(awards: Sequence[AwardTold], names: Mapping[str, str]) -> Iterator[Urgent]:
+def lapsed_awards(awards: Sequence[AwardTold], names: Mapping[str, str]) -> Iterator[Urgent]:
     """Yield the awards that wait for a decision although their conditions are no longer met."""
     for award in awards:
         if award.lapsed and award.status != "GRANTED":  # a granted one is on the list of matters
@@ -181,7 +181,7 @@ def waiting(
         elif len(at_step) == 1:
             detail = names.get(at_step[0].cluster, "")
         path = f"/clusters/{at_step[0].cluster}/standings" if len(at_step) == 1 else "/units"
-        says = f"{left.total()} đơn vị {awaited(step, at_step)}"
+        says = f"{left.total()} đơn vị {awaited_words(step, at_step)}"
         yield Urgent(says, f"{detail}.", "Xem đơn vị", path)
 
 
@@ -192,7 +192,7 @@ def due(duties: Sequence[DutyOfMany], unrecorded_count: int = 0) -> Iterator[Urg
     ]:
         first = min(missing, key=lambda duty: duty.due)
         detail = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
-        count = counted(sum(len(duty.units) or 1 for duty in missing))
+        count = viet_integer(sum(len(duty.units) or 1 for duty in missing))
         yield Urgent(f"{count} việc quá hạn, chưa làm", detail, "Xem việc còn thiếu", "/duties")
     if coming := [duty for duty in duties if duty.lateness == "COMING"]:
         first = min(coming, key=lambda duty: duty.due)

@@ -21,7 +21,7 @@ from api.pages.scoring.dots import MANY, DotChart, dot_chart
 from api.pages.scoring.standings_table import StandingsTable
 from api.pages.scoring.units import raising
 from api.pages.starting.places import next_season_link
-from api.pages.watching import watched
+from api.pages.watching import shared_answer
 from ledger.inspection.scrutiny.matters import SeasonMatter, matters_said, season_matters
 from ledger.journal.journal import Cut
 from ledger.kernel.values import Code
@@ -72,7 +72,9 @@ def cut(
 def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return a season at a glance."""
     ask = partial(_glance, ledger, season, cut)
-    glance = watched(ledger, season, request.state.came, ask) if cut == (None, None) else ask()
+    glance = (
+        shared_answer(ledger, season, request.state.came, ask) if cut == (None, None) else ask()
+    )
     caller = getattr(request.state, "caller", None) if cut == (None, None) else None
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     return render(
@@ -100,7 +102,7 @@ def _drawn_once(ledger: Ledger, page: str, cut: PageCut, names: NamesView) -> Ca
     def part(key: Hashable, content: object, caller: Callable[[], str]) -> str:
         if cut != (None, None):
             return caller()
-        return ledger.kept.cached(("drawn", page, key), caller, source=(content, names))
+        return ledger.kept.cached_result(("drawn", page, key), caller, source=(content, names))
 
     return part
 
@@ -119,7 +121,7 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
     dispute_rows = disputes(ledger, season, as_of=position, valid_on=on).disputes
     waiting = () if answer.closed else summary.waiting(answer.clusters, steps, dispute_rows, names)
     room = max(summary.MOST_URGENT - len(matters), 1)
-    urgent = [*summary.lapsed(register.awards, names), *waiting][:room]
+    urgent = [*summary.lapsed_awards(register.awards, names), *waiting][:room]
     if len(urgent) < room and answer.clusters and not answer.closed:
         clusters = tuple(year.cluster.code(1) for year in years)
         due = summary.due(*duties_to_watch(reckoning, season, clusters, day, answer.ends_on))
@@ -151,7 +153,7 @@ def units_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> 
         steps=summary.steps_of(ledger.regulations.by_id(answer.regulation)),
         many=len(answer.clusters) > MANY,
         step_reached=summary.step_reached,
-        awaited=summary.awaited,
+        awaited=summary.awaited_words,
     )
 
 
@@ -179,7 +181,7 @@ def standings_page(
         answer=answer,
         names=names,
         heading=summary.cluster_heading(answer.rows, names),
-        chart=dot_chart({cluster: answer.rows}, rules, names, named=True),
+        chart=dot_chart({cluster: answer.rows}, rules, names, shows_names=True),
         once=_drawn_once(ledger, path, cut, names),
         table=table,
         graded=bool(rules.grades),

@@ -121,10 +121,10 @@ class StandingsTable:
         }
         if self.rules.grades:
             columns["Xếp loại"] = [
-                self._named(row.grade.says) if row.grade else None for row in rows
+                self._with_names(row.grade.says) if row.grade else None for row in rows
             ]
         if self.outcome_heading:
-            columns[self.outcome_heading] = [self._named(self.outcome(row)) for row in rows]
+            columns[self.outcome_heading] = [self._with_names(self.outcome(row)) for row in rows]
         if self.highest_heading:
             columns[self.highest_heading] = [
                 cell and cell.says + " (tạm tính)" * cell.is_marked_provisional
@@ -134,5 +134,5 @@ class StandingsTable:
             columns["Ghi chú"] = ["tổng điểm tạm tính" if row.lacking else None for row in rows]
         return Tab("Xếp hạng", [*map(TabColumn, columns)], zip(*columns.values(), strict=True))
 
-    def _named(self, text: str) -> str:
-        return for_officials(text, self.names, None, about=(self.answer.cluster,))
+    def _with_names(self, text: str) -> str:
+        return for_officials(text, self.names, None, context_codes=(self.answer.cluster,))

@@ -103,7 +103,7 @@ class UnitCourse(NamedTuple):
 def kept_for[T](ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
     """Return the result of `ask`, cached for a unit at the position of its scorecard."""
     cache_key = (key, card.season, card.unit, card.valid_on, ledger.today())
-    return ledger.kept.cached(cache_key, ask, at=card.as_of.position)
+    return ledger.kept.cached_result(cache_key, ask, at=card.as_of.position)
 
 
 def drawn_once(
@@ -121,7 +121,7 @@ def drawn_once(
     def part(name: str, caller: Callable[[], str]) -> str:
         if cut != (None, None):
             return caller()
-        return ledger.kept.cached(("drawn part", name, slot), caller, source=source)
+        return ledger.kept.cached_result(("drawn part", name, slot), caller, source=source)
 
     return part
 
@@ -145,7 +145,7 @@ def course_of(
         return kept_for(
             ledger, card, ("history", day),
             lambda: history_entries(
-                ledger, season, unit, Cut(position, day), read=page_data.history
+                ledger, season, unit, Cut(position, day), preloaded=page_data.history
             ),
         )  # fmt: skip
 

@@ -155,7 +155,7 @@ def scorecard_page(
         page_data = card_page(ledger, season, unit, **cut._asdict())
         course, position = course_of(ledger, page_data, cut), page_data.explained.as_of.position
         own_desk = _own_desk(request, ledger, page_data, course) if cut == (None, None) else None
-        result, matters = ledger.kept.cached(
+        result, matters = ledger.kept.cached_result(
             ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
             partial(_result_and_matters, ledger, page_data.explained, cut, inspects=inspects),
             at=position,
@@ -167,7 +167,9 @@ def scorecard_page(
     totals = _by_layer(card.totals)
     scoring = rules_at_hand(ledger, season, cut.valid_on).scoring
     layers = _layers(card, scoring)
-    table_lines = {line.criterion: shown(line, layers) for line in card.lines if not line.heading}
+    table_lines = {
+        line.criterion: line_for_table(line, layers) for line in card.lines if not line.heading
+    }
     table_lines |= as_stated(card.lines, table_lines, [*layers])
     page = _page_of("Phiếu chấm điểm", card, names, cut, "scorecard")
     linked_events = {
@@ -326,7 +328,7 @@ def _objecting(request: Request, ledger: Ledger, card: Explanation) -> str | Non
 
 def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:
     """Return the layers that a card's page shows: the regulation's, and any that has been used."""
-    exist = layers_under(scoring, reviewed=card.layer == "REVIEW")
+    exist = layers_under(scoring, has_review=card.layer == "REVIEW")
     if len(exist) == len(LAYER_FIELDS):
         return exist
     used_layers = {step.layer for line in card.lines for step in line.steps} - {"SELF"}
@@ -335,7 +337,7 @@ def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:
     }
 
 
-def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineShown:
+def line_for_table(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineShown:
     """Return a line with each layer's figure, the event that gave it, and the last reason."""
     cells: list[Cell] = []
     giver: int | None = None

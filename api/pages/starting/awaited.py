@@ -60,7 +60,7 @@ class Awaiting(NamedTuple):
     before_ledger: bool = False
 
 
-def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awaiting]]:
+def awaited_papers(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awaiting]]:
     """Return by cluster what a standing body can enter for others; under None what is of none."""
     if hat.actor.role is not Role.STANDING_BODY or hat.is_former:
         return {}
@@ -81,7 +81,7 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
             if cluster in by_cluster
         }
 
-    return ledger.kept.cached(("awaited", season, hat.actor, ledger.today()), ask)
+    return ledger.kept.cached_result(("awaited", season, hat.actor, ledger.today()), ask)
 
 
 def keeps_small_office(ledger: Ledger, hat: Hat, season: str) -> bool:
@@ -98,7 +98,7 @@ def papers_to_enter(
     """Return by cluster the papers that such a clerk awaits, then those that may come."""
     if not season or not keeps_small_office(ledger, hat, season):
         return {}
-    papers = {cluster: [*items] for cluster, items in awaited(ledger, hat, season).items()}
+    papers = {cluster: [*items] for cluster, items in awaited_papers(ledger, hat, season).items()}
     for paper in _occasional(ledger, hat, season):
         papers.setdefault(paper.cluster, []).append(paper)
     return papers
@@ -199,9 +199,8 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
                 yield from _debt(ledger, hat, season, body_name, turn, debt)
                 continue
             is_review = turn.act == "cluster.adjust"
-            if turn.voted or (
-                is_review and actor.role is Role.DEPUTY
-            ):  # the clerk's, or the head's
+            # The clerk's, or the head's.
+            if turn.voted or (is_review and actor.role is Role.DEPUTY):
                 continue
             fields = {"cluster": turn.cluster, **turn.asked}
             path = address(f"/seasons/{season}/disputes/{turn.dispute}/hearing")

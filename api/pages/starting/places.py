@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 from api.pages.hat import Hat
 from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
 from api.pages.rendering import address
-from api.pages.starting.awaited import Awaiting, awaited, papers_to_enter
+from api.pages.starting.awaited import Awaiting, awaited_papers, papers_to_enter
 from api.pages.starting.guide import TITLE as GUIDE
 from api.pages.starting.guide import guide_for
 from api.pages.starting.tasks import Task, of_duties, of_objections, of_turns, page_of_debt
@@ -109,7 +109,7 @@ def places(
             hat = Hat.at_work(ledger, actor, role.title, seasons_worked, season)
             rooms = (*hat.rooms, ("Việc khác", hat.acts))
             tasks = _tasks(ledger, place, hat)
-            others = awaited(ledger, hat, season) if season and not tasks else {}
+            others = awaited_papers(ledger, hat, season) if season and not tasks else {}
             count = sum(map(len, others.values()))
             papers = papers_to_enter(ledger, hat, season)
             place = place._replace(rooms=rooms, tasks=tasks, awaited=count, to_enter=papers)

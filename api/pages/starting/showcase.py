@@ -58,7 +58,7 @@ class Showcase(NamedTuple):
 
 def showcase(ledger: Ledger) -> Showcase | None:
     """Return what the first page shows; None while the council has decided on no card."""
-    return ledger.kept.cached(("showcase", ledger.today()), lambda: _showcase(ledger))
+    return ledger.kept.cached_result(("showcase", ledger.today()), lambda: _showcase(ledger))
 
 
 def _showcase(ledger: Ledger) -> Showcase | None:

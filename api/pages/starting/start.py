@@ -292,8 +292,8 @@ def _enter_as_chosen(request: Request, ledger: Ledger, person: str, target: str)
 def _waiting_forms(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[WaitingForm]:
     """Return the forms that are begun and not recorded: a person's own, and those they share."""
     hats = [role.actor(person) for role in roles]
-    forms = {form.id: (hat, form) for hat in hats for form in shared.begun(ledger, hat)}
-    marks = shared.presented(ledger, [form for _, form in forms.values()])
+    forms = {form.id: (hat, form) for hat in hats for form in shared.unfinished_drafts(ledger, hat)}
+    marks = shared.ready_marks(ledger, [form for _, form in forms.values()])
     several = len({season for role in roles for season in role.seasons}) > 1
     ready = {form: mark.at for form, mark in marks.items() if mark.person != person}
     return [

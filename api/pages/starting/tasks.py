@@ -15,8 +15,8 @@ from ledger.desk.forms.next_steps import duty_step
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet_count
 from ledger.ledger import Ledger
-from ledger.questions.inspecting.entries import contested
-from ledger.questions.inspecting.inquiries import unanswered
+from ledger.questions.inspecting.entries import contested_entries
+from ledger.questions.inspecting.inquiries import unanswered_inquiries
 from ledger.questions.organising.directory import season_in_words
 from ledger.questions.organising.present_roles import STALE
 from ledger.questions.owed.terms import Debt
@@ -93,7 +93,7 @@ class Agenda(NamedTuple):
 
 
 def agenda(
-    tasks: Sequence[Task], on: date, presented: int = 0, bygone: Collection[str] = ()
+    tasks: Sequence[Task], on: date, presented_count: int = 0, bygone: Collection[str] = ()
 ) -> Agenda:
     """Return tasks ranked: late or due soon, then without a day, then the others.
 
@@ -122,12 +122,12 @@ def agenda(
     stale = [task for task in tasks if is_stale(task) and not keys_of([task]) & waiting]
     in_order = [*sorted([*dated_tasks, *dayless], key=rank), *sorted(stale, key=rank)]
     now = [task for task in in_order if not is_bygone(task)]
-    live, room = [task for task in now if not is_stale(task)], max(FIRST - presented, 0)
+    live, room = [task for task in now if not is_stale(task)], max(FIRST - presented_count, 0)
     over = dict.fromkeys(task.season for task in tasks if is_bygone(task))
     left = [
         (season, [t for t in in_order if t.season == season and is_bygone(t)]) for season in over
     ]
-    return Agenda(live[:room], live[room:], now[len(live) :], presented, left)
+    return Agenda(live[:room], live[room:], now[len(live) :], presented_count, left)
 
 
 def of_turns(turns: Iterable[tuple[Turn, str]], season: str, today: date) -> list[Task]:
@@ -159,7 +159,7 @@ def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:
     """Return the questions of inspectors that a unit has not answered, as a unit or as a head."""
     head, member = (Hat(Actor(person=person, body=unit, role=r)) for r in (Role.HEAD, Role.MEMBER))
     tasks = []
-    for inquiry in unanswered(ledger, unit):
+    for inquiry in unanswered_inquiries(ledger, unit):
         season, position = inquiry.season, inquiry.position
         if not allows(ledger, member.actor, "inquiry.answer", {"season": season, "unit": unit}):
             continue
@@ -183,7 +183,7 @@ def of_objections(ledger: Ledger, actor: Actor, season: str) -> list[Task]:
     if actor.role is not Role.STANDING_BODY:
         return []
     tasks = []
-    for event in contested(ledger):
+    for event in contested_entries(ledger):
         if event.by.body != actor.body:
             continue
         if named_by_stream(event.stream).get("season", season) != season:

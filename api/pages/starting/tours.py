@@ -198,7 +198,7 @@ def cast_for(ledger: Ledger, name: str, person: str) -> Cast | None:
                 return tour.cast(ledger, role.actor(person), role)
         return None
 
-    return ledger.kept.cached(("tour", name, person, today), ask)
+    return ledger.kept.cached_result(("tour", name, person, today), ask)
 
 
 def steps_of(name: str, cast: Cast) -> tuple[TourStep, ...]:

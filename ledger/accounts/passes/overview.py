@@ -36,7 +36,7 @@ class ListedPass(Value):
     """Whether it has lost its role or account."""
 
 
-def listed(ledger: Ledger, *, by: Actor) -> list[ListedPass]:
+def list_passes(ledger: Ledger, *, by: Actor) -> list[ListedPass]:
     """Return every pass, the latest first. NotAllowed: the person is no administrator."""
     require(ledger, "Xem các khóa đọc số liệu", None, (ADMIN,), by, ledger.today(), Scope())
     return _rows(ledger)

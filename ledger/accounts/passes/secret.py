@@ -97,14 +97,14 @@ def issue_acting(
     return NewPass(receipt.events[0].facts, secret)
 
 
-def admitted(
+def authenticate_pass(
     ledger: Ledger, secret: str, *, reading: bool, acting: bool
 ) -> Recorded[PassIssued] | None:
     """Return the valid pass with this secret, if its kind is accepted, and note its use."""
     if not _SECRET.fullmatch(secret):
         return None
     today = ledger.today()
-    valid = ledger.kept.cached(
+    valid = ledger.kept.cached_result(
         ("valid passes", today),
         lambda: {r.facts.pass_sha256: r for r in passes_of(ledger).valid(today)},
     )

@@ -13,7 +13,7 @@ from ledger.acts.act import PRIVATE, Desk, act
 from ledger.acts.administering.administrators import keep_administrator
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.account import Accounts
-from ledger.journal.beside.accounts import IssuerAccount, erased, kept
+from ledger.journal.beside.accounts import IssuerAccount, account_upsert, accounts_deletion
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.fields import Called
@@ -63,7 +63,7 @@ def link(
         desk.faults.add(Refused(says, field="account"))
     new = IssuerAccount.new(identity_issuer, account, person)
     linking = Act(Accounts, STREAM.format(person=person), lambda accounts: accounts.link(new.mark))
-    return desk.record([linking], beside=[kept(new)])
+    return desk.record([linking], beside=[account_upsert(new)])
 
 
 @act(
@@ -96,4 +96,4 @@ def unlinking(
     """Return the decision that unlinks a person's accounts, and the rows written with it."""
     marks = [account.mark for account in accounts]
     stream = STREAM.format(person=person)
-    return [Act(Accounts, stream, lambda state: state.unlink(marks))], [erased(accounts)]
+    return [Act(Accounts, stream, lambda state: state.unlink(marks))], [accounts_deletion(accounts)]

@@ -8,7 +8,7 @@ from datetime import date, timedelta
 from typing import Any, NamedTuple
 
 from ledger.acts.act import Desk
-from ledger.acts.scoring.recomputing import imagined
+from ledger.acts.scoring.recomputing import preview_events
 from ledger.aggregates.account import Accounts
 from ledger.aggregates.role_binding import Held, RoleBinding
 from ledger.journal.journal import Act
@@ -46,7 +46,7 @@ def keep_administrator(
         **journal.below(Accounts.stream_prefix()),
     }
     new_histories = dict(histories)
-    for event in imagined(desk, [change, *also]):
+    for event in preview_events(desk, [change, *also]):
         new_histories[event.stream] = (*new_histories.get(event.stream, ()), event)
     before, after = _terms(histories), _terms(new_histories)
     if day := _first_lost(before, after, today):

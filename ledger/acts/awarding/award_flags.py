@@ -8,7 +8,7 @@ from itertools import groupby
 from typing import Any, NamedTuple, cast
 
 from ledger.acts.context import ActContext
-from ledger.acts.scoring.recomputing import imagined, may_move, versions, with_events
+from ledger.acts.scoring.recomputing import may_move, preview_events, versions, with_events
 from ledger.aggregates.award import Award, AwardDecided, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
 from ledger.aggregates.award.award import Decision, needs_review
@@ -32,7 +32,7 @@ from ledger.questions.awarding.award_grounds import (
     case_without,
     corrected_total,
     facts_after,
-    relied,
+    verdict_to_record,
 )
 from ledger.questions.awarding.lowering import Lowering, lowering
 from ledger.rulebook.placing import omitted_awards
@@ -93,7 +93,7 @@ def step_verdict(
 
     def without(events: Sequence[AnyRecorded]) -> Relied:
         unit_case = case_without(histories, award, on, events)
-        return relied(
+        return verdict_to_record(
             unit_case, level, award, desk.ledger.regulations.by_id(unit_case.regulation), higher
         )
 
@@ -154,7 +154,9 @@ def verdict_now(
     histories = histories_about(desk, season, unit)
     award = award or desk.ledger.state(Award, season, unit)
     unit_case = case_of(season, unit, histories, desk.mandate.on)
-    verdict = relied(unit_case, level, award, desk.ledger.regulations.by_id(unit_case.regulation))
+    verdict = verdict_to_record(
+        unit_case, level, award, desk.ledger.regulations.by_id(unit_case.regulation)
+    )
     return verdict, {**versions(histories), award.stream: award.version}
 
 
@@ -173,7 +175,7 @@ def flags_on_late_grants(
         return Act(Award, grant.stream, lambda award: partial(flag, award), on=min(days_of(cause)))
 
     if any(verdict.cause for verdict in verdicts.values()):
-        for index, event in enumerate(imagined(desk, acts)):
+        for index, event in enumerate(preview_events(desk, acts)):
             _, now, cause, _ = verdicts[Award.part(event.stream, "unit"), event.facts.level]
             if cause and type(event.facts) is AwardDecided and event.facts.outcome == "GRANTED":
                 yield deciding(index, event, cause, now)
@@ -194,7 +196,7 @@ def flags_after(
         return flags, reliance
     of_acts = desk.ledger.journal.histories([act.stream for act in acts])
     reliance = versions(of_acts) | reliance
-    new_events = imagined(desk, acts)
+    new_events = preview_events(desk, acts)
     # Lines that a void recomputes have earlier days, but an award is in doubt only from the void.
     voids = {event.position for event in new_events if isinstance(event.facts, EnteredInError)}
     recomputed_streams = {
@@ -266,12 +268,12 @@ def _flags(
             award.stream, [*history, *(r for r in new_events if r.stream == award.stream)]
         )
         for level in (level for level in award.decisions if level in rules.rank):
-            verdict, higher = relied(now, level, award, rules), None
+            verdict, higher = verdict_to_record(now, level, award, rules), None
             grant = new_award.decisions.get(level)
             if _falls_below(level, verdict) and (
                 demotion := _lowering(desk, award, level, after, read_versions, rules)
             ):
-                verdict = relied(now, level, award, rules, higher := demotion.higher)
+                verdict = verdict_to_record(now, level, award, rules, higher := demotion.higher)
             grant_verdict = _as_corrected(new_award, grant, card, verdict) if grant else None
             is_first = grant and not (grant.moved or level in flagged_levels)
             if (
@@ -281,7 +283,7 @@ def _flags(
             ):
                 continue  # it is no worse than it was granted, and no flag is left to close
             if award.granted(level) and verdict.differs(
-                relied(old_case, level, award, rules, higher)
+                verdict_to_record(old_case, level, award, rules, higher)
             ):
                 flagged_levels.add(level)
                 flag = _flag(award.stream, level, cause, (grant_verdict, verdict), because, rules)

@@ -15,7 +15,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.combined import Combined
 from ledger.acts.days import must_not_precede
 from ledger.acts.faults import of_part
-from ledger.acts.lookups import named_in_words, new, registered, registered_units
+from ledger.acts.lookups import named_in_words, new, registered_units, require_registered
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.organising.new_codes import NewCodes
@@ -334,7 +334,7 @@ def _register_own_organisation(
     name = row.organisation_name or as_recorded(usual)
     code = codes.of(row.organisation_name or usual)
     assumed_fields = None if is_stated else ("from_day",)
-    registered(desk, [manager], "managed_by", "body")
+    require_registered(desk, [manager], "managed_by", "body")
     desk.on(PartyOrganisation, code).decide(
         new(
             lambda state: state.register(
@@ -550,7 +550,7 @@ def _evaluator(
     None means unknown or irrelevant: an office's custom regulation requires at most that the rater
     is a party committee. Adds a validation error if `stated_kind` contradicts the registers.
     """
-    registered(desk, [body], "rated_by_body", "body")
+    require_registered(desk, [body], "rated_by_body", "body")
     rules = desk.scope.rules
     if body is None:
         return stated_kind if rules.is_shipped else None

@@ -103,7 +103,7 @@ def falls_with(position: int, records: Records) -> dict[str, list[int]]:
     return positions
 
 
-def missed(
+def catch_up_acts(
     desk: Desk,
     code: str,
     records: Records,

@@ -115,7 +115,7 @@ def clearing_titles(council: str, person: str) -> Write:
     return _UNTITLE, (council, person)
 
 
-def touched(ledger: Ledger, person: str, name: str) -> Iterator[str]:
+def erasure_effects(ledger: Ledger, person: str, name: str) -> Iterator[str]:
     """Yield in Vietnamese what erasing a person's name changes at the desk, without the name."""
     rows = ledger.rows(_NAMING, {"person": person, "name": name})
     offices = names_now(ledger)

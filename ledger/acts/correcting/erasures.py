@@ -59,9 +59,8 @@ def order_erasure(
     desk.faults.once(map(str, positions), field="positions")
     ledger, on = desk.ledger, desk.mandate.on
     streams = sorted({r.stream for r in with_copies(ledger, positions)})
-    read_versions = versions(
-        ledger.journal.histories(streams)
-    )  # an act may be copying them, so look again
+    # An act may be copying them, so look again.
+    read_versions = versions(ledger.journal.histories(streams))
     copies = [r for r in with_copies(ledger, positions) if r.position not in positions]
     own_copies = [r.position for r in copies if scope_of(ledger, r, on).council in {None, council}]
     positions = (*positions, *own_copies)

@@ -7,7 +7,7 @@ from typing import Annotated, NamedTuple
 
 from ledger.acts.act import Desk, act
 from ledger.acts.administering.administrators import keep_administrator
-from ledger.acts.awarding.shared_cases import case_meant, falls_with, missed, records_of
+from ledger.acts.awarding.shared_cases import case_meant, catch_up_acts, falls_with, records_of
 from ledger.acts.correcting.depending import depending
 from ledger.acts.correcting.falling import Along, Falling, falling, obstacles, usual_along
 from ledger.acts.correcting.replaying import (
@@ -22,7 +22,7 @@ from ledger.acts.needed import Reason
 from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN_OF_ROLES, COUNCIL, RECORDER, REGISTRY
 from ledger.acts.scope import is_author, scope_of, taken_away
-from ledger.acts.scoring.recomputing import imagined, versions
+from ledger.acts.scoring.recomputing import preview_events, versions
 from ledger.aggregates.award import AwardDecided, AwardReviewFlagged
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import (
@@ -356,7 +356,7 @@ def _with_shared_cases(
         for stream, copies in falls_with(target.position, records).items():
             positions[stream] = [*dict.fromkeys([*positions.get(stream, ()), *copies])]
         of_case = {stream: positions[stream] for stream in positions if stream in records}
-        cases.acts.extend(missed(desk, code, records, of_case, reason))
+        cases.acts.extend(catch_up_acts(desk, code, records, of_case, reason))
         cases.relies_on.update(versions(records))
         handled_cases |= {(stream, code) for stream in records}
     return cases
@@ -425,7 +425,7 @@ def in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]
     if not (acts := [command for command in acts if Cluster.owns(command.stream)]):
         return {}
     histories = desk.ledger.journal.below(Cluster.stream_prefix())
-    new_events = imagined(desk, acts)
+    new_events = preview_events(desk, acts)
     histories = {command.stream: () for command in acts} | histories
     after = {
         stream: Cluster.folded(stream, [*history, *(r for r in new_events if r.stream == stream)])
@@ -451,7 +451,10 @@ def _require_not_adopted(
 ) -> dict[str, int]:
     """Return the versions of all seasons. Refused: one would be left under a void regulation."""
     stream, seasons = declaration.stream, desk.states_below(Season, Season.stream_prefix())
-    history = (*desk.ledger.journal.histories([stream])[stream], *imagined(desk, [declaration]))
+    history = (
+        *desk.ledger.journal.histories([stream])[stream],
+        *preview_events(desk, [declaration]),
+    )
     adopting = [s.name for s in desk.ledger.regulations.adopting(code) if s.stream not in positions]
     if adopting and not IssuedRegulation.folded(stream, history).issued:
         raise Refused(

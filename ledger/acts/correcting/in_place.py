@@ -42,13 +42,13 @@ from ledger.acts.correcting.replaying import (
     differing,
     is_near,
     mark_kept,
-    renumbered,
-    reproduced,
+    renumber,
+    reproduce,
     stood_before,
     valid_from,
 )
 from ledger.acts.correcting.requests import acts_that_record, leading
-from ledger.acts.correcting.sizes import resized
+from ledger.acts.correcting.sizes import describe_resizing
 from ledger.acts.correcting.stated_points import notice_of, restatements
 from ledger.acts.days import overrules
 from ledger.acts.policy import holds_role, require
@@ -164,7 +164,7 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
     past = Past(ledger)
     for lead in (events[0], target):  # a decision on a disagreement also sets lines, for one
         purposes = {
-            _purpose(other) for other in reproduced(lead, past)[1] if other.subject != lead.subject
+            _purpose(other) for other in reproduce(lead, past)[1] if other.subject != lead.subject
         }
         together = [
             other
@@ -294,7 +294,7 @@ def correct(
         )
     faults = Faults()
     if action not in acts_that_record(wrong):
-        raise Refused(f"«{action.says}» không ghi việc {said(first)}", field="corrects")
+        raise Refused(f"«{action.says}» không ghi việc {describe_step(first)}", field="corrects")
     faults.basis(corrects.reason, "sửa sai phải nêu lý do", path=("corrects", "reason"))
 
     wrong_positions = {r.position for r in wrong}
@@ -466,7 +466,7 @@ class Rewriting:
             if old and not overrides and self._is_unreviewed(old):
                 self._rejudged.add(old.position)
             overrides = {**overrides, **mark_kept(old, event)}
-            facts = renumbered(event.facts, numbers).model_copy(update=overrides)
+            facts = renumber(event.facts, numbers).model_copy(update=overrides)
             envelope = {
                 "position": numbers[event.position],
                 "causation": numbers.get(event.causation or 0),
@@ -496,7 +496,9 @@ class Rewriting:
             if not self._meets_the_lock(recorded) and Scorecard.owns(recorded.stream):
                 below_the_lock(self._desk, recorded)
         if self._is_locked and left:
-            raise Refused(f"phiếu đã khóa; muốn bỏ {said(left[0])} thì chọn «Việc này không hề có»")
+            raise Refused(
+                f"phiếu đã khóa; muốn bỏ {describe_step(left[0])} thì chọn «Việc này không hề có»"
+            )
         if not self._mended:
             raise Refused("nội dung không khác gì lần đã ghi; hãy sửa chỗ ghi nhầm")
         for old in (r for r in wrong if r.subject not in {new.subject for new in right}):
@@ -558,7 +560,7 @@ class Rewriting:
         cause, self._last = self._last, None
         if cause is None:
             return
-        for card, due in self._due():
+        for card, due in self._lines_due():
             unit = named_by_stream(cause.stream).get("unit")
             facts = decision(card, due, 0, None if unit == card.code(2) else unit)(cause.position)
             corrects = self._in_place(None, cause).model_copy(
@@ -623,7 +625,7 @@ class Rewriting:
 
         def deciding(facts: Event) -> Callable[[Chronicle], Callable[[int], Event]]:
             return lambda _: (
-                lambda first: renumbered(facts, {p: first + n for p, n in offsets.items()})
+                lambda first: renumber(facts, {p: first + n for p, n in offsets.items()})
             )
 
         for event in self.new:
@@ -652,13 +654,16 @@ class Rewriting:
         """Replay a later event and return its new data; None if it would no longer be recorded."""
         old: Event = step.facts
         if old.nature == "DERIVED":
-            return self._derived(step)
+            return self._replay_derived(step)
         keep_size = bool(self._keep_size) and is_single_adjustment(self._desk.ledger, step)
         try:
             facts = decided_again(step, self._present, self._past, keep_size=keep_size)
         except LedgerError as refusal:
             advice = TO_THE_COUNCIL if old.nature == "DECISION" else "Hãy sửa hoặc bỏ việc đó trước"
-            says = f"sửa như vậy thì việc {said(step)} không còn ghi được: {refusal.says}. {advice}"
+            says = (
+                f"sửa như vậy thì việc {describe_step(step)} "
+                f"không còn ghi được: {refusal.says}. {advice}"
+            )
             english = (
                 f"After this correction, the later event {step.position} of {step.on} could no "
                 "longer be recorded. "
@@ -680,7 +685,7 @@ class Rewriting:
             ownership = "là quyết định" if old.nature == "DECISION" else f"do {step.by.body} tự ghi"
             raise Refused(
                 both(
-                    f"sửa như vậy sẽ làm đổi {said(step)}, "
+                    f"sửa như vậy sẽ làm đổi {describe_step(step)}, "
                     f"mà việc đó {ownership}. {TO_THE_COUNCIL}",
                     f"This correction would change the later event {step.position} of {step.on}, "
                     f"which is a decision or another body's entry. {_ASK_THE_COUNCIL}",
@@ -692,8 +697,8 @@ class Rewriting:
         if moves_points and isinstance(old, Move) and isinstance(facts, Move):
             unit = Scorecard.part(step.stream, "unit")
             stood = stood_before(step, self._present)
-            if change := resized(old, facts, stood):
-                self.notices.append(f"{unit}: việc {said(step)} {change}")
+            if change := describe_resizing(old, facts, stood):
+                self.notices.append(f"{unit}: việc {describe_step(step)} {change}")
         return facts
 
     def _meets_the_lock(self, event: AnyRecorded) -> bool:
@@ -707,13 +712,13 @@ class Rewriting:
                 _must_go_by_the_paper(self._desk, wrong, right)
         return self._is_locked
 
-    def _derived(self, step: AnyRecorded) -> Event | None:
+    def _replay_derived(self, step: AnyRecorded) -> Event | None:
         """Return the new data of a derived event, or None if it no longer arises."""
         facts = step.facts
         if isinstance(facts, _COMPUTED) and self._comparing:
             dues = (
                 (card, due)
-                for card, due in self._due(step.stream)
+                for card, due in self._lines_due(step.stream)
                 if due.criterion == facts.criterion
             )
             return next(
@@ -730,7 +735,7 @@ class Rewriting:
         lost_positions = {r.position for r in self.void if r.stream == step.stream} - remaining
         return facts if lost_positions.isdisjoint(positions_named(facts)) else None
 
-    def _due(self, only: str = "") -> Iterator[tuple[Scorecard, RecomputedFigure]]:
+    def _lines_due(self, only: str = "") -> Iterator[tuple[Scorecard, RecomputedFigure]]:
         """Yield the lines to compute again, of one card or of all that are compared."""
         desk = replace(self._desk, ledger=self._past.ledger)
         sets = {desk.state(Scorecard, only).criteria} if only else self._comparing
@@ -744,7 +749,7 @@ class Rewriting:
         if any(_is_read_after(step, old) for old in (*self.void, *self.new)):
             return True
         void = {r.position: 0 for r in self.void}
-        return step.causation in void or bool(renumbered(step.facts, void) != step.facts)
+        return step.causation in void or bool(renumber(step.facts, void) != step.facts)
 
     def _drop(self, step: AnyRecorded) -> None:
         self._rewrite(step)
@@ -761,9 +766,8 @@ class Rewriting:
         card = Scorecard.folded(stream, past.rewritten[stream]) if Scorecard.owns(stream) else None
         if card and card.compares and card.criteria not in self._comparing:
             self._comparing.add(card.criteria)
-            criteria_events = (
-                past.history(card.criteria) or past.read[card.criteria]
-            )  # all may be void
+            # All may be void.
+            criteria_events = past.history(card.criteria) or past.read[card.criteria]
             self.near |= borne_on(self._desk.ledger, criteria_events[0])
 
     def _in_place(self, old: AnyRecorded | None, place: AnyRecorded) -> InPlace:
@@ -871,7 +875,7 @@ def _must_be_unused(ledger: Ledger, old: AnyRecorded, wrong: Steps) -> None:
     fallout = falling(ledger, old.position, "DEPENDENT")
     for position in sorted(fallout.along.keys() - {r.position for r in wrong})[:1]:
         says = (
-            f"việc {said(fallout.events[position])} dựa vào lần ghi này. "
+            f"việc {describe_step(fallout.events[position])} dựa vào lần ghi này. "
             "Hãy sửa hoặc bỏ việc đó trước"
         )
         raise Refused(says)
@@ -883,6 +887,6 @@ def _figures(facts: Event, names: Sequence[str]) -> list[Decimal]:
     return [value for *_, value in values_in(only) if isinstance(value, Decimal)]
 
 
-def said(step: AnyRecorded) -> str:
+def describe_step(step: AnyRecorded) -> str:
     """Return how a refusal or a notice names a step."""
     return f"«{step.facts.words()}» ngày {viet_day(step.on)} (sự kiện số {step.position})"

@@ -53,7 +53,7 @@ _SEARCHED: dict[tuple[str, int], bool | None] = {}
 def remaining(ledger: Ledger, council: str, person: str, names: Sequence[str]) -> Iterator[str]:
     """Yield in Vietnamese the events and files that keep any of some names, without the names."""
     with ledger.glancing() as connection:
-        likely = connection.execute(_IN_EVENTS, (_likely(names),)).fetchall()
+        likely = connection.execute(_IN_EVENTS, (_rough_pattern(names),)).fetchall()
         files = [file for (file,) in connection.execute(_FILES, (person,))]
     events = [
         (position, is_erasable)
@@ -97,7 +97,7 @@ def _has_any_name(ledger: Ledger, text: str, names: Sequence[str]) -> bool:
     return any(names_in(ledger, text, name) for name in names)
 
 
-def _likely(names: Sequence[str]) -> str:
+def _rough_pattern(names: Sequence[str]) -> str:
     """Return a pattern that every spelling of the names matches, and little else.
 
     It spares most texts the exact rule, which is slow.
@@ -114,7 +114,7 @@ def _search(ledger: Ledger, files: Sequence[str], names: Sequence[str]) -> dict[
     """Return which files have a name; those for which there was no time are left out."""
     key = hash(tuple(names))
     until = monotonic() + _SECONDS
-    likely = _likely(names)
+    likely = _rough_pattern(names)
     if len(_SEARCHED) > _MOST_CACHED:
         _SEARCHED.clear()
     while monotonic() < until and (new := [f for f in files if (f, key) not in _SEARCHED]):

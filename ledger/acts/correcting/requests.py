@@ -13,7 +13,7 @@ from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.scope import named_by_stream, scope_of
-from ledger.acts.scoring.cited_numbers import numbered
+from ledger.acts.scoring.cited_numbers import documents_numbered
 from ledger.aggregates.award import AwardBallotRecorded, AwardNominated, StandardsFound
 from ledger.aggregates.cluster import MemberLeft
 from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
@@ -109,9 +109,8 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
     request.setdefault(
         "units", tuple(dict.fromkeys(values["unit"] for values in event_fields if "unit" in values))
     )
-    if (
-        "meeting" in event_fields[0]
-    ):  # an act that named none must not get the one that a form proposes
+    # An act that named none must not get the one that a form proposes.
+    if "meeting" in event_fields[0]:
         request.setdefault("meeting", None)
     request["continuing"] = tuple(
         _request_fields(event)["code"] for event in events if isinstance(event.facts, Divided)
@@ -339,7 +338,7 @@ def _reprimand_fields(events: Sequence[AnyRecorded]) -> Known:
                 number
                 for document in own_papers
                 for number in numbers_cited(document.printed)
-                if [document] == numbered(number)
+                if [document] == documents_numbered(number)
             ]
             return {"cited_numbers": "; ".join(numbers) or None}
     return {}
@@ -376,9 +375,8 @@ def _best_fitting_rows(row_type: type[BaseModel], event_fields: Sequence[Known])
     required_fields = {
         name for name, field in row_type.model_fields.items() if field.is_required()
     } - {"seen"}
-    required_fields |= row_type.model_fields.keys() & {
-        "unsettled"
-    }  # naming a unit does not agree its card
+    # Naming a unit does not agree its card.
+    required_fields |= row_type.model_fields.keys() & {"unsettled"}
     fitting = [fields for fields in event_fields if required_fields <= fields.keys()]
     overlaps = [len(row_type.model_fields.keys() & fields.keys()) for fields in fitting]
     return [fields for fields, n in zip(fitting, overlaps, strict=True) if n == max(overlaps)]

@@ -14,7 +14,9 @@ from ledger.kernel.values import viet
 from ledger.rulebook.leaf import NOTHING
 
 
-def shifted(card: Scorecard, criterion: str, before: Decimal, size: Decimal) -> dict[str, Any]:
+def shift_figures(
+    card: Scorecard, criterion: str, before: Decimal, size: Decimal
+) -> dict[str, Any]:
     """Return the figures of a step that moves a line by some points, as far as its range allows."""
     return {"before": before, "after": _clamp(card, criterion, before + size)}
 
@@ -54,7 +56,7 @@ def to_return(reversal: ReprimandReversed, held_then: Decimal, held_now: Decimal
     return held_now + size - held_then if size >= held_then else min(size, held_now)
 
 
-def resized(old: Move, new: Move, stood: Decimal | None) -> str | None:
+def describe_resizing(old: Move, new: Move, stood: Decimal | None) -> str | None:
     """Describe in Vietnamese how a replayed change of points differs; None if it does not.
 
     `stood` is the points that the valid events before it had left.

@@ -40,7 +40,7 @@ def correct_name(
         Chronicle, stream, lambda c: c.correct_name(position, name, reason=reason)
     )
     before, regulations = receipt.events[0].facts.before, desk.ledger.regulations
-    rulebooks = [regulations.by_id(state.code(1)) for state in regulations.issued()]
+    rulebooks = [regulations.by_id(state.code(1)) for state in regulations.issued_regulations()]
     replaced_ids = {rules.replaces for rules in rulebooks}
     notices = (
         f"«{rules.title}» vẫn viết «{before}»; muốn sửa cả ở đó thì ban hành bản thay thế"

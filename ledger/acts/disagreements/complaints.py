@@ -7,7 +7,7 @@ authority that settles it records the steps, or the standing body does so for it
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import new, registered, registered_units
+from ledger.acts.lookups import new, registered_units, require_registered
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import CITY, DISTRICT, MEMBER, STANDING_BODY, UNIT, standing_body
@@ -201,7 +201,7 @@ def hold_dialogue(
     content: Discussed | None = None,
 ) -> Receipt:
     """Record a dialogue with its minutes."""
-    registered(desk, present, "present")
+    require_registered(desk, present, "present")
     return desk.on(Complaint, season, complaint).decide(
         lambda state: state.hold_dialogue(
             held_on=held_on or desk.mandate.on, minutes=minutes, present=present, content=content
@@ -256,7 +256,7 @@ def send(
     document: Document | None = None,
 ) -> Receipt:
     """Send the decision."""
-    registered(desk, addressees, "addressees")
+    require_registered(desk, addressees, "addressees")
     return desk.on(Complaint, season, complaint).decide(
         lambda c: c.send(addressees, document=document)
     )

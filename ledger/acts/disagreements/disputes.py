@@ -21,11 +21,11 @@ from ledger.acts.combined import Combined
 from ledger.acts.faults import at_places
 from ledger.acts.judging import would_record
 from ledger.acts.lookups import (
-    after_what,
     meeting_named,
     new,
     of_cluster,
-    registered,
+    require_not_before,
+    require_registered,
     with_groups,
 )
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason, Seen
@@ -126,7 +126,7 @@ from ledger.projections.criteria import with_group
 from ledger.projections.history import units_of
 from ledger.questions.disagreements.dispute_list import arose_on
 from ledger.questions.disagreements.disputed import only_fact, outside_fact
-from ledger.questions.disagreements.hearing import papers, prepared, procedure_heard
+from ledger.questions.disagreements.hearing import papers, prepare_hearing, procedure_heard
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.remedies import (
     DisputeRemedy,
@@ -234,7 +234,7 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
         if is_about_points and isinstance(event.facts, SelfScoreSubmitted)
     ][:1]
     for earlier in (*submissions, *_disputed_event(desk, season, card, disputed)):
-        after_what(desk, earlier)
+        require_not_before(desk, earlier)
     if criterion is not None and not (criterion == TOTAL_LINE and card.leaves):
         _must_be_scored(desk, season, card, unit, criterion, kind)
     if claimed is not None and abs(claimed) > card.scale.top:
@@ -687,7 +687,7 @@ def escalate(
         if cluster
         else None
     )
-    hearing = prepared(stream, journal.histories, findings)
+    hearing = prepare_hearing(stream, journal.histories, findings)
 
     def decision(state: Dispute) -> Sequence[Decision]:
         escalation = state.escalate(
@@ -737,7 +737,7 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     A vote with no session, no quorum or missing members is still recorded, and shown as such. So is
     a vote with no `motion`, but the decision cannot then be checked against it.
     """
-    registered(desk, (v.unit for v in votes), "votes")
+    require_registered(desk, (v.unit for v in votes), "votes")
     current = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
     meeting_state = _session(desk, season, meeting, current)
     units = (
@@ -987,7 +987,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     """
     cluster_units = of_cluster(desk, (line.unit for line in effects), "effects")
     of_cluster(desk, [chosen] if chosen else [], "chosen")
-    registered(desk, voters_from, "voters_from")
+    require_registered(desk, voters_from, "voters_from")
     current = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
     session = _session(desk, season, meeting, current)
     effects = tuple(_with_seen(desk, season, line) for line in effects)
@@ -1314,7 +1314,7 @@ def notify(
     document: Document | None = None,
 ) -> Receipt:
     """Record that the cluster's members were notified of the council's decision on a dispute."""
-    registered(desk, addressees, "addressees")
+    require_registered(desk, addressees, "addressees")
     return desk.on(Dispute, season, dispute).decide(
         lambda d: d.notify_decision(addressees, document=document)
     )

@@ -11,7 +11,7 @@ from pydantic import Field
 
 from ledger.acts.act import Desk, act
 from ledger.acts.faults import named_by
-from ledger.acts.lookups import new, once_each, unused, with_namesakes
+from ledger.acts.lookups import new, once_each, require_unused_code, with_namesakes
 from ledger.acts.needed import Paper
 from ledger.acts.offering import Offering
 from ledger.acts.policy import require
@@ -73,7 +73,7 @@ def establish(
                 name, kind=kind, council=council, from_day=from_day, document=document
             )
         ),
-        relies_on=unused(desk, "cluster", code),
+        relies_on=require_unused_code(desk, "cluster", code),
     )
     return with_namesakes(desk, receipt)
 

@@ -16,17 +16,17 @@ from ledger.acts.administering.administrators import keep_administrator
 from ledger.acts.correcting.erased_names import (
     clearing_titles,
     earlier_names,
+    erasure_effects,
     mail_addresses,
     marking_fields,
     names_in,
-    touched,
 )
 from ledger.acts.correcting.remaining_names import remaining
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.name_register import ERASED, NameRegister
-from ledger.journal.beside.names import StoredName, named, titled
+from ledger.journal.beside.names import StoredName, name_upsert, title_upsert
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.fields import NEW_CODE, Called
@@ -90,7 +90,7 @@ def name_person(
             )
         ],
         relies_on=version,
-        beside=[named(council, person, name)],
+        beside=[name_upsert(council, person, name)],
     )
 
 
@@ -132,7 +132,7 @@ def erase_person(
         has_name = text and any(names_in(desk.ledger, text, name) for name in names)
         desk.faults.check(not has_name, "không được nêu chính tên phải xóa", field=field)
     mentions = chain(
-        *(touched(desk.ledger, person, name) for name in names),
+        *(erasure_effects(desk.ledger, person, name) for name in names),
         remaining(desk.ledger, council, person, [*names, *mail_addresses(desk.ledger, person)]),
     )
     notices = tuple(dict.fromkeys(mentions)) if names else ()
@@ -156,7 +156,7 @@ def erase_person(
         beside=[
             marking_fields(council, person),
             clearing_titles(council, person),
-            named(council, person, None),
+            name_upsert(council, person, None),
             *unlink_writes,
         ],
     )
@@ -188,7 +188,7 @@ def naming(desk: Desk, council: str, persons: Sequence[NamedMember]) -> Naming:
             desk.faults.check(person.name in {None, stored_name.name}, says, path=path)
         if stored_name is None or person.title not in {None, stored_name.title}:
             writes.append(
-                titled(
+                title_upsert(
                     council,
                     person.member,
                     stored_name.name if stored_name else person.name,

@@ -4,7 +4,7 @@ from typing import Annotated
 
 from ledger.acts.act import Desk, act
 from ledger.acts.administering.administrators import keep_administrator
-from ledger.acts.lookups import registered
+from ledger.acts.lookups import require_registered
 from ledger.acts.offering import Offering
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.role_binding import ALSO_OF_UNITS, BodyOfRole, RoleBinding, RoleOfPerson
@@ -41,7 +41,7 @@ def grant(
     kinds: dict[Role, tuple[str, ...]] = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}
     kinds |= dict.fromkeys(ALSO_OF_UNITS, ("body", "council", "unit"))
     if role not in {Role.HEAD, Role.DEPUTY}:  # these the decision itself refuses
-        registered(desk, [body], "body", *kinds.get(role, ("body", "council")))
+        require_registered(desk, [body], "body", *kinds.get(role, ("body", "council")))
     return desk.on(RoleBinding, person).decide(
         lambda r: r.grant(body, role, from_day=from_day, to_day=to_day, document=document)
     )

@@ -5,7 +5,13 @@ from datetime import date
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import new, registered, registered_units, unused, with_namesakes
+from ledger.acts.lookups import (
+    new,
+    registered_units,
+    require_registered,
+    require_unused_code,
+    with_namesakes,
+)
 from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.offering import Offering
 from ledger.acts.organising.clusters import EndsMemberships, record_with_departures
@@ -74,7 +80,7 @@ def establish_council(
     """Record a further council; the first comes with the ledger itself."""
     return desk.on(Council, code).decide(
         new(lambda c: c.establish(name, level=level, from_day=from_day, document=document)),
-        relies_on=unused(desk, "council", code),
+        relies_on=require_unused_code(desk, "council", code),
     )
 
 
@@ -98,7 +104,7 @@ def name_standing_body(
     document: Document | None = None,
 ) -> Receipt:
     """Make a body, or a unit such as the district's office, the council's standing body."""
-    registered(desk, [body], "body", "body", "unit")
+    require_registered(desk, [body], "body", "body", "unit")
     return desk.on(Council, council).decide(
         lambda c: c.name_standing_body(body, from_day=from_day, to_day=to_day, document=document)
     )
@@ -166,12 +172,12 @@ def register_body(
 ) -> Receipt:
     """Register a body under a new code."""
     if under is not None:
-        registered(desk, [under], "under", "body")
+        require_registered(desk, [under], "under", "body")
     return desk.on(Body, code).decide(
         new(
             lambda b: b.register(name, kind=kind, from_day=from_day, under=under, document=document)
         ),
-        relies_on=unused(desk, "body", code),
+        relies_on=require_unused_code(desk, "body", code),
     )
 
 
@@ -216,7 +222,7 @@ def dissolve_body(
     document: Paper = None,
 ) -> Receipt:
     """Dissolve a body, naming its successors."""
-    registered(desk, successors, "successors", "body")
+    require_registered(desk, successors, "successors", "body")
     return desk.on(Body, body).decide(
         lambda b: b.dissolve(to_day=to_day, successors=successors, document=document)
     )
@@ -299,7 +305,7 @@ def register_unit(
                 name, kind=kind, from_day=from_day, organisation=organisation, document=document
             )
         ),
-        relies_on=unused(desk, "unit", code),
+        relies_on=require_unused_code(desk, "unit", code),
     )
     return with_namesakes(desk, receipt)
 
@@ -378,7 +384,7 @@ def register_organisation(
     document: Document | None = None,
 ) -> Receipt:
     """Register a party organisation; `managed_by` is the committee that rates it."""
-    registered(desk, [managed_by], "managed_by", "body")
+    require_registered(desk, [managed_by], "managed_by", "body")
     return desk.on(PartyOrganisation, code).decide(
         new(lambda o: o.register(name, managed_by=managed_by, from_day=from_day, document=document))
     )

@@ -85,7 +85,7 @@ def issue(
         raise Refused(wrong[0], field="text")
     if document is None and rules.paper and rules.paper.unwritten:
         document = NO_PAPER
-    regulations = {state.code(1): state for state in desk.ledger.regulations.issued()}
+    regulations = {state.code(1): state for state in desk.ledger.regulations.issued_regulations()}
     notices = [*newer_law(rules)]
     if taken_from and rules.replaces and rules.replaces not in SHIPPED:
         rules = rules.model_copy(update={"replaces": _in_place_of(rules, regulations)})

@@ -18,7 +18,13 @@ from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.faults import named_by
-from ledger.acts.lookups import new, registered, registered_units, unused, with_namesakes
+from ledger.acts.lookups import (
+    new,
+    registered_units,
+    require_registered,
+    require_unused_code,
+    with_namesakes,
+)
 from ledger.acts.needed import Paper
 from ledger.acts.offering import Offering
 from ledger.acts.organising.clusters import EndsMemberships, record_with_departures
@@ -145,10 +151,10 @@ def reorganise_bodies(
     starts = {n.code: _beginning_body(n, to_day + ONE_DAY, paper) for n in new}
     _check_sides(desk, transfers, [n.code for n in new], continuing, None)
     existing_codes = [c for c in _transfer_codes(transfers) if c not in starts]
-    registered(
+    require_registered(
         desk, existing_codes, "transfers", "body", places=_first_indexes(transfers, existing_codes)
     )
-    registered(desk, [None if n.under in starts else n.under for n in new], "new", "body")
+    require_registered(desk, [None if n.under in starts else n.under for n in new], "new", "body")
     acts, relies_on = _acts(desk, Body, "body", transfers, to_day, starts, continuing, paper)
     return desk.record(acts, relies_on=relies_on)
 
@@ -240,7 +246,7 @@ def _acts[S: Unit | Body](
     relies_on: dict[str, int] = {}
     for index, code in enumerate(starts):
         with desk.faults.at("new", index):
-            relies_on.update(unused(desk, noun, code))
+            relies_on.update(require_unused_code(desk, noun, code))
     desk.faults.refuse()
 
     def decision(code: str) -> Callable[[S], list[Event]]:

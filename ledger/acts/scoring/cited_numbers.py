@@ -43,7 +43,7 @@ CitedNumbers = Annotated[
 ]
 
 
-def numbered(numbers: str | None) -> list[DocumentRef]:
+def documents_numbered(numbers: str | None) -> list[DocumentRef]:
     """Return a reference to each document that some numbers cite."""
     return [DocumentRef(printed=f"Văn bản số {n}") for n in numbers_cited(numbers or "")]
 

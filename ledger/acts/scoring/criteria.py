@@ -8,7 +8,7 @@ from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.combined import Combined
-from ledger.acts.lookups import of_cluster, registered, rules
+from ledger.acts.lookups import of_cluster, require_registered, rules
 from ledger.acts.needed import NeededWhen, Reason
 from ledger.acts.offering import HEADS, Offering
 from ledger.acts.rights import DELEGATED, HEAD
@@ -315,7 +315,7 @@ def _issues(desk: Desk, stream: str) -> dict[int, AnyRecorded]:
 def _check_scorers(desk: Desk, criteria: TableRows) -> None:
     scorers = [None if c.scored_by in SCORERS else c.scored_by for c in criteria]
     kinds = ("body",) if desk.scope.rules.is_shipped else ("body", "unit")
-    registered(desk, scorers, "criteria", *kinds, under=clause_about("criteria.scale"))
+    require_registered(desk, scorers, "criteria", *kinds, under=clause_about("criteria.scale"))
 
 
 def _issue(
@@ -360,7 +360,7 @@ def _issue(
             field="units",
         )
         faults.refuse()
-        return event, *criteria_set.carried(event, exemptions)
+        return event, *criteria_set.carry_over_exemptions(event, exemptions)
 
     receipt = desk.decide(
         CriteriaSet,

@@ -57,27 +57,27 @@ class Compared(NamedTuple):
     cards: dict[str, Scorecard]
     units: frozenset[str]
 
-    def achieved(self) -> dict[str, dict[str, Achieved]]:
+    def achievements(self) -> dict[str, dict[str, Achieved]]:
         """Return what the compared units achieved, by criterion and unit."""
         by_criterion: dict[str, dict[str, Achieved]] = {}
         for unit, card in self.cards.items():
             if unit in self.units:
-                for criterion, standing in card.achieved().items():
+                for criterion, standing in card.achievements().items():
                     by_criterion.setdefault(criterion, {})[unit] = standing
         return by_criterion
 
     def due(self) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
         """Yield each line that is not as computed, with its card after the lines before it."""
-        achievements = self.achieved()
+        achievements = self.achievements()
         for unit in sorted(self.units & self.cards.keys()):
             card = self.cards[unit]
-            for due in card.recomputed(_without(achievements, unit)):
+            for due in card.outdated_figures(_without(achievements, unit)):
                 yield card, due
                 card = card.with_recomputed(due)
 
     def others_of(self, unit: str) -> dict[str, Others]:
         """Return what the compared units except one achieved, by criterion."""
-        return _without(self.achieved(), unit)
+        return _without(self.achievements(), unit)
 
 
 def others_of(
@@ -95,7 +95,7 @@ def others_together(
     """Return what all units achieved, once several acts on their cards are recorded."""
     histories, _ = _read_histories(desk, season, criteria)
     return _comparison_from(
-        criteria, with_events(histories, imagined(desk, acts)), _season(desk, season)
+        criteria, with_events(histories, preview_events(desk, acts)), _season(desk, season)
     )
 
 
@@ -122,7 +122,7 @@ def lines_after(
     sets = dict.fromkeys([*criteria, *_comparing(cards)])
     if not sets and not any(act.kind is Chronicle and act.stream in cards for act in acts):
         return Recomputed()
-    new_events = imagined(desk, acts)
+    new_events = preview_events(desk, acts)
     if not any(map(may_move, new_events)):
         return Recomputed()
     sets |= dict.fromkeys(_comparing(with_events(cards, new_events)))
@@ -159,9 +159,9 @@ def _recompute(
     year = _season(desk, season)
     if opening := [r for r in new_events if r.stream == year.stream and not year.ends_on]:
         year = Season.folded(year.stream, opening)
-    before = _comparison_from(criteria, histories, year).achieved()
+    before = _comparison_from(criteria, histories, year).achievements()
     will_be = _comparison_from(criteria, with_events(histories, new_events), year)
-    after = will_be.achieved()
+    after = will_be.achievements()
     decisions: dict[str, list[Decision]] = {}
     days: dict[str, date] = {}
     for card, due in will_be.due():
@@ -266,10 +266,10 @@ def _comparison_from(criteria: str, histories: Histories, year: Season) -> Compa
     stream = Cluster.stream_id(criteria.split("/")[2])
     cluster = Cluster.folded(stream, histories[stream])
     cards = [Scorecard.folded(s, h) for s, h in histories.items() if s != stream and h]
-    return compared(criteria, cards, cluster, year.ends_on)
+    return comparison_of(criteria, cards, cluster, year.ends_on)
 
 
-def compared(
+def comparison_of(
     criteria: str, cards: Iterable[Scorecard], cluster: Cluster, last: date | None
 ) -> Compared:
     """Return the cards under a criteria set and the compared units: members on the last day.
@@ -316,6 +316,6 @@ def versions(histories: Histories) -> dict[str, int]:
     return {stream: len(history) for stream, history in histories.items()}
 
 
-def imagined(desk: ActContext, acts: Sequence[Act[Any]]) -> list[AnyRecorded]:
+def preview_events(desk: ActContext, acts: Sequence[Act[Any]]) -> list[AnyRecorded]:
     """Return the events that the acts would record, with the positions that they would get."""
     return would_record(desk.ledger.journal, acts, desk.mandate)

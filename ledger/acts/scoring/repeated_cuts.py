@@ -12,7 +12,7 @@ from functools import partial
 from typing import Annotated, NamedTuple
 
 from ledger.acts.act import Desk
-from ledger.acts.scoring.cited_numbers import numbered
+from ledger.acts.scoring.cited_numbers import documents_numbered
 from ledger.acts.scoring.determining import Cited
 from ledger.acts.scoring.reprimand_papers import REPRIMANDS
 from ledger.aggregates.reprimand import ReprimandBatch
@@ -105,7 +105,7 @@ class PointCut(NamedTuple):
         if not self.is_stated:
             return self.names(reprimand)
         return place in self.places or any(
-            cites(document, reprimand) for document in numbered(self.cited_numbers)
+            cites(document, reprimand) for document in documents_numbered(self.cited_numbers)
         )
 
     def is_undone_by(self, rise: LineMovement) -> bool:
@@ -184,7 +184,7 @@ def _as_cut(event: Event, line: LineMovement) -> PointCut | None:
         case ReprimandApplied():
             return cut(places=[(event.reprimand, event.reprimand_code)])
         case CriterionScored() | CriterionAdjusted():
-            numbers = (d.printed for d in event.documents if [d] == numbered(d.printed))
+            numbers = (d.printed for d in event.documents if [d] == documents_numbered(d.printed))
             return cut(event.reason, event.documents, "; ".join(numbers))
         case CouncilScoreDetermined():
             places = [(paper.batch, paper.code) for paper in event.reprimands]

@@ -16,7 +16,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.journal import Receipt
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Faults, OutOfRange, Refused
 from ledger.kernel.values import viet, viet_day
@@ -25,7 +25,7 @@ from ledger.projections.reprimand_account import (
     Accounts,
     accounts,
     self_deducted,
-    unattributed,
+    unattributed_points,
 )
 from ledger.rulebook.leaf import NOTHING
 
@@ -37,7 +37,7 @@ def check_application(
     amount, code = application.amount, application.criterion
     if amount is None:
         return
-    if application.included and amount > (room := unattributed(card, code, others)):
+    if application.included and amount > (room := unattributed_points(card, code, others)):
         says = both(
             f"tiêu chí {code} chỉ có {viet(room)} điểm đã trừ mà chưa thuộc văn bản nào, "
             f"nên không thể đã trừ {viet(amount)} điểm theo văn bản này",
@@ -90,7 +90,7 @@ def check_determination(card: Scorecard, decision: CouncilScoreDetermined, books
             (withdrawn_account.most_of(code) for withdrawn_account in withdrawn_accounts), -gain
         )
         is_new = not any(cited_account.most_of(code) for *_, cited_account in amounts)
-        room += unattributed(card, code, others) if is_new and gain <= 0 else NOTHING
+        room += unattributed_points(card, code, others) if is_new and gain <= 0 else NOTHING
         back = gain
         for index, amount, account in amounts:
             if gain > 0 and (held_points := account.most_of(code)):
@@ -117,7 +117,7 @@ def check_determination(card: Scorecard, decision: CouncilScoreDetermined, books
                         f"; văn bản này đã trừ {viet(held_points)} điểm, chỉ ghi số điểm trừ thêm",
                         f"This one has already cost {held_points}; state only the further points.",
                     )
-                    says = extended(says, after=advice)
+                    says = extend_message(says, after=advice)
                 faults.check(room >= 0, says, path=("reprimands", index, "amount"))
     faults.refuse()
 
@@ -174,7 +174,7 @@ def application_notices(
                 "; nếu đó là điểm trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»",
                 "If that was for this document, set included.",
             )
-            yield extended(notice, after=advice)
+            yield extend_message(notice, after=advice)
         later = [event for event in card.past if _is_scored_later(event, recorded, code)]
         if size and later:
             yield (

@@ -23,8 +23,8 @@ from ledger.kernel.events import Histories, viet_stream
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
-from ledger.projections.reprimand_account import Account, Accounts, owed
-from ledger.questions.scoring.reprimand_states import accounts_on, listed
+from ledger.projections.reprimand_account import Account, Accounts, awaiting_reversal
+from ledger.questions.scoring.reprimand_states import accounts_on, listed_papers
 
 REPRIMANDS = clause_about("reprimand.batch")
 
@@ -145,7 +145,7 @@ def accounts_of(desk: Desk, card: Scorecard) -> Accounts:
     """Return the accounts of the reprimands that name a card's unit."""
     unit = card.code(2)
     seasons = seasons_known(desk)
-    return accounts_on(card, listed(_batches(desk), seasons, {unit}).get(unit, ()))
+    return accounts_on(card, listed_papers(_batches(desk), seasons, {unit}).get(unit, ()))
 
 
 def account_at(books: Accounts, places: Sequence[Paper]) -> Account:
@@ -175,7 +175,7 @@ def as_accounted(
     answers = dict(card.answered)
     for positions, places in withdrawn:
         account = account_at(books, places)
-        if due := owed(card, account, positions):
+        if due := awaiting_reversal(card, account, positions):
             answers = {
                 position: answer
                 for position, answer in answers.items()

@@ -128,7 +128,7 @@ def record_table(  # noqa: C901 — one branch per step of a table
     table: Sequence[UnitSteps],
     adjust: Callable[..., Receipt | None] | None,
     *,
-    stated: Mapping[str, Collection[str]],
+    stated_codes: Mapping[str, Collection[str]],
     documents: Sequence[DocumentRef],
     reason: str | None,
     with_deputy: bool,
@@ -136,7 +136,7 @@ def record_table(  # noqa: C901 — one branch per step of a table
     """Record a table's steps, all or none; a stage is tried only if those before it are sound.
 
     `adjust` records the changed criteria, and with `of_groups` the figures for groups. Those come
-    after the reprimands, so that they hold. `stated` has the codes that it sets, by unit.
+    after the reprimands, so that they hold. `stated_codes` has the codes that it sets, by unit.
     """
     has_met = any(row.agreed or row.at_preparatory or row.at_conference for row in table)
     by_meeting = has_met if desk.by_meeting is None else desk.by_meeting
@@ -174,7 +174,7 @@ def record_table(  # noqa: C901 — one branch per step of a table
                 card = part.ledger.state(Scorecard, desk.scope.season, row.unit)
                 card = with_groups(part, card, [line.criterion])
                 cut |= _figure_and_amount(card, line)
-                cut["itemises"] = _itemises(card, line, stated.get(row.unit, ()))
+                cut["itemises"] = _itemises(card, line, stated_codes.get(row.unit, ()))
             transaction.put("scorecard.apply-reprimand", (*path, "reprimands", index), **cut)
     if adjust and not faults:
         with transaction.part() as part:
@@ -204,7 +204,7 @@ def record_table(  # noqa: C901 — one branch per step of a table
 
 def _itemises(card: Scorecard, line: ReprimandedLine, stated_codes: Collection[str]) -> bool | None:
     """Return a row's `itemises`; by default False if the table states all groups above it."""
-    groups = {*card.unitemised(line.criterion, Layer.AGREED)}
+    groups = {*card.unitemised_groups(line.criterion, Layer.AGREED)}
     return (
         False if line.itemises is None and groups and groups <= {*stated_codes} else line.itemises
     )

@@ -7,7 +7,7 @@ standing body (C.3-1), which aggregates them and reports to the district (C.2-2)
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import criteria_for, registered
+from ledger.acts.lookups import criteria_for, require_registered
 from ledger.acts.needed import Paper
 from ledger.acts.offering import Offering
 from ledger.acts.organising.seasons import SEASON
@@ -99,7 +99,7 @@ def report_results(
     content: Content | None = None,
 ) -> Receipt:
     """Report the results of the clusters named, or of all the council's, to the district."""
-    registered(desk, [to], "to", "body")
+    require_registered(desk, [to], "to", "body")
     desk.faults.once(clusters, field="clusters")
     units = units_by_cluster(desk)
     for index, code in enumerate(clusters):

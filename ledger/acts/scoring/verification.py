@@ -221,7 +221,7 @@ def _plan_steps(
     Restatements are not yielded: each is recorded with the line that causes it.
     """
     figures = [StatedFigure(lines[n].criterion, lines[n].points, lines[n].itemises) for n in places]
-    plan = card.planned(figures, Layer.COUNCIL)
+    plan = card.plan_figures(figures, Layer.COUNCIL)
     line_points = card.figures(Layer.COUNCIL)
     stated_codes = {f.criterion for f in figures} | {f.criterion for f in plan if not f.restates}
     for source, code, points, restates, itemises in plan:

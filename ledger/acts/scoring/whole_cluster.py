@@ -41,7 +41,7 @@ from ledger.aggregates.scorecard import (
     SelfScored,
 )
 from ledger.journal.journal import Act, Receipt
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused, WrongStage
@@ -331,7 +331,9 @@ def _naming(unit: str) -> Iterator[None]:
             [
                 fault
                 if len(fault.path) > 1
-                else fault._replace(says=extended(fault.says, before=both(f"{unit}: ", f"{unit}:")))
+                else fault._replace(
+                    says=extend_message(fault.says, before=both(f"{unit}: ", f"{unit}:"))
+                )
                 for fault in refused.errors
             ]
         )

@@ -14,7 +14,7 @@ from ledger.acts.awarding.award_procedure import CountedVotes, record_cluster_ba
 from ledger.acts.awarding.awards import must_be_award, nominate
 from ledger.acts.combined import Combined
 from ledger.acts.disagreements.disputes import settle
-from ledger.acts.lookups import registered
+from ledger.acts.lookups import require_registered
 from ledger.acts.needed import Needed, NeededWhen
 from ledger.acts.offering import CONFERRING, PREPARING, Offering
 from ledger.acts.organising.clusters_leadership import introduce
@@ -379,7 +379,7 @@ def _add_meeting(  # noqa: PLR0913 — each is a fact of the meeting
     state, day = desk.scope.cluster_state, desk.mandate.on
     members = state.roster(day) if state else ()
     _check_attendance(desk, members, attendance)
-    registered(desk, guests, "guests")
+    require_registered(desk, guests, "guests")
     desk.faults.check(chair, _NO_CHAIR, under=kind.clause, field="chair")
     present = [member.unit for member in attendance if member.came and member.unit in members]
     is_recorded = False
@@ -397,7 +397,7 @@ def _add_meeting(  # noqa: PLR0913 — each is a fact of the meeting
         )  # fmt: skip
         is_recorded = True
     if members and not is_recorded:
-        with transaction.supposed() as part:
+        with transaction.stand_in_part() as part:
             hold(
                 part, season, meeting, kind=kind, cluster=cluster, chair=members[0], present=members
             )

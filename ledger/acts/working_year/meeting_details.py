@@ -5,11 +5,11 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import of_cluster, registered
+from ledger.acts.lookups import of_cluster, require_registered
 from ledger.acts.needed import NeededWhen, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
-from ledger.acts.working_year.meetings import MANY, MEETING, OF_MEETING, is_theirs, whose
+from ledger.acts.working_year.meetings import MANY, MEETING, OF_MEETING, is_theirs, require_recorder
 from ledger.aggregates.meeting import Delegates, Meeting
 from ledger.aggregates.meeting.terms import (
     CouncilObjection,
@@ -90,7 +90,7 @@ def arrange(
     stream = _authorised_stream(desk, season, meeting)
     of_cluster(desk, [host] if host else [], "host")
     desk.faults.once(guests, field="guests")
-    registered(desk, guests, "guests")
+    require_registered(desk, guests, "guests")
     return desk.decide(
         Meeting, stream, lambda m: m.arrange(host=host, guests=guests, document=document)
     )
@@ -202,5 +202,5 @@ def _authorised_stream(desk: Desk, season: str, meeting: str) -> str:
     """Return the meeting's stream. NotAllowed: the author may not act on this kind of meeting."""
     stream = MEETING.format(season=season, meeting=meeting)
     if (kind := desk.state(Meeting, stream).kind) is not None:
-        whose(desk, kind)
+        require_recorder(desk, kind)
     return stream

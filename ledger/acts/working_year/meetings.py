@@ -6,7 +6,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, PRIVATE, Desk, act
-from ledger.acts.lookups import registered, registered_units, rules
+from ledger.acts.lookups import registered_units, require_registered, rules
 from ledger.acts.needed import NeededWhen
 from ledger.acts.offering import Offering
 from ledger.acts.organising.names import NamedMember, naming
@@ -88,7 +88,7 @@ def propose(
     document: Document | None = None,
 ) -> Receipt:
     """Report to the council what a meeting is to be about, and on which day."""
-    whose(desk, kind)
+    require_recorder(desk, kind)
     return desk.on(Meeting, season, meeting).decide(
         lambda state: state.propose(
             kind, cluster=cluster, on_day=on_day, content=content, document=document
@@ -174,7 +174,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     They need no account: `persons` gives their codes a name and a title, outside the journal.
     With `appointment`, they are the council from that day on, whatever its size was.
     """
-    whose(desk, kind)
+    require_recorder(desk, kind)
     day = held_on or desk.mandate.on
     relies_on = {}
     if kind is not MeetingKind.COUNCIL:
@@ -197,7 +197,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
             says = "người có mặt phải có trong danh sách thành viên"
             desk.faults.check(code in members, says, under=quorum, path=("present", index))
             strangers[index] = None
-    registered(desk, strangers, "present", under=quorum)
+    require_registered(desk, strangers, "present", under=quorum)
     share = share_needed(rules(desk), council=kind is MeetingKind.COUNCIL)
     attendance = Attendance(
         members, present, chair, absent_in_writing, standing_body_present, secretary, workplaces
@@ -246,7 +246,7 @@ def _check_persons(
         desk.faults.check(names, "thư ký chưa có tên trong kho tên", field="secretary")
 
 
-def whose(desk: Desk, kind: MeetingKind) -> None:
+def require_recorder(desk: Desk, kind: MeetingKind) -> None:
     """Raise NotAllowed if the author may not act on this kind of meeting."""
     role = _recorder(kind, desk.scope.rules)
     if (role is _STANDING) != (desk.mandate.by.role is _STANDING):

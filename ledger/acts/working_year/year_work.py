@@ -6,7 +6,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import held_meeting, of_cluster, registered, roster, scoring_kind
+from ledger.acts.lookups import held_meeting, of_cluster, require_registered, roster, scoring_kind
 from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.offering import AGREEING, AT_PREPARATORY, HEADS, Offering
 from ledger.acts.rights import DELEGATED, HEAD, MEMBER, STANDING_BODY
@@ -123,7 +123,7 @@ def appraise(
 ) -> Receipt:
     """Record that the Head, the council and other bodies appraised members' achievements."""
     of_cluster(desk, units, "units")
-    registered(desk, bodies, "bodies")
+    require_registered(desk, bodies, "bodies")
     return desk.on(ClusterYear, season, cluster).decide(
         lambda year: year.appraise(
             units,
@@ -161,7 +161,7 @@ def report_agreed(
     """Report the scores that a meeting agreed; that is due before the year-end conference."""
     stream = Meeting.stream_id(season, meeting)
     kind = MeetingKind(scoring_kind(desk, season, meeting))
-    meeting_state = held_meeting(desk, stream, kind, own=sent_on, field="sent_on")
+    meeting_state = held_meeting(desk, stream, kind, own_day=sent_on, field="sent_on")
     units = _units_agreed_at(desk, season, meeting_state.stream)
     return desk.on(ClusterYear, season, cluster).decide(
         lambda year: year.report_agreed(

@@ -111,7 +111,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
 
     def rename(self, name: str, *, from_day: date, document: DocumentRef | None) -> ClusterRenamed:
         """Rename the cluster from `from_day` on, citing the authority's decision."""
-        self._standing(from_day)
+        self._require_existing(from_day)
         faults = Faults(CITY_DECIDES)
         with faults.at():
             naming = (r for r in reversed(self.past) if isinstance(r.facts, NAMING))
@@ -135,7 +135,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         if such a unit is not a member on `to_day`, or without `document`. Raises WrongStage if the
         cluster does not exist on that day or is already dissolved.
         """
-        self._standing(to_day)
+        self._require_existing(to_day)
         if self.to_day is not None:
             raise WrongStage(
                 both("cụm, khối đã giải thể", "The cluster is already dissolved."),
@@ -176,11 +176,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         `elsewhere` is another cluster that the unit belongs to during the period, if any. Raises
         Refused if the period overlaps a membership here or elsewhere.
         """
-        self._standing(from_day)
+        self._require_existing(from_day)
         faults = Faults(CITY_DECIDES)
         with faults.at():
             in_order(from_day, to_day, under=CITY_DECIDES)
-            self._free(unit, from_day, to_day, elsewhere)
+            self._require_no_membership(unit, from_day, to_day, elsewhere)
         paper = _cited_decision(document, "thêm thành viên", faults)
         faults.refuse()
         return MemberAdmitted(
@@ -238,7 +238,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """
         faults = Faults(LEADERSHIP)
         with faults.at():
-            self._member(unit, on)
+            self._require_member(unit, on)
         introductions = [r for r in self.past if isinstance(r.facts, LeadershipIntroduced)]
         latest = {r.facts.role: r for r in introductions if r.facts.season == season}
         for other_role, earlier in latest.items():
@@ -289,7 +289,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         last = to_day or years_later(from_day, term_years or 0) - ONE_DAY
         faults = Faults(LEADERSHIP)
         with faults.at():
-            self._member(unit, from_day)
+            self._require_member(unit, from_day)
         with faults.at():
             in_order(from_day, last, under=LEADERSHIP)
             self.leadership.must_be_free(Leader(unit, role, season), from_day, last)
@@ -382,9 +382,9 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """
         faults = Faults(DELEGATION)
         with faults.at():
-            self._leads(head, "HEAD", from_day, season)
+            self._require_role(head, "HEAD", from_day, season)
         with faults.at():
-            self._leads(deputy, "DEPUTY", from_day, season)
+            self._require_role(deputy, "DEPUTY", from_day, season)
         with faults.at():
             stated_scope, last_day, paper = in_writing(scope, from_day, to_day, document)
         faults.refuse()
@@ -424,7 +424,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
 
     # Guards shared by the commands
 
-    def _standing(self, on: date) -> None:
+    def _require_existing(self, on: date) -> None:
         """Raise WrongStage unless the cluster exists on the date `on`."""
         if self.from_day is None:
             raise WrongStage(
@@ -451,7 +451,9 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             )
             raise WrongStage(says, under=CITY_DECIDES)
 
-    def _free(self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None) -> None:
+    def _require_no_membership(
+        self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None
+    ) -> None:
         """Raise Refused if the unit already belongs to this or another cluster in the period."""
         if clash := self.memberships.clash(unit, from_day, to_day):
             raise Refused(
@@ -474,7 +476,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
                 field="unit",
             )
 
-    def _member(self, unit: str, on: date) -> None:
+    def _require_member(self, unit: str, on: date) -> None:
         """Raise Refused unless the unit is a member of the cluster on the date `on`."""
         if unit not in self.roster(on):
             raise Refused(
@@ -486,7 +488,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
                 field="unit",
             )
 
-    def _leads(self, unit: str, role: Leads, on: date, season: str | None) -> None:
+    def _require_role(self, unit: str, role: Leads, on: date, season: str | None) -> None:
         """Raise Refused unless the unit holds the role (Head or Deputy) on the date `on`."""
         if self.holder(role, on, season) != unit:
             raise Refused(

@@ -97,7 +97,7 @@ class Roster(State):
         )
         return next(seasons, None)
 
-    def delegated(
+    def delegations_in_force(
         self, on: date, season: str | None = None, act: str | None = None
     ) -> tuple[Delegated, ...]:
         """Return the Head's delegations to the Deputy that are in force on a date.

@@ -185,7 +185,7 @@ class Complaint(
         Raises WrongStage if the complaint is unrecorded, withdrawn or already appealed. Raises
         Refused if the appeal predates the complaint, or has neither content nor a document.
         """
-        matter = self._there("khiếu nại lần hai")
+        matter = self._require_matter("khiếu nại lần hai")
         if not self.is_first:
             raise WrongStage(
                 "đã khiếu nại lần hai; Luật Khiếu nại 2011 không có lần ba", under=None
@@ -213,7 +213,7 @@ class Complaint(
 
         Raises WrongStage if it is decided or withdrawn, and Unjustified without the letter.
         """
-        matter = self._there("rút khiếu nại")
+        matter = self._require_matter("rút khiếu nại")
         if not self.may_be_withdrawn:
             raise WrongStage("khiếu nại đã có quyết định giải quyết nên không rút được nữa")
         return ComplaintWithdrawn(
@@ -232,7 +232,7 @@ class Complaint(
         This does not uphold it. Raises WrongStage unless the complaint awaits acceptance or
         refusal.
         """
-        matter = self._there("thụ lý")
+        matter = self._require_matter("thụ lý")
         if not self.is_new:
             raise WrongStage("chỉ thụ lý khiếu nại đã nhận và chưa xử lý")
         return ComplaintAccepted(
@@ -254,7 +254,7 @@ class Complaint(
         also needs a `provision`. Raises WrongStage unless the complaint awaits acceptance or
         refusal, and Refused if the provision, the reason or the written notice is missing.
         """
-        matter = self._there("từ chối thụ lý")
+        matter = self._require_matter("từ chối thụ lý")
         if not self.is_new:
             raise WrongStage("chỉ từ chối thụ lý khiếu nại đã nhận và chưa xử lý")
         faults = Faults()
@@ -291,7 +291,7 @@ class Complaint(
         Raises WrongStage if no decision is pending or the case is already complex. Raises Refused
         without a reason or, from `COMPLEXITY_DEFINED_FROM` on, without a legally defined `ground`.
         """
-        matter = self._undecided("ghi vụ việc phức tạp")
+        matter = self._require_undecided("ghi vụ việc phức tạp")
         if not self.may_be_complex:
             raise WrongStage("đã ghi là vụ việc phức tạp")
         faults = Faults()
@@ -324,7 +324,7 @@ class Complaint(
 
         Raises WrongStage if no decision is pending, and Unjustified without minutes.
         """
-        matter = self._undecided("ghi đối thoại")
+        matter = self._require_undecided("ghi đối thoại")
         return DialogueHeld(
             matter=matter,
             instance=self.instance,
@@ -350,7 +350,7 @@ class Complaint(
         A missing acceptance or dialogue is reported but does not block the ruling. Raises
         WrongStage if no decision is pending, and Unjustified without reasons and a document.
         """
-        matter = self._undecided("giải quyết")
+        matter = self._require_undecided("giải quyết")
         faults = Faults()
         faults.basis(reasons, "quyết định giải quyết khiếu nại phải nêu lý do", field="reasons")
         paper = faults.basis(
@@ -374,7 +374,7 @@ class Complaint(
 
         Raises WrongStage if there is no ruling yet, and Refused if `addressees` is empty.
         """
-        matter = self._there("gửi quyết định giải quyết")
+        matter = self._require_matter("gửi quyết định giải quyết")
         if not self.is_decided:
             raise WrongStage(
                 "chưa có quyết định giải quyết khiếu nại để gửi", first_act="complaint.decide"
@@ -391,7 +391,7 @@ class Complaint(
 
     # Guards shared by the commands
 
-    def _there(self, act: str) -> ComplaintMatter:
+    def _require_matter(self, act: str) -> ComplaintMatter:
         """Return the complaint's subject, or raise WrongStage if it is unrecorded or withdrawn.
 
         `act` names the attempted command in the error message.
@@ -404,9 +404,9 @@ class Complaint(
             raise WrongStage(f"không {act} được nữa: khiếu nại đã được rút")
         return self.matter
 
-    def _undecided(self, act: str) -> ComplaintMatter:
+    def _require_undecided(self, act: str) -> ComplaintMatter:
         """Return the complaint's subject, or raise WrongStage unless a decision is pending."""
-        matter = self._there(act)
+        matter = self._require_matter(act)
         if not self.is_undecided:
             raise WrongStage(f"không {act} được: khiếu nại {self.stage.viet}")
         return matter
@@ -434,33 +434,33 @@ class Complaint(
                 )
             case ComplaintAccepted() as e:
                 authority = e.settled_by
-                return self._now(
+                return self._at_stage(
                     ComplaintStage.ACCEPTED, accepted_on=recorded.on, settled_by=authority
                 )
             case ComplaintRefused() as e:
                 authority = e.settled_by
-                return self._now(
+                return self._at_stage(
                     ComplaintStage.NOT_ACCEPTED, refused_on=recorded.on, settled_by=authority
                 )
             case ComplexityDeclared():
-                return self._now(self.stage, complex_from=recorded.on)
+                return self._at_stage(self.stage, complex_from=recorded.on)
             case DialogueHeld():
                 dialogues = self.courses[-1].dialogues + 1 if self.courses else 1
-                return self._now(self.stage, dialogues=dialogues)
+                return self._at_stage(self.stage, dialogues=dialogues)
             case ComplaintDecided() as e:
-                state = self._now(
+                state = self._at_stage(
                     ComplaintStage.DECIDED, decided_on=recorded.on, settled_by=e.settled_by
                 )
                 return replace(state, decided=recorded.position)
             case ComplaintDecisionSent():
                 sent_on = self.courses[-1].sent_on if self.courses else None
-                return self._now(ComplaintStage.SENT, sent_on=sent_on or recorded.on)
+                return self._at_stage(ComplaintStage.SENT, sent_on=sent_on or recorded.on)
             case ComplaintWithdrawn():
                 return replace(self, stage=ComplaintStage.WITHDRAWN, withdrawn_on=recorded.on)
             case _:
                 return self
 
-    def _now(self, stage: ComplaintStage, **days: Any) -> Self:  # noqa: ANN401 — fields of a course
+    def _at_stage(self, stage: ComplaintStage, **days: Any) -> Self:  # noqa: ANN401 — fields of a course
         """Return a copy at `stage`, with the fields in `days` set on its last `Course`, if any."""
         if not self.courses:
             return replace(self, stage=stage)

@@ -53,8 +53,8 @@ from ledger.aggregates.conduct.grounds import (
     FLAG_PARTY_RATING,
     PARTY_FACTS,
     Grounds,
-    known,
     paper,
+    require_case,
 )
 from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
 from ledger.kernel.refusals import Faults, Refused, WrongStage, resting_on
@@ -221,7 +221,7 @@ class Conduct(
         faults = Faults(EXCLUSION)
         with faults.at():
             self.check_new(code, EXCLUSION)
-        somebody = faults.given(
+        somebody = faults.require(
             person, "ghi nhận kỷ luật phải nêu mã người bị kỷ luật", field="person"
         )
         faults.check(
@@ -251,7 +251,7 @@ class Conduct(
 
         A document and a reason are required. Raises WrongStage if it is already annulled.
         """
-        discipline = known(self.disciplines, code, "kỷ luật", EXCLUSION)
+        discipline = require_case(self.disciplines, code, "kỷ luật", EXCLUSION)
         if discipline.withdrawn:
             raise WrongStage(f"kỷ luật {code} đã hủy", under=EXCLUSION, field="code")
         basis, stated_reason = resting_on(document, reason, "hủy kỷ luật", EXCLUSION)
@@ -279,7 +279,7 @@ class Conduct(
         faults = Faults(EXCLUSION)
         with faults.at():
             self.check_new(code, EXCLUSION)
-        somebody = faults.given(
+        somebody = faults.require(
             person, "ghi nhận khởi tố, truy tố phải nêu mã người liên quan", field="person"
         )
         basis = faults.paper(document, "ghi nhận khởi tố, truy tố")
@@ -329,7 +329,7 @@ class Conduct(
         The caller must also record the case in that unit's conduct record. Raises Refused if the
         case already counts against `unit`, or if the document or the reason is missing.
         """
-        case = known(self.of_persons, code, "kỷ luật, khởi tố, truy tố", EXCLUSION)
+        case = require_case(self.of_persons, code, "kỷ luật, khởi tố, truy tố", EXCLUSION)
         current_unit = case.counts_for or self.unit
         act = "quyết định đơn vị chịu trách nhiệm"
         faults = Faults(EXCLUSION)
@@ -390,7 +390,7 @@ class Conduct(
 
         Raises WrongStage if it is already withdrawn.
         """
-        shortcoming = known(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
+        shortcoming = require_case(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
         if shortcoming.withdrawn:
             raise WrongStage(f"kết luận {code} đã rút", under=DOWNGRADE, field="code")
         basis, stated_reason = resting_on(document, reason, "rút kết luận", DOWNGRADE)
@@ -437,7 +437,7 @@ class Conduct(
         self, code: str, *, document: DocumentRef | None, reason: str | None
     ) -> ConditionReplacementWithdrawn:
         """Record that the council no longer accepts a substitute for the unit's party rating."""
-        replacement = known(self.replacements, code, "thay điều kiện", FLAG_PARTY_RATING)
+        replacement = require_case(self.replacements, code, "thay điều kiện", FLAG_PARTY_RATING)
         if replacement.withdrawn:
             raise WrongStage(f"quyết định {code} đã rút", under=FLAG_PARTY_RATING, field="code")
         basis, stated_reason = resting_on(

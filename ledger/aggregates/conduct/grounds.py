@@ -200,14 +200,14 @@ class Grounds(State):
 
     def inspection(self, code: str) -> InspectionState:
         """Return the inspection with this code. Raises Refused if there is none."""
-        return known(self.inspections, code, "cuộc thanh tra, kiểm tra", DEFERRAL)
+        return require_case(self.inspections, code, "cuộc thanh tra, kiểm tra", DEFERRAL)
 
     def running(self, code: str) -> ProsecutionState:
         """Return the ongoing criminal case with this code.
 
         Raises Refused if there is no such case, and WrongStage if it has ended.
         """
-        prosecution = known(self.prosecutions, code, "vụ việc khởi tố, truy tố", EXCLUSION)
+        prosecution = require_case(self.prosecutions, code, "vụ việc khởi tố, truy tố", EXCLUSION)
         if prosecution.ended:
             raise WrongStage(f"vụ việc {code} đã kết thúc", under=EXCLUSION, field="code")
         return prosecution
@@ -327,7 +327,7 @@ def counting[G: Ground](grounds: Mapping[str, G]) -> tuple[G, ...]:
     return tuple(g for g in grounds.values() if g.counts)
 
 
-def known[G: Ground](grounds: Mapping[str, G], code: str, kind: str, under: str) -> G:
+def require_case[G: Ground](grounds: Mapping[str, G], code: str, kind: str, under: str) -> G:
     """Return the conduct case with this code, or raise Refused citing the clause `under`.
 
     `kind` names the type of case in the Vietnamese error message.

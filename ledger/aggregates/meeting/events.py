@@ -170,9 +170,8 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
         )
         appointment = f"; thành viên theo {self.appointment.printed}" if self.appointment else ""
         of_council = self.kind is MeetingKind.COUNCIL  # The secretariat is no guest there.
-        secretariat_came = (
-            self.standing_body_present and not of_council
-        )  # False also where minutes are silent
+        # False also where minutes are silent.
+        secretariat_came = self.standing_body_present and not of_council
         standing = "; có đại diện Thường trực Hội đồng" if secretariat_came else ""
         writing = (
             f"; vắng, gửi ý kiến bằng văn bản: {', '.join(self.absent_in_writing)}"

@@ -110,7 +110,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         Raises Refused if the cluster is missing for a cluster's meeting, or if the kind or cluster
         differs from what was recorded earlier.
         """
-        self._same(kind, cluster, CONCURRENCE)
+        self._require_same_meeting(kind, cluster, CONCURRENCE)
         return MeetingProposed(
             kind=kind, cluster=cluster, on_day=on_day, document=document, content=content
         )
@@ -218,7 +218,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         Raises WrongStage if the meeting was already held, and Refused if the details are
         inconsistent.
         """
-        self._same(kind, cluster, kind.clause)
+        self._require_same_meeting(kind, cluster, kind.clause)
         if self.held_on is not None:
             raise WrongStage(
                 f"cuộc họp này đã tổ chức ngày {viet_day(self.held_on)}",
@@ -400,7 +400,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             return f"{NO_ATTENDANCE}; hãy sửa sai cuộc họp để ghi đơn vị {unit} vắng"
         return f"biên bản ghi đơn vị {unit} {'có' if unit in self.present else 'không'} dự họp"
 
-    def _same(self, kind: MeetingKind, cluster: str | None, clause: str) -> None:
+    def _require_same_meeting(self, kind: MeetingKind, cluster: str | None, clause: str) -> None:
         """Raise Refused unless `kind` and `cluster` match what is already recorded, if anything.
 
         Every kind of meeting except the council's must also name a cluster.

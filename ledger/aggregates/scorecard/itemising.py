@@ -49,7 +49,7 @@ class PlannedFigure(NamedTuple):
 class Itemising(Computing):
     """The part of a scorecard that reconciles new points with the figures stated for groups."""
 
-    def planned(  # noqa: C901 — one pass over the figures
+    def plan_figures(  # noqa: C901 — one pass over the figures
         self,
         stated_figures: Sequence[StatedFigure],
         layer: Layer,
@@ -108,7 +108,7 @@ class Itemising(Computing):
             itemises = next(outer_answers, None) if outer else None
             open_groups = [
                 group
-                for group in self.unitemised(code, layer)
+                for group in self.unitemised_groups(code, layer)
                 if group not in {*stated_codes, *summed_groups}
             ]
             figures_before = {group: self.group_figure(group, current) for group in open_groups}
@@ -159,7 +159,7 @@ class Itemising(Computing):
         """Return the groups with a rest whose lines are all stated, each with one line's index."""
         groups = {}
         for index, (code, _, itemises) in enumerate(figures):
-            for group in self.unitemised(code, layer) if itemises is None else ():
+            for group in self.unitemised_groups(code, layer) if itemises is None else ():
                 inner = (f.criterion for f in figures if group in above(self.groups, f.criterion))
                 stated_leaves = {leaf for c in inner for leaf in self.groups.get(c, (c,))}
                 if group not in stated_codes and stated_leaves >= {*self.groups[group]}:

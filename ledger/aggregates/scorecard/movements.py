@@ -61,12 +61,12 @@ def starts_from(facts: Event, other: Event) -> bool:
 
 def sets_same_criterion(facts: Event, other: Event) -> bool:
     """Return whether two events both set a criterion, directly or by a figure for its group."""
-    other_codes = {line.criterion for line in lines_set(other)} | covered(other)
-    codes = {line.criterion for line in lines_set(facts)} | covered(facts)
+    other_codes = {line.criterion for line in lines_set(other)} | covered_criteria(other)
+    codes = {line.criterion for line in lines_set(facts)} | covered_criteria(facts)
     return bool(other_codes & codes)
 
 
-def covered(facts: Event) -> set[str]:
+def covered_criteria(facts: Event) -> set[str]:
     """Return the criteria below the groups, or the total, to which an event gives a figure."""
     if type(facts) is CouncilScoreDetermined:
         return {code for line in facts.lines for code in line.covers or ()}

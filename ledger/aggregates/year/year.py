@@ -131,7 +131,7 @@ class ClusterYear(
         faults = Faults(clause)
         paper = faults.paper(document, kind_name)
         with faults.at():
-            self._signed(kind, signers, members)
+            self._check_signers(kind, signers, members)
         if faults.check(
             kind == "REGULATION" or self_score_due is None,
             f"{kind_name} không quy định hạn gửi điểm tự chấm; hạn này ghi trong quy chế",
@@ -160,7 +160,9 @@ class ClusterYear(
             content=content,
         )
 
-    def _signed(self, kind: Adoptable, signers: Sequence[str], members: Sequence[str]) -> None:
+    def _check_signers(
+        self, kind: Adoptable, signers: Sequence[str], members: Sequence[str]
+    ) -> None:
         """Check the signers: a pledge needs distinct member units, and other documents have none.
 
         Raises Refused otherwise.

@@ -100,16 +100,16 @@ class _Account:
                 self.later[key].insert(0, event)
 
     def passages(self) -> Iterator[Passage]:
-        say, season = self.say(self.made), self.made.facts["season"]
+        say, season = self.phrases(self.made), self.made.facts["season"]
         history = self.streams[f"scorecard/{season}/{self.unit}"]
-        unit = self.say([*history, self.made][0]).value(self.unit, "unit")
+        unit = self.phrases([*history, self.made][0]).value(self.unit, "unit")
         full_streams = f"Hồ sơ trình đủ: {'; '.join(map(say.stream, self.whole))}."
         yield Passage(
             0,
             f"Bản tường thuật: {unit}, {say.stream(f'season/{season}')}",
             [
                 f"Gói lập theo sự kiện số {self.made.position}",
-                *self.who(self.made, "Nơi lập gói:"),
+                *self.authorship(self.made, "Nơi lập gói:"),
                 full_streams,
             ],
         )
@@ -125,15 +125,15 @@ class _Account:
             self.is_step, [*dispute_events, *self.streams[f"award/{season}/{self.unit}"]]
         ):
             if event.topic.split(".")[1] in _OUTCOMES:
-                brief = self.say(event).fields(
+                brief = self.phrases(event).fields(
                     {name: event.facts.get(name) for name in _BRIEF}, event.topic
                 )
                 matter = [say.stream(event.stream)] if event in dispute_events else []
-                outcome.append(self.summed_up(event, *matter, *brief))
+                outcome.append(self.summary(event, *matter, *brief))
         yield Passage(1, "Kết quả", outcome)
 
         steps = sorted(filter(self.is_step, self.at.values()), key=lambda event: event.order)
-        marked_steps = [self.summed_up(event) for event in steps if any(self.marks(event))]
+        marked_steps = [self.summary(event) for event in steps if any(self.marks(event))]
         yield Passage(
             1,
             "Việc bị phản đối, sửa, vô hiệu hoặc ghi đè",
@@ -150,14 +150,14 @@ class _Account:
         for event in steps:
             yield Passage(
                 2,
-                self.cited(event.position),
-                [*self.marks(event), *self.who(event), *self.what(event)],
+                self.citation(event.position),
+                [*self.marks(event), *self.authorship(event), *self.contents(event)],
             )
 
-    def say(self, event: Shown) -> Phrases:
+    def phrases(self, event: Shown) -> Phrases:
         return Phrases(event, self.streams, self.words)
 
-    def cited(self, position: int) -> str:
+    def citation(self, position: int) -> str:
         event = self.at.get(position)
         topic_name = (
             self.words["topics"].get(event.topic, event.topic) if event else "không có trong gói"
@@ -166,16 +166,16 @@ class _Account:
             topic_name = "chấm điểm ban đầu"
         return f"sự kiện số {position} ({topic_name})"
 
-    def summed_up(self, event: Shown, *facts: str) -> str:
+    def summary(self, event: Shown, *facts: str) -> str:
         days = (
             f"đề ngày {day_said(event.envelope['on'])}, "
             f"ghi sổ {_vietnam_time(event.envelope['recorded_at'])}"
         )
         stream_note = (
-            "" if event.stream in self.whole else f", {self.say(event).stream(event.stream)}"
+            "" if event.stream in self.whole else f", {self.phrases(event).stream(event.stream)}"
         )
         return (
-            f"{self.cited(event.position)}{stream_note}, {days}. "
+            f"{self.citation(event.position)}{stream_note}, {days}. "
             f"{_line('; '.join([*facts, *self.marks(event)]))}"
         )
 
@@ -200,9 +200,9 @@ class _Account:
             (other for other in candidates if voiding and _act(other) == _act(voiding)), None
         )
 
-    def by(self, event: Shown) -> str:
+    def attribution(self, event: Shown) -> str:
         body = _correction(event).get("by", event.envelope["by"])["body"]
-        return f"bởi {self.say(event).actor(body, None)}, tại sự kiện số {event.position}"
+        return f"bởi {self.phrases(event).actor(body, None)}, tại sự kiện số {event.position}"
 
     def links(self, event: Shown, end: str = "event") -> list[dict[str, Any]]:
         """Return the bundle's override links that have an event in the field `end`."""
@@ -210,7 +210,7 @@ class _Account:
 
     def marks(self, event: Shown) -> Iterator[str]:
         """Yield whether an event is contested, corrected or void, and what it overrides."""
-        attribution = self.by
+        attribution = self.attribution
         versions = (
             self.at[version_at]
             for version_at in (*_replaced_positions(event), event.position)
@@ -250,7 +250,7 @@ class _Account:
         for link in self.links(event):
             ends = {link.get("rested"): "sau", link.get("earlier"): "lên"}
             over = "".join(
-                f", {says} {self.cited(position)}"
+                f", {says} {self.citation(position)}"
                 for position, says in reversed(ends.items())
                 if position
             )
@@ -282,22 +282,28 @@ class _Account:
         """Yield what happened to an event later: corrected, voided, erased or restored."""
         voiding = self.voided_by.get(event.position)
         if successor := self.successor(event):
-            yield f"{'được chép lại' if _is_copy(successor) else 'ĐÃ SỬA'} {self.by(successor)}"
+            yield (
+                f"{'được chép lại' if _is_copy(successor) else 'ĐÃ SỬA'} "
+                f"{self.attribution(successor)}"
+            )
         elif voiding and _correction(voiding).get("late"):
-            yield f"một văn bản ghi muộn đã làm bước này, ghi {self.by(voiding)}"
+            yield f"một văn bản ghi muộn đã làm bước này, ghi {self.attribution(voiding)}"
         elif voiding:
-            yield f"VÔ HIỆU: bị tuyên bố ghi nhầm {self.by(voiding)}"
+            yield f"VÔ HIỆU: bị tuyên bố ghi nhầm {self.attribution(voiding)}"
         for follow_up in self.later[event.position]:
             undoing = self.voided_by.get(follow_up.position)
             if follow_up.topic == ORDERED:
-                yield f"phần lời ĐÃ XÓA {self.by(follow_up)}"
+                yield f"phần lời ĐÃ XÓA {self.attribution(follow_up)}"
             elif follow_up.topic == "fact.name-corrected.v1" and not undoing:
-                yield f"tên ĐÃ SỬA thành «{follow_up.facts['name']}» {self.by(follow_up)}"
+                yield f"tên ĐÃ SỬA thành «{follow_up.facts['name']}» {self.attribution(follow_up)}"
             elif follow_up.topic == _DECLARED and undoing and not voiding:
-                yield f"từng bị vô hiệu {self.by(follow_up)}; ĐÃ KHÔI PHỤC {self.by(undoing)}"
+                yield (
+                    f"từng bị vô hiệu {self.attribution(follow_up)}; "
+                    f"ĐÃ KHÔI PHỤC {self.attribution(undoing)}"
+                )
 
-    def who(self, event: Shown, lead: str = "Việc của") -> Iterator[str]:
-        say, envelope, author = self.say(event), event.envelope, event.envelope["by"]
+    def authorship(self, event: Shown, lead: str = "Việc của") -> Iterator[str]:
+        say, envelope, author = self.phrases(event), event.envelope, event.envelope["by"]
         typist = say.actor(author["body"], author["role"])
         person = f"người ghi mang mã {author['person']}"
         if body := envelope.get("on_behalf_of"):
@@ -318,8 +324,8 @@ class _Account:
         if paper := envelope.get("source"):
             yield f"Ghi theo văn bản {say.value(paper, '')}"
 
-    def what(self, event: Shown) -> Iterator[str]:
-        say = self.say(event)
+    def contents(self, event: Shown) -> Iterator[str]:
+        say = self.phrases(event)
         is_listed = event.position in self.story.get("events", ())
         single = " (trích lẻ)" if is_listed else " (trích lẻ, không rõ còn hiệu lực không)"
         yield f"Hồ sơ: {say.stream(event.stream)}{'' if event.stream in self.whole else single}"

@@ -15,7 +15,7 @@ from ledger.audit.evidence.findings import TAMPERED, BundleFindings
 from ledger.audit.evidence.json_text import json_object
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.reading import MalformedText, MerkleError
-from ledger.proofs.signing.entry import Entry, committed
+from ledger.proofs.signing.entry import Entry, commitment_to
 
 REPLACED = "log.app-key-replaced.v1"
 RECOVERED = "log.app-key-recovered.v1"
@@ -35,7 +35,7 @@ def with_announced(parts: Mapping[str, bytes], ledger: str, trust: VerifierTrust
             if (
                 signer is None
                 or not trust.verify(signer.public, entry.message(ledger), entry.sig)
-                or committed(salt, parts[name]) != entry.c
+                or commitment_to(salt, parts[name]) != entry.c
             ):
                 continue
             announcement = json_object(parts[name], name)

@@ -19,7 +19,7 @@ from ledger.audit.evidence.manifest import MANIFEST, PART, WHOLE, Manifest, dige
 from ledger.audit.evidence.readme import interop, readme
 from ledger.audit.evidence.result import RESULT
 from ledger.audit.evidence.single import single_file
-from ledger.audit.evidence.zip import packed
+from ledger.audit.evidence.zip import pack_zip
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.policy import Policy
@@ -71,7 +71,7 @@ class Materials:
     extra: Mapping[str, bytes] = field(default_factory=dict)
 
 
-def assembled(materials: Materials) -> bytes:
+def assemble_bundle(materials: Materials) -> bytes:
     """Return the bundle."""
     if (note := materials.note_at(materials.size)) is None:
         raise LookupError(materials.size)
@@ -106,7 +106,7 @@ def assembled(materials: Materials) -> bytes:
         materials.withheld,
         dict(materials.erased),
     )
-    return packed({**parts, MANIFEST: manifest.written()})
+    return pack_zip({**parts, MANIFEST: manifest.written()})
 
 
 def _event(row: StoredRow, materials: Materials, note: Note) -> dict[str, bytes]:

@@ -272,7 +272,7 @@ class _Judge:
             return {"headline": "NOT_ELIGIBLE"}
         pending_facts = self._deciding_missing_facts(requested_rung, merit)
         verdict = {} if any(bar.no_points for bar in pending_facts) else {"merit": merit}
-        if self._deferred():
+        if self._is_deferred():
             return verdict | {"headline": "DEFERRED"}
         if pending_facts:
             return verdict | {"headline": "PENDING"}
@@ -431,7 +431,7 @@ class _Judge:
             elif applies:
                 yield self._bar(rule)
 
-    def _deferred(self) -> bool:
+    def _is_deferred(self) -> bool:
         deferrals = {rule["status"]: rule for rule in self.rules.get("deferrals", ())}
         for inspection in _counting(self.case.inspections):
             deferral = deferrals.get(inspection.get("status", "OPEN"))

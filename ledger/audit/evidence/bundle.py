@@ -18,13 +18,13 @@ from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import STREAM, ClockConfirmed
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
-from ledger.audit.evidence.assembling import Materials, StoredRow, assembled
+from ledger.audit.evidence.assembling import Materials, StoredRow, assemble_bundle
 from ledger.audit.evidence.awards import rules_name
 from ledger.audit.evidence.selection import positions_referred_to
 from ledger.audit.evidence.stamps import STAMP
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
-from ledger.journal.signed_events import SealedEvent, erasures, heads, sealed, stream_keys
+from ledger.journal.signed_events import SealedEvent, erasures, heads, sealed_events, stream_keys
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
@@ -102,8 +102,10 @@ def bundle(ledger: Ledger, position: int) -> bytes:
     single = [position, *(facts.story.events if facts.story else ())]
     single += _later_doubts(ledger, position)
     with ledger.reading() as connection:
-        rows = sealed(connection, full_streams, position, [position])
-        rows = sealed(connection, full_streams, position, [*single, *positions_referred_to(rows)])
+        rows = sealed_events(connection, full_streams, position, [position])
+        rows = sealed_events(
+            connection, full_streams, position, [*single, *positions_referred_to(rows)]
+        )
         orders = erasures(connection, _missing_erasable_parts(rows))
         rows = [*{row.position: row for row in (*rows, *orders.values())}.values()]
         keys = stream_keys(connection, {row.stream for row in rows})
@@ -115,7 +117,7 @@ def bundle(ledger: Ledger, position: int) -> bytes:
     if facts.without_reasons:
         rows = [row._replace(erasable=None, erasable_salt=None) for row in rows]
     size = _covering(log, rows[-1].position)
-    return assembled(
+    return assemble_bundle(
         Materials(
             about=_about(facts),
             made=position,
@@ -226,9 +228,8 @@ def _eligibility(ledger: Ledger, season: str, unit: str, cut: Cut) -> dict[str, 
     """Return the verdicts that a unit's own facts give; empty before a regulation is adopted."""
     histories = ledger.journal.histories(streams_about(ledger.journal, season, unit, cut), cut)
     unit_facts = known_in_memory(histories, season, unit)
-    if (
-        unit_facts and unit_facts.lacking and unit_facts.layer
-    ):  # The bundle's format has no provisional totals.
+    # The bundle's format has no provisional totals.
+    if unit_facts and unit_facts.lacking and unit_facts.layer:
         stream = Scorecard.stream_id(season, unit)
         card = Scorecard.folded(stream, histories[stream])
         unit_facts = unit_facts._replace(

@@ -21,7 +21,9 @@ def decision(events: Sequence[Shown], stream: str) -> dict[str, Any] | None:
     return {"effects": effects, "outcome": last.facts["outcome"], "position": last.position}
 
 
-def undecided(events: Sequence[Shown], card: Sequence[Shown], unit: str) -> Iterator[int]:
+def departures_from_decision(
+    events: Sequence[Shown], card: Sequence[Shown], unit: str
+) -> Iterator[int]:
     """Yield where a scorecard was changed differently from the decision on the disagreement."""
     for event in card:
         stream = event.facts.get("dispute")

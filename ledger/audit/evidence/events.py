@@ -19,7 +19,7 @@ from ledger.audit.evidence.manifest import WHOLE, Manifest
 from ledger.proofs.merkle.proof_text import TlogProof
 from ledger.proofs.merkle.proofs import verify_inclusion
 from ledger.proofs.merkle.reading import LARGEST, MalformedText, MerkleError, base64_of
-from ledger.proofs.signing.entry import Entry, committed, instant, ledger_of, oid_of
+from ledger.proofs.signing.entry import Entry, commitment_to, instant, ledger_of, oid_of
 
 _ENTRY = re.compile(r"events/([0-9]{6,19})\.entry")
 _HEX_LINE = re.compile(rb"[0-9a-f]{64}\n")
@@ -100,7 +100,7 @@ class EventChecks:
             self.findings.add(TAMPERED, location, malformed)
             return None
         self._check_signature(entry, location)
-        self._place(entry, position, location)
+        self._check_inclusion(entry, position, location)
         try:
             envelope = self._envelope(entry, position, location)
             private = self._erasable(envelope, position, location)
@@ -127,7 +127,7 @@ class EventChecks:
         """Return envelope and facts. MalformedText: the entry does not commit to them."""
         state = self._part(position, "state")
         salt = hex_line(self._part(position, "salt"), f"{stem(position)}.salt")
-        if committed(salt, state) != entry.c:
+        if commitment_to(salt, state) != entry.c:
             raise MalformedText(f"{stem(position)}.state", "nội dung không khớp cam kết đã ký")
         envelope = json_object(state, f"{stem(position)}.state")
         for name, kind in (("stream", str), ("topic", str), ("facts", dict), ("by", dict)):
@@ -166,7 +166,7 @@ class EventChecks:
         if name in self.parts:
             body = self.parts[name]
             salt = hex_line(self._part(position, "erasable.salt"), f"{name}.salt")
-            if base64_of(committed(salt, body)) != bound:
+            if base64_of(commitment_to(salt, body)) != bound:
                 raise MalformedText(name, "không khớp cam kết trong nội dung đã ký")
             return json_object(body, name)
         if position not in self.manifest.withheld and position not in (self.manifest.erased or {}):
@@ -174,7 +174,7 @@ class EventChecks:
             self.findings.add(TAMPERED, location, says)
         return None
 
-    def _place(self, entry: Entry, position: int, location: str) -> None:
+    def _check_inclusion(self, entry: Entry, position: int, location: str) -> None:
         """Report an entry that is not at its position in the checkpoint's tree."""
         if self.tree is None:
             return

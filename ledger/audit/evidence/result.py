@@ -11,7 +11,7 @@ from ledger.audit.evidence.awards import (
     verdicts,
 )
 from ledger.audit.evidence.card import card_of, figures_recorded
-from ledger.audit.evidence.decisions import decision, undecided
+from ledger.audit.evidence.decisions import decision, departures_from_decision
 from ledger.audit.evidence.events import Shown
 from ledger.audit.evidence.findings import TAMPERED, BundleFindings
 from ledger.audit.evidence.json_text import json_object
@@ -45,7 +45,7 @@ def recompute_result(
     history = [event for event in events if event.stream == f"scorecard/{season}/{unit}"]
     for position, says in figures_recorded(history):
         findings.add(TAMPERED, f"sự kiện {position}", says)
-    for position in undecided(events, history, unit):
+    for position in departures_from_decision(events, history, unit):
         says = "điểm Hội đồng quyết định khác với quyết định về ý kiến khác nhau"
         findings.add(TAMPERED, f"sự kiện {position}", says)
     card = card_of(history)

@@ -39,7 +39,7 @@ from ledger.audit.evidence.phrases import Glossary
 from ledger.audit.evidence.result import check_result
 from ledger.audit.evidence.stamps import check_stamp
 from ledger.audit.evidence.times import check_times, moment
-from ledger.audit.evidence.zip import BUNDLE_BYTES, unpacked
+from ledger.audit.evidence.zip import BUNDLE_BYTES, unpack_zip
 from ledger.kernel.system_errors import why
 from ledger.proofs.merkle.policy import printable
 from ledger.proofs.merkle.reading import TEXT_BYTES, MalformedText
@@ -81,7 +81,7 @@ def check_bundle(data: bytes, asked: VerifierInput) -> BundleFindings:
     for warning in trust.policy.warnings():
         findings.remark("chính sách", warning)
     try:
-        parts = unpacked(data)
+        parts = unpack_zip(data)
     except MalformedText as malformed:
         findings.add(UNDECIDED, "gói", malformed)
         return findings
@@ -102,7 +102,7 @@ def _check_one(
 ) -> list[Shown]:
     """Add the findings about one bundle, packed or not; return its readable events."""
     try:
-        parts = unpacked(bundle) if isinstance(bundle, bytes) else bundle
+        parts = unpack_zip(bundle) if isinstance(bundle, bytes) else bundle
         manifest = Manifest.parse(parts.get(MANIFEST, b""))
     except MalformedText as malformed:
         findings.add(UNDECIDED, "gói", malformed)
@@ -197,7 +197,7 @@ def main(argv: Sequence[str] | None = None, words: Glossary | None = None) -> in
     if options.consistency is not None and options.pin is None:
         parser.error("--consistency chỉ dùng cùng --pin")
     outside = Outside(options.policy, options.pin, options.consistency, options.tsa)
-    findings = verified(options.bundle, outside, options.max_age, int(time.time()))
+    findings = verify_bundle_file(options.bundle, outside, options.max_age, int(time.time()))
     sys.stdout.write(
         report_of(findings, words if words and options.account else None, as_json=options.json)
     )
@@ -228,7 +228,9 @@ class Outside(NamedTuple):
     tsa: str | None = None
 
 
-def verified(bundle: str, outside: Outside, max_age: int | None, now: int) -> BundleFindings:
+def verify_bundle_file(
+    bundle: str, outside: Outside, max_age: int | None, now: int
+) -> BundleFindings:
     """Return the findings about a bundle's file; an unreadable file is a finding too.
 
     `max_age` is in days, `now` in seconds of POSIX time.

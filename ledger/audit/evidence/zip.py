@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from io import BytesIO
 from zipfile import ZipFile, ZipInfo
 
-from ledger.proofs.merkle.reading import MalformedText, shown
+from ledger.proofs.merkle.reading import MalformedText, quote_excerpt
 
 BUNDLE_BYTES = 256_000_000
 """The largest bundle that is accepted; one with a thousand events has about 5 MB."""
@@ -27,7 +27,7 @@ _UNIX = 3  # the system whose file attributes a part has
 _PLAIN_FILE = 0o100644 << 16
 
 
-def packed(parts: Mapping[str, bytes]) -> bytes:
+def pack_zip(parts: Mapping[str, bytes]) -> bytes:
     """Return the zip file of parts by name. The same parts give the same bytes."""
     if len(parts) > PARTS:
         raise MalformedText("gói", f"quá {PARTS} tệp")
@@ -43,8 +43,8 @@ def packed(parts: Mapping[str, bytes]) -> bytes:
     return buffer.getvalue()
 
 
-def unpacked(data: bytes) -> dict[str, bytes]:
-    """Return the parts of a bundle. MalformedText: not exactly as `packed` would write it."""
+def unpack_zip(data: bytes) -> dict[str, bytes]:
+    """Return the parts of a bundle. MalformedText: not exactly as `pack_zip` would write it."""
     if len(data) > BUNDLE_BYTES:
         raise MalformedText("gói", f"lớn quá {BUNDLE_BYTES} byte")
     parts: dict[str, bytes] = {}
@@ -58,7 +58,7 @@ def unpacked(data: bytes) -> dict[str, bytes]:
         parts[name], offset = body, after
     if not parts:
         raise MalformedText("byte 0", "không phải tệp zip của một gói chứng cứ")
-    canonical = packed(parts)
+    canonical = pack_zip(parts)
     if canonical != data:
         first = next(
             (i for i, (a, b) in enumerate(zip(canonical, data, strict=False)) if a != b), None
@@ -91,4 +91,4 @@ def _part(data: bytes, offset: int) -> tuple[str, bytes, int]:
 def _check_name(name: str, place: str) -> None:
     """Refuse a name that leads outside the bundle or that programs interpret differently."""
     if not _NAME.fullmatch(name):
-        raise MalformedText(place, f"tên tệp không được dùng: {shown(name)}")
+        raise MalformedText(place, f"tên tệp không được dùng: {quote_excerpt(name)}")

@@ -50,7 +50,7 @@ def check_commands(connection: Connection[TupleRow], marks: Marks) -> Iterator[D
             wrong.append((first, phrase("lệnh {name} của {person}", name=name, person=person)))
     for _, location in sorted(wrong):
         yield Discrepancy("commands", location, phrase("không khớp với các sự kiện đã ghi"))
-    for position in marks.unclaimed():
+    for position in marks.unclaimed_positions():
         says = phrase("lệnh của sự kiện không có trong sổ lệnh")
         yield Discrepancy("commands", at_event(position), says)
 

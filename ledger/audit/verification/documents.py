@@ -14,7 +14,7 @@ from ledger.journal.journal import Cut
 from ledger.journal.mapper import decode
 from ledger.journal.signed_events import wrong_ends
 from ledger.kernel.events import AnyRecorded
-from ledger.questions.disagreements.hearing import as_frozen, digest, reproduced
+from ledger.questions.disagreements.hearing import as_frozen, digest, reproduce_hearing
 
 
 def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Iterator[Discrepancy]:
@@ -37,7 +37,9 @@ def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Ite
             yield Discrepancy(
                 "hearing files", location, phrase("hồ sơ không gắn với lần báo cáo ngay trước đó")
             )
-        rebuilt_file = reproduced(frozen.stream, as_frozen(frozen), partial(_JournalAt, connection))
+        rebuilt_file = reproduce_hearing(
+            frozen.stream, as_frozen(frozen), partial(_JournalAt, connection)
+        )
         if rebuilt_file is None or rebuilt_file.sha256 != facts.sha256:
             says = phrase(
                 "khác với hồ sơ dựng lại từ các sự kiện đến vị trí {position}",

@@ -19,7 +19,7 @@ from ledger.audit.verification.marks import Marks
 from ledger.audit.verification.tree import KeptTree
 from ledger.english.phrases import phrase
 from ledger.journal.log_history import log_history, successors
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.log.succession import common_part, earlier, promise_file_of
 from ledger.log.view import LogView
 from ledger.proofs.merkle.note import Verify
@@ -133,7 +133,7 @@ def _successor_remark(event: SuccessorBegun, missing: Sequence[KeptTree]) -> str
             who=largest.who,
             size=largest.size,
         )
-        says = joined("", [says, addition])
+        says = join_messages("", [says, addition])
     return says
 
 

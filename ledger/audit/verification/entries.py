@@ -19,7 +19,7 @@ from ledger.log.entry_checks import Trust
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.reading import MalformedText
 from ledger.proofs.merkle.tree import leaf_hash
-from ledger.proofs.signing.entry import Entry, committed, instant, oid_of
+from ledger.proofs.signing.entry import Entry, commitment_to, instant, oid_of
 from ledger.proofs.signing.keys import origin_of
 from ledger.proofs.signing.signatures import verify
 
@@ -42,7 +42,7 @@ class SignedRow(NamedTuple):
     key: bytes | None
 
 
-def trusted(connection: Connection[TupleRow], apps: Sequence[VerifierKey]) -> Trust:
+def trust_in_keys(connection: Connection[TupleRow], apps: Sequence[VerifierKey]) -> Trust:
     """Return which keys may sign where: the given ones, and those that they announced."""
     origin = origin_of(apps[0]) if apps else ""
     configured_keys = {key.key_id.hex(): key.public for key in apps}
@@ -109,7 +109,7 @@ def wrong_with(
 
 def _entry_mismatches(row: SignedRow, entry: Entry) -> Iterator[str]:
     """Yield in what an entry differs from its event."""
-    if entry.c != committed(row.salt, row.state):
+    if entry.c != commitment_to(row.salt, row.state):
         yield both(
             "bản ghi không khớp với cam kết trong mục ký", "The event is not what was signed."
         )

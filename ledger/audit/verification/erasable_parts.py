@@ -15,7 +15,7 @@ from ledger.audit.verification.marks import Marks
 from ledger.audit.verification.rows import check_part
 from ledger.journal.canonical import read_canonical
 from ledger.journal.mapper import decode
-from ledger.proofs.signing.entry import committed
+from ledger.proofs.signing.entry import commitment_to
 
 _FETCH = 1_000
 _PARTS = (
@@ -29,18 +29,18 @@ _WITH_EVENTS = (
 )
 
 
-def open_parts(connection: Connection[TupleRow], marks: Marks, *, signed: bool) -> list[int]:
+def open_parts(connection: Connection[TupleRow], marks: Marks, *, is_signed: bool) -> list[int]:
     """Mark the commitment of each part; return the positions of parts that must be checked anyway.
 
-    `signed`: valid signatures show that the parts that events commit to are canonical JSON.
+    `is_signed`: valid signatures show that the parts that events commit to are canonical JSON.
     """
     doubtful: list[int] = []
     with connection.cursor(name="parts", binary=True) as cursor:
         cursor.execute(_PARTS, (marks.after,))
         while rows := cursor.fetchmany(_FETCH):
             for position, body, salt in rows:
-                marks.opens(position, committed(salt, body))
-                if not signed and read_canonical(body) is None:
+                marks.opens(position, commitment_to(salt, body))
+                if not is_signed and read_canonical(body) is None:
                     doubtful.append(position)
     return doubtful
 
@@ -51,13 +51,15 @@ def check_parts(
     doubtful: Sequence[int],
     orders: Mapping[int, int],
     *,
-    signed: bool,
+    is_signed: bool,
 ) -> Iterator[Discrepancy]:
     """Check the parts that differ from the commitments, are doubtful, or were ordered to be erased.
 
     All events must be marked. An event that cannot be read is reported where it is read.
     """
-    positions = sorted({*marks.unopened(), *doubtful, *(p for p in orders if p > marks.after)})
+    positions = sorted(
+        {*marks.commitment_mismatches(), *doubtful, *(p for p in orders if p > marks.after)}
+    )
     for begin in range(0, len(positions), _FETCH):
         batch = positions[begin : begin + _FETCH]
         for position, topic, state, body, salt in connection.execute(
@@ -66,7 +68,7 @@ def check_parts(
             with suppress(ValueError, LookupError, RecursionError):
                 bound = decode(topic, state).commitment
                 for wrong in check_part(
-                    position, bound, body, salt, orders.get(position), signed=signed
+                    position, bound, body, salt, orders.get(position), is_signed=is_signed
                 ):
                     marks.wrong(position)
                     yield wrong

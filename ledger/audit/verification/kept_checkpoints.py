@@ -74,7 +74,7 @@ def read_kept_checkpoints(
         checkpoints, view.public / "checkpoint", phrase("điểm kiểm đã công bố")
     )
     if policy is None:
-        if published_note is not None or view.integrated():
+        if published_note is not None or view.integrated_size():
             says = phrase("không có chính sách nhân chứng, nên không điểm kiểm nào đáng tin")
             checkpoints.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
         else:
@@ -126,7 +126,7 @@ def read_earlier_log(view: LogView, policy: Policy | None, verify: Verify) -> Ke
 
 
 def _report_nothing_published(checkpoints: KeptCheckpoints, view: LogView) -> None:
-    if view.integrated():
+    if view.integrated_size():
         says = phrase("chưa có điểm kiểm nào được công bố với đủ nhân chứng theo chính sách")
         checkpoints.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
     else:

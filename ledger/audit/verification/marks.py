@@ -99,7 +99,7 @@ class Marks:
         if 0 <= index < self._many:
             self._opened[index * HASH_BYTES : (index + 1) * HASH_BYTES] = commitment
 
-    def unopened(self) -> Iterator[int]:
+    def commitment_mismatches(self) -> Iterator[int]:
         """Yield the positions where the event's commitment and the stored part's differ."""
         for index in _differing(self._bound, self._opened, HASH_BYTES):
             yield self.after + 1 + index
@@ -160,9 +160,8 @@ class Marks:
     def take_events(self, first: int, last: int, command: int) -> bool:
         """Return whether all events in a range belong to a command, and unmark those that do."""
         index, end = first - self.after - 1, last - self.after
-        if (
-            index + 1 == end <= self._many and self._commands[index] == command
-        ):  # the most frequent case
+        # The most frequent case.
+        if index + 1 == end <= self._many and self._commands[index] == command:
             self._commands[index] = NO_COMMAND
             return True
         range_marks = self._commands[index:end]
@@ -171,7 +170,7 @@ class Marks:
             range_marks[offset] = NO_COMMAND
         return len(own_offsets) == end - index
 
-    def unclaimed(self) -> Iterator[int]:
+    def unclaimed_positions(self) -> Iterator[int]:
         """Yield the positions of events whose command is still marked."""
         if not any(self._commands):
             return

@@ -43,13 +43,14 @@ def check_order(
             "select n from generate_series(%s::bigint, least(greatest(%s, %s), %s)::bigint) n"
             " where not exists (select from ledger.events where notification_id = n)"
             " order by n limit %s",
+            # Enough positions to find that many missing.
             (
                 after + 1,
                 head,
                 last,
                 after + count + SHOWN,
                 SHOWN,
-            ),  # enough positions to find that many missing
+            ),
         )
         for (position,) in missing:
             yield Discrepancy(

@@ -27,7 +27,7 @@ Columns = tuple[int, str, int, str, datetime, date]
 
 
 def read_sound_rows(
-    columns: list[Columns], states: list[bytes], *, signed: bool
+    columns: list[Columns], states: list[bytes], *, is_signed: bool
 ) -> list[AnyRecorded] | None:
     """Return the events of rows in which `read_row` would find nothing; None if it may.
 
@@ -36,7 +36,7 @@ def read_sound_rows(
     all_bytes = b"".join(states)
     if b"\\" in all_bytes and _NUL in all_bytes:  # one byte is found much faster, and is rare
         return None
-    if not signed and not all_canonical(states):
+    if not is_signed and not all_canonical(states):
         return None
     topics = [topic for _, _, _, topic, _, _ in columns]
     if UPCASTERS.keys() & topics:
@@ -50,16 +50,16 @@ def read_sound_rows(
 
 def read_row(
     position: int, stream: str, version: int, topic: str, state: bytes,
-    recorded_at: datetime, on: date, *, signed: bool = False,
+    recorded_at: datetime, on: date, *, is_signed: bool = False,
 ) -> tuple[list[Discrepancy], AnyRecorded | None]:  # fmt: skip
     """Return what is wrong with a row, and its event, or None if it cannot be read.
 
-    `signed`: the application's valid signature shows that the bytes are canonical JSON. The
+    `is_signed`: the application's valid signature shows that the bytes are canonical JSON. The
     erasable part is checked by `check_part`.
     """
     wrong: list[str] = []
     try:
-        if not signed and read_canonical(state) is None:
+        if not is_signed and read_canonical(state) is None:
             wrong += _form_faults(state)
         if _NUL in state and _ESCAPED_NUL.search(state):
             wrong.append(phrase("PostgreSQL không đọc được JSON của sự kiện: có ký tự U+0000"))
@@ -91,17 +91,17 @@ def read_row(
 
 def check_part(
     position: int, bound: str | None, body: bytes | None, salt: bytes | None,
-    order_position: int | None, *, signed: bool = False,
+    order_position: int | None, *, is_signed: bool = False,
 ) -> list[Discrepancy]:  # fmt: skip
     """Return what is wrong with the erasable part of an event; `body` is None if it is missing.
 
     `bound` is the event's commitment to it, `order_position` the position of the order to erase it.
-    `signed` is as for `read_row`.
+    `is_signed` is as for `read_row`.
     """
     if bound is None and body is None:
         return []
     return _discrepancies_at(
-        position, [*_part_faults(bound, body, salt, order_position, is_signed=signed)]
+        position, [*_part_faults(bound, body, salt, order_position, is_signed=is_signed)]
     )
 
 

@@ -38,7 +38,14 @@ from ledger.audit.verification.rows import check_part, read_row, read_sound_rows
 from ledger.journal.server.connecting import connect
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.folding import EVERYTHING, Copies, Spans, StreamSpan, divided, fold_spans
+from ledger.projections.folding import (
+    EVERYTHING,
+    Copies,
+    Spans,
+    StreamSpan,
+    fold_spans,
+    split_into_spans,
+)
 from ledger.projections.projection import RowBuilder, Rows, Table, in_memory, kind_of
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.tables import FRESH, LIVE, all_tables
@@ -46,7 +53,7 @@ from ledger.proofs.merkle.reading import HASH_BYTES
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import (
     Signature,
-    committed,
+    commitment_to,
     message_over,
     oid_of,
     signature_if_made,
@@ -161,11 +168,11 @@ class _Entries:
 
     def seen(self, rows: Sequence[TupleRow]) -> list[_EntryRow]:
         """Return the next rows with what their entries show."""
-        commitments = [*map(committed, map(_salt_of, rows), map(_state_of, rows), strict=False)]
+        commitments = [*map(commitment_to, map(_salt_of, rows), map(_state_of, rows), strict=False)]
         leaves = [None if entry is None else leaf_hash(entry) for entry in map(_entry_of, rows)]
-        return [*map(self._seen, rows, commitments, leaves, strict=False)]
+        return [*map(self._follow_row, rows, commitments, leaves, strict=False)]
 
-    def _seen(self, row: TupleRow, commitment: bytes, leaf: bytes | None) -> _EntryRow:
+    def _follow_row(self, row: TupleRow, commitment: bytes, leaf: bytes | None) -> _EntryRow:
         stream, _, version, _, _, recorded_at, _, _, _, _, entry, stored_leaf = row
         if stream != self._stream:
             self._stream, self._leaf = stream, self._leaves.get(stream)
@@ -234,7 +241,7 @@ class Pass:
                 connection
             ) else {}
 
-        with Spans(divided(connection, upto, SPANS) if helpers else [EVERYTHING]) as spans:
+        with Spans(split_into_spans(connection, upto, SPANS) if helpers else [EVERYTHING]) as spans:
             if helpers:
                 outcome, (side_result, live) = self._run_workers(
                     snapshot, spans, report, helpers, beside
@@ -377,9 +384,9 @@ class Pass:
                 report(event_count)
                 if self.tail or history is None or not self._try_replay(stream, history, outcome):
                     continue
-                self._folded(stream, history, drafts[kind_of(stream)], copies, outcome)
+                self._fold_stream(stream, history, drafts[kind_of(stream)], copies, outcome)
 
-    def _folded(
+    def _fold_stream(
         self,
         stream: str,
         history: Sequence[AnyRecorded],
@@ -454,7 +461,7 @@ class Pass:
         if not all(validity) or min(map(_position_of, raw_rows)) <= self.marks.after:
             return None
         columns, states = [*map(_columns_of, raw_rows)], [*map(_state_of, raw_rows)]
-        history = read_sound_rows(columns, states, signed=self.signed_form)
+        history = read_sound_rows(columns, states, is_signed=self.signed_form)
         if history is not None:
             put, bind = self.marks.put, self.marks.bind
             for (position, _, _, _, recorded_at, _), leaf, recorded in zip(
@@ -485,7 +492,7 @@ class Pass:
                 state,
                 recorded_at,
                 on,
-                signed=signed_form and not entry_faults,
+                is_signed=signed_form and not entry_faults,
             )
             wrong += entry_faults
             command = NO_COMMAND
@@ -497,7 +504,7 @@ class Pass:
                 if position <= marks.after:
                     wrong += check_part(
                         position, recorded.commitment, body, body_salt, self.orders.get(position),
-                        signed=signed_form and not entry_faults,
+                        is_signed=signed_form and not entry_faults,
                     )  # fmt: skip
                 elif recorded.commitment is not None:
                     marks.bind(position, recorded.commitment)

@@ -12,12 +12,12 @@ from typing import NamedTuple
 from ledger.audit.verification.finding import FORK, GONE, WHOLE_LEDGER, Discrepancy, at_event
 from ledger.audit.verification.marks import MISSING, SOUND, Marks
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.log.view import LogView
 from ledger.proofs.merkle.proofs import frontier_from_tiles
 from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
 from ledger.proofs.merkle.tiles import HEIGHT, WIDTH, entries_path, tile_path, unpack_entries
-from ledger.proofs.merkle.tree import Frontier, fold, leaf_hashes, raised
+from ledger.proofs.merkle.tree import Frontier, fold, leaf_hashes, nodes_above
 
 SHOWN = 20
 """How many differing positions are listed."""
@@ -83,9 +83,9 @@ class Published:
             hashes = self.view.tile(0, index, width)
         except MerkleError, OSError:
             return None
-        return hashes if self.are(index, hashes) else None
+        return hashes if self.had_leaves(index, hashes) else None
 
-    def are(self, index: int, leaves: bytes) -> bool:
+    def had_leaves(self, index: int, leaves: bytes) -> bool:
         """Return whether a tile had these leaves when it was first read."""
         return self._read_as.get(index) == sha256(leaves).digest()
 
@@ -132,7 +132,7 @@ class Published:
                 if tile_hashes is not None and tile_hashes != own_hashes:
                     self.spoiled.append(tile_path(level, index, len(own_hashes) // HASH_BYTES))
             full = len(hashes) - len(hashes) % (WIDTH * HASH_BYTES)
-            level, hashes = level + 1, raised(hashes[:full], HEIGHT)
+            level, hashes = level + 1, nodes_above(hashes[:full], HEIGHT)
 
 
 def check_tree(
@@ -227,7 +227,7 @@ def _wrong_entries(
 
 
 def _with_note(says: str, tree: KeptTree) -> str:
-    return joined("\n", [says, str(tree.note)]) if tree.note else says
+    return join_messages("\n", [says, str(tree.note)]) if tree.note else says
 
 
 def _wrong_tiles(
@@ -265,7 +265,7 @@ class _LeafComparison:
         for index, width in tiles.tiles():
             start = max(index * WIDTH, marks.after)
             own_hashes = marks.leaves(start, index * WIDTH + width)
-            if index in tiles.roots and tiles.are(index, own_hashes):
+            if index in tiles.roots and tiles.had_leaves(index, own_hashes):
                 self.same[index] = tiles.roots[index]
             elif (hashes := tiles.leaves(index, width)) is not None:
                 self._compare(marks, start, own_hashes, hashes[len(hashes) - len(own_hashes) :])

@@ -64,7 +64,7 @@ from ledger.audit.verification.entries import (
     Verify,
     known_keys,
     strays,
-    trusted,
+    trust_in_keys,
     without_entry,
 )
 from ledger.audit.verification.erasable_parts import check_parts, open_parts
@@ -295,7 +295,7 @@ class _Snapshot:
         self.marks = Marks(after, last, in_memory=request.quick)
         self.without_entry = without_entry(connection)
         self.orders = orders_of(connection)
-        self.trust = trusted(connection, request.apps)
+        self.trust = trust_in_keys(connection, request.apps)
         self.reading = Pass(
             request.conninfo,
             self.marks,
@@ -387,7 +387,7 @@ class _Snapshot:
                 *check_stray_parts(connection),
             ],
             published=tiles,
-            doubtful=open_parts(connection, marks, signed=self.reading.signed_form),
+            doubtful=open_parts(connection, marks, is_signed=self.reading.signed_form),
             distinct=is_full_run and mark_commands(connection, marks),
         )
 
@@ -398,7 +398,7 @@ class _Snapshot:
             self.marks,
             others.doubtful,
             self.orders,
-            signed=self.reading.signed_form,
+            is_signed=self.reading.signed_form,
         ):
             outcome.add([wrong])
         yield from others.order

@@ -7,8 +7,8 @@ import typer
 
 from ledger.cli.console import end_with_json, tr
 from ledger.cli.inspecting.score_wording import award_lines, award_status, tie_text
-from ledger.cli.inspecting.wording import AnswerWords, listed, named
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.inspecting.wording import AnswerWords, code_name, join_parts
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import All, say_lines
 from ledger.questions.awarding.award_faults import TASK_TITLES, open_ends
 from ledger.questions.awarding.award_register import AwardRegister, QuotaTold, award_register
@@ -26,7 +26,7 @@ def awards_command(
     whole: All = False,
 ) -> None:
     """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
         end_with_json(answer, wanted=json)
         say_lines(register_lines(AnswerWords(ledger, answer, season), answer, whole=whole))
@@ -48,7 +48,7 @@ def register_lines(words: AnswerWords, answer: AwardRegister, *, whole: bool) ->
         statuses = (f"{count} {status}" for status, count in counts.most_common())
         yield f"{words.rung(level)}: {', '.join(statuses)}"
     if whole and (guidance := answer.guidance):
-        yield listed(
+        yield join_parts(
             tr("Hướng dẫn hằng năm: {document}", document=guidance.document.printed),
             guidance.dossier_deadline
             and tr("hồ sơ gửi chậm nhất {day}", day=guidance.dossier_deadline),
@@ -63,7 +63,7 @@ def register_lines(words: AnswerWords, answer: AwardRegister, *, whole: bool) ->
             first, *others = award_lines(words, award)
             yield from (f"· {award.unit}, {first}", *others)
             for code in tasks:
-                yield "    " + tr("Việc chưa xong: {task}", task=named(code, TASK_TITLES))
+                yield "    " + tr("Việc chưa xong: {task}", task=code_name(code, TASK_TITLES))
     yield ""
     if not whole:
         yield tr("Xem mọi chỉ tiêu và trường hợp: thêm --all.")
@@ -74,7 +74,7 @@ def _quota(words: AnswerWords, quota: QuotaTold) -> str:
     room = tr(
         "không nêu số lượng" if quota.quota is None else "số lượng {count}", count=quota.quota
     )
-    return listed(
+    return join_parts(
         f"{words.rung(quota.level)}: {room}",
         tr(
             "suy tôn {nominated}, đề nghị {proposed}, đã tặng {granted}",

@@ -6,8 +6,8 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import tr
-from ledger.cli.inspecting.wording import AnswerWords, cited
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.inspecting.wording import AnswerWords, source_suffix
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import All
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.disagreements.complaint import ComplaintTold, complaint
@@ -25,7 +25,7 @@ def complaint_command(
     whole: All = False,
 ) -> None:
     """Một khiếu nại về khen thưởng: các việc đã làm và từng thời hạn của Luật Khiếu nại."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
         AnswerWords.say(ledger, answer, _complaint_lines, season, json=json, whole=whole)
 
@@ -38,7 +38,7 @@ def _complaint_lines(words: AnswerWords, answer: ComplaintTold) -> Iterator[str]
         "{complainant} khiếu nại quyết định khen thưởng về {unit}",
         complainant=words.name(matter.complainant) if matter.complainant else tr("Một cá nhân"),
         unit=words.name(matter.unit),
-    ) + cited(None, [matter.against])
+    ) + source_suffix(None, [matter.against])
     yield ""
     yield tr("Thời hạn tính đến hết ngày {day}:", day=answer.counted_on)
     yield from (f"· {in_chosen_language(clock.says)}" for clock in answer.clocks)

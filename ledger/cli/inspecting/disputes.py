@@ -8,8 +8,15 @@ import typer
 from ledger.aggregates.dispute import DisputeStage, HearingFile, ProcedureHeard, figures_in_words
 from ledger.aggregates.dispute.terms import OUTCOMES, Kind
 from ledger.cli.console import tr
-from ledger.cli.inspecting.wording import AnswerWords, cited, day_named, line_named, listed, named
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.inspecting.wording import (
+    AnswerWords,
+    code_name,
+    day_named,
+    join_parts,
+    line_named,
+    source_suffix,
+)
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import All
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
@@ -33,7 +40,7 @@ def dispute_command(
     json: Json = False, whole: All = False,
 ) -> None:  # fmt: skip
     """Một ý kiến khác nhau qua từng vòng: các bên, biểu quyết, quyết định, thông báo."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
         AnswerWords.say(ledger, answer, _dispute_lines, season, json=json, whole=whole)
 
@@ -51,11 +58,11 @@ def _dispute_lines(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
     for round_ in answer.rounds if words.whole else answer.rounds[-1:]:
         yield ""
         if words.whole:
-            stage = named(round_.stage, names_of(DisputeStage))
-            yield listed(
+            stage = code_name(round_.stage, names_of(DisputeStage))
+            yield join_parts(
                 tr("Vòng {round}: {stage}", round=round_.round, stage=stage),
                 round_.outcome
-                and tr("kết quả: {outcome}", outcome=named(round_.outcome, OUTCOMES)),
+                and tr("kết quả: {outcome}", outcome=code_name(round_.outcome, OUTCOMES)),
             )
             for event in round_.events:
                 yield from words.event(event)
@@ -72,7 +79,7 @@ def _dispute_lines(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
 def _ending(words: AnswerWords, answer: DisputeTold, ruling: RulingView | None) -> Iterator[str]:
     """Yield how a disagreement ended or where it stands, and each award that changed hands."""
     if ruling is None:
-        ending = tr("Giai đoạn: {stage}", stage=named(answer.stage, names_of(DisputeStage)))
+        ending = tr("Giai đoạn: {stage}", stage=code_name(answer.stage, names_of(DisputeStage)))
     elif ruling.is_partial:
         ending = tr("Hội đồng chấp nhận một phần ý kiến")
     elif ruling.outcome == "ACCEPTED":
@@ -86,7 +93,7 @@ def _ending(words: AnswerWords, answer: DisputeTold, ruling: RulingView | None) 
     if answer.figure is not None and answer.points not in {None, answer.figure}:
         ending += tr("; điểm từ {before} thành {after}", before=answer.figure, after=answer.points)
     refusal = answer.declined and words.names.within(in_chosen_language(answer.declined))
-    yield listed(ending, refusal, between=", ") + "."
+    yield join_parts(ending, refusal, between=", ") + "."
     for handover in ruling.handovers if ruling else ():
         sides = {
             tr("xét cho"): handover.gained_by,
@@ -97,17 +104,17 @@ def _ending(words: AnswerWords, answer: DisputeTold, ruling: RulingView | None) 
             f"{verb} {', '.join(map(words.name, units))}" for verb, units in sides.items() if units
         )
         award = words.rung(handover.level)
-        yield tr("Theo thứ hạng, {award}: {moves}.", award=award, moves=listed(*moves))
+        yield tr("Theo thứ hạng, {award}: {moves}.", award=award, moves=join_parts(*moves))
 
 
 def _matter(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
     """Yield who disagrees about what, and the points at stake."""
     matter = answer.matter
-    role = matter.role and named(matter.role, VIET_LEADS)
-    yield f"{answer.dispute}: " + listed(
+    role = matter.role and code_name(matter.role, VIET_LEADS)
+    yield f"{answer.dispute}: " + join_parts(
         tr(
             "{unit} có ý kiến khác; về: {kind}",
-            unit=words.name(matter.raised_by), kind=named(matter.kind, names_of(Kind)),
+            unit=words.name(matter.raised_by), kind=code_name(matter.kind, names_of(Kind)),
         ),
         matter.criterion and tr("tiêu chí {criterion}", criterion=line_named(matter.criterion)),
         matter.level and words.rung(matter.level),
@@ -117,7 +124,7 @@ def _matter(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
         between=", ",
     )  # fmt: skip
     is_open = answer.stage in {"RAISED", "ESCALATED"}
-    if figures := listed(
+    if figures := join_parts(
         answer.figure is not None and tr("{points} khi nêu ý kiến", points=answer.figure),
         answer.claimed is not None and tr("{points} theo đề nghị", points=answer.claimed),
         answer.points is not None
@@ -138,7 +145,7 @@ def hearing_file_command(
     whole: All = False,
 ) -> None:
     """Hồ sơ giải quyết ý kiến khác nhau, như khi báo cáo Hội đồng, và đối chiếu mã kiểm."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = hearing_file(
             ledger, season, dispute_code, round_, as_of=moment(as_of), valid_on=day(valid_on)
         )
@@ -203,13 +210,13 @@ def _procedure(words: AnswerWords, procedure: ProcedureHeard) -> Iterator[str]:
         title = tr(TITLES.get(finding.code) or kind_by_code(finding.code).name)
         yield (
             f"· {day_named(finding.arose_on)}  "
-            + listed(
-                listed(finding.unit and words.name(finding.unit), title, between=": "),
+            + join_parts(
+                join_parts(finding.unit and words.name(finding.unit), title, between=": "),
                 tr(
                     "khắc phục ngày {day}" if finding.cured_on else "chưa khắc phục",
                     day=finding.cured_on,
                 ),
             )
-            + cited(words.rules.cite(finding.clause), finding.positions)
+            + source_suffix(words.rules.cite(finding.clause), finding.positions)
         )
         yield "    " + tr("Nguyên văn đã chốt: {text}", text=finding.says)

@@ -10,15 +10,25 @@ from ledger.aggregates.meeting import MeetingKind
 from ledger.cli.console import say, tr
 from ledger.cli.inspecting.wording import (
     AnswerWords,
-    called,
+    code_name,
     day_named,
     documents_named,
+    event_kind_name,
+    join_parts,
     line_named,
-    listed,
-    named,
     points,
 )
-from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.opening import (
+    AsOf,
+    Cluster,
+    Json,
+    Season,
+    Unit,
+    ValidOn,
+    day,
+    moment,
+    reading_ledger,
+)
 from ledger.cli.screen import All
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
@@ -33,7 +43,12 @@ from ledger.questions.inspecting.history import (
     history,
 )
 from ledger.questions.inspecting.proof import proof_words
-from ledger.questions.scoring.changes import by_author, net_by_criterion, score_changes, summed
+from ledger.questions.scoring.changes import (
+    by_author,
+    describe_totals,
+    net_by_criterion,
+    score_changes,
+)
 from ledger.questions.working_year.year import LISTS, YearTold, year
 from ledger.rulebook.total_line import TOTAL_LINE
 
@@ -50,7 +65,7 @@ def year_command(
     whole: All = False,
 ) -> None:
     """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
         AnswerWords.say(ledger, answer, year_lines, season, json=json, whole=whole)
 
@@ -64,7 +79,10 @@ def year_lines(words: AnswerWords, answer: YearTold) -> Iterator[str]:
             yield from words.event(entry)
     for meeting in answer.meetings:
         when = tr("họp ngày {day}" if meeting.held_on else "chưa họp", day=meeting.held_on)
-        yield from ("", f"{meeting.meeting}: {named(meeting.kind, names_of(MeetingKind))}, {when}")
+        yield from (
+            "",
+            f"{meeting.meeting}: {code_name(meeting.kind, names_of(MeetingKind))}, {when}",
+        )
         for entry in (*meeting.events, *meeting.outcomes):
             yield from words.event(entry)
     yield from ("", *words.foot())
@@ -80,7 +98,7 @@ def history_command(
     whole: All = False,
 ) -> None:
     """Toàn bộ lịch sử của một đơn vị, từng sự kiện bằng lời."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         AnswerWords.say(ledger, answer, history_lines, season, json=json, whole=whole)
 
@@ -110,20 +128,20 @@ def changes_command(
     whole: All = False,
 ) -> None:
     """Mỗi cơ quan đã đổi điểm của đơn vị nào, khi nào và vì sao."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = score_changes(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
         AnswerWords.say(ledger, answer, _changes_lines, season, json=json, whole=whole)
 
 
 def _changes_lines(words: AnswerWords, answer: EventList) -> Iterator[str]:
     for author, entries in by_author(answer.events).items():
-        yield f"{words.name(author)} ({author}): {in_chosen_language(summed(entries))}"
+        yield f"{words.name(author)} ({author}): {in_chosen_language(describe_totals(entries))}"
         for entry in entries:
             moves = (
                 f"{line_named(change.criterion)} {points(change.before)} → {points(change.after)}"
                 for change in entry.changes
             )
-            figures = f"{listed(*map(words.name, entry.units))}: {listed(*moves)}"
+            figures = f"{join_parts(*map(words.name, entry.units))}: {join_parts(*moves)}"
             yield from words.event(entry, figures)
         yield ""
     yield from (*in_chosen_language(net_by_criterion(answer.events)).splitlines(), *words.foot())
@@ -139,7 +157,7 @@ def events_command(
     whole: All = False,
 ) -> None:
     """Các sự kiện của toàn sổ cái, theo thứ tự."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = events(ledger, after=after, limit=limit or 100)
         AnswerWords.say(ledger, answer, _page_lines, None, json=json, whole=whole)
     if answer.next is not None and limit is None:
@@ -155,10 +173,12 @@ def _page_lines(words: AnswerWords, answer: EventPage) -> Iterator[str]:
     stored_events = words.ledger.journal.chosen([entry.position for entry in answer.events])
     facts = {recorded.position: recorded.facts for recorded in stored_events}
     for entry in answer.events:
-        details = listed(*words.facts(facts[entry.position]))
-        details = listed(details, documents_named(entry, besides=details))
+        details = join_parts(*words.facts(facts[entry.position]))
+        details = join_parts(details, documents_named(entry, besides=details))
         void = entry.voided_by and tr("[vô hiệu theo sự kiện số {event}]", event=entry.voided_by)
-        description = listed(listed(called(entry), details, between=": "), void, between=" ")
+        description = join_parts(
+            join_parts(event_kind_name(entry), details, between=": "), void, between=" "
+        )
         yield f"{entry.position:>7}  {day_named(entry.on)}  {entry.stream}  {description}"
         if words.whole:
             yield from (f"{'':9}{line}" for line in words.source(entry))
@@ -170,7 +190,7 @@ def event_command(
     position: Annotated[int, typer.Argument(metavar="SỐ", min=1)], json: Json = False
 ) -> None:
     """Một sự kiện với mọi dữ kiện của nó."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         AnswerWords.say(ledger, event(ledger, position), _event_lines, None, json=json, whole=True)
 
 

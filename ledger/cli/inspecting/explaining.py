@@ -24,17 +24,17 @@ from ledger.cli.inspecting.score_wording import (
 )
 from ledger.cli.inspecting.wording import (
     AnswerWords,
-    called,
-    cited,
+    code_name,
     day_named,
     document_named,
+    event_kind_name,
+    join_parts,
     line_named,
-    listed,
-    named,
     points,
     signed_points,
+    source_suffix,
 )
-from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import All, say_lines
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.code_names import names_of
@@ -68,7 +68,7 @@ def explain_command(
     whole: All = False,
 ) -> None:
     """Vì sao điểm này là như vậy: từng bước, ai, vai trò gì, văn bản nào, theo điều khoản nào."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         ask = partial(
             explanation, ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on)
         )
@@ -143,11 +143,11 @@ def _open_disagreements(words: AnswerWords, card: Explanation, codes: list[str])
             continue
         is_on_line = not codes or matter.criterion in codes
         if is_on_line and card.unit == (matter.unit or matter.raised_by):
-            yield listed(
+            yield join_parts(
                 tr(
                     "{code} chưa giải quyết xong: về {matter}",
                     code=dispute.code(2),
-                    matter=named(matter.kind, names_of(Kind)),
+                    matter=code_name(matter.kind, names_of(Kind)),
                 ),
                 matter.criterion and tr("tiêu chí {code}", code=line_named(matter.criterion)),
                 matter.level and words.rung(matter.level),
@@ -208,7 +208,7 @@ class _Changes:
                 stated_figure(code) if is_stated else criterion_named(code, posting.criterion_name)
             )
             figures = tr("{change} ở {criterion}", change=figures, criterion=name)
-        figures = listed(
+        figures = join_parts(
             figures,
             posting.restates and tr("giữ nguyên {points}", points=posting.after),
             posting.effect != posting.amount
@@ -217,11 +217,11 @@ class _Changes:
             between=", ",
         )
         if step is None:
-            yield f"· {day_named(posting.on)}  {figures}: {named(posting.kind, POSTING_KINDS)}"
+            yield f"· {day_named(posting.on)}  {figures}: {code_name(posting.kind, POSTING_KINDS)}"
             return
         yield from self._step(step, figures, posting)
         for later in (*posting.withdrawals, *posting.amendments):
-            description = called(later) + cited(None, [later.position])
+            description = event_kind_name(later) + source_suffix(None, [later.position])
             yield "    " + tr("Sau đó, ngày {day}: {event}", day=later.on, event=description)
 
     def _step(
@@ -241,16 +241,16 @@ class _Changes:
         subjects = {key: document_named(d) for d in documents for key in (d.number, d.printed)}
         references = dict.fromkeys(paper for cause in step.causes for paper in cause.reprimands)
         if reprimand_names := [subjects.get(key, key) for key in references or step.cited_numbers]:
-            yield "    " + tr("Vì văn bản phê bình: {papers}", papers=listed(*reprimand_names))
+            yield "    " + tr("Vì văn bản phê bình: {papers}", papers=join_parts(*reprimand_names))
         if step.causes:
             causes = (tr("sự kiện {numbers}", numbers=cause.position) for cause in step.causes)
-            yield "    " + tr("Phát sinh từ: {events}", events=listed(*causes))
+            yield "    " + tr("Phát sinh từ: {events}", events=join_parts(*causes))
 
 
 def _step_figures(step: FigureStep) -> str:
     if step.restates:
         return tr("giữ nguyên {points}", points=step.after)
-    return listed(
+    return join_parts(
         step.before is not None and points(step.before), points(step.after), between=" → "
     )
 
@@ -275,11 +275,11 @@ def _notes(step: FigureStep, posting: PostingView | None) -> Iterator[str]:
 
 def _reprimand(paper: ReprimandTold) -> str:
     least, most = paper.points_least, paper.points_most
-    return listed(
+    return join_parts(
         tr(
             "Phê bình, nhắc nhở {paper}: {state}",
             paper=document_named(paper.document),
-            state=named(paper.state, STATES),
+            state=code_name(paper.state, STATES),
         ),
         tr(
             "điểm bị trừ: {lost}"

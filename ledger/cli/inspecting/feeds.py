@@ -13,7 +13,7 @@ from ledger.cli.console import (
     say_file,
     say_json,
 )
-from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
+from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, reading_ledger
 from ledger.exports.reporting.feed_requests import (
     FeedRequest,
     decimals_of,
@@ -73,7 +73,7 @@ def feed_command(  # noqa: PLR0913 — each is an option
     )  # fmt: skip
     if resume_file and request.is_snapshot:
         raise typer.BadParameter("bảng này chỉ đọc được cả lượt", param_hint="--resume-file")
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         if limit is None and cursor is None and not json:
             with read_whole(ledger, request) as snapshot:
                 _say_rows(request, snapshot.rows, form)

@@ -7,11 +7,11 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import say_json, tr
-from ledger.cli.inspecting.wording import AnswerWords, cited
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.inspecting.wording import AnswerWords, source_suffix
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import All, ShortAnswer
 from ledger.journal.cut import Cut
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.ledger import Ledger
 from ledger.questions.answer import views_at
@@ -52,7 +52,7 @@ def outcomes_command(
     """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
     point = moment(as_of)
     on = day(valid_on)
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         if json:
             say_json(outcome_changes(ledger, season, as_of=point, valid_on=on, cluster=cluster))
             return
@@ -71,7 +71,7 @@ def _layout(
     show_all: bool,
 ) -> ShortAnswer:
     """Return who gained and who lost, with every cause; `show_all`: then every baseline and act."""
-    moved_units, rows = outcomes.rows(outcomes.moved(since)), []
+    moved_units, rows = outcomes.rows(outcomes.moved_since(since)), []
     position, on = outcomes.answer.as_of.position, outcomes.answer.valid_on
     changed_units = (
         outcome_changes(ledger, outcomes.season, as_of=position, valid_on=on, cluster=cluster).units
@@ -107,13 +107,13 @@ def _unit_lines(words: AnswerWords, unit: UnitOutcomeChange) -> Iterator[str]:
         yield tr(
             "So với lúc {baseline}{event}: {changes}",
             baseline=baseline_named(comparison.baseline),
-            event=cited(None, [comparison.position]),
-            changes=joined("; ", (difference.says for difference in comparison.differences)),
+            event=source_suffix(None, [comparison.position]),
+            changes=join_messages("; ", (difference.says for difference in comparison.differences)),
         )
         for cause in comparison.causes:
             yield "  " + tr(
                 "Việc quyết định{events}. {claim}.",
-                events=cited(None, cause.decisive),
+                events=source_suffix(None, cause.decisive),
                 claim=cause.claim.says,
             )
     # A cause may be a paper that changed no outcome when it was entered.

@@ -10,15 +10,15 @@ from ledger.aggregates.reprimand import ReprimandKind
 from ledger.cli.console import end_with_json, tr
 from ledger.cli.inspecting.wording import (
     AnswerWords,
-    cited,
+    code_name,
     day_named,
     document_named,
+    join_parts,
     line_named,
-    listed,
-    named,
     points,
+    source_suffix,
 )
-from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import say_lines
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
@@ -49,7 +49,7 @@ def reprimands_command(
     json: Json = False,
 ) -> None:
     """Văn bản phê bình, nhắc nhở của năm: đã áp dụng, thu hồi chưa, ai phải xử lý."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = reprimands(
             ledger,
             season,
@@ -72,17 +72,17 @@ def reprimands_command(
 def _paper_lines(words: AnswerWords, paper: ReprimandTold, season: str) -> Iterator[str]:
     """Yield a reprimand's state for one unit, and its details below that."""
     issue_day = day_named(paper.document.date) if paper.document.date else "—"
-    yield f"· {issue_day}  {words.name(paper.unit)} ({paper.unit}), " + listed(
-        f"{document_named(paper.document)}: {named(paper.state, STATES)}",
-        paper.turn and tr("{body} xử lý", body=named(paper.turn, TURNS)),
+    yield f"· {issue_day}  {words.name(paper.unit)} ({paper.unit}), " + join_parts(
+        f"{document_named(paper.document)}: {code_name(paper.state, STATES)}",
+        paper.turn and tr("{body} xử lý", body=code_name(paper.turn, TURNS)),
     )
     yield from (f"    {detail}" for detail in _details(paper, season))
 
 
 def _details(paper: ReprimandTold, season: str) -> Iterator[str]:
-    yield listed(
-        named(paper.kind, names_of(ReprimandKind)),
-        _place(paper, season) + cited(None, [paper.forwarded]),
+    yield join_parts(
+        code_name(paper.kind, names_of(ReprimandKind)),
+        _place(paper, season) + source_suffix(None, [paper.forwarded]),
         paper.belongs_to != season
         and tr(
             "thuộc năm {season}" if paper.belongs_to else "thuộc năm chưa mở",
@@ -94,8 +94,8 @@ def _details(paper: ReprimandTold, season: str) -> Iterator[str]:
     if paper.lines:
         yield in_chosen_language(paper.cost)
     if application := paper.application:
-        author = listed(
-            named(application.by, DEDUCTED_BY),
+        author = join_parts(
+            code_name(application.by, DEDUCTED_BY),
             application.by_note and tr("theo ghi chú"),
             between=", ",
         )
@@ -105,17 +105,17 @@ def _details(paper: ReprimandTold, season: str) -> Iterator[str]:
             code = line_named(group_of_rest(line.criterion) or line.criterion)
             yield (
                 f"{code}: {before}{points(line.after)}; "
-                f"{author}{cited(None, [application.position])}"
+                f"{author}{source_suffix(None, [application.position])}"
             )
     for repeat in paper.repeated:
-        yield listed(
-            tr("trừ điểm thêm lần nữa") + cited(None, [repeat.position]),
-            repeat.given_back and tr("đã trả lại điểm") + cited(None, [repeat.given_back]),
+        yield join_parts(
+            tr("trừ điểm thêm lần nữa") + source_suffix(None, [repeat.position]),
+            repeat.given_back and tr("đã trả lại điểm") + source_suffix(None, [repeat.given_back]),
         )
     if paper.withdrawal:
-        yield listed(
-            tr("văn bản đã thu hồi") + cited(None, [paper.withdrawal]),
-            paper.answer and tr("đã xử lý điểm") + cited(None, [paper.answer]),
+        yield join_parts(
+            tr("văn bản đã thu hồi") + source_suffix(None, [paper.withdrawal]),
+            paper.answer and tr("đã xử lý điểm") + source_suffix(None, [paper.answer]),
         )
 
 
@@ -143,7 +143,7 @@ def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of 
     json: Json = False,
 ) -> None:
     """Một văn bản đã trừ điểm mà còn hạ mức khen thưởng thì sao; không ghi gì."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = double_effect(
             ledger,
             season,
@@ -164,7 +164,7 @@ def _double_effect_lines(words: AnswerWords, answer: DoubleEffect) -> Iterator[s
     yield f"{in_chosen_language(answer.says)}."
     yield from _paper_lines(words, answer.paper, answer.season)
     if answer.findings:
-        yield tr("Đã có kết luận dẫn văn bản này") + cited(None, answer.findings)
+        yield tr("Đã có kết luận dẫn văn bản này") + source_suffix(None, answer.findings)
     yield ""
     for now, with_finding in zip(answer.before.verdicts, answer.after.verdicts, strict=True):
         yield tr(

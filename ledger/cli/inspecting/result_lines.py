@@ -15,7 +15,13 @@ from ledger.cli.inspecting.score_wording import (
     tie_text,
     verdict_line,
 )
-from ledger.cli.inspecting.wording import AnswerWords, cited, listed, named, party_rating_said
+from ledger.cli.inspecting.wording import (
+    AnswerWords,
+    code_name,
+    join_parts,
+    party_rating_said,
+    source_suffix,
+)
 from ledger.english.phrases import phrase
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.events import EnteredInError
@@ -53,7 +59,7 @@ def _result(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     has_awards = words.rules.awards or result.granted  # else the result is the grade
     gets = _award(words, result) if result.award else tr("không có khen thưởng")
     target_award = words.rung(result.wanted)
-    yield listed(
+    yield join_parts(
         tr("Đứng thứ {rank}" if result.rank else "Không được xếp hạng", rank=result.rank),
         has_awards and gets + provisional_mark(is_provisional=result.provisional),
         has_awards and result.rank and result.by_rules != result.award and tr(
@@ -65,13 +71,13 @@ def _result(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     for obstacle in result.misses:
         if shortfall := _shortfall(words, obstacle, result.total):
             clause = next(iter(obstacle.clauses), None)
-            yield f"{target_award}: {shortfall}{cited(clause, rules=words.rules)}"
+            yield f"{target_award}: {shortfall}{source_suffix(clause, rules=words.rules)}"
     with suppress(Unknown):  # the season's opening is void, but the card can still be read
         yield from _case(words, result)
     if result.stopped_at and not result.obstacles:
-        yield f"{target_award}: {named(result.stopped_at, _STOPS)}"
+        yield f"{target_award}: {code_name(result.stopped_at, _STOPS)}"
     if rivals := [_rival(words, rival) for rival in result.rivals]:
-        yield tr("Cùng xét {award}: {rivals}", award=target_award, rivals=listed(*rivals))
+        yield tr("Cùng xét {award}: {rivals}", award=target_award, rivals=join_parts(*rivals))
     yield from _causes(words, result)
     if result.open:
         yield tr(
@@ -79,7 +85,10 @@ def _result(words: AnswerWords, result: UnitResult) -> Iterator[str]:
         )
     yield from map(conflict_line, result.conflicts)
     for debt in result.owed:
-        yield tr("Việc chưa xong: {task}", task=named(debt.code, DEBTS) + cited(None, [debt.fact]))
+        yield tr(
+            "Việc chưa xong: {task}",
+            task=code_name(debt.code, DEBTS) + source_suffix(None, [debt.fact]),
+        )
 
 
 def _award(words: AnswerWords, holder: UnitResult | Rival) -> str:
@@ -118,13 +127,13 @@ def _causes(words: AnswerWords, result: UnitResult) -> Iterator[str]:
         yield tr(
             "Nếu không có {events}, đơn vị có thể được mức cao hơn." if claim.total is None
             else "Nếu không có {events}, đơn vị có thể được mức cao hơn, với {total} điểm.",
-            events=cited(None, claim.without).strip(" ()"), total=claim.total,
+            events=source_suffix(None, claim.without).strip(" ()"), total=claim.total,
         )  # fmt: skip
         for step in result.steps:
             if step.claim == claim and not step.postings:  # the unit's own postings follow
                 yield from words.event(step.event)
                 if isinstance(error := journal.at(step.event.position).facts, EnteredInError):
-                    facts = listed(*words.facts(journal.at(error.position).facts))
+                    facts = join_parts(*words.facts(journal.at(error.position).facts))
                     yield "    " + tr("Lần ghi nhầm có: {facts}", facts=facts)
 
 

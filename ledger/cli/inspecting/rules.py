@@ -7,7 +7,7 @@ import typer
 
 from ledger.cli.console import content_of, end_with_json, exit_on_faults, say, tr
 from ledger.cli.language import is_english
-from ledger.cli.opening import AsOf, Cluster, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.opening import AsOf, Cluster, Json, Season, ValidOn, day, moment, reading_ledger
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.scoring.comparison import comparison
@@ -32,7 +32,7 @@ def compare_criteria_command(  # noqa: PLR0913, PLR0917 — each is an option
     json: Json = False,
 ) -> None:
     """So sánh hai lần ban hành của một bộ tiêu chí: thêm, bỏ, đổi, chuyển chỗ."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = comparison(
             ledger,
             (season, cluster, group),
@@ -66,7 +66,7 @@ def clause_command(
     if under in SHIPPED:
         answer = clause_of(clause, under)
     else:
-        with opened() as ledger:
+        with reading_ledger() as ledger:
             answer = clause_of(clause, ledger.regulations.by_id(under))
     end_with_json(answer, wanted=json)
     if answer.source:
@@ -91,7 +91,7 @@ def assess_command(
     if under in SHIPPED:
         rules = regulation(under)
     else:
-        with opened() as ledger:
+        with reading_ledger() as ledger:
             rules = ledger.regulations.by_id(under)
     with exit_on_faults():
         answer = assess_input(content, name=str(file), under=rules)

@@ -5,7 +5,13 @@ from decimal import Decimal
 
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.cli.console import tr
-from ledger.cli.inspecting.wording import AnswerWords, cited, listed, named, signed_points
+from ledger.cli.inspecting.wording import (
+    AnswerWords,
+    code_name,
+    join_parts,
+    signed_points,
+    source_suffix,
+)
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language
@@ -78,7 +84,7 @@ def open_review(words: AnswerWords, card: Explanation) -> Iterator[str]:
     """Yield a line if a scorecard is under review or lacks points."""
     self_score, lacking = card.totals.own, len(card.lacking)
     if card.stage == "REVIEW" or lacking:
-        yield listed(
+        yield join_parts(
             tr("Việc rà soát chưa xong" if card.stage == "REVIEW" else "Việc chấm điểm chưa xong"),
             self_score is not None and tr("ban đầu {total}", total=words.total(self_score, "SELF")),
             lacking and tr("điểm tạm tính, còn {count} tiêu chí chưa chấm", count=lacking),
@@ -92,7 +98,7 @@ def scale_lines(words: AnswerWords, card: Explanation | ScorecardTold) -> Iterat
     if (parts := card.parts) and card.card_scale:
         yield tr("Thang {scale}", scale=card.card_scale.says)
         rest = parts.unitemised and signed_points(parts.unitemised)
-        yield listed(
+        yield join_parts(
             tr(
                 "Trong đó: điểm chuẩn {base}, thưởng {bonus}, trừ {penalty}",
                 base=parts.base,
@@ -104,7 +110,7 @@ def scale_lines(words: AnswerWords, card: Explanation | ScorecardTold) -> Iterat
         )
         yield from map(in_chosen_language, parts.limits)
     if card.scale:
-        clause = cited(card.scale.clause, rules=words.rules)
+        clause = source_suffix(card.scale.clause, rules=words.rules)
         yield tr("Tổng điểm bị giới hạn theo thang điểm{clause}.", clause=clause)
 
 
@@ -123,12 +129,14 @@ def criterion_named(code: str, name: str | None) -> str:
     """Return a criterion's code and name; the ledger's own lines have only a name."""
     if code == TOTAL_LINE:
         return tr("Tổng điểm (bảng không ghi từng tiêu chí)")
-    return tr("Điểm trừ theo quy định") if code == TARIFF_LINE else listed(code, name, between=" ")
+    return (
+        tr("Điểm trừ theo quy định") if code == TARIFF_LINE else join_parts(code, name, between=" ")
+    )
 
 
 def grade_text(words: AnswerWords, grade: GradeOfUnit) -> str:
     """Return a grade, whether it is decided, and what the rules give if that is another."""
-    return listed(
+    return join_parts(
         words.rung(grade.grade),
         tr(
             "đã quyết định ở sự kiện {event}" if grade.decided else "chưa được quyết định",
@@ -150,7 +158,7 @@ def grade_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
 
 def headline_named(words: AnswerWords, headline: str) -> str:
     """Return a verdict's headline; an office's own regulation may lower by several levels."""
-    return named(headline, HEADLINES if words.rules.is_shipped else ANY_HEADLINES)
+    return code_name(headline, HEADLINES if words.rules.is_shipped else ANY_HEADLINES)
 
 
 def verdict_line(
@@ -158,7 +166,7 @@ def verdict_line(
 ) -> str:
     """Return the verdict on one award; `settled`: the points count as final."""
     headline = headline_named(words, verdict.headline)
-    unmet = named("NOT_ELIGIBLE", HEADLINES)
+    unmet = code_name("NOT_ELIGIBLE", HEADLINES)
     if fits_lowered(verdict, lowering):
         headline = tr("được xét mức này, không hạ thêm")
     elif not verdict.requested_met and verdict.headline == "ELIGIBLE":
@@ -184,10 +192,10 @@ def ground_lines(
     """
     least = (rule := words.rules.award(award)) and rule.party_least
     for finding in findings:
-        effect = named(finding.effect, effects_under(words.rules))
-        english = "shortcoming" if finding.ground == "LIMITATION" else named(finding.ground)
+        effect = code_name(finding.effect, effects_under(words.rules))
+        english = "shortcoming" if finding.ground == "LIMITATION" else code_name(finding.ground)
         if least and finding.ground == "PARTY_RATING" and finding.effect in {"UNMET", "EXCLUDES"}:
-            english += f" (this award needs at least «{named(least, names_of(PartyLevel))}»)"
+            english += f" (this award needs at least «{code_name(least, names_of(PartyLevel))}»)"
         # The rules describe a ground in the regulation's own words, which have no English.
         ground = in_chosen_language(both(finding.says, english))
         ground += f": {effect}"
@@ -195,11 +203,12 @@ def ground_lines(
             ground = tr(
                 "Điểm: {effect}; mức này cần {points} điểm", effect=effect, points=missed_threshold
             )
-        yield "    " + listed(
-            ground + cited(finding.clause, finding.positions, words.rules),
+        yield "    " + join_parts(
+            ground + source_suffix(finding.clause, finding.positions, words.rules),
             finding.double_effect
             and tr(
-                "cùng sự việc đã bị trừ điểm{events}", events=cited(None, finding.double_effect)
+                "cùng sự việc đã bị trừ điểm{events}",
+                events=source_suffix(None, finding.double_effect),
             ),
         )
 
@@ -213,24 +222,26 @@ def discretion_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
 
 def conflict_line(conflict: GroundConflict) -> str:
     """Return what is unsettled about a ground."""
-    description = both(conflict.says, named(conflict.code) + cited(None, conflict.positions))
+    description = both(
+        conflict.says, code_name(conflict.code) + source_suffix(None, conflict.positions)
+    )
     return tr("Căn cứ cần đối chiếu: {conflict}", conflict=description)
 
 
 def tie_text(row: PlacesOfAward | QuotaTold) -> str:
     """Return the units that are tied for an award's last place; empty without a tie."""
-    return f"{named(row.tie, TIES)}: {', '.join(row.order or row.tied)}" if row.tied else ""
+    return f"{code_name(row.tie, TIES)}: {', '.join(row.order or row.tied)}" if row.tied else ""
 
 
 def award_status(award: AwardTold) -> str:
     """Return how far an award has come."""
     has_ended = award.dropped or award.ended
-    return tr("không còn được suy tôn") if has_ended else named(award.status, AWARD_STATUSES)
+    return tr("không còn được suy tôn") if has_ended else code_name(award.status, AWARD_STATUSES)
 
 
 def fault_name(code: str) -> str:
     """Return what the register holds against an award."""
-    return named(code, FAULT_TITLES | _FAULTS)
+    return code_name(code, FAULT_TITLES | _FAULTS)
 
 
 def award_lines(words: AnswerWords, award: AwardTold) -> Iterator[str]:
@@ -241,7 +252,7 @@ def award_lines(words: AnswerWords, award: AwardTold) -> Iterator[str]:
         status += (
             f" ({headline_named(words, now.headline)})" if now and now.headline in BARS else ""
         )
-    yield listed(
+    yield join_parts(
         f"{words.rung(award.level)}: {status}",
         tr("không có tổng điểm") if award.points is None else words.total(award.points, None),
         award.points_moved
@@ -255,18 +266,21 @@ def award_lines(words: AnswerWords, award: AwardTold) -> Iterator[str]:
         award.file
         and tr(
             "hồ sơ: {state}, muộn" if award.file_late else "hồ sơ: {state}",
-            state=named(award.file, FILE_STATES),
+            state=code_name(award.file, FILE_STATES),
         ),
         award.review_flagged and tr("cần được xem xét lại"),
     )
     if award.status in {"REFUSED", "DEFERRED"} and award.decision and award.status_at:
         reason = reason_of(words.ledger.journal.at(award.status_at).facts)
-        yield f"    {listed(award.decision.printed, reason)}{cited(None, [award.status_at])}"
+        yield (
+            "    "
+            f"{join_parts(award.decision.printed, reason)}{source_suffix(None, [award.status_at])}"
+        )
     for fault in award.faults:
-        source = cited(fault.clause, fault.positions, words.rules)
+        source = source_suffix(fault.clause, fault.positions, words.rules)
         yield "    " + tr("Chưa đúng quy định: {fault}", fault=fault_name(fault.code) + source)
     if award.unrecorded:
-        steps = listed(*map(fault_name, award.unrecorded))
+        steps = join_parts(*map(fault_name, award.unrecorded))
         yield "    " + tr("Có thể chỉ là chưa ghi: {steps}", steps=steps)
     for remark in award.remarks:
         yield "    " + tr("Lưu ý: {remark}", remark=remark)

@@ -6,8 +6,8 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import end_with_json, tr
-from ledger.cli.inspecting.wording import AnswerWords, cited, listed, named
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.inspecting.wording import AnswerWords, code_name, join_parts, source_suffix
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import All, ShortAnswer
 from ledger.inspection.scrutiny.matters import SeasonMatter, matters_said, season_matters
 from ledger.inspection.signals.query import SignalsView, signals
@@ -29,7 +29,7 @@ def signals_command(
     """Những dấu hiệu nên kiểm tra trong năm, quan trọng nhất xếp trước."""
     point = moment(as_of)
     on = day(valid_on)
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = signals(ledger, season, as_of=point, valid_on=on, cluster=cluster)
         end_with_json(answer, wanted=json)
         matters = season_matters(ledger, season, point, on).listed(cluster)
@@ -50,7 +50,7 @@ def _layout(
     if whole and (others := [signal for signal in answer.signals if signal.key not in keys]):
         rows.append("\n" * bool(rows) + tr("Dấu hiệu khác: {count}", count=len(others)))
         rows += ("\n".join(_signal_lines(words, signal)) for signal in others)
-    scope = listed(
+    scope = join_parts(
         answer.cluster and words.name(answer.cluster),
         tr(
             "Năm {season}, xét ngày {day}; số dấu hiệu: {count}",
@@ -92,7 +92,7 @@ def _signal_lines(words: AnswerWords, signal: SignalView) -> Iterator[str]:
 
 def _where(units: Sequence[str], positions: Sequence[int]) -> str:
     """Return the codes of units and the events, which other commands take."""
-    return f" [{', '.join(units)}]" * bool(units) + cited(None, positions)
+    return f" [{', '.join(units)}]" * bool(units) + source_suffix(None, positions)
 
 
 def _assessment(
@@ -102,6 +102,6 @@ def _assessment(
         yield f"{words.sentence(signal.at_stake, signal.cluster).removesuffix('.')}."
     yield tr(
         "Dấu hiệu {strength}. Có thể có lý do chính đáng: {explanation}",
-        strength=named(signal.strength, STRENGTHS),
+        strength=code_name(signal.strength, STRENGTHS),
         explanation=signal.rule_out,
     )

@@ -27,15 +27,15 @@ from ledger.cli.inspecting.score_wording import (
 )
 from ledger.cli.inspecting.wording import (
     AnswerWords,
-    cited,
+    code_name,
     document_named,
+    join_parts,
     line_named,
-    listed,
-    named,
     party_rating_said,
     signed_points,
+    source_suffix,
 )
-from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import All, say_lines
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.refusals import Unknown
@@ -65,7 +65,7 @@ def scorecard_command(
     season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
 ) -> None:
     """Phiếu chấm điểm của một đơn vị, theo từng lớp điểm."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = scorecard(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         end_with_json(answer, wanted=json)
         say_lines(_scorecard_lines(AnswerWords(ledger, answer, season), answer))
@@ -74,7 +74,7 @@ def scorecard_command(
 def _scorecard_lines(words: AnswerWords, card: ScorecardTold) -> Iterator[str]:
     """Yield a card's criteria and totals, in the layers that its regulation has."""
     rules, scoring = words.rules, words.rules.scoring
-    yield total_line(words, card.season, card.unit, named(card.stage, stages_under(rules)))
+    yield total_line(words, card.season, card.unit, code_name(card.stage, stages_under(rules)))
     titles = {
         "SELF": tr("Tự chấm" if scoring.self else "Điểm ban đầu"),
         "REVIEW": tr("Cụm" if scoring.review else "Thường trực chấm"),
@@ -82,7 +82,7 @@ def _scorecard_lines(words: AnswerWords, card: ScorecardTold) -> Iterator[str]:
         "COUNCIL": tr("Hội đồng" if rules.is_shipped else "Điểm sau cùng"),
     }
     is_reviewed = any(line.review not in {None, line.own} for line in card.lines)
-    widths = {n: max(len(titles[n]) + 2, 10) for n in layers_under(scoring, reviewed=is_reviewed)}
+    widths = {n: max(len(titles[n]) + 2, 10) for n in layers_under(scoring, has_review=is_reviewed)}
 
     def row(label: str, layers: LayerPoints) -> str:
         figures = (f"{_cell(getattr(layers, LAYER_FIELDS[n])):>{widths[n]}}" for n in widths)
@@ -123,7 +123,7 @@ def standings_command(
     """Xếp hạng các đơn vị của một cụm, khối, hoặc của từng cụm, khối."""
     if json and not cluster:
         raise typer.BadParameter(tr("--json cần mã cụm, khối"))
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         for answer in rankings(ledger, season, cluster, moment(as_of), day(valid_on)):
             end_with_json(answer, wanted=json)
             lines = _standings_lines(AnswerWords(ledger, answer, season, whole=whole), answer)
@@ -149,10 +149,10 @@ def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:
         yield tr(
             "Xếp hạng theo tổng đã giới hạn{clause}." if words.rules.scale.ranked == "CAPPED"
             else "Xếp hạng theo tổng trước khi giới hạn{clause}.",
-            clause=cited(answer.scale.clause, rules=words.rules),
+            clause=source_suffix(answer.scale.clause, rules=words.rules),
         )  # fmt: skip
     for row, case in ((ranked_rows[case.unit], case) for case in cases if words.whole):
-        yield f"{row.name}: " + listed(
+        yield f"{row.name}: " + join_parts(
             row.own is not None and row.figure is not None and tr(
                 "{change} so với điểm ban đầu {points}",
                 change=signed_points(row.figure - row.own), points=row.own,
@@ -180,7 +180,7 @@ def ranking_lines(
             words.rung(level) + tr(" (cần xem xét lại)") * ((row.unit, level) in flagged_awards)
             for level in row.granted
         ]
-        yield f"{row.rank or '–':>4}  " + listed(
+        yield f"{row.rank or '–':>4}  " + join_parts(
             f"{row.name} ({row.unit}): {words.total(row.figure, row.layer)}",
             row.uncut is not None and tr("trước khi giới hạn {points}", points=row.uncut),
             row.percent is not None
@@ -197,7 +197,7 @@ def ranking_lines(
     for award in places:
         nobody = tr("chưa có đơn vị nào" if is_open or award.tie == "OPEN" else "không đơn vị nào")
         number = "" if award.number is None else tr(", số suất: {count}", count=award.number)
-        yield listed(
+        yield join_parts(
             words.rung(award.level) + number,
             tr("theo quy định: {units}", units=award.inside or nobody)
             + provisional_mark(is_provisional=is_open),
@@ -233,7 +233,7 @@ def eligibility_command(
     season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
 ) -> None:
     """Đơn vị có thể được đề nghị khen thưởng gì, vì những căn cứ nào."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = eligibility(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         end_with_json(answer, wanted=json)
         words = AnswerWords(ledger, answer, season)
@@ -292,7 +292,8 @@ def _verdict_lines(words: AnswerWords, case: Eligibility, *, is_final: bool) -> 
     if case.lowered:
         yield tr(
             "Đơn vị {lowering}.",
-            lowering=_lowering(words, case.lowered) + cited(case.lowered.clause, rules=words.rules),
+            lowering=_lowering(words, case.lowered)
+            + source_suffix(case.lowered.clause, rules=words.rules),
         )
     for verdict in case.verdicts:
         yield verdict_line(words, verdict, case.lowered, settled=is_final)
@@ -304,7 +305,7 @@ def _verdict_lines(words: AnswerWords, case: Eligibility, *, is_final: bool) -> 
         yield tr(
             "Thuộc trường hợp «{name}»{source}: {state}",
             name=condition.name, state=states[condition.applies],
-            source=cited(condition.clause, condition.positions, words.rules),
+            source=source_suffix(condition.clause, condition.positions, words.rules),
         )  # fmt: skip
     if before := case.under_previous:
         yield tr(

@@ -12,8 +12,8 @@ from ledger.cli.console import (
     tr,
 )
 from ledger.cli.inspecting.standings import ranking_lines
-from ledger.cli.inspecting.wording import AnswerWords, listed
-from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
+from ledger.cli.inspecting.wording import AnswerWords, join_parts
+from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, reading_ledger
 from ledger.cli.screen import All, ShortAnswer
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language
@@ -41,7 +41,7 @@ def what_if_command(
     {"season": "2024", "without": [51]}
     """
     scenario = _at_cut(model_in_file(Scenario, file), as_of=moment(as_of), valid_on=day(valid_on))
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = what_if(ledger, scenario)
         end_with_json(answer, wanted=json)
         _layout(AnswerWords(ledger, answer, answer.season), answer, show_all=whole).print(
@@ -87,13 +87,13 @@ def _other_regulations(words: AnswerWords, answer: Supposition) -> Iterator[str]
 
     def name(code: str, status: str) -> str:
         rules = words.ledger.regulations.by_id(code)
-        remarks = listed(
+        remarks = join_parts(
             "an official text" if rules.paper and rules.is_shipped else "the office's own",
             rules.paper and rules.paper.example and "an example, not a real document",
             rules.paper and rules.paper.unwritten and "a template, as the office has no document",
         )
         remarks = "drafted for this ledger, not an official text" if rules.construction else remarks
-        remarks = listed(remarks, status != rules.status and "no longer in force on that day")
+        remarks = join_parts(remarks, status != rules.status and "no longer in force on that day")
         title = rules.id if rules.is_shipped else f"«{rules.title}»"
         return f"{title} ({in_chosen_language(both(status, remarks))})"
 

@@ -73,7 +73,7 @@ def day_named(day: date) -> str:
     return tr("{day}", day=day)
 
 
-def named(code: str, names: Mapping[Any, str] | None = None) -> str:
+def code_name(code: str, names: Mapping[Any, str] | None = None) -> str:
     """Return the name of a code for the middle of a sentence; one without a name is spelled out."""
     name = names and names.get(code)
     return _in_a_sentence(name) if name else code.lower().replace("_", " ")
@@ -81,7 +81,9 @@ def named(code: str, names: Mapping[Any, str] | None = None) -> str:
 
 def party_rating_said(level: str | None) -> str:
     """Return the line with the party rating that counts for a unit."""
-    rating = named(level, names_of(PartyLevel)) if level else tr("chưa ghi xếp loại nào được tính")
+    rating = (
+        code_name(level, names_of(PartyLevel)) if level else tr("chưa ghi xếp loại nào được tính")
+    )
     return tr("Xếp loại tổ chức đảng: {rating}", rating=rating)
 
 
@@ -99,7 +101,7 @@ def document_named(document: DocumentRef) -> str:
 def documents_named(event: EventTold, besides: str = "") -> str:
     """Return in one line the documents that an event cites, except those in the text `besides`."""
     documents = dict.fromkeys(map(document_named, event.documents))
-    return listed(*(document for document in documents if document not in besides))
+    return join_parts(*(document for document in documents if document not in besides))
 
 
 def label(model: type[Value], field: str, *, plural: bool = False) -> str:
@@ -108,19 +110,19 @@ def label(model: type[Value], field: str, *, plural: bool = False) -> str:
     return text if text[1:2].isupper() else text[0].lower() + text[1:]
 
 
-def listed(*parts: object, between: str = "; ") -> str:
+def join_parts(*parts: object, between: str = "; ") -> str:
     """Return the parts that are not empty, in one line."""
     return between.join(str(part) for part in parts if part)
 
 
-def cited(
+def source_suffix(
     clause: str | None, positions: Iterable[int] = (), rules: Regulation | None = None
 ) -> str:
     """Return a clause and events in brackets, after a space.
 
     With `rules`, the clause is looked up there, and called as an office's own regulation calls it.
 
-    >>> cited("B.II.2", [7, 9]), cited(None)
+    >>> source_suffix("B.II.2", [7, 9]), source_suffix(None)
     (' (các sự kiện 7, 9; mục B.II.2)', '')
     """
     numbers = [*positions]
@@ -129,7 +131,7 @@ def cited(
     name = clause and tr("mục {clause}", clause=clause)
     if clause and rules and not rules.is_shipped:
         name = in_chosen_language(both(rules.cited(clause), f"clause {clause}"))
-    sources = listed(numbers and events, name)
+    sources = join_parts(numbers and events, name)
     return sources and f" ({sources})"
 
 
@@ -179,7 +181,7 @@ class AnswerWords:
 
     def sentence(self, text: str, cluster: str = "") -> str:
         """Return a sentence in the chosen language, with names in place of codes."""
-        vietnamese = for_officials(text, self.names, about=[cluster])
+        vietnamese = for_officials(text, self.names, context_codes=[cluster])
         return in_chosen_language(both(vietnamese, self.names.within(prefer_english(text))))
 
     def rung(self, code: str | None) -> str:
@@ -201,14 +203,14 @@ class AnswerWords:
             "REVIEW": not self.rules.scoring.review and tr("Thường trực chấm"),
             "COUNCIL": not self.rules.is_shipped and tr("điểm sau cùng"),
         }
-        return f"{total} ({special_names.get(layer) or named(layer, LAYERS)})"
+        return f"{total} ({special_names.get(layer) or code_name(layer, LAYERS)})"
 
     def regulation(self) -> str:
         """Return which regulation applies, and whatever keeps it from being the law."""
         rules, regulations = self.rules, self.ledger.regulations
         successor = regulations.successor(rules, self._season.council, self.cut)
         expiry = out_of_date(rules, self._day, successor)
-        return listed(
+        return join_parts(
             tr("Quy định: {name}", name=rules.id if rules.is_shipped else f"«{rules.title}»"),
             rules.paper and rules.paper.example and tr("chỉ là ví dụ, không phải văn bản thật"),
             rules.paper and rules.paper.unwritten and tr("bản mẫu, vì cơ quan chưa có văn bản"),
@@ -223,7 +225,7 @@ class AnswerWords:
                 "Ngày {day}, {body} không đồng ý với sự kiện {event}: {reason}",
                 day=objection.on, body=self.name(objection.body), event=objection.entry,
                 reason=f"«{objection.reason}»" if objection.reason else tr("lý do đã bị xóa"),
-            ) + cited(None, [objection.position])  # fmt: skip
+            ) + source_suffix(None, [objection.position])  # fmt: skip
 
     def foot(self) -> Iterator[str]:
         """Yield the objections to the answer's events, and its point in time."""
@@ -239,13 +241,13 @@ class AnswerWords:
         of the remark on its author.
         """
         rules = rules_of_clause(self.ledger, event)
-        source = cited(event.clause if rules else None, [event.position], rules)
+        source = source_suffix(event.clause if rules else None, [event.position], rules)
         void = tr("VÔ HIỆU: ") if event.voided_by else ""
-        description = listed(figures, called(event), between=": ")
+        description = join_parts(figures, event_kind_name(event), between=": ")
         yield f"· {day_named(event.on)}  {void}{description}{source}"
         if self.whole or not figures:
             facts = self.facts(self.ledger.journal.at(event.position).facts)
-            if details := listed(self._about(event.stream), *facts):
+            if details := join_parts(self._about(event.stream), *facts):
                 yield f"    {details}"
         yield from (f"    {line}" for line in self.source(event, notes))
 
@@ -261,7 +263,7 @@ class AnswerWords:
 
     def role(self, role: str, body: str, day: date) -> str:
         """Return the name of a role; head and deputy are called as in the cluster of `body`."""
-        return with_titles(self.ledger, named(role, names_of(Role)), [body], day)
+        return with_titles(self.ledger, code_name(role, names_of(Role)), [body], day)
 
     def source(self, event: EventTold, notes: Sequence[str] = ()) -> Iterator[str]:
         """Yield an event's author, reason and documents, and what became of it."""
@@ -282,7 +284,7 @@ class AnswerWords:
         byline = self.role(author.role, author.body, event.on)
         byline += f" ({self.names.on(author.body, event.on)})"
         if behalf and author.body == event.by.body and author.role == event.by.role:
-            body = named(behalf, bodies) if behalf in (bodies := names_of(Authority)) else None
+            body = code_name(behalf, bodies) if behalf in (bodies := names_of(Authority)) else None
             byline += tr(", thay mặt {body}", body=body or self.names.on(behalf, event.on))
         elif behalf:
             byline += tr("; {body} ghi thay", body=self.names.on(event.by.body, event.on))
@@ -332,8 +334,8 @@ class AnswerWords:
                 day=moment.date(),
                 body=self.name(revision.by.body),
             )  # fmt: skip
-            yield listed(
-                heading + cited(None, [revision.position]),
+            yield join_parts(
+                heading + source_suffix(None, [revision.position]),
                 self.whole and f"{moment:%H:%M:%S}, {revision.by.person}",
                 old_facts and tr("trước đó ghi {facts}", facts=old_facts),
                 reason and tr("lý do: {reason}", reason=reason),
@@ -398,7 +400,7 @@ class AnswerWords:
                 between = "/" if field in {"quorum_of", "short_of"} else ", "
                 lines.append(f"{name}: {between.join(texts)}")
         unstated_labels = [
-            label(model, field) if field in values else named(field, _unstated_names(model))
+            label(model, field) if field in values else code_name(field, _unstated_names(model))
             for field in assumed_fields
         ]
         return lines + [tr("văn bản không ghi: {fields}", fields=unstated_labels)] * bool(
@@ -425,34 +427,35 @@ class AnswerWords:
             case Ballot(votes_for=votes, members=members):
                 others = self.facts(value)[2:] if self.whole else ()
                 share = tr("{votes} trên {members} thành viên đồng ý", votes=votes, members=members)
-                return listed(share, *others)
+                return join_parts(share, *others)
             case DocumentRef():
                 return document_named(value)
             case Addressee():
                 return value.code
             case ReprimandDocument():
                 return (
-                    f"{document_named(value.document)} ({listed(*self.facts(value), between=', ')})"
+                    f"{document_named(value.document)} "
+                    f"({join_parts(*self.facts(value), between=', ')})"
                 )
             case Value() if {"criterion", "before", "after"} <= (row := dict(value)).keys():
                 change = f"{points(row['before'])} → {points(row['after'])}"
-                line = listed(row.get("unit"), line_named(row["criterion"]), between=" ")
+                line = join_parts(row.get("unit"), line_named(row["criterion"]), between=" ")
                 is_idle = row["before"] == row["after"] and "unit" not in row
                 return "" if is_idle else f"{line}: {change}"
             case Value():
-                return f"({listed(*self.facts(value, awards), between=', ')})"
+                return f"({join_parts(*self.facts(value, awards), between=', ')})"
             case str() if names := names_of(info.annotation):
-                return named(value, names)
+                return code_name(value, names)
             case str() if field in {*_AWARDS, "authority"} and value in awards:
                 return awards[value]
             case str() if field in _AWARDS:
                 return self.rung(value)
             case str() if value in (names := names_of(_PARTLY_NAMED.get(field))):
-                return named(value, names)
+                return code_name(value, names)
             case str() if codes := next(marks_of(info, Codes), None):
                 code, _, part = value.partition("/")
-                name = in_chosen_language(both(codes.named(code), named(code)))
-                return listed(name, part, between=" ")
+                name = in_chosen_language(both(codes.named(code), code_name(code)))
+                return join_parts(name, part, between=" ")
             case str():
                 return (
                     value.rpartition("/")[2]
@@ -462,7 +465,7 @@ class AnswerWords:
         return tr("{value}", value=value)
 
 
-def called(event: EventTold) -> str:
+def event_kind_name(event: EventTold) -> str:
     """Return the name of an event's kind."""
     return _in_a_sentence(TOPICS[event.topic].viet_name)
 

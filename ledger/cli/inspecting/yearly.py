@@ -11,7 +11,13 @@ import typer
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.cli.console import end_with_json, say, say_file, say_json, tr
-from ledger.cli.inspecting.wording import AnswerWords, cited, day_named, listed, named
+from ledger.cli.inspecting.wording import (
+    AnswerWords,
+    code_name,
+    day_named,
+    join_parts,
+    source_suffix,
+)
 from ledger.cli.opening import (
     As,
     AsOf,
@@ -22,7 +28,7 @@ from ledger.cli.opening import (
     actor,
     day,
     moment,
-    opened,
+    reading_ledger,
     recording,
 )
 from ledger.cli.screen import All, ShortAnswer, say_lines
@@ -65,7 +71,7 @@ def calendar_command(
     ] = False,
 ) -> None:
     """Lịch nghĩa vụ của cụm, khối: hạn, trạng thái, trách nhiệm, việc nào đã đáp ứng."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         answer = calendars.calendar(
             ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on)
         )
@@ -79,7 +85,7 @@ def calendar_command(
 
 
 def _calendar_lines(words: AnswerWords, answer: Calendar, rules: Regulation) -> Iterator[str]:
-    yield listed(
+    yield join_parts(
         _scope(words, answer, f"{answer.name} ({answer.cluster})"),
         answer.conference_on and tr("hội nghị tổng kết {day}", day=answer.conference_on),
         answer.ended_on and tr("giải thể sau ngày {day}", day=answer.ended_on),
@@ -91,17 +97,17 @@ def _calendar_lines(words: AnswerWords, answer: Calendar, rules: Regulation) -> 
 
 def _duty_row(duty: DutyTold, rules: Regulation) -> str:
     role = in_chosen_language(
-        both(duty.owed_by.role_name, named(duty.owed_by.role, names_of(Role)))
+        both(duty.owed_by.role_name, code_name(duty.owed_by.role, names_of(Role)))
     )
-    facts = listed(
+    facts = join_parts(
         tr("{duty} của {unit}: {state}" if duty.unit else "{duty}: {state}",
            duty=duty.name, unit=duty.unit, state=duty.state_said),
         duty.done_on and not duty.day_assumed and tr("làm ngày {day}", day=duty.done_on),
         duty.note and in_chosen_language(duty.note),
-        tr("việc của {body}", body=listed(role, duty.owed_by.code, between=" ")),
+        tr("việc của {body}", body=join_parts(role, duty.owed_by.code, between=" ")),
     )  # fmt: skip
     due = day_named(duty.due) if duty.due else "—"
-    return f"{due:>10}  {facts}{cited(rules.cite(duty.clause), duty.done_by)}"
+    return f"{due:>10}  {facts}{source_suffix(rules.cite(duty.clause), duty.done_by)}"
 
 
 def _scope(words: AnswerWords, answer: Calendar | Findings, place: str | None) -> str:
@@ -110,7 +116,7 @@ def _scope(words: AnswerWords, answer: Calendar | Findings, place: str | None) -
         f"{'season' if place else 'Season'} {answer.season}",
     )
     scope = tr("{season}, xét ngày {day}", season=season, day=answer.on)
-    return listed(place, scope, between=", ")
+    return join_parts(place, scope, between=", ")
 
 
 @app.command("findings")
@@ -126,7 +132,7 @@ def findings_command(
     """Những việc chưa đúng quy định trong năm, của một cụm, khối, hoặc của một đơn vị."""
     point = moment(as_of)
     on = day(valid_on)
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         if cluster is not None:
             answer = calendars.findings_of_cluster(
                 ledger, season, cluster, as_of=point, valid_on=on
@@ -153,7 +159,7 @@ def findings_layout(words: AnswerWords, answer: Findings, *, whole: bool) -> Sho
     rows = []
     for code, group in topics.items():
         places = _places(words, (finding.unit or finding.cluster for finding in group))
-        topic = listed(in_chosen_language(topic_name(code) or code), places, between=": ")
+        topic = join_parts(in_chosen_language(topic_name(code) or code), places, between=": ")
         lines = [f"{in_chosen_language(in_figures(len(group))):>3}×  {topic}"]
         lines += (_finding_row(words, finding, rules) for finding in group if one_by_one)
         rows.append("\n".join(lines))
@@ -165,7 +171,7 @@ def findings_layout(words: AnswerWords, answer: Findings, *, whole: bool) -> Sho
     )
     summary = tr(
         "Tất cả {count} phát hiện, đã khắc phục {cured}. Theo loại: {kinds}.",
-        count=in_figures(len(findings)), kinds=listed(*kinds),
+        count=in_figures(len(findings)), kinds=join_parts(*kinds),
         cured=in_figures(sum(finding.cured_on is not None for finding in findings)),
     )  # fmt: skip
     steps = calendars.unrecorded_steps(answer.findings)
@@ -188,14 +194,15 @@ def findings_layout(words: AnswerWords, answer: Findings, *, whole: bool) -> Sho
 
 def _finding_row(words: AnswerWords, finding: DutyFinding, rules: Regulation) -> str:
     unit = finding.unit and words.name(finding.unit)
-    facts = listed(
-        words.sentence(finding.says) + cited(rules.cite(finding.clause), finding.positions),
+    facts = join_parts(
+        words.sentence(finding.says) + source_suffix(rules.cite(finding.clause), finding.positions),
         finding.rule and tr("cách hiểu {rule}", rule=finding.rule),
         finding.cured_on
-        and tr("đã khắc phục ngày {day}", day=finding.cured_on) + cited(None, finding.cured_by),
+        and tr("đã khắc phục ngày {day}", day=finding.cured_on)
+        + source_suffix(None, finding.cured_by),
     )
     unit_label = unit if unit and unit not in facts else ""
-    place = listed(finding.cluster or tr("các cụm, khối"), unit_label, between=", ")
+    place = join_parts(finding.cluster or tr("các cụm, khối"), unit_label, between=", ")
     return f"      · {day_named(finding.arose_on)}  {place}: {facts}"
 
 

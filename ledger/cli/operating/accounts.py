@@ -10,7 +10,7 @@ from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN
 from ledger.acts.scope import Scope
 from ledger.cli.console import say, tr
-from ledger.cli.opening import As, Json, actor, opened, recording
+from ledger.cli.opening import As, Json, actor, reading_ledger, recording
 from ledger.cli.writing import record_act
 from ledger.questions.organising.accounts import linked_accounts
 from ledger.settings import Settings
@@ -99,7 +99,7 @@ def unlink_command(
 @person.command("list")
 def list_command(by: As, json: Json = False) -> None:
     """In các tài khoản đã gắn, cho người quản trị: mã người, tài khoản, nơi cấp."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         says, on = "Xem tài khoản đăng nhập của người", ledger.today()
         require(ledger, says, None, (ADMIN,), actor(by, ledger), on, Scope())
         links = linked_accounts(ledger)

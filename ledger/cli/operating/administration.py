@@ -27,7 +27,7 @@ from ledger.english.phrases import phrase
 from ledger.importing.season_files import init
 from ledger.importing.season_files.founding import appoint_administrator
 from ledger.journal.erasure import reapply
-from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.operations.bootstrap import (
@@ -36,7 +36,7 @@ from ledger.operations.bootstrap import (
     addresses,
     keyring,
     open_ledger,
-    owned,
+    owner_address,
     promises,
     upgrade,
 )
@@ -66,7 +66,7 @@ def migrate_command(
 ) -> None:
     """Đưa cơ sở dữ liệu lên cấu trúc mới nhất (theo địa chỉ của chủ sở hữu)."""
     settings = Settings()
-    with owned(settings) as owner:
+    with owner_address(settings) as owner:
         ran = upgrade(owner, settings, new_password=new_password)
     if new_password:
         say("đã đặt mật khẩu mới cho vai trò của dịch vụ")
@@ -229,7 +229,7 @@ def start_command() -> None:
         if ledger.journal.head()[0]:
             forget_used(ledger, data)
             usual = [f"Mở {settings.address} trong trình duyệt để đăng nhập."]
-            return joined("\n", [*(address_lines(ledger, settings) or usual), data_hint])
+            return join_messages("\n", [*(address_lines(ledger, settings) or usual), data_hint])
         return (
             "Sổ còn trống. Mở địa chỉ sau trong trình duyệt để lập sổ. Địa chỉ dùng một lần; đừng "
             f"đưa cho ai:\n\n    {settings.address}{new_address(data)}\n\n{data_hint}"
@@ -301,7 +301,7 @@ def _greeting(ledger: Ledger) -> str:
             "Programs send an acting pass or a token (Authorization: Bearer …), and Acting-As: "
             "BODY:ROLE.",
         )
-        return joined("\n", [*(first_sign_in or [usual]), programs])
+        return join_messages("\n", [*(first_sign_in or [usual]), programs])
     return both(
         "Mở địa chỉ trên trong trình duyệt để xem dữ liệu mẫu. Dừng bằng Ctrl+C.\n"
         "Gọi API như một người mẫu: «thidua token p-pa», xem docs/programmer/api.md.",

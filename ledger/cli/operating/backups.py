@@ -27,13 +27,13 @@ from ledger.cli.operating.restore_dialogue import (
 from ledger.english.phrases import phrase
 from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
 from ledger.journal.server.closing import close, reopen
-from ledger.kernel.bilingual import both, joined
-from ledger.kernel.chosen_language import marked, message_of
+from ledger.kernel.bilingual import both, join_messages
+from ledger.kernel.chosen_language import mark_untranslated, message_of
 from ledger.kernel.durable import Differs, write_once
 from ledger.kernel.system_errors import is_there, why
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
-from ledger.log.restored import restored
+from ledger.log.restored import restore_mark
 from ledger.operations.backup.archive import (
     BackupUnusable,
     PublicKey,
@@ -45,7 +45,7 @@ from ledger.operations.backup.last_backup import note_backup
 from ledger.operations.backup.restoring import (
     Backup,
     RestoreResult,
-    checked,
+    check_backup,
     migrations_of,
     restore,
 )
@@ -55,7 +55,7 @@ from ledger.operations.bootstrap import (
     keyring,
     log_directory,
     open_ledger,
-    owned,
+    owner_address,
     prepare_restored,
     signing_app,
     warn,
@@ -113,7 +113,7 @@ def backup_command(
 ) -> None:
     """Sao lưu cả sổ vào một tệp, trong khi mọi người vẫn làm việc; khóa ký phải giữ riêng."""
     if file != PIPE:
-        expect_writable(file, made=False)
+        expect_writable(file, creates_folders=False)
     settings = Settings()
     keys = keyring(settings)
     summary, output = back_up(settings, file, move=move, replace=replace)
@@ -159,7 +159,7 @@ def back_up(
     true copy: the backup is written beside it, and then CannotRun is raised.
     """
     keys, requested_file = keyring(settings), file
-    with owned(settings, there=True) as owner:
+    with owner_address(settings, must_exist=True) as owner:
         if missing := missing_events(settings, owner):
             warn(phrase("CHÚ Ý: cơ sở dữ liệu đang thiếu {missing}", missing=missing))
             if replace and (last_in_file := _events_in(file)) > (recorded(owner) or 0):
@@ -197,7 +197,7 @@ def back_up(
             )
             outcome = phrase("{kept}đã ghi {file} làm chứng cứ", kept=not_replaced, file=file)
             says = phrase("Vì vậy {done}. Đừng xóa bản sao lưu cũ nào", done=outcome)
-            raise CannotRun(joined(". ", filter(None, [doubt, says])))
+            raise CannotRun(join_messages(". ", filter(None, [doubt, says])))
         if doubt:
             warn(phrase("CHÚ Ý: {doubt}", doubt=doubt))
         try:
@@ -267,7 +267,7 @@ def restore_from(
     `asks`: somebody is at a terminal, so after a loss the command asks and does what is left.
     """
     with open_backup(file) as stream, ExitStack() as stack:
-        backup = checked(stream)
+        backup = check_backup(stream)
         summary = backup.summary
         migrations_of(summary)
         made_at = datetime.fromisoformat(summary.made_at)
@@ -289,7 +289,7 @@ def restore_from(
             if backup.is_dump:  # which does not name its log
                 with_origin = summary.model_copy(update={"origin": _origin(keys)})
                 backup = backup._replace(summary=with_origin)
-            owner = stack.enter_context(owned(settings, restores=True))
+            owner = stack.enter_context(owner_address(settings, restores=True))
             place = LedgerPlace(owner, settings.data, keys.folder, settings.shared)
             if not (
                 (asks or saved_keys)
@@ -300,7 +300,7 @@ def restore_from(
                 )
                 _progress(tr("xong"), end="\n")
                 _say_restored(outcome, summary.position, made_at)
-                if outcome.log_elsewhere and not restored(first_log(settings)):
+                if outcome.log_elsewhere and not restore_mark(first_log(settings)):
                     say(_LOG_ELSEWHERE)
         # A dump names only the application's key.
         missing_keys = backup.is_dump and not settings.database_url and lost_keys(settings, keys)
@@ -318,7 +318,7 @@ def _resume_after_restore(
 ) -> None:
     """Prepare a restored ledger for work; begin the successor log that it needs, or say how."""
     unfinished_task = prepare_restored(owner, settings)
-    mark = restored(first_log(settings))
+    mark = restore_mark(first_log(settings))
     keyless = not has_keys and lost_keys(settings, keyring(settings)) - {APP}
     behind = not unfinished_task and (mark or keyless or missing_events(settings, owner))
     if behind and asks:
@@ -328,7 +328,7 @@ def _resume_after_restore(
         say(mark.says())
     if unfinished_task:
         says = phrase("Sổ đã phục hồi trọn vẹn; còn một việc trước khi mở dịch vụ")
-        raise CannotRun(joined(": ", [says, marked(unfinished_task)]))
+        raise CannotRun(join_messages(": ", [says, mark_untranslated(unfinished_task)]))
     if not has_keys:
         say(
             tr("Tìm được khóa thì chạy lại kèm --keys THƯ_MỤC. Lệnh sau chỉ dùng khi khóa mất hẳn.")
@@ -394,7 +394,7 @@ def _is_restored(
     settings: Settings, owner: str, summary: Summary, *, waited_for_keys: bool
 ) -> bool:
     """Return whether this backup is restored already, and only lacked keys or a new log."""
-    mark = restored(first_log(settings))
+    mark = restore_mark(first_log(settings))
     is_same = mark.made_at == summary.made_at if mark else waited_for_keys
     return is_same and recorded(owner) == summary.position
 
@@ -436,7 +436,7 @@ def _say_restored(outcome: RestoreResult, position: int, made_at: datetime) -> N
 def reopen_command() -> None:
     """Mở lại sổ đã đóng bằng «thidua backup --move», khi việc chuyển đi không thành."""
     settings = Settings()
-    with owned(settings, there=True) as owner:
+    with owner_address(settings, must_exist=True) as owner:
         was_closed = reopen(owner)
     if not was_closed:
         say("sổ không đóng; không có gì thay đổi")
@@ -532,7 +532,7 @@ def _describe_missing_keys(keys: Keyring, backup: Backup) -> str:
     for kind, name in lacking.items():
         other = phrase("; đang có một khóa khác") if kind in present_kinds else ""
         files.append(phrase("{file} (khóa {k}{other})", file=keys.file(kind), k=name, other=other))
-    return joined(", ", files)
+    return join_messages(", ", files)
 
 
 def _lacking(keys: Keyring, summary: Summary) -> list[PublicKey]:

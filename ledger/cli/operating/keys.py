@@ -16,7 +16,7 @@ from ledger.cli.operating.restore_dialogue import AFTER_LOSS, next_command
 from ledger.english.phrases import phrase
 from ledger.kernel.chosen_language import message_of
 from ledger.kernel.values import DocumentRef
-from ledger.log.restored import restored
+from ledger.log.restored import restore_mark
 from ledger.operations.bootstrap import (
     CannotRun,
     addresses,
@@ -137,7 +137,7 @@ def recover_command(who: As, reason: Grounds, document: Paper) -> None:
     paper = DocumentRef(printed=document)
     with addresses(settings, there=True) as urls:
         lost_kinds = lost_keys(settings, keys)
-        mark = restored(first_log(settings))
+        mark = restore_mark(first_log(settings))
         if APP not in lost_kinds and not mark:
             refuse_behind(settings, urls.service, keys)
         if mark or LOG in lost_kinds or lost_kinds == {WITNESS}:

@@ -10,7 +10,7 @@ from ledger.journal.server.embedded import ServerUnavailable
 from ledger.ledger import DATABASE_AWAY
 from ledger.log.alarm import CannotRun
 from ledger.log.guard import LedgerBehind
-from ledger.log.restored import restored
+from ledger.log.restored import restore_mark
 from ledger.operations.bootstrap import first_log, keyring
 from ledger.operations.bootstrap.log import missing_events, refuse_behind
 from ledger.operations.database_checks import recorded
@@ -33,7 +33,7 @@ def restore_ledger(
     *,
     keys: Path | None = None,
     host: str | None = None,
-    own: dict[str, str] | None = None,
+    own_settings: dict[str, str] | None = None,
     complete: bool = False,
     without_keys: bool = False,
 ) -> None:
@@ -49,14 +49,14 @@ def restore_ledger(
     if name not in register.names():
         if keys is None:
             raise CannotRun(f"chưa có sổ «{name}»: sổ chuyển đến cần --keys, thư mục khóa ký")
-        add_ledger(register, name, host=host, own=own or {}, fill=restore)
+        add_ledger(register, name, host=host, own_settings=own_settings or {}, fill=restore)
     elif keys is not None:
         raise CannotRun(
             f"đã có sổ «{name}», với khóa của nó: bỏ --keys để phục hồi chính sổ đó; muốn nhận "
             f"sổ khác dưới tên này thì chạy «thidua ledgers remove {name}» trước"
         )
     else:
-        expect_as_listed(register, name, host, own or {})
+        expect_as_listed(register, name, host, own_settings or {})
         with database_again(register, name) as settings:
             if recorded(str(settings.database_url)):
                 raise CannotRun(
@@ -74,7 +74,7 @@ def restore_ledger(
         admit_new(register, name)
         state_of(register, name)  # so that a running service watches it
         raise LedgerBehind(f"đã phục hồi, nhưng thiếu {missing}. {way_on}")
-    if restored(first_log(settings)):
+    if restore_mark(first_log(settings)):
         say(way_on)
     elif not without_keys:  # a witness elsewhere may know more than the files here
         refuse_behind(settings, str(settings.database_url), keyring(settings))

@@ -104,7 +104,8 @@ def save_keys_command(
         ledgers = register.directory.resolve()
         if place.is_relative_to(ledgers) or ledgers.is_relative_to(place):
             raise CannotRun(f"nơi cất khóa phải tách khỏi thư mục các sổ, {ledgers}")
-        expect_writable(folder / "file", made=False)  # or a disk that is not mounted would pass
+        # Or a disk that is not mounted would pass.
+        expect_writable(folder / "file", creates_folders=False)
         if [*folder.glob("*.backup"), *folder.glob("*/*.backup")]:
             raise CannotRun(f"{folder} có bản sao lưu; ai có cả khóa thì ký lại được cả sổ")
         if folder.stat().st_dev == ledgers.stat().st_dev:
@@ -178,7 +179,8 @@ def _restore_if_lost(
     else:
         listing = read_listing(copy)
         restore_ledger(
-            register, name, file, keys=copy / "keys", host=listing.host, own={**listing.own},
+            register, name, file, keys=copy / "keys", host=listing.host,
+            own_settings={**listing.own},
             complete=complete,
         )  # fmt: skip
         note_saved(register.settings_of(name), copy)

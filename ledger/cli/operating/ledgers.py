@@ -23,7 +23,7 @@ from ledger.cli.operating.ledger_arrival import (
 from ledger.exports.reporting.access import NO_OWNER
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
-from ledger.operations.bootstrap import ensure_read_models, keyring, owned, upgrade
+from ledger.operations.bootstrap import ensure_read_models, keyring, owner_address, upgrade
 from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.first_start.address import new_address
 from ledger.operations.hosting.adding import add_ledger
@@ -70,7 +70,7 @@ def add_command(name: Name, host: Host = None, own: Own = None) -> None:
             settings = register.settings_of(name)
             say(f"Sổ «{name}» đã có và còn trống; địa chỉ in lần trước hết dùng được.")
         else:
-            settings = add_ledger(register, name, host=host, own=own_settings)
+            settings = add_ledger(register, name, host=host, own_settings=own_settings)
             say(f"Đã lập sổ «{name}», nhật ký {keyring(settings).app().origin}.")
         say(
             "Trao địa chỉ sau cho người quản trị đầu tiên của sổ. Địa chỉ dùng một lần; đừng đưa "
@@ -102,7 +102,7 @@ def migrate_command(names: Names = None) -> None:
     """Đưa cơ sở dữ liệu và bảng đọc của các sổ lên cấu trúc mới nhất."""
 
     def migrate(settings: Settings) -> tuple[bool, str]:
-        with owned(settings, there=True) as owner:
+        with owner_address(settings, must_exist=True) as owner:
             ran = upgrade(owner, settings)
             # Or the ledger's first visitor would wait for it.
             ensure_read_models(owner, configured_read_check(settings))
@@ -165,7 +165,7 @@ def restore_command(
             file,
             keys=keys,
             host=host,
-            own=own_settings,
+            own_settings=own_settings,
             complete=complete,
             without_keys=without_keys,
         )

@@ -26,7 +26,7 @@ from ledger.kernel.values import DocumentRef, viet_moment
 from ledger.log.advice import TROUBLES
 from ledger.log.alarm import Alarm, CannotRun
 from ledger.log.appointment import appointed_at, release
-from ledger.log.entry_checks import opened
+from ledger.log.entry_checks import connect_to_journal
 from ledger.log.home import move_home
 from ledger.log.integrator import Elsewhere
 from ledger.log.rebuilding import rebuild
@@ -206,7 +206,7 @@ def status_command() -> None:
     """Nói nhật ký đang ở đâu: 0 là thông suốt, 1 là đã dừng vì báo động, 2 là có điều vướng."""
     settings = Settings()
     view = in_time(settings.log_home, partial(_answering, settings))
-    say(f"đã tích hợp: {view.integrated()} sự kiện")
+    say(f"đã tích hợp: {view.integrated_size()} sự kiện")
     if follows := name_of(view.directory):
         say(f"nhật ký {follows}, nối tiếp một nhật ký cũ")
     try:
@@ -255,7 +255,7 @@ def _unreported_troubles(
             reported_codes.add(code)
     # Without a database, or before the log's first round, only the promises show what waits.
     promises = promise_file(settings)
-    waiting = last_promised(promises) - view.integrated()
+    waiting = last_promised(promises) - view.integrated_size()
     if waiting > 0 and not reported_codes and time.time() - promises.stat().st_mtime > LATE_SECONDS:
         says = f"{waiting} sự kiện đã ghi mà chưa vào nhật ký"
         ask = "xem dịch vụ, hoặc «thidua log run», có đang chạy không"
@@ -272,7 +272,7 @@ def move_here_command() -> None:
     Dừng dịch vụ ở nơi cũ trước; từ đó nơi cũ bị từ chối. Để thêm máy thì dùng THIDUA_SHARED.
     """
     settings = Settings()
-    with _service(settings) as service, opened(service) as connection:
+    with _service(settings) as service, connect_to_journal(service) as connection:
         move_home(connection, settings.log_home)
     say(f"nhật ký của sổ từ nay ở {settings.log_home}; mọi thư mục khác bị từ chối")
 

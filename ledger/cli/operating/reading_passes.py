@@ -5,10 +5,10 @@ from typing import Annotated
 
 import typer
 
-from ledger.accounts.passes.overview import ListedPass, listed, own_passes, revoke_own
+from ledger.accounts.passes.overview import ListedPass, list_passes, own_passes, revoke_own
 from ledger.accounts.passes.secret import issue, issue_acting
 from ledger.cli.console import say, tr
-from ledger.cli.opening import As, actor, day, opened, recording
+from ledger.cli.opening import As, actor, day, reading_ledger, recording
 from ledger.cli.writing import record_act
 from ledger.kernel.actors import Role
 
@@ -61,10 +61,10 @@ def list_command(
     json: Annotated[bool, typer.Option("--json", help="Mỗi khóa một dòng JSON.")] = False,
 ) -> None:
     """In các khóa đã cấp: số, tên, thời hạn, lần dùng gần nhất."""
-    with opened() as ledger:
+    with reading_ledger() as ledger:
         viewer = actor(by, ledger)
         only_own = _is_acting(context) and viewer.role is not Role.ADMIN
-        rows = own_passes(ledger, viewer.person) if only_own else listed(ledger, by=viewer)
+        rows = own_passes(ledger, viewer.person) if only_own else list_passes(ledger, by=viewer)
     for row in rows:
         say(row.model_dump_json() if json else _line(row))
     if not rows and not json:

@@ -9,9 +9,9 @@ from ledger.cli.console import say
 from ledger.cli.operating.backups import open_backup
 from ledger.cli.pasting import pasteable
 from ledger.journal.checking.verdict import VerdictFile
-from ledger.kernel.bilingual import both, english_of, joined
-from ledger.kernel.chosen_language import in_chosen_language, marked, message_of
-from ledger.operations.backup.restoring import checked
+from ledger.kernel.bilingual import both, english_of, join_messages
+from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated, message_of
+from ledger.operations.backup.restoring import check_backup
 from ledger.operations.bootstrap import addresses
 from ledger.operations.repairing import accept_losses, repair
 from ledger.settings import Settings
@@ -66,9 +66,11 @@ def repair_command(
 
 def _repair(settings: Settings, owner: str, file: Path) -> None:
     with open_backup(file) as stream:
-        row_counts, evidence, withheld, remaining = repair(settings, owner, checked(stream))
+        row_counts, evidence, withheld, remaining = repair(settings, owner, check_backup(stream))
     if row_counts:
-        rows = joined(", ", (both(f"{n} {_ROWS[t]}", f"{n} in {t}") for t, n in row_counts.items()))
+        rows = join_messages(
+            ", ", (both(f"{n} {_ROWS[t]}", f"{n} in {t}") for t, n in row_counts.items())
+        )
         say(both(f"Đã chép lại: {rows}.", f"Rows restored: {english_of(rows)}."))
         say(
             both(
@@ -97,7 +99,7 @@ def _repair(settings: Settings, owner: str, file: Path) -> None:
             if damage.subject in losses
             else both("Còn hỏng", "Still damaged")
         )
-        say(joined(": ", [state, message_of(damage)]))
+        say(join_messages(": ", [state, message_of(damage)]))
     if subjects := [damage.subject for damage in remaining if damage.subject not in losses]:
         options = [word for subject in subjects for word in ("--accept-loss", subject)]
         say(
@@ -110,7 +112,7 @@ def _repair(settings: Settings, owner: str, file: Path) -> None:
         say(f"  {pasteable('repair', *options, '--reason', reason)}")
         raise typer.Exit(1)
     say(
-        joined(
+        join_messages(
             ": ", [both("Tiếp theo", "Next"), f"{pasteable('rebuild')} && {pasteable('verify')}"]
         )
     )
@@ -125,7 +127,7 @@ def _accept(settings: Settings, owner: str, subjects: list[str], reason: str) ->
         )
     )
     for finding in findings:
-        say(joined(" ", ["·", marked(finding)]))
+        say(join_messages(" ", ["·", mark_untranslated(finding)]))
     if failures := VerdictFile(settings.log_home).read().failures:
         say(
             both(

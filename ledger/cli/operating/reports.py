@@ -57,7 +57,7 @@ def run_command(
             except Exception as error:
                 if error.__cause__ is None:  # not an error of a database
                     raise
-                raise CannotRun(keeper.explained(error)) from error
+                raise CannotRun(keeper.explain_error(error)) from error
             if keeper.projection.wanted():
                 say(f"reports đã có số liệu của {keeper.log} đến sự kiện số {position}")
             else:

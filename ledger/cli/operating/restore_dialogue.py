@@ -17,7 +17,7 @@ from ledger.cli.operating.log import say_new_key
 from ledger.cli.pasting import pasteable, program_name
 from ledger.english.phrases import phrase
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import DocumentRef
@@ -103,11 +103,11 @@ def how_to_open(settings: Settings, owner: str) -> str:
         verb = "serve" if demo.seed_state(ledger) in {"BEGUN", "TOLD"} else "start"
         lines = how_to_sign_in(ledger, settings)
     if settings.database_url:
-        return joined("\n", [*lines, phrase("Hãy mở lại dịch vụ.")])
+        return join_messages("\n", [*lines, phrase("Hãy mở lại dịch vụ.")])
     is_usual = settings.data == office_data_directory()
     aside = "" if is_usual else phrase(", nên phải gõ cả THIDUA_DATA")
     place = phrase("Sổ nằm trong {folder}{aside}. Mở sổ bằng:", folder=settings.data, aside=aside)
-    return joined("\n", [*lines, place, f"  {_command(settings, verb)}"])
+    return join_messages("\n", [*lines, place, f"  {_command(settings, verb)}"])
 
 
 def next_command(settings: Settings, owner: str, command: str = "log succeed") -> str:
@@ -117,7 +117,7 @@ def next_command(settings: Settings, owner: str, command: str = "log succeed") -
     grounds = "--reason", as_recorded(_REASON), "--document", as_recorded(_NO_PAPER)
     heading = phrase("Lệnh để ghi tiếp (sửa lý do, văn bản cho đúng):")
     actors = actors or [tr("NGƯỜI:CƠ_QUAN:ADMIN")]
-    return joined(
+    return join_messages(
         "\n  ", [heading, *(_command(settings, *words, "--as", a, *grounds) for a in actors)]
     )
 

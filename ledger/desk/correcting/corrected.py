@@ -12,7 +12,7 @@ from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
 
 
-def corrections_said(ledger: Ledger, event: EventTold) -> list[str]:
+def describe_corrections(ledger: Ledger, event: EventTold) -> list[str]:
     """Return in Vietnamese each correction of a step so far: what, by whom, when and why."""
     if not (event.corrects or event.revisions):
         return []

@@ -70,12 +70,12 @@ def origin_of(ledger: Ledger, position: int) -> tuple[str, str, Author]:
         recorded = ledger.journal.at(position)
         return recorded.topic, recorded.stream, recorded.by
 
-    return ledger.kept.cached(("origin", position), ask)
+    return ledger.kept.cached_result(("origin", position), ask)
 
 
 def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
     """Return the position of the first valid event of a stream that has these facts, if any."""
-    events = ledger.kept.cached(("events", stream), lambda: ledger.journal.history(stream))
+    events = ledger.kept.cached_result(("events", stream), lambda: ledger.journal.history(stream))
     for recorded in standing(events):
         if all(getattr(recorded.facts, name, None) == expected for name, expected in facts.items()):
             return recorded.position
@@ -91,7 +91,7 @@ def meant_by(ledger: Ledger, position: int) -> tuple[EventTold, bool]:
             recorded, restores = ledger.journal.at(recorded.facts.position), not restores
         return version_view(recorded, FactVersions((), ledger.journal)), restores
 
-    return ledger.kept.cached(("meant", position), ask)
+    return ledger.kept.cached_result(("meant", position), ask)
 
 
 def undone_by(ledger: Ledger, position: int) -> str:
@@ -162,7 +162,7 @@ def is_locked_for(ledger: Ledger, role: Role, stream: str, topic: str) -> bool:
 
     if role in ABOVE_THE_LOCK or not (Scorecard.owns(stream) or topic == MeetingHeld.topic):
         return False
-    return ledger.kept.cached(("locked", stream, topic), is_locked)
+    return ledger.kept.cached_result(("locked", stream, topic), is_locked)
 
 
 def may_correct_in_place(ledger: Ledger, role: Role, event: AnyRecorded) -> bool:
@@ -241,14 +241,14 @@ def acts_to_mend(ledger: Ledger, person: str) -> list[list[AnyRecorded]]:
     return [act for act, _ in zip(correctable_acts, range(_LISTED), strict=False)]
 
 
-def named_entry(ledger: Ledger, position: int, *, whole: bool = False) -> AnyRecorded:
-    """Return the event that a correction names; for a `whole` act, its main event."""
+def named_entry(ledger: Ledger, position: int, *, whole_act: bool = False) -> AnyRecorded:
+    """Return the event that a correction names; for a `whole_act` act, its main event."""
     event = ledger.journal.at(position)
-    return main_event(ledger, event) if whole else event
+    return main_event(ledger, event) if whole_act else event
 
 
 def entry_since(
-    ledger: Ledger, position: int, seen_at: int, *, whole: bool
+    ledger: Ledger, position: int, seen_at: int, *, whole_act: bool
 ) -> tuple[int, list[AnyRecorded], list[AnyRecorded]]:
     """Return where an event stands now, and its entry as it was at `seen_at` and as it is.
 
@@ -258,7 +258,7 @@ def entry_since(
     position = (
         FactVersions.around(journal, [original], Cut(journal.head()[0])).present(original).position
     )
-    present = entry_at(ledger, position, whole=whole)
+    present = entry_at(ledger, position, whole=whole_act)
     seen_events: list[AnyRecorded] = []
     for event in present:
         versions = (event.position, *(event.corrects.replaced if event.corrects else ()))

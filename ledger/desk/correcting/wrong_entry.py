@@ -64,7 +64,7 @@ class WrongEntry(NamedTuple):
         """Return whether its day is not simply that of the meeting which it records."""
         return self.events[0].on != getattr(self.events[0].facts, "held_on", None)
 
-    def completed(self, typed_fields: Typed, place: Mapping[str, str]) -> Typed:
+    def with_paper_details(self, typed_fields: Typed, place: Mapping[str, str]) -> Typed:
         """Return a form with the details of its papers; an unchanged line gains and loses none."""
         papers = _papers(tuple(self.events))
         unchanged_papers = {
@@ -88,7 +88,7 @@ class WrongEntry(NamedTuple):
             fields.append(("on_behalf_of", f"{place['unit']}:{Role.MEMBER.value}"))
         return fields
 
-    def dated(self, act: str, body: BaseModel) -> BaseModel:
+    def with_effective_day(self, act: str, body: BaseModel) -> BaseModel:
         """Return a body with its paper's day, unless the entry had that paper and named no day."""
         paper_date = paper_day(act, body)
         days = {paper.date for paper in _papers(tuple(self.events)).values()}

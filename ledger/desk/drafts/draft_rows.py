@@ -75,7 +75,7 @@ def renumbering(page_fields: Typed, draft_fields: Typed) -> dict[str, str]:
     return moves
 
 
-def renamed(name: str, moves: Mapping[str, str]) -> str:
+def renumber_field(name: str, moves: Mapping[str, str]) -> str:
     """Return the name of a field after its row got another number."""
     row = row_of(name)
     return moves.get(row, row) + name.removeprefix(row)

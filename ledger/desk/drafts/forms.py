@@ -161,7 +161,7 @@ def keep(
     return Form.of(row)
 
 
-def retyped(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
+def store_with_fields(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
     """Store a form of one person with other content, and return it with its present version."""
     return keep(
         ledger,
@@ -174,7 +174,7 @@ def retyped(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
     )
 
 
-def stored(ledger: Ledger, form: Form) -> Form:
+def store_form(ledger: Ledger, form: Form) -> Form:
     """Store a form of one person as it is, and return it with its present version."""
     return keep(ledger, by=form.by, act=form.act, place=form.place, typed=form.typed, id=form.id)
 
@@ -214,7 +214,7 @@ def remove(ledger: Ledger, form: Form) -> None:
     ledger.execute("delete from desk.forms where id = %s", (form.id,))
 
 
-def shown(ledger: Ledger, form: Form, marks: Marks) -> Form | None:
+def remember_marks(ledger: Ledger, form: Form, marks: Marks) -> Form | None:
     """Remember which events the check page shows; None if the form was changed meanwhile.
 
     The version goes up if these are others than before, so an older page cannot confirm them.

@@ -56,7 +56,7 @@ def _names_criteria(act: str) -> bool:
     return any("criterion" in model.get("properties", ()) for model in models)
 
 
-def followed(
+def follow_criteria(
     ledger: Ledger,
     actor: Actor,
     act: str,

@@ -16,7 +16,7 @@ from psycopg import Connection
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.erased_names import ERASED
 from ledger.desk.drafts import forms, reissues
-from ledger.desk.drafts.draft_rows import renamed, renumbering, row_of, subjects
+from ledger.desk.drafts.draft_rows import renumber_field, renumbering, row_of, subjects
 from ledger.desk.drafts.forms import CLEAR, COLUMNS, OVERRULED, Form, Typed, new_id
 from ledger.desk.forms.open_matters import is_overtaken
 from ledger.kernel.actors import Actor, Role
@@ -119,7 +119,7 @@ def present(ledger: Ledger, form: Form, actor: Actor) -> None:
         connection.execute(_PRESENT, (form.id, _MARK, actor.person, form.id))
 
 
-def presented(ledger: Ledger, shared_forms: Sequence[Form]) -> dict[str, Presented]:
+def ready_marks(ledger: Ledger, shared_forms: Sequence[Form]) -> dict[str, Presented]:
     """Return the latest such mark of each form that has one, by the form's id."""
     rows = ledger.rows(_READY_MARKS, ([form.id for form in shared_forms], _MARK))
     return {form: Presented(person, marked_at) for form, person, marked_at in rows}
@@ -157,7 +157,7 @@ def drafts(ledger: Ledger, actor: Actor) -> list[Form]:
     return [form for form in waiting_forms if is_open_to(ledger, form, actor)]
 
 
-def begun(ledger: Ledger, actor: Actor) -> list[Form]:
+def unfinished_drafts(ledger: Ledger, actor: Actor) -> list[Form]:
     """Return the drafts that are still work to do, since their subject has not moved past them."""
     return [form for form in drafts(ledger, actor) if not is_overtaken(ledger, form)]
 
@@ -190,13 +190,13 @@ def _up_to_date(ledger: Ledger, form: Form) -> Form:
     issued_at = reissues.last_issue(ledger, form.act, form.place)
     if issued_at <= form.opened:
         return form
-    fields = reissues.followed(
+    fields = reissues.follow_criteria(
         ledger, form.by, form.act, form.place, form.typed, opened=form.opened, saved=form.changed
     )
     if fields is None:
         return form
     if form.owner is None:
-        return _own(ledger, form, fields, issued_at)
+        return _store_own(ledger, form, fields, issued_at)
     before, after = _by_field(form.typed), _by_field(fields)
     changes: _Changes = {
         field: (after.get(field, []), None)
@@ -216,33 +216,33 @@ def _up_to_date(ledger: Ledger, form: Form) -> Form:
 def keep_own(
     ledger: Ledger,
     *,
-    by: Actor,
+    author: Actor,
     act: str,
     place: Mapping[str, str],
-    typed: Typed,
+    fields: Typed,
     id: str | None,  # noqa: A002 — the word that fits
-    opened: int,
+    opened_at: int,
 ) -> Form:
-    """Store what somebody typed in a form of their own, on a page that showed `opened`."""
-    if id and (before := forms.form(ledger, id, by.person)):
-        typed = [*typed, *((OVERRULED, says) for says in before.rulings)]
-    form = Form(id or "", by, act, place, typed, 0, datetime.min, None, opened)  # noqa: DTZ901
+    """Store what somebody typed in a form of their own, on a page that showed `opened_at`."""
+    if id and (before := forms.form(ledger, id, author.person)):
+        fields = [*fields, *((OVERRULED, says) for says in before.rulings)]
+    form = Form(id or "", author, act, place, fields, 0, datetime.min, None, opened_at)  # noqa: DTZ901
     issued_at = reissues.last_issue(ledger, act, place)
     new_fields = (
-        reissues.followed(ledger, by, act, place, typed, opened=opened)
-        if 0 < opened < issued_at
+        reissues.follow_criteria(ledger, author, act, place, fields, opened=opened_at)
+        if 0 < opened_at < issued_at
         else None
     )
     return (
-        _own(ledger, form, typed, opened)
+        _store_own(ledger, form, fields, opened_at)
         if new_fields is None
-        else _own(ledger, form, new_fields, issued_at)
+        else _store_own(ledger, form, new_fields, issued_at)
     )
 
 
-def _own(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
+def _store_own(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
     """Store new content in a form that is not shared; delete the files of removed rows."""
-    stored_form = forms.retyped(ledger, form, fields, opened_at)
+    stored_form = forms.store_with_fields(ledger, form, fields, opened_at)
     if removed_rows := [*subjects(form.typed).keys() - subjects(fields).keys()]:
         ledger.execute(_DELETE_FILES, (stored_form.id, removed_rows))
     return stored_form
@@ -268,14 +268,14 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     if issued_at := reissues.last_issue(ledger, act, place):
         waiting(ledger, owner, act, place)  # the draft follows the criteria before the page does
         if 0 < opened < issued_at:
-            new_fields = reissues.followed(ledger, by, act, place, typed, opened=opened)
+            new_fields = reissues.follow_criteria(ledger, by, act, place, typed, opened=opened)
             typed, opened = (typed, opened) if new_fields is None else (new_fields, issued_at)
     with ledger.glancing() as connection, connection.transaction():
         connection.execute(CLEAR)
         form = _lock_or_begin(connection, by, owner, act, place, opened or issued_at, begun_with)
         moves = renumbering(typed, form.typed)
-        typed = [(renamed(name, moves), value) for name, value in typed]
-        page = page._replace(parts=[renamed(part, moves) for part in page.parts])
+        typed = [(renumber_field(name, moves), value) for name, value in typed]
+        page = page._replace(parts=[renumber_field(part, moves) for part in page.parts])
         return _store_changes(
             connection, form, _changes(connection, form, typed, page), by, page.id
         )
@@ -284,7 +284,7 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
 def stored_name(ledger: Ledger, form: Form, fields: Typed, opened_at: int, name: str) -> str:
     """Return what a page's field is called in the form that it saved; empty if its row has gone."""
     if 0 < opened_at < reissues.last_issue(ledger, form.act, form.place):
-        new_fields = reissues.followed(
+        new_fields = reissues.follow_criteria(
             ledger, form.by, form.act, form.place, fields, opened=opened_at
         )
         if (
@@ -295,7 +295,7 @@ def stored_name(ledger: Ledger, form: Form, fields: Typed, opened_at: int, name:
         fields = fields if new_fields is None else new_fields
     if form.owner is None:
         return name
-    return renamed(name, renumbering(fields, form.typed))
+    return renumber_field(name, renumbering(fields, form.typed))
 
 
 def _store_changes(

@@ -73,7 +73,7 @@ def copy_all(ledger: Ledger, holder: Form, form: Form, into: str = "") -> None:
         keep(ledger, form, into or field, *file)
 
 
-def listed(ledger: Ledger, form: Form) -> list[Upload]:
+def list_uploads(ledger: Ledger, form: Form) -> list[Upload]:
     """Return the files of a form, without their content."""
     files = [Upload(*row) for row in ledger.rows(_LISTED, (form.id,))]
     reports = ledger.certificates.reports(file.sha256 for file in files)
@@ -81,7 +81,7 @@ def listed(ledger: Ledger, form: Form) -> list[Upload]:
     for file in files:
         if file.name.lower().endswith(".docx"):
             read_line = partial(_word_line, ledger, form, file)
-            lines[file.sha256] = ledger.kept.cached(("paper line", file.sha256), read_line)
+            lines[file.sha256] = ledger.kept.cached_result(("paper line", file.sha256), read_line)
     return [file._replace(line=lines.get(file.sha256, "")) for file in files]
 
 

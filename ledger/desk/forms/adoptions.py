@@ -48,10 +48,10 @@ def proposed_adoption(ledger: Ledger, season: str, wanted_id: str = "") -> tuple
 def _adoptable_regulations(ledger: Ledger, council: str) -> list[Regulation]:
     foreign = {
         state.code(1)
-        for state in ledger.regulations.issued()
+        for state in ledger.regulations.issued_regulations()
         if council and state.council not in {None, council}
     }
-    return [rules for rules in reversed(ledger.regulations.offered()) if rules.id not in foreign]
+    return [rules for rules in reversed(ledger.regulations.adoptable()) if rules.id not in foreign]
 
 
 def _season(ledger: Ledger, season: str) -> Season:

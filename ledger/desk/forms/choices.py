@@ -47,7 +47,7 @@ from ledger.desk.forms.known_place import STREAMS, KnownPlace, Names
 from ledger.desk.forms.long_lists import under_headings
 from ledger.desk.forms.meetings import kinds_for
 from ledger.desk.forms.open_matters import open_within, takes
-from ledger.desk.forms.represented import represented
+from ledger.desk.forms.represented import representable_bodies
 from ledger.inspection.signals.override_list import overrides_of_body
 from ledger.inspection.signals.overriding import override_said
 from ledger.kernel.actors import Actor, Role
@@ -55,7 +55,7 @@ from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.fields import NEW_CODE, marks_in
 from ledger.kernel.terms import CouncilOrDistrict
-from ledger.kernel.values import signed, viet, viet_day
+from ledger.kernel.values import viet, viet_day, viet_signed
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.questions.answer import reason_of
@@ -124,11 +124,16 @@ class Choices(KnownPlace):
         """Return what can be chosen, in groups; none if the ledger has nothing of these kinds."""
         if kinds not in self._found:
             wanted_kinds = [
-                kind for kind in kinds if len(kinds) == 1 or kind not in self._besides()
+                kind for kind in kinds if len(kinds) == 1 or kind not in self._excluded_kinds()
             ]
             if self.records_session:
                 wanted_kinds.sort(key=lambda kind: kind != "member")
-            groups = (group for kind in wanted_kinds for group in self._of(kind) if group.names)
+            groups = (
+                group
+                for kind in wanted_kinds
+                for group in self._groups_of_kind(kind)
+                if group.names
+            )
             self._found[kinds] = tuple(groups)
         return self._found[kinds]
 
@@ -282,7 +287,7 @@ class Choices(KnownPlace):
         """Return what judges a list of results that is entered today."""
         return ResultList(self._ledger, self._ledger.today())
 
-    def _besides(self) -> tuple[str, ...]:
+    def _excluded_kinds(self) -> tuple[str, ...]:
         """Return the kinds to leave out: bodies in an act on units, units in an act on bodies."""
         return {"unit": ("body",), "body": ("unit",)}.get(self._action.name.partition(".")[0], ())
 
@@ -293,17 +298,17 @@ class Choices(KnownPlace):
     def codes(self, hint: Any) -> Names:  # noqa: ANN401 — any annotation
         """Return the names of the codes that a field takes, as far as the role can use them."""
         names = names_of(hint)
-        accepted_codes = self._accepted(names)
+        accepted_codes = self._accepted_codes(names)
         if names.keys() & {"DISTRICT", "CITY"}:
-            names = {code: self._called(code, name) for code, name in names.items()}
+            names = {code: self._name_in_regulation(code, name) for code, name in names.items()}
         return {code: name for code, name in names.items() if code in accepted_codes} or names
 
-    def _called(self, code: str, name: str) -> str:
+    def _name_in_regulation(self, code: str, name: str) -> str:
         """Return the name that the regulation gives to a role or a kind of body, if it has one."""
         local_name = Role(code).called(self.rules.names) if code in Role.__members__ else name
         return local_name if local_name in self.rules.names.values() else name
 
-    def _accepted(self, names: Names) -> Container[str]:
+    def _accepted_codes(self, names: Names) -> Container[str]:
         """Return the codes of a list that the act takes from this role, at this place."""
         act, role = self._action.name, self._by.role
         if names == names_of(MeetingKind):
@@ -380,9 +385,9 @@ class Choices(KnownPlace):
         ]
         latest = self._ledger.journal.chosen(sorted(positions)[-LATEST:])
         return {
-            str(event.position): self._about(event, units)
-            + self._numbered(event)
-            + self._quoted(event)
+            str(event.position): self._unit_prefix(event, units)
+            + self._numbered_label(event)
+            + self._quoted_reason(event)
             for event in sorted(latest, key=lambda event: -event.position)
         }
 
@@ -399,7 +404,7 @@ class Choices(KnownPlace):
             *ratings_of(reckoning, self.season, units),
         ):
             for unit in labels.keys() & units_of(fact):
-                labels[unit][str(fact.position)] = f"{units[unit]}: {self._said(fact)}"
+                labels[unit][str(fact.position)] = f"{units[unit]}: {self._describe_event(fact)}"
         for paper in self.reprimands_of(*units):
             if paper.withdrawal is not None or paper.unit not in labels:
                 continue
@@ -416,7 +421,7 @@ class Choices(KnownPlace):
         """Return a text with the leaders called as in the cluster or block of the place."""
         return leaders_called(text, self.cluster_kind)
 
-    def grouped(self, events: Names) -> tuple[ChoiceGroup, ...]:
+    def group_events(self, events: Names) -> tuple[ChoiceGroup, ...]:
         """Return a long list of events by unit, that of the place first; others by their kind."""
         units = {code: unit.name for code, unit in self._members[1].items()}
 
@@ -449,28 +454,30 @@ class Choices(KnownPlace):
                         cluster_names[code] = clusters[cluster][0]
         return cluster_names
 
-    def _about(self, recorded: AnyRecorded, units: Names) -> str:
+    def _unit_prefix(self, recorded: AnyRecorded, units: Names) -> str:
         kind, *codes = recorded.stream.split("/")
         return f"{units[codes[1]]}: " if kind in _OF_UNITS and codes[1] in units else ""
 
-    def _quoted(self, recorded: AnyRecorded) -> str:
+    def _quoted_reason(self, recorded: AnyRecorded) -> str:
         text = " ".join((reason_of(recorded.facts) or "").split())
         return f": «{shorten(text, _QUOTED, placeholder='…')}»" if text else ""
 
     def event(self, position: str) -> Names:
         """Return one event's label by its position; empty if no event has that position."""
         events = self._ledger.journal.chosen([int(position)]) if position.isdecimal() else []
-        return {str(event.position): self._numbered(event) for event in events}
+        return {str(event.position): self._numbered_label(event) for event in events}
 
-    def _said(self, recorded: AnyRecorded) -> str:
+    def _describe_event(self, recorded: AnyRecorded) -> str:
         """Return an event in words, with names and its day."""
         subjects = recorded.stream.split("/")[1:]
-        words = for_officials(recorded.facts.words(), self._names, recorded.on, about=subjects)
+        words = for_officials(
+            recorded.facts.words(), self._names, recorded.on, context_codes=subjects
+        )
         day = viet_day(recorded.on)
         return words if day in words else f"{words}, {day}"
 
-    def _numbered(self, recorded: AnyRecorded) -> str:
-        return f"{self._said(recorded)} (số {recorded.position})"
+    def _numbered_label(self, recorded: AnyRecorded) -> str:
+        return f"{self._describe_event(recorded)} (số {recorded.position})"
 
     @cached_property
     def _names(self) -> NamesView:
@@ -490,7 +497,7 @@ class Choices(KnownPlace):
             else:
                 yield from (f"{unit_kind}/{season}/" for unit_kind in _OF_UNITS)
 
-    def _of(self, kind: str) -> Sequence[ChoiceGroup]:
+    def _groups_of_kind(self, kind: str) -> Sequence[ChoiceGroup]:
         grouped_lists = {
             "unit": self._units,
             "reprimand": self._reprimands,
@@ -502,7 +509,7 @@ class Choices(KnownPlace):
         if kind == "criterion" and (groups := self.statable):
             return [ChoiceGroup("", self._criteria()), ChoiceGroup(_AS_A_WHOLE, groups)]
         if kind in WITHIN_UNIT:
-            return [ChoiceGroup("", self._within(kind))]
+            return [ChoiceGroup("", self._names_within_unit(kind))]
         if kind in STREAMS:
             return [ChoiceGroup("", self._streams(kind))]
         lists: Mapping[str, Callable[[], Names]] = {
@@ -510,9 +517,11 @@ class Choices(KnownPlace):
             "cluster": lambda: {} if self.records_session else self._clusters(),
             "council": lambda: self._councils_named,
             "body": lambda: self._registers["body"],
-            "behalf": self._others,
+            "behalf": self._represented_bodies,
             "entry": self._entries,
-            "person": self._named if self._action.name == "person.erase" else self._persons,
+            "person": self._registered_persons
+            if self._action.name == "person.erase"
+            else self._persons,
             "criterion": self._criteria,
             "group": self._criteria_groups,
             "award": self._levels,
@@ -539,7 +548,7 @@ class Choices(KnownPlace):
         """Return what the act's right for this role must belong to."""
         return next((r.of for r in self.rights if r.role is self._by.role), "ledger")
 
-    def _own(self, names: Names, own: Sequence[str]) -> Names:
+    def _only_own(self, names: Names, own: Sequence[str]) -> Names:
         return {code: name for code, name in names.items() if not own or code in own}
 
     def _units(self) -> list[ChoiceGroup]:
@@ -616,7 +625,7 @@ class Choices(KnownPlace):
         """Return the names of the registered bodies of a kind."""
         return [*bodies_of_kinds(self._ledger, (kind,)).values()]
 
-    def _others(self) -> Names:
+    def _represented_bodies(self) -> Names:
         """Return the bodies for which the role may submit the act."""
         if self.behalf is None or self.entered:
             return self.entered
@@ -625,7 +634,10 @@ class Choices(KnownPlace):
         with_council = self.behalf.council or not self.behalf.kinds
         bodies |= self._councils_named if with_council else {}
         if self._is_heads and self._own_paper:  # the act of a head or a deputy needs their paper
-            bodies = represented(self._ledger, self._by, self._action.name, self._place) | bodies
+            bodies = (
+                representable_bodies(self._ledger, self._by, self._action.name, self._place)
+                | bodies
+            )
         return bodies
 
     def _entries(self) -> Names:
@@ -643,13 +655,13 @@ class Choices(KnownPlace):
                 reckoning, reckoning.states(Season), actor.body, [actor.role]
             )
             if all(r.by.body != actor.body for r in override.objections)
-        } | {str(r.position): self._numbered(r) for r in reversed(unopposed_events)}
+        } | {str(r.position): self._numbered_label(r) for r in reversed(unopposed_events)}
 
     @property
     def _councils_named(self) -> dict[str, str]:
-        return {**self._own(self._registers["council"], self._councils)}
+        return {**self._only_own(self._registers["council"], self._councils)}
 
-    def _named(self) -> Names:
+    def _registered_persons(self) -> Names:
         """Return the persons whose names the council's register holds, with or without a role."""
         viewer = seer(self._ledger, self._by.person, self._ledger.today())
         names = stored_names(self._ledger, self._place.get("council", ""), viewer)
@@ -698,11 +710,11 @@ class Choices(KnownPlace):
     def _streams(self, kind: str) -> Names:
         """Return things with a stream of their own: those of the role's cluster, if it has one."""
         prefix = STREAMS[kind].format(season=self.season)
-        labels = self._first(prefix, self._said)
+        labels = self._stream_labels(prefix, self._describe_event)
         if kind == "meeting":
             labels = {code: labels[code] for code in self._meetings_since if code in labels}
         if kind == "meeting" and self.records_session:
-            kind_of = self._first(prefix, lambda r: getattr(r.facts, "kind", ""))
+            kind_of = self._stream_labels(prefix, lambda r: getattr(r.facts, "kind", ""))
             is_own = any(right.role is self._by.role for right in self.rights)
             return {
                 code: label
@@ -756,18 +768,18 @@ class Choices(KnownPlace):
             event for event in standing(history) if isinstance(event.facts, CalendarAddressIssued)
         )
         return {
-            event.facts.secret_sha256: self._numbered(event)
+            event.facts.secret_sha256: self._numbered_label(event)
             for event in issue_events
             if event.facts.secret_sha256 in in_use and may_revoke(self._by, event.facts.issued_to)
         }
 
-    def _within(self, kind: str) -> Names:
+    def _names_within_unit(self, kind: str) -> Names:
         template, topic = WITHIN_UNIT[kind]
         if "unit" not in self._place:
             return {}
         stream = template.format(season=self.season, unit=self._place["unit"])
         return {
-            recorded.facts.code: self._said(recorded)
+            recorded.facts.code: self._describe_event(recorded)
             for recorded in standing(self._ledger.journal.history(stream))
             if recorded.topic == topic
         }
@@ -809,8 +821,8 @@ class Choices(KnownPlace):
         if unit and unit not in self._stated:
             self._stated[unit] = self.card_with_groups(unit) if self.card_of(unit).groups else None
         card = self._stated.get(unit)
-        for group in card.unitemised(code, Layer.COUNCIL) if card and code else ():
-            return itemises_question(group, signed(self.figures_of(unit)[rest_of(group)]))
+        for group in card.unitemised_groups(code, Layer.COUNCIL) if card and code else ():
+            return itemises_question(group, viet_signed(self.figures_of(unit)[rest_of(group)]))
         return ""
 
     def name_of_line(self, unit: str, code: str) -> str:
@@ -828,12 +840,12 @@ class Choices(KnownPlace):
         if act == "person":
             return person_code()
         if act == "season.open":
-            year, used_codes = self._ledger.today().year, {*self._taken("season")}
+            year, used_codes = self._ledger.today().year, {*self._used_codes("season")}
             return next(code for number in count(year) if (code := str(number)) not in used_codes)
         offer = self._action.offer if act == "new" else offer_of(act)
         default_numbering = (offer.numbered, offer.creates[0]) if offer.numbered else ("MOI", "")
         prefix, kind = _NUMBERED_PARTS.get(act, default_numbering)
-        if not (used_codes := {*self._taken(kind)}):  # each row of a long list asks
+        if not (used_codes := {*self._used_codes(kind)}):  # each row of a long list asks
             return f"{prefix}-{nth + 1:02d}"
         free_codes = (
             new_code
@@ -847,7 +859,7 @@ class Choices(KnownPlace):
 
         What is forwarded later in a month is a batch of its own, such as 2024-11-2.
         """
-        used_codes = {*self._taken("batch")}
+        used_codes = {*self._used_codes("batch")}
         if code not in used_codes:
             return code
         return next(
@@ -856,7 +868,7 @@ class Choices(KnownPlace):
             if (next_code := f"{code[:7]}-{number}") not in used_codes
         )
 
-    def _taken(self, kind: str) -> Iterable[str]:
+    def _used_codes(self, kind: str) -> Iterable[str]:
         """Return the codes that things of a kind have, also those declared errors."""
         if kind in WITHIN_UNIT:
             template, _ = WITHIN_UNIT[kind]

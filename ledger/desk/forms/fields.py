@@ -89,7 +89,7 @@ _FOLLOWING_THE_ROW = frozenset({"covers"})
 """What follows from that where nothing else is said."""
 
 
-def drawn(
+def draw_fields(
     model: type[BaseModel],
     form_input: Filled,
     within: str = "",
@@ -180,7 +180,7 @@ class _Drawing:
         self._choices = choices
 
     def model(self, model: type[BaseModel], within: str) -> tuple[FormField, ...]:
-        return drawn(model, self._filled, within, self._choices)
+        return draw_fields(model, self._filled, within, self._choices)
 
     def field(self, name: str, field: FieldInfo) -> FormField:
         """Return one field of a model with everything within it."""
@@ -234,7 +234,7 @@ class _Drawing:
         if self._choices is None:
             return None
         if topics := next(marks_of(field, Topics), None):
-            return self._choices.grouped(self._choices.events(*topics.begin))
+            return self._choices.group_events(self._choices.events(*topics.begin))
         code = names_something(field)
         if code is None:
             return None
@@ -243,7 +243,9 @@ class _Drawing:
             return (*groups, self._outsider(name, groups))
         if "unit" in code.kinds:
             groups = self._choices.possible(groups, self._filled.given)
-        return (*groups, self._begun()) if "transfer" in name or name == "continuing" else groups
+        return (
+            (*groups, self._new_in_form()) if "transfer" in name or name == "continuing" else groups
+        )
 
     def _in_row(self, choices: Choices, row: str, kinds: Sequence[str]) -> tuple[ChoiceGroup, ...]:
         """Return the choices of a field, whose codes may depend on the unit or batch beside it."""
@@ -268,7 +270,7 @@ class _Drawing:
             code = person_code()
         return ChoiceGroup("", {code: "Người khác, không có vai trò trong sổ"})
 
-    def _begun(self) -> ChoiceGroup:
+    def _new_in_form(self) -> ChoiceGroup:
         """Return the things that this same form creates, as targets of a transfer."""
         code_fields = [key for key in self._filled.typed if re.fullmatch(r"new\.\d+\.code", key)]
         new_names = {
@@ -472,7 +474,7 @@ class _Drawing:
         if self._choices and self._choices.one_unit:  # the page's heading names it
             title_fields = [field for field in title_fields if field.name != f"{prefix}unit"]
         title = ": ".join(
-            self._said(field, self._filled.value(f"{prefix}unit")) for field in title_fields
+            self._value_label(field, self._filled.value(f"{prefix}unit")) for field in title_fields
         )
         unit = next(
             (
@@ -484,7 +486,7 @@ class _Drawing:
         )
         return FormRow(number, row_fields, preset, title, self._faults_of(prefix), unit)
 
-    def _said(self, field: FormField, unit: str) -> str:
+    def _value_label(self, field: FormField, unit: str) -> str:
         """Return the name of what a field holds; a criterion as the card of a unit has it."""
         if (
             self._choices

@@ -38,8 +38,8 @@ from ledger.aggregates.party_rating import PartyRating, Rating
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.season import Season
-from ledger.desk.forms.meetings import offered
-from ledger.desk.forms.represented import last_source, represented
+from ledger.desk.forms.meetings import can_name_meeting
+from ledger.desk.forms.represented import last_source, representable_bodies
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, spellings, standing
 from ledger.kernel.refusals import Unknown
@@ -152,7 +152,7 @@ class KnownPlace:
         """Return for whom the role can enter the act, unless it has a right of its own to that."""
         if any(right.behalf for right in self.rights if right.role is self._by.role):
             return {}
-        return represented(self._ledger, self._by, self._action.name, self._place)
+        return representable_bodies(self._ledger, self._by, self._action.name, self._place)
 
     @property
     def only_enters(self) -> bool:
@@ -357,7 +357,7 @@ class KnownPlace:
             for spelling in spellings(history)
         }
 
-    def _first(self, prefix: str, describe: Callable[[AnyRecorded], str]) -> Names:
+    def _stream_labels(self, prefix: str, describe: Callable[[AnyRecorded], str]) -> Names:
         """Return the streams below a prefix by their last code, told by their first event.
 
         One is left out if its beginning was an error, though something else of it stands.
@@ -373,12 +373,12 @@ class KnownPlace:
         """Return the meetings that the act can name, by code."""
         return {
             meeting.code(2): meeting
-            for meeting in self._held
-            if offered(self._action.name, meeting, self.rules)
+            for meeting in self._all_meetings
+            if can_name_meeting(self._action.name, meeting, self.rules)
         }
 
     @cached_property
-    def _held(self) -> list[Meeting]:
+    def _all_meetings(self) -> list[Meeting]:
         """Return all meetings of the season, planned ones too."""
         return [*self._ledger.states(Meeting, self.season).values()]
 
@@ -406,7 +406,7 @@ class KnownPlace:
     @property
     def last_session(self) -> Meeting | None:
         """Return the last session of the council that was held in the season."""
-        sessions = [m for m in self._held if m.kind is MeetingKind.COUNCIL and m.held_on]
+        sessions = [m for m in self._all_meetings if m.kind is MeetingKind.COUNCIL and m.held_on]
         return max(sessions, key=lambda m: (m.held_on, m.stream), default=None)
 
     @property
@@ -506,7 +506,7 @@ class KnownPlace:
         return self._ledger.states(Award, self.season)
 
     @property
-    def unrated(self) -> Mapping[str, str]:
+    def unrated_organisations(self) -> Mapping[str, str]:
         """Return the party organisations without an official rating, each with its present level.
 
         The level is that of the provisional rating; empty if there is none.
@@ -554,7 +554,7 @@ class KnownPlace:
         return unit in self._awards and self._awards[unit].granted(level)
 
     @cached_property
-    def unscored(self) -> list[AwaitedScore]:
+    def unscored_lines(self) -> list[AwaitedScore]:
         """Return the criteria in the cluster of the place that the role has to score."""
         if "cluster" not in self._place:
             return []

@@ -8,11 +8,11 @@ from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import scoring_meeting
 
 
-def offered(act: str, meeting: Meeting, rules: Regulation | None = None) -> bool:
+def can_name_meeting(act: str, meeting: Meeting, rules: Regulation | None = None) -> bool:
     """Return whether a meeting can be named in the form of an act.
 
     >>> signing = Meeting(stream="meeting/2024/HOP-01", kind=MeetingKind.SIGNING)
-    >>> offered("meeting.hold", signing), offered("award.nominate", signing)
+    >>> can_name_meeting("meeting.hold", signing), can_name_meeting("award.nominate", signing)
     (True, False)
     """
     offer = offer_of(act)

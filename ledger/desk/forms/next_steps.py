@@ -11,7 +11,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.season import Season
-from ledger.desk.forms.meetings import offered
+from ledger.desk.forms.meetings import can_name_meeting
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.questions.organising.clauses import rules_at_hand
@@ -63,7 +63,7 @@ def duty_step(
     held_meetings = [
         meeting
         for meeting in meetings.values()
-        if meeting.cluster == cluster and offered(later, meeting, rules)
+        if meeting.cluster == cluster and can_name_meeting(later, meeting, rules)
     ]
     if code != "NEXT":  # that report is due before the conference
         held_meetings = [

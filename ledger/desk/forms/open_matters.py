@@ -9,7 +9,7 @@ from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.desk.drafts.forms import Form
 from ledger.desk.forms.known_place import STREAMS
-from ledger.desk.forms.meetings import offered
+from ledger.desk.forms.meetings import can_name_meeting
 from ledger.ledger import Ledger
 from ledger.questions.organising.clauses import rules_at_hand
 
@@ -22,7 +22,7 @@ def takes(ledger: Ledger, act: str, place: Mapping[str, str]) -> bool:
     What is seldom meant is left out, such as reporting a meeting that was already held.
     """
     matter = matter_at(ledger, ACTIONS[act], place)
-    if isinstance(matter, Meeting) and not offered(act, matter):
+    if isinstance(matter, Meeting) and not can_name_meeting(act, matter):
         return False
     return not matter or matter_takes(ACTIONS[act], matter, rules_at_hand(ledger, place["season"]))
 

@@ -25,7 +25,7 @@ from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import OWN_ADDRESS, SEEN
 from ledger.desk.forms.filled import typed_from
 from ledger.desk.forms.form_fields import GIVEN, FormField
-from ledger.desk.forms.reprimand_fields import returned
+from ledger.desk.forms.reprimand_fields import reversal_defaults
 from ledger.desk.forms.rows import APART
 from ledger.kernel import patterns as re
 from ledger.kernel.fields import NEW_CODE, marks_of, names_something, plain
@@ -37,7 +37,7 @@ Asked = Mapping[str, str]
 """The fields that the address of a form names."""
 
 
-def proposed(action: Action, choices: Choices, url_fields: Mapping[str, str]) -> Typed:
+def propose_fields(action: Action, choices: Choices, url_fields: Mapping[str, str]) -> Typed:
     """Return the prefilled fields of a new form; `url_fields` come from its address."""
     fields = action.body.model_fields
     body, in_role, _ = url_fields.get("on_behalf_of", "").partition(":")
@@ -73,7 +73,7 @@ def proposed(action: Action, choices: Choices, url_fields: Mapping[str, str]) ->
         (name, value) for name, value in _known_values(fields, choices) if name not in filled_names
     ]
     refund_fields = (
-        returned(choices, url_fields) if {"withdrawal", "amount"} <= fields.keys() else ()
+        reversal_defaults(choices, url_fields) if {"withdrawal", "amount"} <= fields.keys() else ()
     )
     proposals += [(name, value) for name, value in refund_fields if name not in filled_names]
     proposals += _of_table(fields, choices)
@@ -274,7 +274,7 @@ def _cards(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, st
 
 def _scores(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each criterion of a unit that waits for the role, with the unit's points."""
-    for index, line in enumerate(score for score in choices.unscored if not score.computed):
+    for index, line in enumerate(score for score in choices.unscored_lines if not score.computed):
         row = f"{name}.{index}"
         yield f"{row}.{GIVEN}", "unit criterion"
         yield f"{row}.unit", line.unit
@@ -302,7 +302,7 @@ def _quotas(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, s
 
 def _ratings(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each party organisation that has no official rating, with its level."""
-    for index, (organisation, level) in enumerate(choices.unrated.items()):
+    for index, (organisation, level) in enumerate(choices.unrated_organisations.items()):
         row = f"{name}.{index}"
         yield f"{row}.{GIVEN}", "organisation"
         yield f"{row}.organisation", organisation

@@ -28,7 +28,9 @@ _CHANGES = frozenset({"scorecard.criterion-adjusted", "scorecard.reprimand-appli
 _LAST = "select max(at_position) from reading.event where behalf = %s and person = %s"
 
 
-def represented(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> dict[str, str]:
+def representable_bodies(
+    ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]
+) -> dict[str, str]:
     """Return the names of those for whom a role can enter an act, the likeliest first."""
     if actor.role is not Role.STANDING_BODY:
         return {}

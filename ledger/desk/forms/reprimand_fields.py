@@ -52,7 +52,7 @@ def with_reprimands(
     return _fit_paper_fields(fitted_fields, "", form_input, choices)
 
 
-def returned(choices: Choices, url_fields: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def reversal_defaults(choices: Choices, url_fields: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Yield the prefilled fields of a new reversal: the withdrawal, and the points to return."""
     withdrawn_papers = _awaiting_reversal(choices.reprimands_of(choices.one_unit))
     position = url_fields.get("withdrawal") or (

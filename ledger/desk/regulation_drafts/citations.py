@@ -222,7 +222,7 @@ class _Splitter:
 
     def take(self, line: str, article: re.Match[str] | None, *, before_article: bool) -> None:
         """File a line; `article` is its mark if it begins one."""
-        new_clause = (0, article) if article else self._begun(line)
+        new_clause = (0, article) if article else self._clause_start(line)
         if new_clause:
             self._begin(*new_clause)
         elif not self._open or self._is_between(line, before_article=before_article):
@@ -242,7 +242,7 @@ class _Splitter:
         if not line.isdecimal():
             self._before = line
 
-    def _begun(self, line: str) -> tuple[int, re.Match[str]] | None:
+    def _clause_start(self, line: str) -> tuple[int, re.Match[str]] | None:
         """Return the depth and the mark of the clause that a line begins, if it begins one."""
         for depth, (word, pattern) in enumerate(self._levels):
             mark = pattern.match(line)

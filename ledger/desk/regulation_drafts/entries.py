@@ -75,9 +75,9 @@ class RuleEntry:
             _remove(row, path)
         if self.kind in {"checks", "ordered"}:
             return [*value]
-        return [self._typed(value, others)]
+        return [self._format_value(value, others)]
 
-    def _typed(self, value: Any, others: Sequence[object]) -> str:  # noqa: ANN401 — any of a file
+    def _format_value(self, value: Any, others: Sequence[object]) -> str:  # noqa: ANN401 — any of a file
         match self.kind:
             case "lines":
                 return "\n".join(value)

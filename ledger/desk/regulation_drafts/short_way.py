@@ -131,7 +131,7 @@ def settle(draft: Draft, step: Step) -> None:
             draft.set("party_levels.on", "1")
 
 
-def offered(draft: Draft) -> list[tuple[Step, list[FormTopic]]]:
+def missing_topics(draft: Draft) -> list[tuple[Step, list[FormTopic]]]:
     """Return the topics that a blank draft does not have yet, by their steps."""
     steps = STEPS if draft.value(BLANK) else ()
     lacking = ((step, [t for t in step.topics if not draft.is_on(t)]) for step in steps)
@@ -146,7 +146,7 @@ def _name_office(draft: Draft, ledger: Ledger, council: Council | None) -> None:
     draft.set("paper.0.title", "Quy chế thi đua")
     draft.set("paper.0.paper.issuer", office)
     draft.set("paper.0.paper.symbol", "QĐ-UBND" if "CHAIR" in names else "QĐ")
-    if council and not ledger.regulations.issued():
+    if council and not ledger.regulations.issued_regulations():
         draft.set("paper.0.valid_from", viet_day(council.from_day or ledger.today()))
     for topic in TOPICS.values():
         if topic.cited:

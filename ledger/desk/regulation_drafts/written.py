@@ -96,7 +96,7 @@ class WrittenDraft:
         """Whether the file has all rules that were typed, so that a summary of it is true."""
         return all(name.startswith("cases_") for name in self._unread)
 
-    def quoted(self, citation: str) -> str:
+    def wording_of(self, citation: str) -> str:
         """Return the wording of the clause that a citation means; empty if there is none."""
         return self._clauses.get(clause_id(citation).lower(), {}).get("text") or ""
 

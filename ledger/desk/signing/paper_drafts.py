@@ -78,7 +78,7 @@ def citing(kind: PaperKind) -> type[BaseModel]:
     return ACTIONS[kind.trait.act].body
 
 
-def drafted(
+def rehearse_draft(
     ledger: Ledger, act: str, place: Mapping[str, str], body: BaseModel, actor: Actor
 ) -> Drafted:
     """Rehearse an act without its paper. It is refused as it would be with the signed one."""
@@ -94,7 +94,9 @@ def drafted_as(
     trait = paper_request.kind.trait
     action = ACTIONS[str(trait.act)]
     codes = {"season": season, trait.about: paper_request.about}
-    draft = drafted(ledger, action.name, {n: codes[n] for n in action.parameters}, body, actor)
+    draft = rehearse_draft(
+        ledger, action.name, {n: codes[n] for n in action.parameters}, body, actor
+    )
     if draft.wanted != paper_request:
         other = f"{draft.wanted.kind.trait.viet} ({draft.wanted.about})"
         raise Refused(f"nội dung này là của văn bản khác: {other}", field="act")

@@ -22,7 +22,7 @@ from ledger.exports.documents.drawing import NOTHING_TYPED, Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
 from ledger.exports.documents.parts import PrintedPaper
-from ledger.exports.documents.printing import PDF, printed
+from ledger.exports.documents.printing import PDF, render_pdf
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
@@ -170,7 +170,7 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
     id_ = id or new_id()
     _check(document, letter)
     _expect_free(ledger, id_, office, document)
-    file = printed(paper, drawer.at)
+    file = render_pdf(paper, drawer.at)
     stored_file = ledger.keep_file(file, PDF, by=by, command=f"paper-{id_}")
     if command:
         ledger.keep_file(file, PDF, by=by, command=command[0], content=command[1])

@@ -36,7 +36,7 @@ class TrustLine(NamedTuple):
 
 def trust_lines(ledger: Ledger) -> list[TrustLine]:
     """Return roots, then issuers, then lists."""
-    lines = [*map(_line, ledger.certificates.stored())]
+    lines = [*map(_line, ledger.certificates.stored_items())]
     names = {line.name for line in lines if line.stored.item.kind != "LIST"}
     lines.sort(key=lambda line: ("ROOT", "ISSUER", "LIST").index(line.stored.item.kind))
     return [line._replace(lacks_issuer=line.issuer not in names) for line in lines]
@@ -44,7 +44,7 @@ def trust_lines(ledger: Ledger) -> list[TrustLine]:
 
 def confirm_root(ledger: Ledger, fingerprint: str, typed_fingerprint: str, person: str) -> None:
     """Trust a stored root. Refused: what was typed is not its fingerprint."""
-    for item, _, _ in ledger.certificates.stored():
+    for item, _, _ in ledger.certificates.stored_items():
         if (item.kind, item.fingerprint) == ("ROOT", fingerprint) and item.has_fingerprint(
             typed_fingerprint
         ):

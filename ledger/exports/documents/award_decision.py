@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from ledger.aggregates.award import AwardDecided, AwardProposed, ProposalReturned
-from ledger.exports.documents.council import CouncilYear, annex, collectives, decision, listed
+from ledger.exports.documents.council import CouncilYear, annex, collectives, decision, list_items
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
     Cell,
@@ -117,7 +117,7 @@ def _granting_article(
         return [Paragraph(f"Tặng {grants[0]} {merit}.")]
     return [
         Paragraph(f"Khen thưởng các tập thể {merit}:"),
-        *listed([f"Tặng {grant}" for grant in grants], numbered=True),
+        *list_items([f"Tặng {grant}" for grant in grants], numbered=True),
     ]
 
 
@@ -134,6 +134,6 @@ def _withholding_articles(
     return [
         [Paragraph(sentence(f"{says} {entries[0]}"))]
         if len(entries) == 1
-        else [Paragraph(f"{says} các tập thể sau:"), *listed(entries, numbered=True)]
+        else [Paragraph(f"{says} các tập thể sau:"), *list_items(entries, numbered=True)]
         for says, entries in units.items()
     ]

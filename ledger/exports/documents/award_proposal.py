@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from ledger.aggregates.award.procedure_events import AwardBallotRecorded
 from ledger.aggregates.paper import distinct_papers, same_paper
-from ledger.exports.documents.council import annex, grounded
+from ledger.exports.documents.council import annex, ground_paragraphs
 from ledger.exports.documents.legal_basis import legal_basis
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
@@ -45,7 +45,7 @@ class ProposingCouncil:
     only: Collection[tuple[str, str]] = ()
 
 
-def proposed(register: AwardRegister) -> list[AwardTold]:
+def proposed_awards(register: AwardRegister) -> list[AwardTold]:
     """Return what the council proposes: of each unit the highest award, and its titles beside it.
 
     Before it has recorded a proposal, that is what passed its ballot and met the standards. Of an
@@ -69,7 +69,7 @@ def award_proposal(
     """Return the proposal with its list (B.II.3). Refused: there is nothing to propose."""
     rules = council.rules
     awards = {award.code: award.name for award in rules.awards}
-    all_awards = [award for award in proposed(register) if award.level in awards]
+    all_awards = [award for award in proposed_awards(register) if award.level in awards]
     listed_awards = [
         award for award in register.awards if (award.unit, award.level) in council.only
     ] or all_awards
@@ -104,7 +104,7 @@ def award_proposal(
         about=f"Đề nghị khen thưởng các đơn vị thuộc cụm, khối thi đua {letter.year}",
         to=(council.to,),
         parts=(
-            *grounded(grounds),
+            *ground_paragraphs(grounds),
             Paragraph(
                 f"{council.name} trình {council.to} xem xét {' và '.join(requests)} "
                 f"thành tích {letter.year} như sau:"

@@ -60,7 +60,7 @@ def is_committee(name: str) -> bool:
     return in_full(name).startswith(COMMITTEE)
 
 
-def headed(paper: PrintedPaper) -> PrintedPaper:
+def with_committee_head(paper: PrintedPaper) -> PrintedPaper:
     """Return a paper whose head has a people's committee in full, above its locality."""
     if not is_committee(paper.issuer):
         return paper
@@ -72,7 +72,7 @@ def collectives(count: int) -> str:
     return f"{count:02d} tập thể"
 
 
-def listed(lines: Sequence[str], *, numbered: bool = False) -> list[Paragraph]:
+def list_items(lines: Sequence[str], *, numbered: bool = False) -> list[Paragraph]:
     """Return lines as the items of a list."""
     items = [
         f"{line.rstrip('.')}{';' if number < len(lines) else '.'}"
@@ -84,7 +84,7 @@ def listed(lines: Sequence[str], *, numbered: bool = False) -> list[Paragraph]:
     ]
 
 
-def grounded(grounds: Iterable[str]) -> list[Paragraph]:
+def ground_paragraphs(grounds: Iterable[str]) -> list[Paragraph]:
     """Return the grounds of a paper: each ends with a semicolon, the last with a full stop."""
     *first, last = [ground.rstrip(" ;.") for ground in grounds]
     return [
@@ -131,13 +131,13 @@ def decision(  # noqa: PLR0913 — each is a part of the form
     if not by_council:
         sign = replace(sign, lines=tuple(line for line in sign.lines if not line.startswith("TM.")))
     issuer = in_full(letter.issuer)
-    return headed(
+    return with_committee_head(
         letter.paper(
             title="Quyết định",
             about=about,
             parts=(
                 Centred((issuer if by_council else _head_of(issuer, year.rules)).upper()),
-                *grounded((*year.grounds(letter), *grounds)),
+                *ground_paragraphs((*year.grounds(letter), *grounds)),
                 Centred("QUYẾT ĐỊNH:"),
                 *article_parts,
                 Paragraph("Quyết định này có hiệu lực kể từ ngày ký.", f"{final}."),

@@ -22,8 +22,8 @@ def disagreement_report(
     """Return the report on a disagreement (A.I.3)."""
     row = sheet.matter
     course = [
-        f"Ngày {viet_day(statement.event.on)}: {shortened(statement.event.says, sheet, names)}"
-        f"{names.attributed(statement.event)}"
+        f"Ngày {viet_day(statement.event.on)}: {short_sentence(statement.event.says, sheet, names)}"
+        f"{names.attribution_of(statement.event)}"
         for side in sheet.sides
         for statement in side.statements
         if not statement.event.topic.startswith("scorecard.")
@@ -122,7 +122,7 @@ def sides(sheet: HearingSheet, names: ClusterNames, size: float = 12) -> Printed
     ]
     reasons = [
         "\n".join(
-            f"{sentence(statement.says)}{names.attributed(statement.event)}"
+            f"{sentence(statement.says)}{names.attribution_of(statement.event)}"
             for statement in side.statements
             if statement.says
         )
@@ -150,6 +150,6 @@ def side_named(side: SideView, names: ClusterNames) -> str:
     return names.names.get(side.body, side.body) if side.role == "MEMBER" else side.role_name
 
 
-def shortened(says: str, sheet: HearingSheet, names: ClusterNames) -> str:
+def short_sentence(says: str, sheet: HearingSheet, names: ClusterNames) -> str:
     """Return an event's sentence with «ý kiến này» in place of the disagreement's description."""
     return sentence(names.within(says.replace(sheet.matter.says, "ý kiến này")))

@@ -10,7 +10,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.dispute.events import Effect
 from ledger.aggregates.meeting import Meeting
-from ledger.exports.documents.council import CouncilYear, decision, listed
+from ledger.exports.documents.council import CouncilYear, decision, list_items
 from ledger.exports.documents.disagreement_report import matter, orders
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import Paragraph, PrintedPaper
@@ -162,7 +162,7 @@ def _articles(
         ]
     ]
     if ruling.changes:
-        changes = listed([names.within(says) for says in ruling.changes])
+        changes = list_items([names.within(says) for says in ruling.changes])
         articles.append(
             [Paragraph("Theo Điều 1, kết quả của các đơn vị thay đổi như sau:"), *changes]
         )
@@ -173,7 +173,7 @@ def _articles(
         for request in _requests(ruling, year)
     ]
     if requests[1:]:
-        articles.append([Paragraph("Tổ chức thực hiện:"), *listed(requests, numbered=True)])
+        articles.append([Paragraph("Tổ chức thực hiện:"), *list_items(requests, numbered=True)])
     elif requests:
         articles.append([Paragraph(requests[0])])
     past = _decisions(sheet, year)[: -1 if verdict else None]

@@ -65,7 +65,7 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.organising.districts import districts
 from ledger.questions.organising.persons import NOBODY, Seer
-from ledger.questions.scoring.explanation import Explanation, explained, in_its_cluster
+from ledger.questions.scoring.explanation import Explanation, build_explanation, in_its_cluster
 from ledger.questions.scoring.scorecard import card_in
 from ledger.questions.working_year.year import meetings_in
 from ledger.rulebook.regulation import Regulation
@@ -200,7 +200,7 @@ class Drawing:
                 if wanted.kind is PaperKind.SELF_SCORE and card.totals.own is None:
                     name = self._names.get(card.unit, card.unit)
                     raise Refused(f"{name} không gửi điểm tự chấm, nên không có phiếu tự chấm")
-                return _OF_UNIT[wanted.kind](card, self._known(card.cluster), letter)
+                return _OF_UNIT[wanted.kind](card, self._cluster_names(card.cluster), letter)
             case "cluster":
                 return self._of_cluster(wanted, letter)
             case "dispute":
@@ -223,7 +223,7 @@ class Drawing:
 
     def _of_dispute(self, paper_request: WantedPaper, letter: Letterhead) -> PrintedPaper:
         sheet = self._sheet(paper_request.about)
-        names = self._known(sheet.matter.cluster)
+        names = self._cluster_names(sheet.matter.cluster)
         if paper_request.kind is PaperKind.DISAGREEMENT_REPORT:
             return disagreement_report(sheet, names, letter)
         if paper_request.kind is PaperKind.DISPUTE_NOTICE:
@@ -241,14 +241,15 @@ class Drawing:
             case PaperKind.BALLOT_RECORD:
                 ballots = year.proceedings.last_ballot(code)
                 session = ballots[-1].facts.meeting if ballots else None
-                is_valid = (
-                    session and session in year.proceedings.sessions()
-                )  # or was entered in error
+                # Or was entered in error.
+                is_valid = session and session in year.proceedings.sessions()
                 roll = self._roll(session.rpartition("/")[2]) if session and is_valid else None
                 return ballot_record(ballots, roll, year, letter)
             case PaperKind.DISPUTE_DECISION:
                 sheet = self._sheet(code)
-                return dispute_decision(sheet, self._known(sheet.matter.cluster), year, letter)
+                return dispute_decision(
+                    sheet, self._cluster_names(sheet.matter.cluster), year, letter
+                )
             case PaperKind.GRADE_DECISION:
                 of_council = self.office(paper_request) == self._season.council
                 return grade_decision(year, code, letter, of_council=of_council)
@@ -306,14 +307,14 @@ class Drawing:
     def _is_issued_by_council(self, paper_request: WantedPaper) -> bool:
         """Return whether the council issues a paper of proceedings. Unknown: no such subject."""
         if paper_request.kind is PaperKind.GRADE_DECISION:
-            self._known(paper_request.about)
+            self._cluster_names(paper_request.about)
             return by_council(
                 last_grades(self._council_year, paper_request.about), self._season.council
             )
-        self.named(paper_request)
+        self.subject_name(paper_request)
         return paper_request.kind.trait.about != "council"
 
-    def named(self, paper_request: WantedPaper) -> str:
+    def subject_name(self, paper_request: WantedPaper) -> str:
         """Return the name of what a paper is about; of a disagreement the unit, and its code."""
         if paper_request.kind.trait.about == "meeting":
             return f"phiên họp ngày {viet_day(self._roll(paper_request.about).held_on)}"
@@ -413,7 +414,7 @@ class Drawing:
             return OfficeSettings(name=name, signs_as=(title,), receivers=file_copy)
         if paper_request.kind.trait.about == "unit":
             return OfficeSettings(name=name, signs_as=("Thủ trưởng đơn vị",), receivers=file_copy)
-        names = self._known(office)
+        names = self._cluster_names(office)
         if not names.rules.scoring.review:
             return OfficeSettings(
                 name=names.standing_body or None,
@@ -501,9 +502,9 @@ class Drawing:
 
     def _matter(self, dispute: str) -> str:
         sheet = self._sheet(dispute)
-        return matter(sheet, self._known(sheet.matter.cluster), introduced=True)
+        return matter(sheet, self._cluster_names(sheet.matter.cluster), introduced=True)
 
-    def _known(self, cluster: str | None) -> ClusterNames:
+    def _cluster_names(self, cluster: str | None) -> ClusterNames:
         if cluster is None:
             raise Refused("đơn vị không thuộc cụm, khối nào trong năm thi đua này")
         if cluster not in self._places:
@@ -513,7 +514,7 @@ class Drawing:
     def _card(self, unit: str) -> Explanation:
         """Return a unit's card. Refused: the unit has not sent its figures."""
         card = next((s.cards[unit] for s in self._scores.values() if unit in s.cards), None)
-        card = card or explained(
+        card = card or build_explanation(
             self._ledger, card_in(*self._asked, unit), self._code, unit, valid_on=self.valid_on
         )
         if not card.way:

@@ -1,10 +1,10 @@
 """The folder for a cluster's meeting (bộ hồ sơ họp): all its papers in one file."""
 
-from ledger.audit.evidence.zip import packed
+from ledger.audit.evidence.zip import pack_zip
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
-from ledger.exports.documents.printing import printed
-from ledger.exports.documents.word import written
+from ledger.exports.documents.printing import render_pdf
+from ledger.exports.documents.word import render_docx
 from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks
 
@@ -43,11 +43,11 @@ def meeting_folder(drawing: Drawing, cluster: str) -> bytes:
     for number, (suffix, request) in enumerate(requests, start=1):
         name = f"{number:02d}-{plain_name(request.kind.trait.viet + suffix)}"
         paper = drawing.paper(request)
-        files[f"{name}.pdf"] = printed(paper, drawing.at)
+        files[f"{name}.pdf"] = render_pdf(paper, drawing.at)
         if request.kind.trait.word:
-            files[f"{name}.docx"] = written(paper)
+            files[f"{name}.docx"] = render_docx(paper)
     last = f"{len(requests) + 1:02d}-ket-qua-cham-diem.xlsx"
-    return packed({**files, last: drawing.results(cluster).workbook()})
+    return pack_zip({**files, last: drawing.results(cluster).workbook()})
 
 
 def plain_name(text: str) -> str:

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from ledger.aggregates.grade import GradeDecided
-from ledger.exports.documents.council import CouncilYear, annex, collectives, decision, listed
+from ledger.exports.documents.council import CouncilYear, annex, collectives, decision, list_items
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
     Cell,
@@ -58,7 +58,7 @@ def grade_decision(
                 f"Công nhận kết quả xếp loại thi đua {letter.year} của {collectives(len(grades))} "
                 f"thuộc {name} (có danh sách kèm theo), gồm:"
             ),
-            *listed([f"Loại {grade}: {collectives(n)}" for grade, n in counts.items()]),
+            *list_items([f"Loại {grade}: {collectives(n)}" for grade, n in counts.items()]),
         ]
     ]
     earlier = {
@@ -72,7 +72,7 @@ def grade_decision(
     ]
     if replacements:
         says = "Kết quả tại Điều 1 thay thế kết quả xếp loại trước đây của:"
-        articles.append([Paragraph(says), *listed(replacements)])
+        articles.append([Paragraph(says), *list_items(replacements)])
     grounds = [f"Xét kết quả chấm điểm thi đua {letter.year} của {name}"]
     if session := year.proceedings.sessions().get(grades[-1].facts.meeting or ""):
         grounds.append(

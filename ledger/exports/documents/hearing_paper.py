@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from ledger.exports.documents.disagreement_report import (
     matter,
     orders,
-    shortened,
+    short_sentence,
     side_named,
     sides,
 )
@@ -95,7 +95,7 @@ def hearing_paper(
 
 def _decision_notes(sheet: HearingSheet, decision: EventTold, names: ClusterNames) -> Notes:
     """Return the council's decision, the other points that it set, and its further effects."""
-    summary = f"{_decision_sentence(sheet, decision, names)}{names.attributed(decision)}"
+    summary = f"{_decision_sentence(sheet, decision, names)}{names.attribution_of(decision)}"
     other_points = (
         f"{plainly(f'Tiêu chí {effect.criterion}')} của "
         f"{names.names.get(effect.unit, effect.unit)}: {viet(effect.after)} điểm."
@@ -173,7 +173,8 @@ def _if_upheld(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
 def _earlier_hearings(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
     """Return how it was reported, ended and reopened or sent back, before any present decision."""
     lines = tuple(
-        f"Ngày {viet_day(event.on)}: {shortened(event.says, sheet, names)}{names.attributed(event)}"
+        f"Ngày {viet_day(event.on)}: "
+        f"{short_sentence(event.says, sheet, names)}{names.attribution_of(event)}"
         + (f" {sentence(event.reason)}" if event.reason else "")
         + "".join(f" Kèm: {d.printed}." for d in event.documents if d.printed not in event.says)
         for event in sheet.earlier
@@ -209,9 +210,9 @@ def _steps_table(sheet: HearingSheet, names: ClusterNames) -> PrintedTable:
             PrintedRow(
                 (
                     Cell(viet_day(statement.event.on), "center"),
-                    Cell(f"{side_named(side, names)}{names.attributed(statement.event)}"),
+                    Cell(f"{side_named(side, names)}{names.attribution_of(statement.event)}"),
                     Cell(viet(statement.points), "right"),
-                    Cell(shortened(statement.event.says, sheet, names)),
+                    Cell(short_sentence(statement.event.says, sheet, names)),
                 )
             )
             for side, statement in statements

@@ -22,15 +22,15 @@ _SEGMENTS = 4
 """The format of a table of letters that has all of Unicode's first plane, in segments."""
 
 
-def relettered(part: Any, letters: Mapping[int, str]) -> Any:  # noqa: ANN401 — a paper, or anything in it
+def replace_letters(part: Any, letters: Mapping[int, str]) -> Any:  # noqa: ANN401 — a paper, or anything in it
     """Return a paper, or a part of one, with some letters replaced in all its texts."""
     if isinstance(part, str):
         return part.translate(letters)
     if isinstance(part, tuple | list):
-        return tuple(relettered(child, letters) for child in part)
+        return tuple(replace_letters(child, letters) for child in part)
     if is_dataclass(part) and not isinstance(part, type):
         return replace(
-            part, **{name: relettered(child, letters) for name, child in vars(part).items()}
+            part, **{name: replace_letters(child, letters) for name, child in vars(part).items()}
         )
     return part
 

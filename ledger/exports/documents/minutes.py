@@ -17,7 +17,7 @@ from ledger.exports.documents.parts import (
     Signatures,
     head,
 )
-from ledger.exports.documents.review_notice import unchanged
+from ledger.exports.documents.review_notice import unchanged_sentence
 from ledger.exports.documents.scores import (
     ClusterScores,
     changes,
@@ -59,7 +59,7 @@ class MinutedMeeting:
 def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) -> PrintedPaper:
     """Return the minutes of a preparatory meeting (B.II.4), to be completed by its secretary."""
     differing = [*_changed_criteria(scores, meeting)]
-    unchanged_note = unchanged(scores, "REVIEW", "AGREED")
+    unchanged_note = unchanged_sentence(scores, "REVIEW", "AGREED")
     council = scores.places.council
     open_disputes = [
         Paragraph(f"{scores.places.within(row.says[:1].upper() + row.says[1:])}.")
@@ -105,9 +105,8 @@ def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) 
 def _opening(scores: ClusterScores, meeting: MeetingTold | None, letter: Letterhead) -> list[Part]:
     particulars = letter.typed
     day = particulars.model_copy(update={"date": meeting.held_on if meeting else None})
-    meeting = (
-        None if meeting and meeting.attendance_assumed else meeting
-    )  # left blank, to be filled in
+    # Left blank, to be filled in.
+    meeting = None if meeting and meeting.attendance_assumed else meeting
     present = _unit_names(scores, meeting.present) if meeting and meeting.present else BLANK
     if meeting and meeting.standing_body_present:
         present += f"; đại diện {scores.places.standing_body}"

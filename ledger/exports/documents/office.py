@@ -6,7 +6,7 @@ from typing import Annotated
 
 from pydantic import Field
 
-from ledger.exports.documents.lettering import relettered
+from ledger.exports.documents.lettering import replace_letters
 from ledger.exports.documents.parts import Closing, Layout, Part, PrintedPaper, Signature
 from ledger.kernel.fields import Called
 from ledger.kernel.values import PastDay, Text, Value
@@ -152,7 +152,7 @@ class Letterhead:
             parts=tuple(parts),
             proof=self.proof,
         )
-        quoted_paper: PrintedPaper = relettered(paper, _QUOTES)
+        quoted_paper: PrintedPaper = replace_letters(paper, _QUOTES)
         return quoted_paper
 
     @property

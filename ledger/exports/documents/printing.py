@@ -19,7 +19,7 @@ _TEMPLATE = Path(__file__).parent / "templates" / "paper.typ"
 _printing = Lock()
 
 
-def printed(paper: PrintedPaper, recorded_at: datetime) -> bytes:
+def render_pdf(paper: PrintedPaper, recorded_at: datetime) -> bytes:
     """Return a paper as PDF. The same paper with the same time has the same bytes.
 
     `recorded_at` is when the last event that the paper counts was recorded; it becomes the file's

@@ -52,7 +52,7 @@ def steps_table(
     for step in (step for step in result.steps if with_rivals or step.decisive or not step.rival):
         event, units = step.event, [result.unit]
         says = f"{step.rival}: {step.says}" if step.rival else step.says
-        says = sentence(for_officials(says, names, event.on, about=units))
+        says = sentence(for_officials(says, names, event.on, context_codes=units))
         reason = event.reason if step.total is not None or Award.owns(event.stream) else None
         author = with_titles(ledger, event.author.role_name, units, event.on)
         author += str(attribution(event, names.get(event.on_behalf_of or "")))

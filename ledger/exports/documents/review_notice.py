@@ -50,7 +50,7 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
                 rows=changed_rows,
             )
         )
-    parts += [Paragraph(note) for note in [unchanged(scores, "REVIEW")] if note]
+    parts += [Paragraph(note) for note in [unchanged_sentence(scores, "REVIEW")] if note]
     return letter.paper(
         title="Thông báo",
         about=f"Kết quả rà soát điểm thi đua {letter.year}",
@@ -66,7 +66,7 @@ def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     )
 
 
-def unchanged(scores: ClusterScores, *layers: str) -> str:
+def unchanged_sentence(scores: ClusterScores, *layers: str) -> str:
     """Return the sentence on the units whose figures nobody changed; empty if there are none."""
     unit_names = []
     for row in scores.in_order():

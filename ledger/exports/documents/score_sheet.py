@@ -17,9 +17,9 @@ from ledger.exports.documents.parts import (
 from ledger.exports.documents.scores import (
     ClusterNames,
     changes,
+    layers_reached,
     most,
     papers,
-    reached,
     reasons,
     remainders,
     sums,
@@ -98,9 +98,9 @@ def layer_headings(cards: Collection[Explanation], names: ClusterNames) -> dict[
     """Return the headings of the layers that the regulation has and some cards have reached."""
     scoring = names.rules.scoring
     reviewed = any(changes(line, ["REVIEW"]) for card in cards for line in card.lines)
-    exist = layers_under(scoring, reviewed=reviewed)
+    exist = layers_under(scoring, has_review=reviewed)
     reviewer = names.kind if scoring.review else "Thường trực"
-    layers = [layer for layer in reached(cards) if layer in exist]
+    layers = [layer for layer in layers_reached(cards) if layer in exist]
     return with_last_layer({layer: LAYERS[layer].format(reviewer) for layer in layers}, names.rules)
 
 

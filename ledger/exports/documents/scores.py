@@ -20,7 +20,12 @@ from ledger.questions.inspecting.attribution import Attribution, attribution, ob
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.plain_words import plainly, sentence
-from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
+from ledger.questions.scoring.explanation import (
+    Explanation,
+    FigureStep,
+    LineExplained,
+    build_explanation,
+)
 from ledger.questions.scoring.scorecard import LineTold, card_in, prefetch_cards
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
 from ledger.rulebook.regulation import Regulation
@@ -80,10 +85,10 @@ class ClusterNames:
     def author(self, step: FigureStep) -> str:
         """Return who set a figure, as a paper says it."""
         leader_name = self.titles.get(Role(step.author.role))
-        title = step.titled(leader_name) if leader_name else step.author.role_name
-        return f"{title}{self.attributed(step)}"
+        title = step.author_title(leader_name) if leader_name else step.author.role_name
+        return f"{title}{self.attribution_of(step)}"
 
-    def attributed(self, event: EventTold) -> Attribution:
+    def attribution_of(self, event: EventTold) -> Attribution:
         """Return what follows an event's author or words on a paper."""
         return attribution(event, self.names.get(event.on_behalf_of or ""), self.objections)
 
@@ -124,7 +129,7 @@ def scores_in(
     prefetch_cards(reckoning, season, units)
     for unit in units:
         card = card_in(ledger, reckoning, point, season, unit)
-        cards[unit] = explained(ledger, card, season, unit, valid_on=reckoning.valid_on)
+        cards[unit] = build_explanation(ledger, card, season, unit, valid_on=reckoning.valid_on)
     names = places(ledger, season, cluster, as_of=point.position, valid_on=reckoning.valid_on)
     return ClusterScores(season, names, standings, cards)
 
@@ -234,7 +239,7 @@ def _sum(figures: Sequence[Decimal | None]) -> Decimal | None:
     return sum(present, Decimal("0.00")) if figures and len(present) == len(figures) else None
 
 
-def reached(cards: Collection[Explanation]) -> tuple[str, ...]:
+def layers_reached(cards: Collection[Explanation]) -> tuple[str, ...]:
     """Return the layers in which at least one card has a total; at least the first two."""
     layers = tuple(LAYER_FIELDS)
     last = max(

@@ -5,10 +5,10 @@ from ledger.exports.documents.council import (
     CouncilYear,
     annex,
     collectives,
-    grounded,
-    headed,
+    ground_paragraphs,
     in_full,
-    listed,
+    list_items,
+    with_committee_head,
 )
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import Paragraph, PrintedPaper
@@ -54,22 +54,22 @@ def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
         for event in events
         if (ballot := ballots.get((event.stream, event.facts.level)))
     ]
-    return headed(
+    return with_committee_head(
         letter.paper(
             title="Tờ trình",
             about=f"Về việc đề nghị khen thưởng thành tích thi đua {letter.year}",
             to=(addressee,),
             parts=(
-                *grounded(year.grounds(letter)),
+                *ground_paragraphs(year.grounds(letter)),
                 Paragraph(
                     f"Trên cơ sở {basis}, {in_full(letter.issuer)} đề nghị {addressee} "
                     "khen thưởng các "
                     f"tập thể có thành tích trong phong trào thi đua {letter.year} (có danh sách "
                     "kèm theo) như sau:"
                 ),
-                *listed(requests, numbered=len(requests) > 1),
+                *list_items(requests, numbered=len(requests) > 1),
                 *([Paragraph(f"Kết quả bỏ phiếu của {year.council}:")] if votes else []),
-                *listed(votes),
+                *list_items(votes),
                 *(
                     Paragraph(note, "Lưu ý:")
                     for note in year.proceedings.notes(cited_ballots, year.name)

@@ -21,7 +21,7 @@ from docx.table import Table as WordTable
 from docx.text.paragraph import Paragraph as WordParagraph
 from docxtpl.template import DocxTemplate
 
-from ledger.exports.documents.lettering import MISSING, relettered
+from ledger.exports.documents.lettering import MISSING, replace_letters
 from ledger.exports.documents.parts import (
     WIDE_TEXT,
     Annex,
@@ -56,9 +56,9 @@ _ALIGNED = {
 }
 
 
-def written(paper: PrintedPaper) -> bytes:
+def render_docx(paper: PrintedPaper) -> bytes:
     """Return a letter as a Word file. The same letter has the same bytes."""
-    paper = relettered(paper, _NOT_IN_XML)
+    paper = replace_letters(paper, _NOT_IN_XML)
     template = DocxTemplate(str(_TEMPLATE))
     context = {
         "over": paper.over.upper(),

@@ -126,7 +126,7 @@ def make_reader(owner: str, role: str) -> str | None:
         writes = _logs_of(connection, role) or role in serving(connection)
         if writes or _is_powerful(connection, role):
             raise MendFirst(f"vai trò «{role}» đã có quyền ghi: hãy chọn tên khác cho người đọc")
-        if says := _shared(owner, connection, role):
+        if says := _other_ledgers_warning(owner, connection, role):
             raise MendFirst(says)
         with connection.transaction():
             password = _ensure_role(connection, role)
@@ -162,14 +162,18 @@ def revoke_reader(owner: str, role: str) -> None:
 def shared_readers(owner: str) -> list[str]:
     """Return a warning for each reader of this database that has rights in another ledger too."""
     with connect(owner) as connection:
-        return [says for r in _readers(connection) if (says := _shared(owner, connection, r))]
+        return [
+            says
+            for r in _readers(connection)
+            if (says := _other_ledgers_warning(owner, connection, r))
+        ]
 
 
 def _readers(connection: Connection[Any]) -> list[str]:
     return [role for (role,) in connection.execute(_READERS)]
 
 
-def _shared(owner: str, connection: Connection[Any], role: str) -> str | None:
+def _other_ledgers_warning(owner: str, connection: Connection[Any], role: str) -> str | None:
     """Return a warning that a role has rights in other ledgers, or None if it has none."""
     groups = connection.execute(_WITH_GROUPS, (role,)).fetchall()
     databases = sorted({name for (group,) in groups for name in elsewhere(connection, group)})

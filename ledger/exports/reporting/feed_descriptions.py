@@ -3,7 +3,7 @@
 from typing import Any
 
 from ledger.english import Translate
-from ledger.english.descriptions import described, in_english
+from ledger.english.descriptions import in_english, translate_description
 from ledger.exports.reporting.feed_requests import SERVED
 from ledger.kernel.values import Value
 from ledger.questions.reporting.feed_definitions.declaration import ColumnType, Feed, FeedColumn
@@ -115,7 +115,7 @@ def _meaning(shape: Feed) -> str:
     return f"{shape.meaning.removesuffix('.')}."
 
 
-def feeds_page(say: Translate = described) -> str:
+def feeds_page(say: Translate = translate_description) -> str:
     """Return the page of all feeds with their columns, with each text as `say` translates it."""
     lines = [
         f"# {say('Các cột của từng luồng số liệu')}",

@@ -14,7 +14,12 @@ from ledger.questions.answer import Moment, cut_view
 from ledger.questions.organising.directory import directory
 from ledger.questions.reporting.feed_definitions.catalogue import VERSIONS
 from ledger.questions.reporting.feed_definitions.declaration import Feed
-from ledger.questions.reporting.feed_tokens import ResumeToken, masked, reached, subject_of
+from ledger.questions.reporting.feed_tokens import (
+    ResumeToken,
+    apply_mask,
+    mark_of_position,
+    subject_of,
+)
 from ledger.questions.reporting.feeds import (
     BY_DAY,
     FEEDS,
@@ -73,7 +78,7 @@ class FeedRequest(NamedTuple):
         return SERVED[self.name]
 
     @property
-    def accepted(self) -> tuple[str, ...]:
+    def accepted_parameters(self) -> tuple[str, ...]:
         """Return the names of the parameters that this feed takes."""
         day = ("valid_on",) if self.name in {*_SNAPSHOTS, *BY_DAY} else ()
         parts = () if self.is_snapshot else FOLLOWING
@@ -183,8 +188,8 @@ def resume_after(ledger: Ledger, feed_request: FeedRequest, position: int) -> st
 
 def _token(ledger: Ledger, feed_request: FeedRequest, position: int) -> ResumeToken:
     with ledger.glancing() as connection:
-        mark = reached(ledger, connection, position, "as_of")
-    mark = masked(mark, _mask(ledger))
+        mark = mark_of_position(ledger, connection, position, "as_of")
+    mark = apply_mask(mark, _mask(ledger))
     return ResumeToken(
         _subject(feed_request), position, position, mark, version=VERSIONS[feed_request.name]
     )
@@ -194,8 +199,11 @@ def _start(ledger: Ledger, feed_request: FeedRequest) -> tuple[int, str | None]:
     """Check a request, and return the position and the cursor after which its rows begin."""
     faults, title = Faults(), feed_request.shape.title
     for name, value in feed_request._asdict().items():
-        fits = value is None or name == "name" or name in feed_request.accepted
-        says = f"luồng «{title}» không nhận {name}; nhận: {', '.join(feed_request.accepted)}"
+        fits = value is None or name == "name" or name in feed_request.accepted_parameters
+        says = (
+            f"luồng «{title}» không nhận {name}; nhận: "
+            f"{', '.join(feed_request.accepted_parameters)}"
+        )
         faults.check(fits, says, field=name)
     follows = (feed_request.after or feed_request.resume) and feed_request.cursor is None
     says = "khi đọc tiếp thì bỏ live, để biết dòng nào đã bị xóa"
@@ -207,12 +215,11 @@ def _start(ledger: Ledger, feed_request: FeedRequest) -> tuple[int, str | None]:
         return 0, None
     if feed_request.resume is None:
         return feed_request.after or 0, feed_request.cursor
-    if (
-        feed_request.after is not None and feed_request.cursor is None
-    ):  # a link has both, and a cursor prevails
+    # A link has both, and a cursor prevails.
+    if feed_request.after is not None and feed_request.cursor is None:
         raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
     with ledger.glancing() as connection:
-        token = ResumeToken.checked(
+        token = ResumeToken.parse_and_check(
             ledger, connection, feed_request.resume, _subject(feed_request), _mask(ledger)
         )
     if token.version != VERSIONS[feed_request.name]:

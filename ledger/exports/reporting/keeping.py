@@ -90,12 +90,12 @@ class ReportKeeper:
             brief = time.monotonic() - self._runner.succeeded_at < AWAY_SECONDS
             if self._owner and isinstance(error, DATABASE_AWAY) and brief and not is_locked:
                 return None
-            return self.explained(error)
+            return self.explain_error(error)
         if tables := ", ".join(self.projection.lacking):
             return f"bảng {tables} của reports còn thiếu cột hoặc chưa lập được; {self._remedy()}"
         return None
 
-    def explained(self, error: Exception) -> str:
+    def explain_error(self, error: Exception) -> str:
         """Return an error of a batch in one line, without details that may quote rows."""
         if isinstance(error, Damaged):
             return "đang tạm dừng chép sang reports, vì sổ không qua kiểm chứng"

@@ -82,7 +82,7 @@ class ReportsProjection(BatchProjection):
         if self._at_first is None:
             return True
         with self._ledger.glancing() as connection:
-            return self._agreed(connection)
+            return self._has_consent(connection)
 
     def outdated(self, cursor: Cursor[DictRow], log: str) -> bool:
         """Return whether the log's rows were filled by other code, or into other columns."""
@@ -108,7 +108,7 @@ class ReportsProjection(BatchProjection):
         tables = self._tables(cursor)
         with self._ledger.reading() as connection:
             head = head_of(connection)
-            if not self._agreed(connection):  # withdrawn since `wanted`
+            if not self._has_consent(connection):  # withdrawn since `wanted`
                 self.clear(cursor, batch.log)
                 return Bookmark(batch.upto)
             seasons_by_feed = _affected_seasons(connection, batch)
@@ -122,7 +122,7 @@ class ReportsProjection(BatchProjection):
             cursor.execute(_SOURCE, (batch.log, councils, *head, _definition(connection, tables)))
             return Bookmark(head.position, mark_at(connection, head.position))
 
-    def _agreed(self, connection: Connection[Any]) -> bool:
+    def _has_consent(self, connection: Connection[Any]) -> bool:
         if self._at_first is None:
             return True
         last = connection.execute(_LAST_TOPIC, (report_sharing.STREAM,)).fetchone()

@@ -8,10 +8,10 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.exports.season_reports.rows import CriterionLoss, UnitLoss
-from ledger.exports.season_reports.years import rounded
+from ledger.exports.season_reports.years import round_points
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import standing
-from ledger.projections.projection import drafted
+from ledger.projections.projection import fold_stream
 from ledger.projections.scores import CardDraft
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.scale import SHIPPED_SCALE
@@ -64,7 +64,7 @@ def losses(
         card = submissions[-1]
         names = names_by_set.get((card.criteria, card.criteria_version), {})
         scale = (card.scale or SHIPPED_SCALE).total
-        draft = cast("CardDraft", drafted(CardDraft, stream, history))
+        draft = cast("CardDraft", fold_stream(CardDraft, stream, history))
         latest, unit = draft.latest(), draft.unit
         for line in card.lines:
             code, points = line.criterion, latest.get(line.criterion)
@@ -94,12 +94,12 @@ def losses(
                 criteria_set=f"{cluster}/{CriteriaSet.part(criteria, 'group')}",
                 criterion=code,
                 criterion_name=name,
-                max=rounded(most),
-                out_of=rounded(scale),
+                max=round_points(most),
+                out_of=round_points(scale),
                 units=len(lines),
                 units_losing=sum(line.lost > 0 for line in lines),
                 lost=total,
-                average_lost=rounded(total / len(lines)),
+                average_lost=round_points(total / len(lines)),
                 lines=tuple(sorted(lines, key=lambda line: (-line.lost, line.unit))),
             )
         )

@@ -18,7 +18,7 @@ from ledger.exports.season_reports.rows import (
     ReportRow,
     UnitYears,
 )
-from ledger.exports.season_reports.years import compared, means, ranked_units
+from ledger.exports.season_reports.years import means, ranked_units, with_previous_season
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.rosters import rosters
@@ -63,7 +63,7 @@ class ReportBasis:
     @cached_property
     def _years(self) -> list[tuple[ClusterYears, list[UnitYears]]]:
         """Each cluster's means and units; they are made again when its standings have changed."""
-        memoize, earlier = self._ledger.kept.cached, list[UnitYears]()
+        memoize, earlier = self._ledger.kept.cached_result, list[UnitYears]()
         if self.previous:
             names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
             before = self._overview(self.previous), names
@@ -72,7 +72,7 @@ class ReportBasis:
             )
 
         def years(overview: ClusterOverview) -> tuple[ClusterYears, list[UnitYears]]:
-            units = compared(ranked_units([overview], self.names), earlier)
+            units = with_previous_season(ranked_units([overview], self.names), earlier)
             return means(units, overview.cluster, self._name(overview.cluster)), units
 
         return [
@@ -88,7 +88,7 @@ class ReportBasis:
         """Return each ranked unit beside itself in the season before."""
         return [row for _, units in self._years for row in units]
 
-    def unranked(self) -> int:
+    def unranked_count(self) -> int:
         """Return how many members have no complete figures, and so are in no comparison."""
         clusters = self._overview(self.season)
         return sum(not (row.rank or row.left_on) for cluster in clusters for row in cluster.rows)

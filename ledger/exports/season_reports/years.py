@@ -12,10 +12,10 @@ from ledger.rulebook.eligibility import per_cent
 _HUNDRED = Decimal(100)
 
 
-def rounded(figure: Decimal) -> Decimal:
+def round_points(figure: Decimal) -> Decimal:
     """Return a figure with two decimals, rounded as SQL and spreadsheets do, and never −0.
 
-    >>> rounded(Decimal("0.125")), rounded(Decimal("-0.001"))
+    >>> round_points(Decimal("0.125")), round_points(Decimal("-0.001"))
     (Decimal('0.13'), Decimal('0.00'))
     """
     return figure.quantize(Decimal("0.01"), ROUND_HALF_UP) + 0
@@ -35,8 +35,8 @@ def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) 
                     cluster_name=names.get(overview.cluster, overview.cluster),
                     unit=row.unit,
                     unit_name=names.get(row.unit, row.unit),
-                    points=rounded(row.figure),
-                    out_of=rounded(scale),
+                    points=round_points(row.figure),
+                    out_of=round_points(scale),
                     percent=per_cent(row.figure, scale),
                     provisional=not is_past(row, "COUNCIL"),
                 )
@@ -44,7 +44,9 @@ def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) 
     return units
 
 
-def compared(units: Iterable[UnitYears], earlier: Iterable[UnitYears]) -> list[UnitYears]:
+def with_previous_season(
+    units: Iterable[UnitYears], earlier: Iterable[UnitYears]
+) -> list[UnitYears]:
     """Return each unit with its own figures of the season before, in whichever cluster it was."""
     before = {row.unit: row for row in earlier}
     return [_with_previous(row, before[row.unit]) if row.unit in before else row for row in units]
@@ -60,8 +62,8 @@ def _with_previous(now: UnitYears, previous: UnitYears) -> UnitYears:
         previous_out_of=previous.out_of,
         previous_percent=previous.percent,
         previous_provisional=previous.provisional,
-        change=rounded(change * 100),
-        change_points=rounded(change * now.out_of),
+        change=round_points(change * 100),
+        change_points=round_points(change * now.out_of),
     )
 
 
@@ -96,4 +98,4 @@ def means(units: Sequence[UnitYears], cluster: str | None, name: str | None) -> 
 
 
 def _mean(shares: Sequence[Decimal], scale: Decimal | None = _HUNDRED) -> Decimal | None:
-    return rounded(sum(shares) * scale / len(shares)) if shares and scale else None
+    return round_points(sum(shares) * scale / len(shares)) if shares and scale else None

@@ -199,7 +199,9 @@ class _ClusterData(NamedTuple):
     def _layers(self) -> dict[str, str]:
         """Return the names of the layers of figures that have a column, by code."""
         changes = (change for card in self.cards.values() for change in card.changes)
-        return layers_under(self.rules.scoring, reviewed=any(c.layer == "REVIEW" for c in changes))
+        return layers_under(
+            self.rules.scoring, has_review=any(c.layer == "REVIEW" for c in changes)
+        )
 
     def _places(
         self, verdicts: Mapping[tuple[str, str], str], rules: Regulation

@@ -192,7 +192,7 @@ class _Drawing:
         blank = "+".join(f"COUNTBLANK({area})" for area in cells)
         all_scored = "Đã chấm đủ mọi tiêu chí"
         formula = f'=IF({blank}=0,"{all_scored}","Còn "&({blank})&" tiêu chí chưa chấm")'
-        missing_count = sum(not self._typed(code) for code in required_columns)
+        missing_count = sum(not self._prefilled_text(code) for code in required_columns)
         self._across(row, "", bold=True)
         look = self.book.look(border=0, align="center", bold=True)
         says = f"Còn {missing_count} tiêu chí chưa chấm" if missing_count else all_scored
@@ -228,7 +228,9 @@ class _Drawing:
             self._sum(row, None, {"bold": True})
             return
         formula = total_formula(self.summing, {c: self.rows[c] for c in self.leaves}, _POINTS)
-        total = self.summing.total({c: self._counted(c) or Decimal(0) for c in self.leaves})
+        total = self.summing.total(
+            {c: self._prefilled_points(c) or Decimal(0) for c in self.leaves}
+        )
         look = self.book.look(num_format=POINTS, bold=True)
         self.page.write_formula(row, _POINTS, f"={formula}", look, float(total))
 
@@ -237,13 +239,15 @@ class _Drawing:
         below = [self.rows[c.code] for c in self.criteria if c.parent == above]
         cell_format = self.book.look(num_format=POINTS, **look)
         formula = f"=SUM({cells_in(_POINTS, below)})"
-        self.page.write_formula(row, _POINTS, formula, cell_format, float(self._known(above)))
+        self.page.write_formula(
+            row, _POINTS, formula, cell_format, float(self._prefilled_sum(above))
+        )
 
     # The criteria
 
     def _heading(self, criterion: Criterion) -> None:
         look = {"bold": True, "bg_color": GREY}
-        row = self._named(criterion, criterion.cap or criterion.max, "", look)
+        row = self._write_criterion(criterion, criterion.cap or criterion.max, "", look)
         for column in (_RESULT, _EVIDENCE, _NOTE):
             self.book.write(self.page, row, column, None, **look)
         self._sum(row, criterion.code, look)
@@ -252,17 +256,17 @@ class _Drawing:
         entry = self.form.entries.get(criterion.code, TypedLine())
         papers = "; ".join(entry.evidence)
         most = -leaf.max if leaf.type == "penalty" else leaf.max
-        row = self._named(criterion, most, papers, {})
+        row = self._write_criterion(criterion, most, papers, {})
         if leaf.rule is None:
             self.book.write(self.page, row, _RESULT, None)
-            self._enter(row, _POINTS, self._typed(criterion.code), num_format=POINTS)
+            self._enter(row, _POINTS, self._prefilled_text(criterion.code), num_format=POINTS)
             self._expect_points(row, criterion.code, leaf)
         else:
             self._result(row, criterion.code, leaf, leaf.rule)
         for column, text in ((_EVIDENCE, papers), (_NOTE, entry.note)):
             self.book.write(self.page, row, column, text, locked=False, bg_color=_OPEN)
 
-    def _named(
+    def _write_criterion(
         self, criterion: Criterion, most: Decimal | None, papers: str, look: Mapping[str, object]
     ) -> int:
         """Write which criterion a row is about, and its maximum; return the row."""
@@ -275,7 +279,7 @@ class _Drawing:
         self.height += set_height(self.page, row, texts, least=20)
         return row
 
-    def _typed(self, code: str) -> str:
+    def _prefilled_text(self, code: str) -> str:
         """Return what is filled in already as the points or the result of a criterion."""
         leaf, entry = self.leaves[code], self.form.entries.get(code, TypedLine())
         if leaf.full_marks:
@@ -305,7 +309,7 @@ class _Drawing:
     def _result(self, row: int, code: str, leaf: Leaf, rule: Rule) -> None:
         """Write the cell for a result, and the formula that gives its points."""
         cell = xl_rowcol_to_cell(row, _RESULT)
-        text = self._typed(code)
+        text = self._prefilled_text(code)
         if isinstance(rule, Lookup | PassFail):
             first = self.marked + 1
             words = self._levels(code, leaf, rule)
@@ -319,18 +323,18 @@ class _Drawing:
             self._enter(row, _RESULT, text, num_format="General", align="center")
             places = 0 if isinstance(rule, Counted) else 6
             number = f"=AND(ISNUMBER({cell}),{cell}>=0,ROUND({cell},{places})={cell})"
-            says = self._asked(rule, leaf)
+            says = self._result_hint(rule, leaf)
             self._expect(row, _RESULT, code, says, {"validate": "custom", "value": number})
             formula = points_formula(rule, leaf, cell, self.form.criteria.unit)
         look = self.book.look(num_format=POINTS)
         if formula is None:
             self.page.write_blank(row, _POINTS, None, look)
         else:
-            points = self._counted(code)
+            points = self._prefilled_points(code)
             cached_value = "" if points is None else float(points)
             self.page.write_formula(row, _POINTS, formula, look, cached_value)
 
-    def _asked(self, rule: Rule, leaf: Leaf) -> str:
+    def _result_hint(self, rule: Rule, leaf: Leaf) -> str:
         """Return what is to be typed as the result."""
         if isinstance(rule, Counted):
             return "Số lần, là số nguyên."
@@ -346,23 +350,23 @@ class _Drawing:
             says += " Điểm được tính sau, so với các đơn vị khác."
         return says
 
-    def _counted(self, code: str) -> Decimal | None:
+    def _prefilled_points(self, code: str) -> Decimal | None:
         """Return the points of a criterion as the form is filled in; None if there are none yet."""
-        leaf, text = self.leaves[code], self._typed(code)
+        leaf, text = self.leaves[code], self._prefilled_text(code)
         if leaf.rule is None:
             return typed_number(text)
         if leaf.compares or not text:
             return None
         try:
             measurement = Measured(self.form.criteria.unit, with_point(text))
-            return leaf.settled(code, None, measurement)[0]
+            return leaf.resolve_points(code, None, measurement)[0]
         except Refused:
             return None
 
-    def _known(self, above: str | None) -> Decimal:
+    def _prefilled_sum(self, above: str | None) -> Decimal:
         """Return the sum below a heading, or of all criteria, as the form is filled in."""
         below = codes_under({c.code: c.parent for c in self.criteria}, above)
-        figures = (self._counted(code) for code in below if code in self.leaves)
+        figures = (self._prefilled_points(code) for code in below if code in self.leaves)
         return sum((points for points in figures if points is not None), Decimal(0))
 
     # The hidden sheet

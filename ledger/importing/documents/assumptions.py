@@ -32,7 +32,7 @@ def assumptions(paper: UnderstoodTable, questions: Sequence[FormField]) -> list[
             name
             and question.name == AUTHOR
             and question.value != author
-            and AUTHOR not in paper.doubted()
+            and AUTHOR not in paper.doubtful_fields()
         ):
             notices.append(f"ghi thay cho {name}")
         elif name and question.name in _CHOSEN:

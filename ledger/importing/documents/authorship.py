@@ -52,7 +52,7 @@ def author_read(issuer: str, document: str, choices: Choices, names: Mapping[str
 
 def is_of_another(row: RowReading, choices: Choices) -> bool:
     """Return whether a row's document was not issued by the organiser; ask if unclear."""
-    issuer, rules = _normalise_body(row.said("issuer")), choices.rules
+    issuer, rules = _normalise_body(row.text_unless_none("issuer")), choices.rules
     organiser = rules.name_of("DISTRICT")
     registered_names = choices.bodies_of(BodyKind.DISTRICT)
     own_names = [_normalise_body(name) for name in (organiser, *registered_names)]
@@ -61,10 +61,15 @@ def is_of_another(row: RowReading, choices: Choices) -> bool:
     question = f"có tính là của {(*registered_names, organiser)[0]} không?"
     options = {YES: "có", NO: "không, không dùng để chấm điểm"}
     if not issuer:  # the symbol of a Sở only suggests one
-        if not ("so" in higher and _OF_DEPARTMENT.search(row.said("printed"))):
+        if not ("so" in higher and _OF_DEPARTMENT.search(row.text_unless_none("printed"))):
             return False
         fault = row.at("printed", "ký hiệu giống của một Sở")
-        return choose(row.table, fault, f"Văn bản {row.said('printed')} {question}", options) == NO
+        return (
+            choose(
+                row.table, fault, f"Văn bản {row.text_unless_none('printed')} {question}", options
+            )
+            == NO
+        )
     if any(_begins(_normalise_body(name), issuer) for name in (organiser, *registered_names)):
         return False
     if not registered_names and _begins(issuer, _normalise_body(organiser)):
@@ -72,7 +77,12 @@ def is_of_another(row: RowReading, choices: Choices) -> bool:
     if any(_begins(issuer, kind) for kind in higher):
         return True
     fault = row.at("issuer", "không rõ có phải cơ quan tổ chức thi đua")
-    return choose(row.table, fault, f"Văn bản của «{row.said('issuer')}» {question}", options) == NO
+    return (
+        choose(
+            row.table, fault, f"Văn bản của «{row.text_unless_none('issuer')}» {question}", options
+        )
+        == NO
+    )
 
 
 def _normalise_body(name: str) -> str:

@@ -25,7 +25,7 @@ from ledger.importing.season_files.issued_criteria import (
     ReadCriterion,
     as_issued,
     criteria_rows,
-    lack_said,
+    describe_lacking,
     lacking,
     read_criteria,
     total_of,
@@ -100,7 +100,7 @@ def _ask_for_lacking(
     for column, options in (("type", ways), ("scored_by", choices.scorers)):
         if not (codes := lacking(rows, column)):
             continue
-        message = lack_said(codes, column)
+        message = describe_lacking(codes, column)
         hint = (
             f"{message[0].upper()}{message[1:]}. Chọn chung ở đây; ở phiếu còn sửa được từng dòng."
         )

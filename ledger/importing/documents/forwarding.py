@@ -41,7 +41,7 @@ def as_forwarded(
         return
     heads = list_heads(table.sheets)
     sent_on = day_sent(heads)
-    if month := titled(heads, sent_on or max(days, default=None)):
+    if month := month_in_titles(heads, sent_on or max(days, default=None)):
         _set_month(form, month, "theo tiêu đề")
     else:
         form.typed = [*form.typed, ("assumed", "month")]
@@ -56,12 +56,15 @@ def as_forwarded(
     for index, row in enumerate(rows):
         if is_of_another(row, choices):
             foreign[f"documents.{index}.issued_by_district"] = "0"
-            issuer_note = f"{row.said('printed')} là văn bản của {row.said('issuer') or 'nơi khác'}"
+            issuer_note = (
+                f"{row.text_unless_none('printed')} là văn bản "
+                f"của {row.text_unless_none('issuer') or 'nơi khác'}"
+            )
             form.read.append(f"{issuer_note}: vẫn ghi, nhưng không dùng để chấm điểm")
     form.typed = with_values(form.typed, foreign)
 
 
-def titled(heads: Sequence[TableHead], last: date | None) -> str | None:
+def month_in_titles(heads: Sequence[TableHead], last: date | None) -> str | None:
     """Return the one month that titles name; without a year, the last such up to a day."""
     text = "\n".join(_NO_TITLE.sub("", line) for head in heads for line in head.lines)
     mentions = set() if _SPAN.search(text) else {*_MONTH.findall(text)}

@@ -158,7 +158,7 @@ def _is_typed(ledger: Ledger, actor: Actor, table: DroppedFile) -> bool:
     for form in forms_typed_for(ledger, actor, table.id, table.glance):
         if "cluster" not in form.place or table.glance.typed_as:
             return True
-        cluster = _SeasonNames(ledger, form.place["season"]).placed(table).place.get("cluster")
+        cluster = _SeasonNames(ledger, form.place["season"]).place_file(table).place.get("cluster")
         if cluster in {form.place["cluster"], None}:
             return True
     return False
@@ -297,7 +297,7 @@ def placed_files(
             placed_file = file
         else:
             placed_file = (
-                names_in(season).placed(file) if season else file._replace(waits="năm thi đua")
+                names_in(season).place_file(file) if season else file._replace(waits="năm thi đua")
             )
         if season and file.glance.day and file.glance.by_hand != REGULATION:
             first = seasons[season].starts_on or date.min
@@ -366,11 +366,11 @@ class _SeasonNames:
         self.units = season_names(ledger, season, self.cluster_of)
         self.clusters = {cluster: names.get(cluster, cluster) for cluster in members}
 
-    def placed(self, file: DroppedFile) -> DroppedFile:
+    def place_file(self, file: DroppedFile) -> DroppedFile:
         """Return a file with the unit and cluster that the clerk chose, or else that it names."""
         glance, place = file.glance, {"season": self.season}
         if glance.by_hand == DISAGREEMENT and (
-            author := unit_named(glance.head.issuer, self.units, whole=True)
+            author := unit_named(glance.head.issuer, self.units, keep_brackets=True)
         ):
             place |= {"cluster": self.cluster_of[author], "unit": author}
             return file._replace(place=place, whose=self.units[author])

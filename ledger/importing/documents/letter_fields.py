@@ -68,7 +68,7 @@ def ruled_points(ruling: Sequence[str], unit: str, code: str, choices: Choices) 
     return {"criterion": code, "points": line_of(points).points} if fits else {}
 
 
-def quoted(lines: Sequence[str]) -> str:
+def quote_paragraphs(lines: Sequence[str]) -> str:
     """Return paragraphs as the text of a field, without their numbers; a cut is marked."""
     bare = (re.sub(r"^(?:\d{1,2}[.)]|[-+]) ", "", line).replace("./.", ".") for line in lines)
     return shorten(" ".join(bare), _QUOTED, placeholder=" …")
@@ -81,7 +81,7 @@ def _request(lines: Sequence[str]) -> str:
         line for line in without_closing(lines) if line.endswith(".") and not is_head(plain(line))
     ]
     asking = [line for line in body if _ASKS.search(plain(line))]
-    return quoted(asking if asking and len(" ".join(body)) > _QUOTED else body)
+    return quote_paragraphs(asking if asking and len(" ".join(body)) > _QUOTED else body)
 
 
 def _criterion(text: str, leaves: Mapping[str, Leaf]) -> str:

@@ -181,9 +181,8 @@ class FilePlan:
         """Yield something true for each sign that a correction may not be what is meant."""
         yield self.replaced  # an older file, or one that goes back to an earlier value
         yield self.gone & self.apart
-        yield self.gone and all(
-            key[0] == HEAD for key in {*rows}.intersection(entered_keys)
-        )  # an annex
+        # An annex.
+        yield self.gone and all(key[0] == HEAD for key in {*rows}.intersection(entered_keys))
         yield SEVERAL in self.stated and (renumbered_keys or self.gone)
         is_other = any(key[0] == HEAD for key in renumbered_keys)
         yield is_other and (self.changed - renumbered_keys or self.gone)

@@ -89,7 +89,8 @@ def _not_proposed(table: TableReading, units: Mapping[str, str]) -> Iterator[tup
     for text in (" ".join(words(cell).split()) for cell in cells):
         for match in filter(None, map(_NOT_PROPOSED.fullmatch, _SENTENCE_ENDS.split(text))):
             named_units = (
-                unit_named(name, units, whole=True) for name in names_in_row(match["whom"]).bodies
+                unit_named(name, units, keep_brackets=True)
+                for name in names_in_row(match["whom"]).bodies
             )
             yield from ((unit, match["reason"].rstrip("./;")) for unit in named_units if unit)
 

@@ -232,17 +232,17 @@ def _read_levels(
         totals, counts = [], Counter[str]()
         for row in _under_headings(table, part):
             name = without_own_place(row.text("organisation"), names, bodies)
-            code = unit_named(name, names, whole=True)
+            code = unit_named(name, names, keep_brackets=True)
             others: list[str] = []
             if row_kind == "unit" and not code:
                 units = _covered_units(name, choices)
                 name = _OF_UNIT.sub("", name)
-                code = units[0] if units else unit_named(name, names, whole=True)
+                code = units[0] if units else unit_named(name, names, keep_brackets=True)
                 others = units[1:]
             marked_columns = [
                 column
                 for column in ("level", *PARTY_LEVELS)
-                if row.said(column).lower() not in _NO_MARKS
+                if row.text_unless_none(column).lower() not in _NO_MARKS
             ]
             if not (code or row.ruled) and any(map(is_total, row.cells)):
                 row.took("total")
@@ -333,7 +333,7 @@ def _name(row: RowReading) -> str:
 
 def _covered_units(name: str, choices: Choices) -> list[str]:
     """Return the units of the party organisation that has a name, if one has."""
-    organisation = unit_named(name, choices.names("organisation"), whole=True)
+    organisation = unit_named(name, choices.names("organisation"), keep_brackets=True)
     units = choices.names("unit") if organisation else {}
     return [unit for unit in units if choices.organisation_of.get(unit) == organisation]
 

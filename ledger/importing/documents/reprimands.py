@@ -13,7 +13,7 @@ from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.form_fields import GIVEN
 from ledger.importing.documents.authorship import is_of_another
 from ledger.importing.documents.filled_form import KINDS, STOPPED, FileKind, FilledForm
-from ledger.importing.documents.forwarding import as_forwarded, list_heads, titled
+from ledger.importing.documents.forwarding import as_forwarded, list_heads, month_in_titles
 from ledger.importing.documents.plan import NEW, PART, FilePlan, as_stored
 from ledger.importing.documents.resent import reprimands as resent
 from ledger.importing.documents.row_limits import refuse_if_too_long
@@ -22,7 +22,7 @@ from ledger.kernel.values import DocumentRef, fold_marks, viet_day
 from ledger.tables import Column
 from ledger.tables.candidates import NO, choose, column_of
 from ledger.tables.cells import a_day, a_text, words
-from ledger.tables.faults import shown
+from ledger.tables.faults import printable_excerpt
 from ledger.tables.headings import is_foot, is_total, plain
 from ledger.tables.outsiders import listed_unit
 from ledger.tables.table import RowReading, TableReading
@@ -101,12 +101,12 @@ class _Paper:
                 row.table.fault(row, "kind", f"khác với dòng {other.row.number} của cùng văn bản")
                 self.is_stopped = True
         if units and kind not in self.parts:
-            fields = _document_fields(title, self.row, row.said("subject"))
+            fields = _document_fields(title, self.row, row.text_unless_none("subject"))
             self.parts[kind] = _Part(row, fields, as_stored(fields), {})
         if units:
             self.parts[kind].units.update(dict.fromkeys(units))
 
-    def listed(self, choices: Choices) -> list[resent.ListedReprimand]:
+    def comparable_parts(self, choices: Choices) -> list[resent.ListedReprimand]:
         """Return what is compared with the ledger; nothing if its form will refuse it."""
         is_foreign = partial(is_of_another, self.row, choices)
         return [
@@ -124,7 +124,7 @@ class _Papers(dict[str, _Paper]):
 
     def title_of(self, row: RowReading) -> str:
         """Return the title of the document whose number a row has; a new document is added."""
-        title = row.said("printed")
+        title = row.text_unless_none("printed")
         document = as_stored(_document_fields(title, row))
         marks = paper_marks(document) if document else ()
         for known_title in sorted(
@@ -155,16 +155,18 @@ def fill(
     form, papers, known_titles = FilledForm(typed_fields), {}, []
     for printed_title, paper in _papers(table, names, [*choices.names("body").values()]).items():
         if paper.is_stopped:
-            form.doubts.append(f"chưa ghi văn bản {shown(printed_title)}: {STOPPED}")
+            form.doubts.append(f"chưa ghi văn bản {printable_excerpt(printed_title)}: {STOPPED}")
         elif paper.parts:
             papers[printed_title] = paper
     new_units: Mapping[str, Collection[str]] = {}
     if plan:
         file_papers = {
-            title: parts for title, paper in papers.items() if (parts := paper.listed(choices))
+            title: parts
+            for title, paper in papers.items()
+            if (parts := paper.comparable_parts(choices))
         }
         last = max(_days(papers.values()), default=None)
-        month = titled(list_heads(table.sheets), plan.day or last)
+        month = month_in_titles(list_heads(table.sheets), plan.day or last)
         is_letter = any(part.sheet.marks.is_prose for part in table.parts[:1])
         new_units = resent.compare(plan, file_papers, names, month, is_letter=is_letter)
         known_titles = [
@@ -213,15 +215,19 @@ def _papers(table: TableReading, names: Mapping[str, str], bodies: Sequence[str]
     }
     for title, row, units in rows:
         paper = papers.get(title) or _Paper(row, None)
-        kind, doubt = _kind(row, paper.kind), "" if row.said("kind") else paper.doubt
+        kind, doubt = _kind(row, paper.kind), "" if row.text_unless_none("kind") else paper.doubt
         doubt = (
             _contradicting_cell(row, kind, [k for k in _KINDS if (title, k) not in stated_kinds])
             or doubt
         )
         paper.kind, paper.doubt = kind, doubt
         if doubt:
-            question = f"Văn bản {title} ghi «{shown(doubt)}». {row.text('units')} thế nào?"
-            fault = row.at("", f"không rõ có bị phê bình, nhắc nhở không: «{shown(doubt)}»")
+            question = (
+                f"Văn bản {title} ghi «{printable_excerpt(doubt)}». {row.text('units')} thế nào?"
+            )
+            fault = row.at(
+                "", f"không rõ có bị phê bình, nhắc nhở không: «{printable_excerpt(doubt)}»"
+            )
             if (kind := choose(table, fault, question, _ANSWERS)) == NO:
                 table.leave_out(row, "không phải là phê bình, nhắc nhở")
                 continue
@@ -249,7 +255,7 @@ def _rows(
             if not row.is_usable():
                 papers.stop(row, above)
                 continue
-            unit_text = without_own_place(row.said("units"), names, bodies)
+            unit_text = without_own_place(row.text_unless_none("units"), names, bodies)
             own_title = row.text("printed")
             units = list(_units(unit_text, names))
             if row.is_signing() or not (row.ruled or _is_a_paper(row, units)):
@@ -288,10 +294,10 @@ def _differs(row: RowReading, column: str, paper: _Paper, earlier_rows: Sequence
 def _kind(row: RowReading, above: str | None) -> str | None:
     """Return whether a row is a criticism or a reminder; a silent one is like the one `above`."""
     kinds = kinds_named(row.text("kind"))
-    kinds = kinds or kinds_named(f"{row.text('subject')} {row.said('printed')}")
+    kinds = kinds or kinds_named(f"{row.text('subject')} {row.text_unless_none('printed')}")
     if len(kinds) == 1:
         return kinds[0]
-    return None if row.said("kind") else above
+    return None if row.text_unless_none("kind") else above
 
 
 def _contradicting_cell(row: RowReading, kind: str | None, unstated_kinds: Collection[str]) -> str:
@@ -361,7 +367,7 @@ def _units(
     [('Phòng Tài chính và Kế hoạch', 'A'), ('phường Mẫu', 'B')]
     """
     text = text.strip().rstrip(".,")
-    code = unit_named(_SEVERAL.sub("", text), names, whole=True) if text else None
+    code = unit_named(_SEVERAL.sub("", text), names, keep_brackets=True) if text else None
     if code or (text and not marks):
         yield text, code
     elif text:
@@ -378,8 +384,8 @@ def _document_fields(title: str, row: RowReading, subject: str = "") -> Typed:
     fields = {
         "printed": title,
         "date": viet_day(day) if day else "",
-        "subject": subject or row.said("subject"),
-        "issuer": row.said("issuer"),
+        "subject": subject or row.text_unless_none("subject"),
+        "issuer": row.text_unless_none("issuer"),
     }
     return [(f"document.{name}", value) for name, value in fields.items() if value]
 

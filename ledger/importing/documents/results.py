@@ -177,12 +177,12 @@ def _rows_of_units(
                 continue
             row.took("out", "cá nhân")
             persons.append(str(row.number))
-        elif not (any(map(row.said, _KIND_IN)) or any(_results(row))):
+        elif not (any(map(row.text_unless_none, _KIND_IN)) or any(_results(row))):
             table.leave_out(row, "không ghi kết quả")
         elif not name:
             table.fault(row, "unit", "để trống")
             yield row, ""  # the form asks whose it is
-        elif unit := unit_named(name, names, whole=True) or confirmed_unit(
+        elif unit := unit_named(name, names, keep_brackets=True) or confirmed_unit(
             table, row.at("unit", "không rõ là đơn vị nào"), name, names
         ):
             row.records("unit", names[unit])
@@ -194,7 +194,7 @@ def _rows_of_units(
 def _is_personal(row: RowReading, *, is_unit: bool) -> bool:
     """Return whether a row is about a person; ask if its unit may be only a workplace."""
     name, results = row.text("unit"), [plain(row.text(column)) for column in _KIND_IN]
-    is_named = row.said("person") or (not is_unit and A_PERSON.match(name))
+    is_named = row.text_unless_none("person") or (not is_unit and A_PERSON.match(name))
     if is_named or any(map(_OF_PERSONS.match, results)):
         return True
     if not any(result.startswith(_OF_BOTH) for result in results):
@@ -243,14 +243,16 @@ def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:
     denial_columns = [
         column for column in ("award", "title") if plain(row.text(column)).startswith("k")
     ]
-    if denial_columns and not (row.said("award") or row.said("title")):
+    if denial_columns and not (row.text_unless_none("award") or row.text_unless_none("title")):
         yield denial_columns[0], "NOTHING", ""
     fail_columns = (
         column
         for column in _KIND_IN
         if _KIND_IN[column] != "AWARD" and plain(row.text(column)).endswith(" dat")
     )
-    for column in sorted({*filter(row.said, _KIND_IN), *fail_columns}, key=places.__getitem__):
+    for column in sorted(
+        {*filter(row.text_unless_none, _KIND_IN), *fail_columns}, key=places.__getitem__
+    ):
         kind, text = _KIND_IN[column], row.text(column)
         each = several(text, AWARD_BEGINS) if kind == "AWARD" else [" ".join(text.split())]
         row.records(column, "; ".join(each))
@@ -269,7 +271,7 @@ def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:
 def _paper(row: RowReading, printed: str) -> dict[str, str]:
     """Return the fields of a row's decision, as somebody would type them."""
     day: date | None = row.value("date")
-    parts = {"date": viet_day(day) if day else "", "issuer": row.said("issuer")}
+    parts = {"date": viet_day(day) if day else "", "issuer": row.text_unless_none("issuer")}
     return {"printed": printed, **parts} if printed else {}
 
 
@@ -290,7 +292,7 @@ def _add_errors(row: RowReading, column: str, refusal: Refused) -> bool:
     for fault in refusal.errors:
         cell = field if (field := str(fault.path[-1])) in {"year", "document"} else column
         row.table.fault(row, cell, fault.says)
-        is_filled |= cell in row.part.places and bool(row.said(cell))
+        is_filled |= cell in row.part.places and bool(row.text_unless_none(cell))
     return is_filled
 
 

@@ -40,7 +40,7 @@ from ledger.importing.enrolment.unit_list import UNIT_LIST
 from ledger.importing.season_files.files import WHOLE_CLUSTER
 from ledger.importing.summary_check.awards import TYPED, TypedAward
 from ledger.importing.summary_check.findings import CheckedSummary
-from ledger.importing.summary_check.order import by_sheet, grouped, named
+from ledger.importing.summary_check.order import by_sheet, group_rows, list_names
 from ledger.importing.summary_check.scores import LinePoints, SummaryScores
 from ledger.importing.summary_check.sums import scale_in
 from ledger.kernel import patterns as re
@@ -53,7 +53,7 @@ from ledger.questions.organising.coming_season import first_year
 from ledger.questions.organising.directory import NamesView, bodies_of_kinds, names_now
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
-from ledger.tables.answers import Answers, Preview, answered
+from ledger.tables.answers import Answers, Preview, parse_answers
 from ledger.tables.cells import BadCell, a_text, points, typed_day
 from ledger.tables.file_table import FileRow, FileTable, TablePart
 from ledger.tables.paper_head import paper_head
@@ -99,14 +99,14 @@ class SummarySeason:
         actor: Actor,
         summary: CheckedSummary,
         *,
-        said: Mapping[str, str],
+        answers: Mapping[str, str],
         rules: Regulation | None,
-        typed: Sequence[TypedAward],
+        typed_awards: Sequence[TypedAward],
         file: str | None,
     ) -> None:
-        """Plan the acts. `rules` and `typed` are from the check; `file` is the table's SHA-256."""
+        """Plan the acts, with the check's `rules` and `typed_awards`; `file` is a SHA-256."""
         self.series = ActSeries(ledger.expecting(filter(None, [file])), actor)
-        self._ledger, self._by, self._said, self._file = self.series.ledger, actor, said, file
+        self._ledger, self._by, self._said, self._file = self.series.ledger, actor, answers, file
         self._rows, self._names = summary.summary.rows, {**names_now(ledger)}
         self._head = paper_head(self._rows[0].table.sheet)
         self._table = DocumentRef(printed=f"Bảng tổng hợp điểm (tệp {summary.file})", file=file)
@@ -123,16 +123,16 @@ class SummarySeason:
         """What is recorded of each unit, by its name."""
         self.new_rules: Regulation | None = None
         self.season = ""
-        self._apart, self._offers_apart = said.get(_APART, ""), False
+        self._apart, self._offers_apart = answers.get(_APART, ""), False
         with self._refusals():
-            if self._open(rules, typed) and (cards := self._enrol()):
+            if self._open(rules, typed_awards) and (cards := self._enrol()):
                 self._score(cards)
         if self._apart or (self.faults and self._offers_apart and not self.new_rules):
             label = "Mở một năm riêng cho bảng này, với quy chế mới theo thang điểm của bảng"
             self.fields = {
                 _APART: FormField(_APART, "offer", label, value=self._apart)
             } | self.fields
-        if any(row.said("award") or row.said("grade") for row in self._rows):
+        if any(row.text_in("award") or row.text_in("grade") for row in self._rows):
             self.left_out.append("Đề nghị khen thưởng, xếp loại: ghi sau, theo biên bản, tờ trình")
         self.left_out.append("Thứ hạng: sổ tự xếp theo điểm")
 
@@ -279,7 +279,9 @@ class SummarySeason:
         if chosen_rules and chosen_rules.id != TYPED and not self._apart:
             return chosen_rules.id
         issued_ids = (
-            issue.code(1) for issue in regulations.issued() if issue.council in {None, council}
+            issue.code(1)
+            for issue in regulations.issued_regulations()
+            if issue.council in {None, council}
         )
         titles = {code: regulations.title(code) for code in (*issued_ids, *adopted_ids)}
         if titles and not self._apart:
@@ -344,7 +346,7 @@ class SummarySeason:
             return []
         changes = UnitChanges(
             self._ledger, FileTable(UNIT_LIST, tuple(file_rows), named=tables[0].file), self.season,
-            by=self._by, answers=answered(self._said, preview := Preview()),
+            by=self._by, answers=parse_answers(self._said, preview := Preview()),
             terms=ListTerms(self._first, self._table.printed, file=self._file),
         )  # fmt: skip
         self.faults += (str(fault) for fault in changes.faults if not fault.asked)
@@ -363,7 +365,7 @@ class SummarySeason:
             self._names |= {card.unit: unit.name, card.cluster: unit.cluster}
         first = {card.unit: card for card in cards[::-1]}
         if twice := [card.row for card in cards if card is not first[card.unit]]:
-            raise Refused(f"{named(twice)}: đơn vị này đã có ở một dòng khác")
+            raise Refused(f"{list_names(twice)}: đơn vị này đã có ở một dòng khác")
         return cards
 
     # Criteria and points
@@ -371,7 +373,7 @@ class SummarySeason:
     def _score(self, cards: Sequence[_Card]) -> None:
         """Ask for papers, reviewers and reasons; with all of them, add the acts on the cards."""
         scores, criteria = {}, dict[str, list[Any]]()
-        for rows in grouped(self._rows, by_sheet):
+        for rows in group_rows(self._rows, by_sheet):
             scores[rows[0].table] = SummaryScores(rows, with_own=self._rules.scoring.self)
         if not any(table_scores.own or table_scores.review for table_scores in scores.values()):
             raise Refused("bảng không có cột điểm tự chấm hay điểm của cụm, khối")
@@ -394,7 +396,7 @@ class SummarySeason:
                 self.left_out.append(f"Các cột {', '.join(columns)}")
         self.left_out[:] = dict.fromkeys(self.left_out)
         if changed_cards := [card for card in cards if card.differs]:
-            label = f"Bảng khác sổ ở {named([card.row for card in changed_cards])}. Đó là"
+            label = f"Bảng khác sổ ở {list_names([card.row for card in changed_cards])}. Đó là"
             if not (later := self._choose("keep-later", label, _LATER)):
                 return
             if later == "correct":
@@ -615,12 +617,12 @@ class SummarySeason:
         """Ask why points changed, and why self-scores are missing, where the table does not say."""
         reason = missing = ""
         changed_cards = (c for c in cards if c.before and c.before != c.review)
-        if silent := [card.row for card in changed_cards if not card.row.said(REASON)]:
-            hint = f"Bảng không ghi lý do cho {named(silent)}."
+        if silent := [card.row for card in changed_cards if not card.row.text_in(REASON)]:
+            hint = f"Bảng không ghi lý do cho {list_names(silent)}."
             reason = self._ask("keep-reason", "Lý do thay đổi điểm", hint)
         unsent = [c.row for c in cards if not c.before and c.stage is CardStage.EMPTY]
         if unsent and self._rules.scoring.self:
-            hint = f"Sổ sẽ ghi là không gửi điểm tự chấm: {named(unsent)}."
+            hint = f"Sổ sẽ ghi là không gửi điểm tự chấm: {list_names(unsent)}."
             missing = self._ask("keep-missing", "Vì sao không có điểm tự chấm", hint)
         return reason, missing
 
@@ -677,7 +679,7 @@ class SummarySeason:
     ) -> None:
         steps, lines = [], list[object]()
         for card in cards:
-            is_first, unit_reason = not card.before, card.row.said(REASON) or reason
+            is_first, unit_reason = not card.before, card.row.text_in(REASON) or reason
             steps.append({
                 "unit": card.unit, "first": _lines(card.review) if is_first else (),
                 "unsent": is_first and self._rules.scoring.self,

@@ -17,9 +17,9 @@ from ledger.desk.drafts.office_files import OfficeFile
 from ledger.desk.drafts.paper_files import SentFile
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.days import DAY, with_day_explained
-from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import Filled, FormField, every
-from ledger.desk.forms.proposals import proposed
+from ledger.desk.forms.proposals import propose_fields
 from ledger.importing.documents import (
     KINDS,
     FilledForm,
@@ -57,9 +57,9 @@ from ledger.tables.faults import FileFault
 from ledger.tables.files.sheets import Sheets
 from ledger.tables.headings import plain
 from ledger.tables.outsiders import ask_about_outsiders
-from ledger.tables.overruling import overruled
+from ledger.tables.overruling import apply_rulings
 from ledger.tables.paper_head import draft_word, paper_head
-from ledger.tables.prose_lists.prose_confirming import confirmed
+from ledger.tables.prose_lists.prose_confirming import confirm_prose_rows
 from ledger.tables.scores.printed_sums import is_doubt
 from ledger.tables.table import ask_for_missing
 
@@ -148,7 +148,9 @@ class UnderstoodTable:
     def begun(self) -> Form:
         """Return the form that the file goes into."""
         author, act, place = self.file.by, self.file.act, self.file.place
-        defaults = proposed(self.action, Choices(self.ledger, author, self.action, place), place)
+        defaults = propose_fields(
+            self.action, Choices(self.ledger, author, self.action, place), place
+        )
         cut, moment = self.ledger.cut(None)
         return Form("", author, act, place, defaults, 0, moment.recorded_at, None, cut.position)
 
@@ -160,8 +162,8 @@ class UnderstoodTable:
         is_listed = any(sheet.marks.listed for sheet in self.sheets.visible)
         units = self.choices.named_in_season(*self.choices.names("unit")) if is_listed else {}
         awards = self.choices.names("award") if is_listed else {}
-        sheets, prose_faults = confirmed(self.sheets, answers, units, awards)
-        sheets = overruled(sheets, answers)
+        sheets, prose_faults = confirm_prose_rows(self.sheets, answers, units, awards)
+        sheets = apply_rulings(sheets, answers)
         self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
         self.heads = list_heads(sheets) if file.act == reprimands.ACT else self.heads
         self.before = self.begun()
@@ -220,14 +222,14 @@ class UnderstoodTable:
     def asked(self) -> list[FormField]:
         """Return the fields for what no table has: its paper, its day, and what else is needed."""
         ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
-        files = uploads.listed(ledger, self.holder)
-        from_file, doubts = self.stated, self.doubted()
+        files = uploads.list_uploads(ledger, self.holder)
+        from_file, doubts = self.stated, self.doubtful_fields()
         blanks = dict.fromkeys(doubts, "")
         values = dict(self.before.typed) | from_file | blanks | dict(self.file.answers)
         reason = FormField("reason", "area", "Lý do thay đổi", required=True)
         reason_text = self.file.answers.get("reason") or form.reason
         questions = [replace(reason, value=reason_text)] if form.reason_in else []
-        for field in drawn(
+        for field in draw_fields(
             self.action.body, Filled([*values.items()], None, files), choices=self.choices
         ):
             parts = {part.name: replace(part, seldom=False) for part in every(field.parts)}
@@ -270,7 +272,7 @@ class UnderstoodTable:
         fields = with_day_explained(questions, act, self.missed_day())
         return [_with_hint(field, from_file, needs_day=needs_day) for field in fields]
 
-    def doubted(self) -> dict[str, str]:
+    def doubtful_fields(self) -> dict[str, str]:
         """Return the fields whose likely value the file speaks against, each with the reason."""
         act, behalf, doubts = self.file.act, self.choices.behalf, dict[str, str]()
         issuer, from_file = issuer_of(self.heads, names_now(self.ledger)), self.stated

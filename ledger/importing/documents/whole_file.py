@@ -56,7 +56,7 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
 from ledger.questions.scoring.standings import standings_in
 from ledger.questions.supposing.foreseen import before_and_after, totals_moved
-from ledger.tables.answers import Preview, answered
+from ledger.tables.answers import Preview, parse_answers
 from ledger.tables.candidates import YES
 from ledger.tables.files.limits import reading_in_time
 from ledger.tables.overruling import rulings_said
@@ -148,7 +148,7 @@ class WholeFile(UnderstoodTable):
             sent=ledger.cut(None)[1].recorded_at,
         )  # fmt: skip
         self.ledger, self.files, self.holder = ledger, [self.file], self.file.holder(act)
-        self.read(answered(self._answers, preview := Preview()))
+        self.read(parse_answers(self._answers, preview := Preview()))
         plan, self.differences = self.plan, self.plan.lines
         # A retry; its answers may be missing.
         if events and not (plan.answer or plan.reason or plan.is_unfinished):
@@ -160,7 +160,7 @@ class WholeFile(UnderstoodTable):
             return None
         steps = self._steps(form, signed_copy)
         self._refuse(self._stray_answers())
-        rehearsals = [*map(self._rehearsed, steps)]  # all of them, before the first is recorded
+        rehearsals = [*map(self._rehearse, steps)]  # all of them, before the first is recorded
         later = (e for trial in rehearsals for e in out_of_order(ledger, trial.events))
         doubts = [*form.doubts, *(f"đề ngày trước sự kiện số {e.position}" for e in later)]
         doubts += (
@@ -181,28 +181,28 @@ class WholeFile(UnderstoodTable):
         basis = planned_at(since, (event for trial in rehearsals for event in trial.events))
         while steps:  # each has its transaction; after a crash, the next run plans what is left
             step, *steps = steps
-            marks = (self._rehearsed(step) if receipts else rehearsals[0]).marks
+            marks = (self._rehearse(step) if receipts else rehearsals[0]).marks
             receipts.append(
                 record_as_seen(
                     step.ledger(ledger), step.act, step.place, step.body, by=actor, marks=marks,
                     command=None if events or plan.acts else command,
-                    beside=[p.storing for p in step.papers], along=() if receipts else rulings,
-                    planned=basis,
+                    extra_writes=[p.storing for p in step.papers],
+                    along=() if receipts else rulings,
+                    plan_basis=basis,
                 )
             )  # fmt: skip
             if receipts[-1].events:
                 basis = basis._replace(position=receipts[-1].position)
             is_correction = vars(step.body).get("corrects") or step.act == "event.declare-error"
             if is_correction and (steps or self.plan.goes_on):
-                steps = self._steps_left(
-                    signed_copy, receipts
-                )  # the entries have other positions now
+                # The entries have other positions now.
+                steps = self._steps_left(signed_copy, receipts)
         return _receipt(receipts, notices)
 
     def _steps_left(self, signed_copy: SentFile | None, receipts: Sequence[Receipt]) -> list[_Step]:
         """Plan the file anew after a correction. Invalid: it cannot go on."""
         planned_count, remarks = len(self.plan.acts), [*self.remarks]
-        self.read(answered(self._answers, Preview()))
+        self.read(parse_answers(self._answers, Preview()))
         self.remarks = [f"đã sửa một phần, từ sự kiện số {receipts[0].events[0].position}"]
         form = self._whole_form()
         if len(self.plan.acts) >= planned_count:
@@ -238,7 +238,7 @@ class WholeFile(UnderstoodTable):
         unsigned_body = self._body(act, values, []) if papers and not signed_copy else None
         return [*steps, _Step(act, place, body, papers, unsigned_body)]
 
-    def _rehearsed(self, step: _Step) -> Rehearsal:
+    def _rehearse(self, step: _Step) -> Rehearsal:
         """Return what a step would record. LedgerError: it is refused."""
         rehearsing = partial(
             rehearse, step.ledger(self.ledger), step.act, step.place, by=self.file.by
@@ -391,12 +391,14 @@ class WholeFile(UnderstoodTable):
         model, wrong = ACTIONS[act].body, wrong_entry(self.ledger, values)
         files = {paper.field.replace(".upload", ".file"): paper.sha256 for paper in papers}
         values = with_values(values, files)
-        form = Filled(wrong.completed(values, {}) if wrong else with_details_read(values))
+        form = Filled(wrong.with_paper_details(values, {}) if wrong else with_details_read(values))
         request = body_of(model, form)
         request |= batches_of(act, request)
         faults = faults_of_form(model, request, json.dumps(request))
         self._refuse((), (_question(name_of(f["loc"], form), in_vietnamese(f)) for f in faults))
-        return (wrong.dated if wrong else with_paper_day)(act, model.model_validate(request))
+        return (wrong.with_effective_day if wrong else with_paper_day)(
+            act, model.model_validate(request)
+        )
 
 
 def _receipt(parts: Sequence[Receipt | Rehearsal], notices: Sequence[str]) -> Receipt:

@@ -7,7 +7,7 @@ split is uncertain.
 from collections.abc import Callable, Mapping, Sequence
 
 from ledger.kernel import patterns as re
-from ledger.tables.faults import shown
+from ledger.tables.faults import printable_excerpt
 from ledger.tables.headings import plain
 from ledger.tables.prose_lists.prose_names import LEADING
 
@@ -132,7 +132,9 @@ def _names(text: str, ask: Ask) -> Sequence[str]:
     candidates = {
         str(index): f"{len(way)} đơn vị: «{'», «'.join(way)}»" for index, way in enumerate(splits)
     }
-    answer = ask(f"Ô «{shown(' '.join(text.split()))}» ghi những đơn vị nào?", candidates)
+    answer = ask(
+        f"Ô «{printable_excerpt(' '.join(text.split()))}» ghi những đơn vị nào?", candidates
+    )
     return splits[int(answer)] if answer else ()
 
 

@@ -123,7 +123,7 @@ class Enrolling:
         A namesake is the same person if they work or will work there, or have the same address.
         `same` is one of the answers of `resembling`.
         """
-        person = self._known(newcomer) if same == NO else same
+        person = self._find_person(newcomer) if same == NO else same
         is_new = person is None
         if person is None:
             person = person_code()
@@ -140,7 +140,7 @@ class Enrolling:
         }
         return Placed(person, is_new, gets_role, has_other_email)
 
-    def _known(self, newcomer: Newcomer) -> str | None:
+    def _find_person(self, newcomer: Newcomer) -> str | None:
         """Return the namesake who works or will work at the same place, or has the same email."""
         namesakes = [
             person
@@ -164,7 +164,7 @@ class Enrolling:
         They are `NO`, and the recorded people who have the same address, or the same name but for
         its diacritics and a title before it.
         """
-        if self._known(newcomer):
+        if self._find_person(newcomer):
             return {}
         name = _bare_name(newcomer.name)
         email = newcomer.email.casefold()
@@ -208,7 +208,7 @@ class Enrolling:
         """Plan an event of today."""
         self.plan.put(kind, stream, lambda _: event, on=self._today)
 
-    def finished(
+    def prepare_writes(
         self, inviting: Inviting | None
     ) -> tuple[list[Act[Any]], list[Write], list[Enrolled]]:
         """Return the acts, the rows that are written with them, and the new people."""
@@ -247,7 +247,7 @@ class Enrolling:
 
     def record(self, inviting: Inviting | None, beside: Sequence[Write] = ()) -> list[Enrolled]:
         """Record what was planned. Conflict: roles or names changed meanwhile."""
-        acts, writes, people = self.finished(inviting)
+        acts, writes, people = self.prepare_writes(inviting)
         has_no_accounts = not ever_linked(self._ledger)
         Desk(self._ledger, Mandate(by=self._by, on=self._today), Scope()).record(
             acts,
@@ -302,11 +302,11 @@ def enrol(
     by: Actor,
     from_day: date,
     inviting: Inviting | None,
-    same: Sequence[str] | None = None,
+    identities: Sequence[str] | None = None,
 ) -> tuple[list[Placed], list[Enrolled]]:
     """Give each newcomer their role, and invite those who are new; all or none.
 
-    With `same`, each newcomer who resembles somebody needs an answer there.
+    With `identities`, each newcomer who resembles somebody needs an answer there.
     NotAllowed: only an administrator may. Refused: with every fault, at the row's index and field.
     """
     enrolling = Enrolling(ledger, by)
@@ -316,8 +316,8 @@ def enrol(
     for index, entry in enumerate(newcomers):
         with faults.at(index):
             newcomer = _check_newcomer(entry, places)
-            answers = enrolling.resembling(newcomer) if same else {}
-            answer = same[index] if same and answers else NO
+            answers = enrolling.resembling(newcomer) if identities else {}
+            answer = identities[index] if identities and answers else NO
             if answers and answer not in answers:
                 raise Refused("có thể là người đã có trong sổ; hãy chọn", field="same")
             placements.append(enrolling.add(newcomer, from_day, same=answer))

@@ -209,7 +209,7 @@ class UnitChanges:
             raise FaultyFiles(tuple(self.faults))
         plan, scope = self._plan, self._scope
         people_acts, writes, new_people = (
-            self._enrolling.finished(inviting) if self._enrolling else ([], [], [])
+            self._enrolling.prepare_writes(inviting) if self._enrolling else ([], [], [])
         )
         streams = dict.fromkeys(entry.stream for entry in plan.planned)
         new_codes = [stream.partition("/")[2] for stream in streams if stream not in plan.histories]
@@ -313,7 +313,7 @@ class UnitChanges:
         exact |= {spelling(name): code for code, name in names.items()}
         codes = {spelt: exact[spelt] for spelt in first_rows if spelt in exact}
         free = {code: name for code, name in names.items() if code not in codes.values()}
-        former = self._ended(column)
+        former = self._ended_by_code(column)
         namesakes = Namesakes(
             {**names, **{code: state.names.last for code, state in former.items()}}
         )
@@ -333,14 +333,14 @@ class UnitChanges:
             if answer == NO:
                 codes[spelt] = self._codes.of(name)
                 namesakes.add(codes[spelt], name)
-                with self._at(row, column):
+                with self._faults_at(row, column):
                     begin(codes[spelt], name)
             elif change and code in renamed_codes:
                 self._fault(row, column, f"«{free[code]}» đã đổi tên ở một dòng khác")
             elif change:
                 codes[spelt] = code
                 renamed_codes.add(code)
-                with self._at(row, column):
+                with self._faults_at(row, column):
                     if change == _RENAMED:
                         self._rename(code, name)
                     else:
@@ -383,7 +383,7 @@ class UnitChanges:
             if code in free
         }
 
-    def _ended(self, column: str) -> dict[str, Unit | Cluster]:
+    def _ended_by_code(self, column: str) -> dict[str, Unit | Cluster]:
         """Return the council's units or clusters that ended before the list's day, by code."""
         clusters = self._states(Cluster, Cluster.stream_prefix())
         foreign = [cluster for cluster in clusters if cluster.council != self._council]
@@ -446,7 +446,7 @@ class UnitChanges:
         for row, unit, code in rows:
             if self._cluster(code).memberships.clash(unit, day, None):
                 continue
-            with self._at(row, "cluster"):
+            with self._faults_at(row, "cluster"):
                 for old in self._states(Cluster, Cluster.stream_prefix()):
                     if not (membership := old.memberships.clash(unit, day, None)):
                         continue
@@ -500,7 +500,7 @@ class UnitChanges:
         for (code, lead), (row, unit, _) in leaders.items():
             if self._cluster(code).holder(lead, self._day, self._season) == unit:
                 continue
-            with self._at(row, "lead"):
+            with self._faults_at(row, "lead"):
                 self._end_terms(code, lead, unit)
                 cluster, term = self._cluster(code), self._scope.rules.leadership
                 term_end = years_later(self._day, term.term_years) - ONE_DAY if term else self._last
@@ -578,7 +578,7 @@ class UnitChanges:
                     "ghi văn bản xác nhận của cấp ủy."
                 )
                 continue
-            with self._at(row, "party"):
+            with self._faults_at(row, "party"):
                 for old in self._states(PartyOrganisation, prefix):
                     if coverage := old.coverages.clash(unit, day, None):
                         if coverage.from_day >= day:
@@ -642,7 +642,7 @@ class UnitChanges:
             identity = self._ask_identity(row, enrolling.resembling(newcomer))
             if identity is None:
                 continue
-            with self._at(row, "person"):
+            with self._faults_at(row, "person"):
                 placement = enrolling.add(newcomer, min(self._day, self._today), same=identity)
                 listed_people.add((placement.person, unit))
                 staffed_units |= {unit} if placement.gets_role else set()
@@ -701,7 +701,7 @@ class UnitChanges:
         self.faults.append(self._table.fault(row, column, says, None))
 
     @contextmanager
-    def _at(self, row: FileRow, column: str) -> Iterator[None]:
+    def _faults_at(self, row: FileRow, column: str) -> Iterator[None]:
         """Turn what a decision refuses within the block into an error at a cell."""
         try:
             yield

@@ -33,7 +33,7 @@ from ledger.tables.candidates import (
     with_named_column,
 )
 from ledger.tables.cells import BadCell, a_text, words
-from ledger.tables.faults import shown
+from ledger.tables.faults import printable_excerpt
 from ledger.tables.file_table import (
     Column,
     FileTable,
@@ -50,12 +50,12 @@ from ledger.tables.headings import (
     is_foot,
     is_total,
     number_and_words,
-    numbered,
     plain,
+    row_number_text,
 )
 from ledger.tables.left_out import around_left_out, row_words, rows_left_out, with_unread_asked
-from ledger.tables.overruling import overruled
-from ledger.tables.prose_lists.prose_confirming import confirmed
+from ledger.tables.overruling import apply_rulings
+from ledger.tables.prose_lists.prose_confirming import confirm_prose_rows
 from ledger.tables.prose_lists.prose_names import LEADING
 from ledger.tables.shorthand import is_none
 from ledger.tables.table import SheetLayout, TableReading, cell_at, find_table, split_by_comma
@@ -173,10 +173,12 @@ def read_unit_list(
         sheets = open_sheets(file, raw, most_rows=_MOST_ROWS + _OTHER_ROWS)
     except UnreadableFile as unreadable:
         return unreadable_table(UNIT_LIST, file, unreadable)
-    sheets, open_questions = confirmed(sheets, answers, units)
-    sheets = overruled(sheets, answers)
+    sheets, open_questions = confirm_prose_rows(sheets, answers, units)
+    sheets = apply_rulings(sheets, answers)
     columns = (c._replace(asked=c.name not in {"number", "note"}) for c in UNIT_LIST.columns)
-    table = find_table(Layout(UNIT_LIST.file, tuple(columns)), sheets, answers, read=_read_sheet)
+    table = find_table(
+        Layout(UNIT_LIST.file, tuple(columns)), sheets, answers, read_sheet=_read_sheet
+    )
     if open_questions:
         table.faults[:0] = open_questions
     elif not table.readable and not table.questions:
@@ -239,7 +241,7 @@ class _Listing:
             elif role == "group" or (role == "heading" and _names_a_cluster(cells)):
                 self._group_row(row, cells)
             elif role == "line":
-                self._line(row, cells)
+                self._unit_row(row, cells)
             elif not chosen_role:
                 self.reading.leave_out(visit, "không phải là dòng của một đơn vị")
                 is_alone = plain(cell_at(row, 0)) == plain(row_words(row)) != ""
@@ -288,7 +290,9 @@ class _Listing:
             "line": "đơn vị",
             "out": "lời ghi chú, không ghi",
         }
-        role = self._ask(row, "unit")(f"Dòng {row.number} «{shown(text)}» là gì?", candidates)
+        role = self._ask(row, "unit")(
+            f"Dòng {row.number} «{printable_excerpt(text)}» là gì?", candidates
+        )
         if role is None:
             self.cluster = self.cluster or text  # the rows below need no errors of their own
         return role or "out"
@@ -315,7 +319,7 @@ class _Listing:
         name = _cluster_name(_NAMED_LEAD.sub("", text), self.part.headings["cluster"])
         self.cluster = without_remarks(name, self._ask(row, column), {})[0]
 
-    def _line(self, row: SheetRow, cells: dict[str, str]) -> None:
+    def _unit_row(self, row: SheetRow, cells: dict[str, str]) -> None:
         if self.ruled_out and not cells["cluster"]:
             self._begin_cluster(self.ruled_out[0], "cluster", self.ruled_out[1])
         if cells["cluster"]:
@@ -375,7 +379,7 @@ class _Listing:
         owners = {name for column, name in by_spelling.values() if column == "unit"}
         if by_spelling and len(owners) != 1 and (contact := next(filter(cells.get, _CONTACT), "")):
             names = {str(n): name for n, (_, name) in enumerate(by_spelling.values())}
-            question = f"«{shown(cells[contact])}» là của đơn vị nào?"
+            question = f"«{printable_excerpt(cells[contact])}» là của đơn vị nào?"
             answer = self._ask(row, contact)(question, names | {YES: "tất cả", NO: "không ghi"})
             owners = {name for key, name in names.items() if answer in {key, YES}}
         recorded: dict[str, list[str]] = {}
@@ -428,7 +432,7 @@ def _has_group_rows(sheet: Sheet, header: Header) -> bool:
 
 
 def _is_counted(cell: Cell) -> bool:
-    return _NUMBER.fullmatch(numbered(cell)) is not None
+    return _NUMBER.fullmatch(row_number_text(cell)) is not None
 
 
 def _is_tick(text: str) -> bool:
@@ -451,9 +455,8 @@ def _with_inferred_columns(
                     == YES
                 ):
                     header = header.with_place(name, index)
-                header = header._replace(
-                    declined=header.declined | {index}
-                )  # It is asked only once.
+                # It is asked only once.
+                header = header._replace(declined=header.declined | {index})
     for index, heading in enumerate(header.headings):
         is_title = re.search(r"(?<!thủ )(?<!hiệu )\b(?:trưởng|phó)\b", _one_line(heading).lower())
         if (

@@ -127,7 +127,7 @@ class RowComparison:
         """Return whether a row states a fact that the ledger lacked."""
         return self._outcome(row) == "new"
 
-    def unlisted(self) -> list[RecordedFact]:
+    def unlisted_facts(self) -> list[RecordedFact]:
         """Return the facts that the ledger keeps and the folder lacks."""
         return [entry for entry in self.entries if entry.key not in self._turns]
 

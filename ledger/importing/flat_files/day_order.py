@@ -53,9 +53,8 @@ def _written_days(files: NamedFiles) -> Iterator[FileFault]:
             continue
         days = {column.name for column in layout.columns if column.reader is a_day}
         places = {index for name, index in header.places.items() if name in days}
-        if (
-            days & chosen_columns
-        ):  # A person has named one of the other columns as a column of days.
+        # A person has named one of the other columns as a column of days.
+        if days & chosen_columns:
             places |= {*range(len(header.headings))} - {*header.places.values()}
         seen_texts = set[str]()
         for row in sheet.rows[header.last + 1 :]:

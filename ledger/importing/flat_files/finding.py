@@ -17,17 +17,17 @@ from ledger.importing.season_files.files import (
     TABLE_SUFFIXES,
     UNREAD_TABLE,
     Source,
-    opened,
+    open_file_sheets,
     read_file,
     sheets_in,
     stray_file,
 )
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.rulebook.leaf import NEW_POINTS
 from ledger.tables.answers import Answers
 from ledger.tables.candidates import NO, choose, column_of
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import (
     Column,
     FileTable,
@@ -102,9 +102,11 @@ class NamedFiles:
             if name.lower() == SEASON:
                 self._contents.setdefault(SEASON, []).append(read_file(path))
             elif is_table and _stem(name) in usual:
-                self._contents.setdefault(usual[_stem(name)], []).append(opened(name, path))
+                self._contents.setdefault(usual[_stem(name)], []).append(
+                    open_file_sheets(name, path)
+                )
             elif name.lower().startswith(f"{PurePath(SELF_SCORES.file).stem}-"):
-                self.of_units.append(opened(name, path))
+                self.of_units.append(open_file_sheets(name, path))
             else:
                 strays += self._strays(name, path)
         self._place(strays)
@@ -134,7 +136,7 @@ class NamedFiles:
     def _strays(self, file: str, path: Path) -> Iterator[_Stray]:
         """Yield the sheets of a file that look like tables, and report a file without any."""
         suffix = path.suffix.lower()
-        file_tables = self._named(PurePath(file).name)
+        file_tables = self._tables_named_in(PurePath(file).name)
         is_nested = "/" in file
         is_season = re.fullmatch(r"(?i)season.*\.toml.*", path.name)
         source, tables, is_table = stray_file(file, path)
@@ -148,7 +150,7 @@ class NamedFiles:
         for sheet in source.sheets:
             headers = ((layout.file, known_header(sheet, layout)) for layout in self._layouts)
             column_counts = {name: len(header.places) for name, header in headers if header}
-            by_name = self._named(sheet.name) or file_tables
+            by_name = self._tables_named_in(sheet.name) or file_tables
             is_named = by_name and sheet.rows and suffix not in {".txt", ""}
             if not (column_counts or is_named or sheet in tables):
                 if sheet.rows or len(source.sheets) == 1:
@@ -166,7 +168,7 @@ class NamedFiles:
             )
             yield _Stray(source, sheet, [*dict.fromkeys((*by_name, *best))], is_plain)
 
-    def _named(self, name: str) -> list[str]:
+    def _tables_named_in(self, name: str) -> list[str]:
         """Return the tables whose usual name is in a name, in full, shortened or misspelt."""
         stem, usual = _stem(name), {_stem(layout.file): layout.file for layout in self._layouts}
         matches = [file for words, file in usual.items() if f" {words} " in f" {stem} "]
@@ -190,9 +192,8 @@ class NamedFiles:
                 table = tables[0]
             elif (table := self._ask(sheets.file, sheet.name, free)) == NO:
                 continue
-            is_first = all(
-                file != sheets.file for _, file in assignments
-            )  # It gets the file's remarks.
+            # It gets the file's remarks.
+            is_first = all(file != sheets.file for _, file in assignments)
             empty = replace(sheets, sheets=(), remarks=sheets.remarks if is_first else ())
             before = assignments.get((table, sheets.file), empty)
             all_sheets = (*before.sheets, replace(sheet, hidden=False))
@@ -246,7 +247,7 @@ def read_flat(
     if incomplete:
         lenient = tuple(c._replace(optional=c.optional or c.name not in present) for c in expected)
         read_sheet = partial(_read_incomplete, expected_layout)
-        table = find_table(replace(layout, columns=lenient), sheets, answers, read=read_sheet)
+        table = find_table(replace(layout, columns=lenient), sheets, answers, read_sheet=read_sheet)
     else:
         table = find_table(expected_layout, sheets, answers)
     return replace(table, layout=layout, rows=table.rows if table.readable or headers else ())
@@ -264,7 +265,7 @@ def _read_incomplete(layout: Layout, reading: TableReading, sheet: Sheet, header
         if column and places:
             name, labels = column.name, {key: header.label(index) for key, index in places.items()}
             question = both(f"Cột nào là {name}?", f"Which column is «{name}»?")
-            choices = {key: joined(" = ", [name, label]) for key, label in labels.items()}
+            choices = {key: join_messages(" = ", [name, label]) for key, label in labels.items()}
             if answer := choose(reading, fault, question, choices):
                 header = header.with_place(name, places[answer])
                 continue
@@ -293,7 +294,7 @@ def _lacking(
 ) -> FileFault:
     """Return the fault of a table that lacks required columns."""
     vietnamese, english = f"thiếu cột {', '.join(missing)}", layout.lacking(missing)
-    if unknown := ", ".join(f"«{shown(heading)}»" for heading in header.unknown()):
+    if unknown := ", ".join(f"«{printable_excerpt(heading)}»" for heading in header.unknown()):
         vietnamese += f"; không nhận ra cột {unknown}"
         english += f" These headings are unknown: {unknown}."
     if "to_points" in missing:

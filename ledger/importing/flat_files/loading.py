@@ -358,7 +358,7 @@ def _notes_on_steep_deductions(
 
 def _notes_on_unlisted(comparison: RowComparison) -> Iterator[str]:
     """Yield, for each table, the events that no row lists."""
-    facts = comparison.unlisted()
+    facts = comparison.unlisted_facts()
     for file in FILES:
         if labels := [f"{e.event.position} ({e['unit']})" for e in facts if e.file == file]:
             events = ", ".join(labels[:_MOST_NAMED]) + ", …" * bool(labels[_MOST_NAMED:])

@@ -348,8 +348,8 @@ class RowActs:
                 f"{unit} has no criterion or group {criterion}. The total's code is {TOTAL_LINE}.",
             )
             raise Refused(says, field="criterion", code="unknown", expected=tuple(card.leaves))
-        if card.unitemised(criterion, layer) and row["itemises"] is None and not wrong:
-            group = card.unitemised(criterion, layer)[0]
+        if card.unitemised_groups(criterion, layer) and row["itemises"] is None and not wrong:
+            group = card.unitemised_groups(criterion, layer)[0]
             says = both(
                 f"{group} có điểm chưa chia theo tiêu chí: ghi yes nếu thay đổi này đã nằm trong "
                 "điểm đó, no nếu là thay đổi mới",

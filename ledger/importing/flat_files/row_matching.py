@@ -9,7 +9,7 @@ from ledger.importing.flat_files.tables import ADJUSTMENTS, REPRIMANDS, WITHDRAW
 from ledger.importing.matching import UNSTATED, ValueMismatch, compare, goes_by_file, pair
 from ledger.kernel.bilingual import both
 from ledger.tables.answers import Answers
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import FileTable
 from ledger.tables.table import TableReading
 
@@ -99,7 +99,7 @@ class RowMatching:
         column = {"day": row.day_column, "role": "by"}.get(labels[0], labels[0])
         position, old_text = (
             wrong.event.position,
-            shown(str(wrong[labels[0]] or wrong[column] or "")),
+            printable_excerpt(str(wrong[labels[0]] or wrong[column] or "")),
         )
         vietnamese = f"sự kiện số {position} ghi «{old_text}»"
         english = f"Event {position} has «{old_text}»."
@@ -166,7 +166,9 @@ def _no_row(
     table: FileTable, facts: Sequence[RecordedFact], *, is_voided: bool = False
 ) -> FileFault:
     """Return the message that some facts of an earlier load have no row any more."""
-    labels = [f"{f.event.position} ({f['unit']}, {shown(f['document'] or '')})" for f in facts]
+    labels = [
+        f"{f.event.position} ({f['unit']}, {printable_excerpt(f['document'] or '')})" for f in facts
+    ]
     events = ", ".join(labels[:_MOST_NAMED]) + ", …" * bool(labels[_MOST_NAMED:])
     says = both(
         f"{len(facts)} việc đã nạp không còn dòng nào{', nên đã bỏ' * is_voided}: "

@@ -18,13 +18,13 @@ from ledger.importing.season_files.plan import Plan
 from ledger.journal.journal import Decided
 from ledger.journal.regulations import Adoptable
 from ledger.kernel.actors import CITY
-from ledger.kernel.bilingual import both, english_of, extended
+from ledger.kernel.bilingual import both, english_of, extend_message
 from ledger.kernel.events import AnyRecorded, Event, State, named_at, standing
 from ledger.kernel.refusals import Refused
 from ledger.projections.directory import Membership
 from ledger.rulebook.notation import is_rule, notation
 from ledger.rulebook.regulation import Regulation, regulation
-from ledger.tables.faults import FileFault, remark_on, shown
+from ledger.tables.faults import FileFault, printable_excerpt, remark_on
 from ledger.tables.file_table import FileRow, FileTable
 
 CODED = {"unit": "đơn vị", "body": "cơ quan", "council": "Hội đồng", "cluster": "cụm, khối"}
@@ -112,23 +112,23 @@ class Check:
         return code
 
     @property
-    def adopted(self) -> Regulation | None:
+    def adopted_regulation(self) -> Regulation | None:
         """Return the season's regulation; None if the files name no existing one."""
         return self.known.adoptable.rules if self.known.adoptable else None
 
     @property
     def regulation(self) -> Regulation:
         """Return the season's regulation, or the default one as a placeholder."""
-        return self.adopted or regulation()
+        return self.adopted_regulation or regulation()
 
     @property
     def sums(self) -> Regulation | None:
         """Return the sums that tables of criteria must have; None if unknown."""
-        return None if "bonus_inside" in self.files.season.broken else self.adopted
+        return None if "bonus_inside" in self.files.season.broken else self.adopted_regulation
 
     # The current state of the ledger
 
-    def held[S: State](self, kind: type[S], stream: str) -> S:
+    def stored_state[S: State](self, kind: type[S], stream: str) -> S:
         """Return a stream's current state, without what is planned."""
         return kind.folded(stream, self.plan.histories.get(stream, ()))
 
@@ -199,7 +199,7 @@ class Check:
         text = None if content is None else str(content)
         self.faults.append(FileFault(SEASON, season.lines.get(key, 0), key, says, text, accepts))
 
-    def waits(self, file: str, says: str, line: int = 0, column: str = "") -> None:
+    def note_unchecked(self, file: str, says: str, line: int = 0, column: str = "") -> None:
         """Record once what could not be checked, and why."""
         subject = english_of(says) or "what depends on this"
         english = f"Not checked until the errors are corrected: {subject}."
@@ -242,9 +242,10 @@ def mismatch_message(ledger_value: object, recorded: AnyRecorded | None, remedy:
         else str(ledger_value)
     )
     event = f" (event {recorded.position})" if recorded else ""
-    english = f"This differs from the ledger, which has «{shown(held_text)}»{event}."
-    return extended(
-        both(f"khác với sổ cái: {source} ghi «{shown(held_text)}»; ", english), after=remedy
+    english = f"This differs from the ledger, which has «{printable_excerpt(held_text)}»{event}."
+    return extend_message(
+        both(f"khác với sổ cái: {source} ghi «{printable_excerpt(held_text)}»; ", english),
+        after=remedy,
     )
 
 
@@ -306,7 +307,7 @@ def in_brackets(clause: str | None, rules: Regulation) -> str:
     return both(f" ({citation})", f"(clause {local_clause})")
 
 
-def some(codes: AbstractSet[Any], most: int = 12) -> str:
+def example_codes(codes: AbstractSet[Any], most: int = 12) -> str:
     """Return the first of some codes as examples of accepted values."""
     sorted_codes = sorted(c for c in codes if c is not None)
     return ", ".join(sorted_codes[:most]) + (", …" if len(sorted_codes) > most else "")

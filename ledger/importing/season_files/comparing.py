@@ -13,7 +13,7 @@ from ledger.questions.scoring.scorecard import ScorecardTold, scorecard
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import words
-from ledger.tables.faults import shown
+from ledger.tables.faults import printable_excerpt
 from ledger.tables.files.opening import open_sheets
 from ledger.tables.files.sheets import Sheets
 from ledger.tables.paper_head import other_year, years_in
@@ -154,7 +154,7 @@ def _other_years(sheets: Sheets, years: Sequence[int]) -> Iterator[str]:
         for row in sheet.rows:
             for cell in row.cells or ():
                 if other := other_year(years_in(words(cell)), years):
-                    says = f"«{shown(words(cell))}» ghi năm {other}; {LOOK_AGAIN}"
+                    says = f"«{printable_excerpt(words(cell))}» ghi năm {other}; {LOOK_AGAIN}"
                     yield on_line(sheet.name, row.number, says)
 
 

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from datetime import date
 from functools import partial
 
-from ledger.acts.scoring.recomputing import Compared, compared, decision
+from ledger.acts.scoring.recomputing import Compared, comparison_of, decision
 from ledger.aggregates.cluster import Cluster, MemberAdmitted
 from ledger.aggregates.scorecard import Scorecard
 from ledger.importing.season_files.check import Check
@@ -26,7 +26,7 @@ def compared_in(check: Check, criteria: str) -> Compared:
         for unit in dict.fromkeys(b.what for b in cluster.members)
     ]
     cards = [check.plan.state(Scorecard, stream) for stream in streams]
-    return compared(criteria, cards, cluster, check.days[1])
+    return comparison_of(criteria, cards, cluster, check.days[1])
 
 
 def recompute(check: Check, criteria: str, unit: str, on: date) -> None:

@@ -9,13 +9,13 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.criteria.criteria import cannot_reward
-from ledger.importing.season_files.check import At, Check, in_brackets, some
+from ledger.importing.season_files.check import At, Check, example_codes, in_brackets
 from ledger.importing.season_files.files import SCORERS
 from ledger.importing.season_files.groups import Group, check_groups, group_of, stream_of, tables_of
 from ledger.importing.season_files.issues import bonus_inside, issue
 from ledger.importing.season_files.members import cluster_stands
 from ledger.importing.season_files.rules import of_type
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.rulebook.formulas import SCALE, rule_problems
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import CriterionRow, scale_problems
@@ -50,7 +50,7 @@ def check_criteria(check: Check) -> dict[Group, Tabled]:
         if not is_complete:
             says = f"tiêu chí của {group[0]}, nhóm {group[1]} có cộng đúng thang điểm hay không"
             says = both(f"{says}, vì còn dòng chưa đọc được", f"the sums of cluster {group[0]}")
-            check.waits(check.files.criteria.file, says)
+            check.note_unchecked(check.files.criteria.file, says)
         elif not _adds_up(check, rows):
             sound = False
         can_issue = sound and is_complete and cluster_stands(check, group[0])
@@ -108,7 +108,7 @@ def _rule_problems(row: FileRow, clause: str = "") -> Iterator[str]:
         return
     if row["max"] is not None:
         for says in rule_problems(row["code"], row["type"], row["max"], rule):
-            yield extended(says, after=clause)
+            yield extend_message(says, after=clause)
 
 
 def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
@@ -122,23 +122,23 @@ def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
     last = {row["code"]: row for row in rows}
     for problem in scale_problems(tree, check.sums, bonus_inside=bonus_inside(check)):
         row = last[problem.code] if problem.code else rows[0]
-        says = extended(problem.says, after=in_brackets(problem.clause, check.regulation))
+        says = extend_message(problem.says, after=in_brackets(problem.clause, check.regulation))
         if problem.code is None:
             cluster, group = group_of(row)
             prefix = f"Cluster {cluster}" + (f", group {group}:" if row["group"] else ":")
-            says = extended(
+            says = extend_message(
                 says, before=both("", prefix), after=f": tiêu chí của {cluster}, nhóm {group}"
             )
             check.fault(At(table, row), says)
         else:
             if problem.kind == "duplicate":
-                says = extended(says, after=dropped_zero(problem.code))
+                says = extend_message(says, after=dropped_zero(problem.code))
             check.fault(At(table, row, problem.field), says)
     return len(check.faults) == before
 
 
 def _scorers(check: Check) -> str:
-    return some({*SCORERS, *check.known.bodies})
+    return example_codes({*SCORERS, *check.known.bodies})
 
 
 def _leaves(rows: Sequence[FileRow]) -> dict[str, Leaf | None]:

@@ -29,13 +29,13 @@ from ledger.importing.season_files.issued_criteria import (
     ReadCriterion,
     as_issued,
     criteria_rows,
-    lack_said,
+    describe_lacking,
     lacking,
     read_criteria,
 )
 from ledger.importing.season_files.rules import of_type
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, english_of, extended
+from ledger.kernel.bilingual import both, english_of, extend_message
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.system_errors import why
@@ -74,7 +74,7 @@ from ledger.tables.files.sheets import Cell, Sheet, Sheets
 from ledger.tables.headings import find_header, is_figure
 from ledger.tables.left_out import ask_to_waive, holds_table
 from ledger.tables.named_codes import accepting_names
-from ledger.tables.overruling import overruled
+from ledger.tables.overruling import apply_rulings
 from ledger.tables.scores.issued import Issued
 from ledger.tables.scores.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.scores.score_forms import find_self_scores
@@ -386,13 +386,13 @@ def stray_file(name: str, path: Path) -> StrayFile:
     suffix, is_nested = path.suffix.lower(), "/" in name
     if suffix not in TABLE_SUFFIXES and (suffix or is_nested):
         return StrayFile(None, (), is_table=False)
-    if isinstance(sheets := opened(name, path)[1], FileFault):
+    if isinstance(sheets := open_file_sheets(name, path)[1], FileFault):
         return StrayFile(None, (), suffix not in {".txt", ""} and path.stat().st_size > 0)
     tables = [] if is_nested and suffix == ".txt" else [*filter(holds_table, sheets.sheets)]
     return StrayFile(sheets, tables, bool(tables))
 
 
-def opened(name: str, path: Path) -> tuple[str, Sheets | FileFault]:
+def open_file_sheets(name: str, path: Path) -> tuple[str, Sheets | FileFault]:
     """Return a file's name with its sheets, or with the reason why they cannot be had."""
     _, raw = read_file(path)
     try:
@@ -403,7 +403,7 @@ def opened(name: str, path: Path) -> tuple[str, Sheets | FileFault]:
 
 def sheets_in(file: str, raw: bytes | Sheets, answers: Answers) -> Sheets:
     """Return the sheets of a source. UnreadableFile: nothing in it can be read."""
-    return overruled(raw if isinstance(raw, Sheets) else open_sheets(file, raw), answers)
+    return apply_rulings(raw if isinstance(raw, Sheets) else open_sheets(file, raw), answers)
 
 
 def _find_by_content(
@@ -449,7 +449,7 @@ def _find_by_content(
                 FileFault(kind, 0, "", says, accepts=both("một tệp", "one file")),
             )
         elif left_out:
-            says = extended(MISSING, after=f" ({'; '.join(left_out)})")
+            says = extend_message(MISSING, after=f" ({'; '.join(left_out)})")
             contents[position] = kind, FileFault(kind, 0, "", says)
     return tuple(left_out)
 
@@ -578,7 +578,7 @@ def _issued_table(table: TableReading, clusters: Mapping[str, str], scale: objec
         for column, (heading, default) in DEFAULTS.items():
             if codes := lacking(criteria, column):
                 way_out = f"muốn khác thì ghi ở cột «{heading.capitalize()}»"
-                says = f"{lack_said(codes, column)}, nên tạm lấy: {default}; {way_out}"
+                says = f"{describe_lacking(codes, column)}, nên tạm lấy: {default}; {way_out}"
                 english = (
                     f"{len(codes)} criteria have no «{column}»; {english_of(default)} is assumed."
                 )

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.importing.season_files.check import At, Check, some
+from ledger.importing.season_files.check import At, Check, example_codes
 from ledger.importing.season_files.files import WHOLE_CLUSTER
 from ledger.importing.season_files.members import in_file
 from ledger.kernel.bilingual import both
@@ -57,7 +57,7 @@ def tables_of(check: Check) -> Tables:
     for stream in check.plan.histories:
         kind, *path = stream.split("/")
         if kind == "criteria" and path[1] in codes:
-            criteria_set = check.held(CriteriaSet, stream)
+            criteria_set = check.stored_state(CriteriaSet, stream)
             if criteria_set.latest:
                 tables.held[path[1], path[2]] = criteria_set
     return tables
@@ -80,7 +80,7 @@ def check_groups(check: Check, tables: Tables) -> None:
             )
         else:
             says = both("chưa có tiêu chí cho nhóm này", "There are no criteria for this group.")
-        check.fault(At(units, row, "group"), says, some(groups))
+        check.fault(At(units, row, "group"), says, example_codes(groups))
 
 
 def _one_group_each(check: Check) -> None:

@@ -29,7 +29,7 @@ from ledger.tables.candidates import (
     with_named_column,
 )
 from ledger.tables.cells import a_choice, a_code, a_criterion, a_text, bare_maximum, points, words
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import Column
 from ledger.tables.files.sheets import Cell
 from ledger.tables.grids import IGNORED
@@ -291,7 +291,8 @@ def _to_the_end(lines: list[tuple[RowReading, RowNumber]]) -> list[tuple[RowRead
         return lines
     row = lines[end][0]
     question = (
-        f"Từ dòng {row.number} «{shown(row.text('code'))}» trở xuống có còn là tiêu chí không?"
+        f"Từ dòng {row.number} «{printable_excerpt(row.text('code'))}» "
+        "trở xuống có còn là tiêu chí không?"
     )
     candidates = {NO: "không, bảng đã hết", YES: "vẫn là tiêu chí"}
     fault = _row_fault(row, "có thể không thuộc bảng tiêu chí")._replace(found=row.text("code"))
@@ -376,7 +377,10 @@ def _ask_about_deductions(
             criterion.parent or code in groups or criterion.row.text("type")
         )
         if is_open and _TAKES_OFF.search(criterion.name):
-            asks = f"Mục {code} «{shown(criterion.name)}» là điểm trừ hay tiêu chí được điểm?"
+            asks = (
+                f"Mục {code} «{printable_excerpt(criterion.name)}» "
+                "là điểm trừ hay tiêu chí được điểm?"
+            )
             candidates = {
                 "tru": f"điểm trừ, nhiều nhất {criterion.max}",
                 "diem": "tiêu chí được điểm",
@@ -403,7 +407,10 @@ def _with_groups(table: TableReading, rows: dict[str, ReadCriterion]) -> dict[st
             advice = (
                 f"nếu có giới hạn thì {LOOK_AGAIN}" if criterion.type == "penalty" else LOOK_AGAIN
             )
-            remark(table, f"mục {code} «{shown(criterion.name)}» không ghi điểm tối đa, {advice}")
+            remark(
+                table,
+                f"mục {code} «{printable_excerpt(criterion.name)}» không ghi điểm tối đa, {advice}",
+            )
         rows[code] = criterion._replace(max=most)
         below.setdefault(criterion.parent, []).append(rows[code])
     groups = {criterion.parent for criterion in rows.values()}
@@ -423,7 +430,7 @@ def lacking(rows: Mapping[str, ReadCriterion], column: str) -> list[str]:
     return codes
 
 
-def lack_said(codes: Sequence[str], column: str) -> str:
+def describe_lacking(codes: Sequence[str], column: str) -> str:
     """Return, in Vietnamese, the message that a file lacks a column for these criteria."""
     examples = ", ".join(codes[:_NAMED]) + ("…" if len(codes) > _NAMED else "")
     return f"tệp không ghi {DEFAULTS[column][0]} của {len(codes)} tiêu chí ({examples})"
@@ -472,7 +479,7 @@ def _read_criterion(
     row.is_usable()  # adds the errors; the row keeps its place in the tree
     max_text = row.text("max").strip("-–—")
     most = row.value("max") if max_text else None
-    cap = row.value("cap") if row.said("cap") or is_figure(row.text("cap")) else None
+    cap = row.value("cap") if row.text_unless_none("cap") or is_figure(row.text("cap")) else None
     if not max_text and (match := _MAXIMUM_IN_NAME.search(name)):
         most, name = figure(match[1], row.table.answers.decimal), name[: match.start()] or name
     kind = _kind_in_name(name)
@@ -498,7 +505,7 @@ def _kind_below(part: ReadCriterion, row: RowReading, name: str) -> str:
     sign = row.text("max")[:1]
     if not _BOTH.search(plain(part.name)) or row.text("type") or sign in {*"-−–"}:
         return part.type
-    asks = f"Dòng {row.number} «{shown(name)}» là điểm thưởng hay điểm trừ?"
+    asks = f"Dòng {row.number} «{printable_excerpt(name)}» là điểm thưởng hay điểm trừ?"
     fault, candidates = (
         _row_fault(row, "chưa rõ cộng hay trừ"),
         {"thuong": "điểm thưởng", "tru": "điểm trừ"},
@@ -563,9 +570,8 @@ def _check_sums(
             equations.append(likelier(readings, equations))
     if scale:
         agreeing = [term(row) for row, _ in totals if term(row).value in table_sums[:2]]
-        suspects = (
-            [] if scale in table_sums[:2] else agreeing[:1]
-        )  # the whole table is of another scale
+        # The whole table is of another scale.
+        suspects = [] if scale in table_sums[:2] else agreeing[:1]
         readings = [
             Equation(
                 suspects or terms,

@@ -24,12 +24,12 @@ from ledger.importing.season_files.check import (
     Check,
     by_act,
     by_declaring,
+    example_codes,
     in_brackets,
-    some,
 )
 from ledger.importing.season_files.files import criterion_of
 from ledger.importing.season_files.groups import Group, Tables, group_of, stream_of
-from ledger.kernel.bilingual import both, english_of, extended
+from ledger.kernel.bilingual import both, english_of, extend_message
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet_day
@@ -38,7 +38,7 @@ from ledger.tables.faults import Detail
 from ledger.tables.file_table import FileRow
 from ledger.tables.scores.printed_sums import LOOK_AGAIN
 
-_AGAIN = extended(
+_AGAIN = extend_message(
     by_act("criteria.issue", ", cụm, khối trưởng ban hành lần sau, có lý do"), after=IF_MISTYPED
 )
 
@@ -126,7 +126,7 @@ def _has_units(check: Check, tables: Tables, row: FileRow, draft: CriteriaDraft)
         check.fault(At(check.files.criteria, row, "group"), says)
     else:
         says = f"nhóm {group} của {cluster} có đơn vị nào hay không, vì còn dòng có lỗi"
-        check.waits(units.file, says)
+        check.note_unchecked(units.file, says)
     return False
 
 
@@ -170,7 +170,7 @@ def _no_head(check: Check, cell: At) -> None:
     may_lead = not files.leaders.readable or any(r["role"] in {None, "HEAD"} for r in rows)
     if may_lead and check.faulty(files.clusters, files.units, files.leaders):
         says = f"đơn vị nào là cụm, khối trưởng của {cluster} ban hành tiêu chí"
-        check.waits(
+        check.note_unchecked(
             files.criteria.file,
             both(
                 f"{says}, vì còn lỗi về thành viên, nhiệm kỳ",
@@ -183,7 +183,8 @@ def _no_head(check: Check, cell: At) -> None:
         "This cluster has no HEAD in leaders.csv, who would issue its criteria.",
     )
     check.fault(
-        cell, extended(says, after=in_brackets(clause_about("criteria.scale"), check.regulation))
+        cell,
+        extend_message(says, after=in_brackets(clause_about("criteria.scale"), check.regulation)),
     )
 
 
@@ -376,7 +377,7 @@ def _reissue_for_joiners(
         bonus_inside=latest.bonus_inside,
         not_applicable=latest.not_applicable,
     )
-    reason = f"{some(set(joining))} vào nhóm {name}"
+    reason = f"{example_codes(set(joining))} vào nhóm {name}"
     if not check.put(
         cell,
         CriteriaSet,

@@ -37,7 +37,7 @@ def check_leaders(check: Check, doubtful: set[str]) -> None:
             continue
         if row["unit"] in doubtful or not cluster_stands(check, row["cluster"]):
             membership = f"{row['unit']} có là thành viên của {row['cluster']}"
-            check.waits(
+            check.note_unchecked(
                 table.file,
                 both(
                     f"{membership} khi được phân công hay không",
@@ -87,7 +87,7 @@ def _is_recorded(check: Check, row: FileRow) -> bool:
     If an act ended the term early after the files were written, that is no error.
     """
     table, days, role = check.files.leaders, Days.of(row), row["role"]
-    terms = check.held(Cluster, Cluster.stream_id(row["cluster"])).leadership.terms
+    terms = check.stored_state(Cluster, Cluster.stream_id(row["cluster"])).leadership.terms
     of_role = [t for t in terms if (t.what.role, t.what.season) == (role, check.season)]
     of_unit = [t for t in of_role if t.what.unit == row["unit"]]
     same_start = [t for t in of_unit if t.from_day == days.first]

@@ -8,7 +8,7 @@ from ledger.kernel.values import viet
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.cells import PointsOutOf
 from ledger.tables.file_table import FileRow
-from ledger.tables.scores.meant_points import meant
+from ledger.tables.scores.meant_points import interpret_points
 
 
 def as_meant(
@@ -24,7 +24,7 @@ def _as_meant(check: Check, row: FileRow, leaf: Leaf | None) -> FileRow:
         return _with_points(row, raw_points.points) if isinstance(raw_points, PointsOutOf) else row
     if not row.reads("points"):
         return row
-    points, remark, fault = meant(raw_points, leaf)
+    points, remark, fault = interpret_points(raw_points, leaf)
     if fault and isinstance(raw_points, PointsOutOf):
         text = f"{viet(raw_points.points)}/{viet(raw_points.most)}"
         cell = At(check.files.self_scores, row, "points")

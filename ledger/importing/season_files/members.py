@@ -28,10 +28,10 @@ from ledger.importing.season_files.check import (
     by_act,
     by_declaring,
     by_renaming,
+    example_codes,
     in_brackets,
-    some,
 )
-from ledger.kernel.bilingual import both, extended, joined
+from ledger.kernel.bilingual import both, extend_message, join_messages
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
@@ -138,7 +138,7 @@ def check_clusters(check: Check) -> None:
                 At(table, row, "criteria_on"),
                 both("nằm ngoài năm thi đua", "This is outside the season."),
             )
-        if check.held(Cluster, Cluster.stream_id(code)).from_day is None:
+        if check.stored_state(Cluster, Cluster.stream_id(code)).from_day is None:
             _establish(check, row)
         else:
             _check_same_cluster(check, row)
@@ -207,7 +207,7 @@ def cluster_stands(check: Check, code: str) -> bool:
 def _check_same_cluster(check: Check, row: FileRow) -> None:
     """Add errors where the files' cluster differs from the ledger's with the same code."""
     table, stream = check.files.clusters, Cluster.stream_id(row["cluster"])
-    cluster = check.held(Cluster, stream)
+    cluster = check.stored_state(Cluster, stream)
     if later_year(check, cluster.from_day):
         _establish_earlier(check, row)
         return
@@ -319,11 +319,11 @@ def in_file(check: Check, cell: At, other: FileTable, codes: AbstractSet[object]
         check.fault(
             cell,
             both(f"không có trong {other.file}", f"{other.file} has no such {cell.column}."),
-            some(codes),
+            example_codes(codes),
         )
     else:
         says = f"các mã ở cột {cell.column} có trong {other.file} hay không"
-        check.waits(
+        check.note_unchecked(
             cell.table.file,
             both(
                 f"{says}, vì {other.file} còn phần chưa đọc được",
@@ -374,7 +374,7 @@ def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
                 "A cluster has this code; a code is used only once.",
             ),
         )
-    state = check.held(Unit, Unit.stream_id(code))
+    state = check.stored_state(Unit, Unit.stream_id(code))
     from_day = min((row["from"] for row in rows if row["from"]), default=None)
     name = next((row["name"] for row in rows if row["name"]), STAND_IN)
     if from_day and later_year(check, state.from_day):
@@ -423,7 +423,7 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
             f"{unit} thuộc cụm, khối nào vào ngày nào, vì dòng {row.line} còn ô chưa đọc được",
             f"the membership of {unit} in row {row.line}",
         )
-        check.waits(table.file, says)
+        check.note_unchecked(table.file, says)
         return False
     days = Days.of(row)
     stream = Cluster.stream_id(row["cluster"])
@@ -433,21 +433,21 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
                 f"trùng thời gian với dòng {other.line} ({other['cluster']}); {ELSEWHERE}",
                 f"These days overlap row {other.line}; a unit is in one cluster at a time.",
             )
-            says = extended(says, after=in_brackets(_MEMBERS, check.regulation))
+            says = extend_message(says, after=in_brackets(_MEMBERS, check.regulation))
             check.fault(At(table, row, "from"), says)
             return False
     memberships = check.known.memberships.get(unit, ())
     if later := [m.from_day for m in memberships if later_year(check, m.from_day)]:
         eve = min(later) - ONE_DAY  # this is before the memberships from a later year's files
         days = days._replace(last=min(days.last or eve, eve))
-    terms = [b for b in check.held(Cluster, stream).members if b.what == unit]
+    terms = [b for b in check.stored_state(Cluster, stream).members if b.what == unit]
     same_start = [b for b in terms if b.from_day == days.first]
     if matches := same_start or [b for b in terms if b.overlaps(days.first, days.last)]:
         return _same_membership(check, row, days.last, matches[-1])
     if not meets_season(check, table, row) or not _check_unit_exists(check, row):
         return False
     joining = check.plan.state(Unit, Unit.stream_id(unit))
-    others = [check.held(Cluster, Cluster.stream_id(m.cluster)) for m in memberships]
+    others = [check.stored_state(Cluster, Cluster.stream_id(m.cluster)) for m in memberships]
     if joining.from_day is None or not cluster_stands(check, row["cluster"]):
         return False
     clusters = check.files.clusters.rows_by("cluster")
@@ -466,7 +466,7 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
 def _check_unit_exists(check: Check, row: FileRow) -> bool:
     """Return whether the unit exists on the first day of its membership; add an error if not."""
     table, stream = check.files.units, Unit.stream_id(row["unit"])
-    unit = check.held(Unit, stream)
+    unit = check.stored_state(Unit, stream)
     exists = unit.exists(row["from"]) or check.plan.state(Unit, stream).exists(row["from"])
     if unit.from_day is None or exists:
         return True
@@ -501,7 +501,7 @@ def _same_membership(check: Check, row: FileRow, last: date | None, term: Bindin
             f"In the ledger, {unit} has been a member since {term.from_day}.",
         )
         if term.from_day >= check.days[0]:
-            says = joined("", [says, both("; ", " "), by_declaring(joining)])
+            says = join_messages("", [says, both("; ", " "), by_declaring(joining)])
         check.fault(At(table, row, "from"), says)
     if last not in {first, term.to_day, _last_unbroken_day(check, stream, term)}:
         if term.to_day is None:
@@ -522,7 +522,7 @@ def _same_membership(check: Check, row: FileRow, last: date | None, term: Bindin
 
 def _last_unbroken_day(check: Check, stream: str, term: Binding[str]) -> date | None:
     """Return the last day of a membership and of those that follow it without a gap."""
-    members = [b for b in check.held(Cluster, stream).members if b.what == term.what]
+    members = [b for b in check.stored_state(Cluster, stream).members if b.what == term.what]
     last = term.to_day
     while last and (after := next((b for b in members if b.from_day == last + ONE_DAY), None)):
         last = after.to_day

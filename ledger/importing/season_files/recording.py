@@ -50,8 +50,8 @@ from ledger.importing.season_files.seasons import check_season
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import CITY, Actor
-from ledger.kernel.bilingual import both, english_of, joined
-from ledger.kernel.chosen_language import marked
+from ledger.kernel.bilingual import both, english_of, join_messages
+from ledger.kernel.chosen_language import mark_untranslated
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import viet
@@ -136,7 +136,9 @@ class Loaded(NamedTuple):
             for name, total in self.totals
         )
         remarks = sorted(self.remarks, key=is_doubt, reverse=True)
-        return joined("\n", map(marked, (self._summary(), *totals, *self.notices, *remarks)))
+        return join_messages(
+            "\n", map(mark_untranslated, (self._summary(), *totals, *self.notices, *remarks))
+        )
 
     def _summary(self) -> str:
         if not self.events:
@@ -199,9 +201,8 @@ def season_load(
             return Loaded(season, first.events, again=True, remarks=files.left_out)
         mandate = replace(mandate, command=load_key(first.events[0].position, digest[:32]))
     council = toml["council"]
-    if council and ledger.journal.history(
-        Council.stream_id(council)
-    ):  # otherwise the files have errors
+    # Otherwise the files have errors.
+    if council and ledger.journal.history(Council.stream_id(council)):
         scope = Scope(season=season, council=council)
         row = SEASON_LOAD
         require(ledger, row.says, row.clause, row.may, by, day, scope)
@@ -290,7 +291,7 @@ def _plan_load(
     FaultyFiles: there are errors. The content of the files is no longer needed afterwards, and may
     take much memory.
     """
-    check = checked(ledger, files, on, correcting)
+    check = check_season_files(ledger, files, on, correcting)
     if faults := (*files.faults, *check.faults):
         raise FaultyFiles(_in_order(faults), _in_order(check.unjudged))
     relies_on = {**cards_compared(check), **_relied_on(check.plan)}
@@ -312,7 +313,9 @@ def _totals(check: Check) -> Totals:
     return tuple((units[card.code(2)][-1]["name"], card.sum(Layer.SELF)[0]) for card in cards)
 
 
-def checked(ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None = None) -> Check:
+def check_season_files(
+    ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None = None
+) -> Check:
     """Return the files, checked by themselves and against the ledger, with the planned events."""
     season = files.season["id"]
     units = sorted({row["unit"] for row in files.units.rows if row["unit"]})

@@ -21,7 +21,7 @@ from ledger.rulebook.formulas import (
 )
 from ledger.rulebook.notation import BOUNDS, FORMULAS, LOWER, SURPLUS
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.cells import BadCell, a_code, measured, points, words
+from ledger.tables.cells import BadCell, a_code, a_measurement, points, words
 from ledger.tables.files.sheets import Cell
 
 ACCEPTED = (
@@ -67,11 +67,13 @@ def _quantitative(formula: str) -> Callable[[Sequence[str]], Rule]:
             {
                 "kind": "quantitative",
                 "formula": formula,
-                "target": measured(common[0]) if common else None,
+                "target": a_measurement(common[0]) if common else None,
                 "lower_is_better": True if lower else None,
                 "surplus_percent": int(percent) if surplus else None,
                 "targets": [
-                    UnitTarget(unit=a_code(unit), target=None if text == "-" else measured(text))
+                    UnitTarget(
+                        unit=a_code(unit), target=None if text == "-" else a_measurement(text)
+                    )
                     for unit, text in unit_targets
                 ],
             }
@@ -86,7 +88,9 @@ def _lookup(parts: Sequence[str]) -> Rule:
 
 
 def _read_bands(parts: Sequence[str]) -> Rule:
-    bands = [Band(at_least=measured(least), points=points(p)) for least, p in map(_pair, parts)]
+    bands = [
+        Band(at_least=a_measurement(least), points=points(p)) for least, p in map(_pair, parts)
+    ]
     return Graded(kind="graded", bands=tuple(bands))
 
 

@@ -36,8 +36,8 @@ from ledger.importing.season_files.check import (
     Check,
     by_act,
     by_declaring,
+    example_codes,
     in_brackets,
-    some,
     with_clause,
 )
 from ledger.importing.season_files.computing import compared_in, recompute, recompute_joined
@@ -48,7 +48,7 @@ from ledger.importing.season_files.line_points import as_meant
 from ledger.importing.season_files.members import cluster_stands, in_file
 from ledger.importing.season_files.rules import is_measure
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, english_of, extended
+from ledger.kernel.bilingual import both, english_of, extend_message
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
@@ -90,7 +90,7 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
         rows = of_unit[unit] = as_meant(check, rows, leaves)  # noqa: PLW2901 — read in full now
         if home is None:
             subject = f"{unit} được chấm theo bảng tiêu chí nào"
-            check.waits(
+            check.note_unchecked(
                 table.file,
                 both(f"{subject}, vì dòng của đơn vị này còn lỗi", f"the points of {unit}"),
             )
@@ -182,12 +182,12 @@ def _ask_about_unlisted(check: Check, file_units: AbstractSet[str]) -> None:
         )
         if not _goes_by_file(check, fault := FileFault(table.file, 0, "", says)):
             continue
-        if _try_to_void(check, check.held(Scorecard, event.stream)):
+        if _try_to_void(check, check.stored_state(Scorecard, event.stream)):
             outcome = both(f", nên đã bỏ khỏi sổ; {LOOK_AGAIN}", "It is voided.")
-            check.remark(table.file, extended(says, after=outcome))
+            check.remark(table.file, extend_message(says, after=outcome))
         else:
-            remedy = extended(by_declaring(event), before=both("; ", ""))
-            check.faults.append(fault._replace(says=extended(says, after=remedy)))
+            remedy = extend_message(by_declaring(event), before=both("; ", ""))
+            check.faults.append(fault._replace(says=extend_message(says, after=remedy)))
 
 
 def _first_load(check: Check, submission: AnyRecorded) -> object:
@@ -205,13 +205,13 @@ def _no_table(check: Check, cell: At, home: Group, tables: Mapping[Group, Tabled
             f"điểm của {cell.row['unit']}, vì chưa rõ đơn vị được chấm theo bảng tiêu chí nào",
             f"the points of {cell.row['unit']}",
         )
-        check.waits(cell.table.file, says)
+        check.note_unchecked(cell.table.file, says)
     else:
         says = both(
             f"không có tiêu chí của {cluster}, nhóm {group} trong criteria.csv",
             f"criteria.csv has no criteria for this unit's cluster {cluster}, or for its group.",
         )
-        check.fault(cell, says, some(others) or None)
+        check.fault(cell, says, example_codes(others) or None)
 
 
 def _sent_on(check: Check, rows: Sequence[FileRow]) -> date:
@@ -274,7 +274,7 @@ def _check_card(
                 f"đơn vị {unit} đã chấm tiêu chí này ở dòng {first.line}",
                 f"{unit} has this criterion already in row {first.line}.",
             )
-            check.fault(At(table, row, "code"), extended(says, after=dropped_zero(code)))
+            check.fault(At(table, row, "code"), extend_message(says, after=dropped_zero(code)))
         else:
             _check_line(check, row, leaves, criteria)
     is_complete = table.knows_all("unit") and all(row["code"] is not None for row in rows)
@@ -290,7 +290,7 @@ def _send(
     check: Check, unit: str, rows: Sequence[FileRow], on: date, group_table: Tabled, *, sound: bool
 ) -> None:
     """Compare a unit's rows with its scorecard; plan them, or a correction, if they are `sound`."""
-    card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
+    card = check.stored_state(Scorecard, Scorecard.stream_id(check.season, unit))
     stated_day = _stated_day(check, rows)
     submission = _valid_submission(check, unit)
     assumptions = None if stated_day else DAY_ASSUMED
@@ -332,13 +332,13 @@ def _check_line(
             "các mã tiêu chí có trong bảng tiêu chí hay không, vì bảng còn dòng chưa đọc được",
             "whether the criteria exist",
         )
-        check.waits(table.file, says)
+        check.note_unchecked(table.file, says)
     elif code not in leaves:
         says = both(
             "không phải là tiêu chí chấm điểm của đơn vị này",
             "This unit is not scored on such a criterion.",
         )
-        check.fault(At(table, row, "code"), says, some(set(leaves)))
+        check.fault(At(table, row, "code"), says, example_codes(set(leaves)))
     elif (leaf := leaves[code]) is not None and leaf.rule is not None:
         _check_result(check, row, leaf)
     elif leaf is not None:
@@ -363,7 +363,7 @@ def _check_result(check: Check, row: FileRow, leaf: Leaf) -> None:
         return
     points = None if leaf.compares else row["points"]
     try:
-        leaf.settled(row["code"], points, Measured(row["unit"], row["measured"]))
+        leaf.resolve_points(row["code"], points, Measured(row["unit"], row["measured"]))
     except Refused as refused:
         column = "points" if refused.field == "points" else "measured"
         check.fault(
@@ -378,14 +378,15 @@ def _missing(check: Check, cell: At, codes: Sequence[str], *, is_complete: bool)
         listing = ", ".join(codes)
         english = f"The unit {cell.row['unit']} has no row for these criteria: {listing}."
         check.fault(
-            cell, extended(both(f"đơn vị chưa chấm tiêu chí {listing}", english), after=clause)
+            cell,
+            extend_message(both(f"đơn vị chưa chấm tiêu chí {listing}", english), after=clause),
         )
     else:
         says = both(
             "các đơn vị đã chấm đủ tiêu chí hay chưa, vì còn dòng chưa đọc được",
             "whether each unit has every criterion",
         )
-        check.waits(cell.table.file, says)
+        check.note_unchecked(cell.table.file, says)
 
 
 # Sending
@@ -544,7 +545,7 @@ def _check_same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on:
     if not (card.compares or submission.facts.entered_by):
         redating = both(f"sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
         correct = both(f"; sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
-        remedy = extended(remedy, after=correct)
+        remedy = extend_message(remedy, after=correct)
     for row in rows:
         for column, ledger_value in _differing_cells(
             row, lines.get(row["code"]), submission

@@ -14,7 +14,7 @@ from ledger.importing.season_files.check import (
     with_clause,
 )
 from ledger.importing.season_files.files import SEASON
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.refusals import Refused
 
@@ -39,7 +39,7 @@ def check_season(check: Check) -> None:
     """Plan to open the season and adopt its regulation, unless the ledger has it."""
     are_known = _check_council(check), _check_regulation(check)
     _check_document_days(check)
-    state = check.held(Season, Season.stream_id(check.season))
+    state = check.stored_state(Season, Season.stream_id(check.season))
     if state.starts_on is not None:
         _check_same_season(check, state)
     elif check.files.season["starts_on"] and check.files.season["ends_on"]:
@@ -66,8 +66,8 @@ def _check_council(check: Check) -> bool:
 
 def _check_regulation(check: Check) -> bool:
     if reason := check.known.not_adoptable:
-        check.season_fault("regulation", extended(reason, before="không dùng được: "))
-    return check.adopted is not None
+        check.season_fault("regulation", extend_message(reason, before="không dùng được: "))
+    return check.adopted_regulation is not None
 
 
 def _check_document_days(check: Check) -> None:
@@ -91,7 +91,7 @@ def _note_skipped_checks(check: Check, council_known: bool, regulation_known: bo
     """Record which checks are skipped because of invalid entries."""
     season = check.files.season
     if not season.readable:
-        check.waits(SEASON, f"{_DAYS}; {_SUMS}; {_DEPENDENT_CHECKS['id']}; {_RIGHT}")
+        check.note_unchecked(SEASON, f"{_DAYS}; {_SUMS}; {_DEPENDENT_CHECKS['id']}; {_RIGHT}")
         return
     unusable = {
         *season.broken,
@@ -103,7 +103,7 @@ def _note_skipped_checks(check: Check, council_known: bool, regulation_known: bo
     for key, says in _DEPENDENT_CHECKS.items():
         if key in unusable and says not in waiting:
             waiting.add(says)
-            check.waits(SEASON, says, season.lines.get(key, 0), key)
+            check.note_unchecked(SEASON, says, season.lines.get(key, 0), key)
 
 
 def _open(check: Check, state: Season) -> None:

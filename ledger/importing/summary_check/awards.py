@@ -14,7 +14,7 @@ from ledger.importing.summary_check.findings import (
     RelationGrounds,
     exactly,
 )
-from ledger.importing.summary_check.order import by_cluster, by_sheet, grouped, named
+from ledger.importing.summary_check.order import by_cluster, by_sheet, group_rows, list_names
 from ledger.importing.summary_check.sums import scale_in
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
@@ -25,7 +25,7 @@ from ledger.rulebook.quota import Candidate, places
 from ledger.rulebook.regulation import AwardRule, ClauseText, Regulation, ScaleRule
 from ledger.tables.answers import Answers
 from ledger.tables.cells import BadCell, points
-from ledger.tables.faults import shown
+from ledger.tables.faults import printable_excerpt
 from ledger.tables.headings import plain
 from ledger.tables.proposals import award_named
 from ledger.tables.shorthand import AWARD_BEGINS, several
@@ -55,9 +55,11 @@ def typed_award(name: str, threshold: str = "", number: str = "") -> TypedAward:
     try:
         least = points(threshold, Answers(decimal=",")) if threshold.strip() else None
     except BadCell:
-        faults.append(f"mốc điểm «{shown(threshold)}» không phải là số như 90 hoặc 92,5")
+        faults.append(
+            f"mốc điểm «{printable_excerpt(threshold)}» không phải là số như 90 hoặc 92,5"
+        )
     if not re.fullmatch("[0-9]{0,4}", number := number.strip()):
-        faults.append(f"số lượng «{shown(number)}» không phải là số như 2")
+        faults.append(f"số lượng «{printable_excerpt(number)}» không phải là số như 2")
     if faults:
         raise Invalid("; ".join(faults))
     return TypedAward(" ".join(name.split()), least, int(number) if number else None)
@@ -78,15 +80,15 @@ def typed_rules(awards: Iterable[TypedAward]) -> Regulation:
 def check_awards(summary: CheckedSummary) -> None:
     """Find the awards that pass over a better unit, in its cluster or else in the whole table."""
     rows = [*summary.totals]
-    clusters = grouped(rows, by_cluster)
+    clusters = group_rows(rows, by_cluster)
     findings = [finding for group in clusters for finding in _passing_over(summary, group)]
     if summary.ranked_whole:
         overall = [
             finding
-            for group in grouped(rows, by_sheet)
+            for group in group_rows(rows, by_sheet)
             for finding in _passing_over(summary, group)
         ]
-        is_shared_out = all(any(row.said("award") for row in group) for group in clusters)
+        is_shared_out = all(any(row.text_in("award") for row in group) for group in clusters)
         if not is_shared_out or _count_faults(overall) <= _count_faults(findings):
             findings = overall
     for row, (kind, says) in dict(findings[::-1]).items():
@@ -109,7 +111,7 @@ def _count_faults(findings: Iterable[_Finding]) -> int:
 
 def _passing_over(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterator[_Finding]:
     """Yield those who hold a form or a higher one, and are not among that many best units."""
-    forms = {row: _form(row.said("award")) for row in rows if row.said("award")}
+    forms = {row: _form(row.text_in("award")) for row in rows if row.text_in("award")}
     keys = {row: str(n) for n, row in enumerate(rows)}
     totals, merits = summary.totals, summary.merits
 
@@ -122,18 +124,23 @@ def _passing_over(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterat
         others.sort(key=order)
         contest = [Candidate(keys[row], merits[row]) for row in (*holders, *others)]
         inside = {*places(contest, len(holders)).inside}
-        without_reason = [row for row in others if _NO_REASON.fullmatch(plain(row.said("reason")))]
+        without_reason = [
+            row for row in others if _NO_REASON.fullmatch(plain(row.text_in("reason")))
+        ]
         for row in (row for row in holders if keys[row] not in inside):
-            has = f"được đề nghị {row.said('award')} với {exactly(totals[row])} điểm"
+            has = f"được đề nghị {row.text_in('award')} với {exactly(totals[row])} điểm"
             better = others[: bisect_left(others, order(row), key=order)]
             if passed_over := without_reason[: bisect_left(without_reason, order(row), key=order)]:
                 lower = "chỉ được mức thấp hơn" if passed_over[0] in forms else "không được"
-                yield row, ("PASSED_OVER", f"{has}, trong khi {named(passed_over, totals)} {lower}")
+                yield (
+                    row,
+                    ("PASSED_OVER", f"{has}, trong khi {list_names(passed_over, totals)} {lower}"),
+                )
             elif better:
-                note = f"ghi chú: «{better[0].said('reason')}»"
-                yield row, ("EXPLAINED", f"{has}, thay cho {named(better, totals)}; {note}")
+                note = f"ghi chú: «{better[0].text_in('reason')}»"
+                yield row, ("EXPLAINED", f"{has}, thay cho {list_names(better, totals)}; {note}")
             elif equals := others[: bisect_right(others, order(row), key=order)]:
-                yield row, ("TIE", f"{has}, bằng điểm {named(equals)} ở suất cuối")
+                yield row, ("TIE", f"{has}, bằng điểm {list_names(equals)} ở suất cuối")
 
 
 def _form(award: str) -> int:
@@ -146,7 +153,7 @@ def check_rules(summary: CheckedSummary, rules: Regulation) -> None:
     code_of = cache(lambda text: award_named(text, awards=names))
     gaps = dict.fromkeys(_beyond_a_table(rules))
     summary.scale = _scale(summary, rules)
-    for rows in grouped(summary.totals, by_cluster):
+    for rows in group_rows(summary.totals, by_cluster):
         entrants = {
             row: Entrant(str(index), Facts("", summary.totals[row], scale=summary.scale))
             for index, row in enumerate(rows)
@@ -155,7 +162,7 @@ def check_rules(summary: CheckedSummary, rules: Regulation) -> None:
         _set_allowed(summary, entrants, placing, rules)
         proposals: dict[str | None, list[SummaryRow]] = {}
         for row in rows:
-            for text in several(row.said("award"), AWARD_BEGINS):
+            for text in several(row.text_in("award"), AWARD_BEGINS):
                 proposals.setdefault(code_of(text), []).append(row)
                 if not code_of(text):
                     says = f"chưa soát được đề nghị «{text}», vì quy định không có mức nào như vậy"
@@ -216,8 +223,8 @@ def _set_allowed(
         row, best = rows[unit], rules.grade_rank.get(verdict.highest or "", len(grades))
         top_grade = [grade.name for grade in rules.grades[best:][:1]]
         summary.allowed[row] += top_grade
-        if grades.get(plain(row.said("grade")), best) < best:
-            says = f"xếp loại «{row.said('grade')}», nhưng theo quy định "
+        if grades.get(plain(row.text_in("grade")), best) < best:
+            says = f"xếp loại «{row.text_in('grade')}», nhưng theo quy định "
             says += f"chỉ đến «{top_grade[0]}»" if top_grade else "không được xếp loại"
             summary.find("RULES", row, row.words["grade"][0], says)
     for code, slots in placing.awards.items():

@@ -10,16 +10,22 @@ from ledger.importing.summary_check.findings import (
     CheckedSummary,
     RelationGrounds,
 )
-from ledger.importing.summary_check.order import by_cluster, by_sheet, check_ranks, grouped, named
+from ledger.importing.summary_check.order import (
+    by_cluster,
+    by_sheet,
+    check_ranks,
+    group_rows,
+    list_names,
+)
 from ledger.importing.summary_check.sums import check_sums, total_of
 from ledger.importing.summary_check.versions import check_changes
-from ledger.kernel.values import counted
+from ledger.kernel.values import viet_integer
 from ledger.rulebook.regulation import Regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.faults import FaultyFiles, FileFault, shown
+from ledger.tables.faults import FaultyFiles, FileFault, printable_excerpt
 from ledger.tables.files.limits import MOST_ROWS_SHOWN, reading_in_time
 from ledger.tables.files.opening import open_sheets
-from ledger.tables.overruling import overruled
+from ledger.tables.overruling import apply_rulings
 from ledger.tables.summary.rows import NO_SUMMARY, ClusterSummary, SummaryRow, whole_summary
 from ledger.text.damage import no_value
 from ledger.text.names import bare_name, spelling
@@ -46,7 +52,7 @@ def check_files(
     for name, raw in files:
         try:
             with reading_in_time():
-                sheets = overruled(open_sheets(name, raw, most_rows=MOST_ROWS_SHOWN), answers)
+                sheets = apply_rulings(open_sheets(name, raw, most_rows=MOST_ROWS_SHOWN), answers)
                 summary = whole_summary(sheets, answers, freely=True)
         except UnreadableFile as bad:
             faults.append(FileFault(name, bad.line, "", bad.says, accepts=bad.accepts))
@@ -84,11 +90,11 @@ def check_summary(
 ) -> CheckedSummary:
     """Return what is found in one summary, in the order of its cells."""
     report, rows = CheckedSummary(file, summary, answers=answers), summary.rows
-    clusters = len(grouped(rows, by_cluster))
-    in_clusters = f" trong {counted(clusters)} cụm, khối" if clusters > 1 else ""
-    report.understood += [f"{counted(len(rows))} đơn vị{in_clusters}", *summary.remarks]
+    clusters = len(group_rows(rows, by_cluster))
+    in_clusters = f" trong {viet_integer(clusters)} cụm, khối" if clusters > 1 else ""
+    report.understood += [f"{viet_integer(len(rows))} đơn vị{in_clusters}", *summary.remarks]
     report.doubts += summary.skipped
-    for sheet_rows in grouped(rows, by_sheet):
+    for sheet_rows in group_rows(rows, by_sheet):
         check_sums(report, sheet_rows[0].table, sheet_rows)
     _check_duplicates(report)
     check_ranks(report)
@@ -97,18 +103,18 @@ def check_summary(
         if _needs_figure(row, column, is_related=(row.table, column) in used_columns):
             report.unread.append(fault)
             grounds = RelationGrounds(is_stated=bool(no_value(text := fault.found or "")))
-            says = f"{row.unit}: «{shown(text)}» {fault.says}"
+            says = f"{row.unit}: «{printable_excerpt(text)}» {fault.says}"
             asks = f"Có phải {row.table.columns.header.label(column)} chỉ được ghi số không?"
             if report.accepts(grounds, row.table, column, says, asks):
                 report.findings.append(CellFinding("UNREADABLE", row.unit, fault))
     check_awards(report)
-    if rules or any(row.said("award") for row in rows):
+    if rules or any(row.text_in("award") for row in rows):
         report.covered.update((r, total.at) for r in report.totals if (total := total_of(r)))
     if rules:
         check_rules(report, rules)
     else:
         report.unchecked.append("mốc điểm, số lượng và điều kiện khen thưởng: chưa có quy định")
-    if any(row.said("grade") for row in rows) and not (rules and rules.grades):
+    if any(row.text_in("grade") for row in rows) and not (rules and rules.grades):
         report.unchecked.append("xếp loại: chưa có quy định về các loại")
     report.unchecked += _left_out(report)
     report.understood[:] = dict.fromkeys(report.understood)
@@ -154,7 +160,7 @@ def _check_duplicates(summary: CheckedSummary) -> None:
             and not row.table.columns.header.headings[column].casefold().startswith("mã")
         )
         names[row] += "".join(text for text in before if not text.isdigit())
-    for group in grouped(rows, by_sheet):
+    for group in group_rows(rows, by_sheet):
         if (
             len({names[row] for row in group}) * 2 <= len(group) - 2
             or not group[0].table.columns.sums
@@ -165,13 +171,13 @@ def _check_duplicates(summary: CheckedSummary) -> None:
                 names[row] = repr(
                     (row.table.sheet.name, row.number - index, row.unit, row.texts, row.figures)
                 )
-    units = {group[0].table: {names[row] for row in group} for group in grouped(rows, by_sheet)}
+    units = {group[0].table: {names[row] for row in group} for group in group_rows(rows, by_sheet)}
     repeating = {
         frozenset((table, other))
         for table, other in combinations(units, 2)
         if _share_most_units(units[table], units[other])
     }
-    for first, *others in grouped(rows, names.__getitem__):
+    for first, *others in group_rows(rows, names.__getitem__):
         for row in (r for r in others if frozenset((r.table, first.table)) not in repeating):
             sheet = "" if row.table is first.table else f" của trang «{first.table.sheet.name}»"
             column = min(row.table.columns.all_of("unit"))
@@ -198,7 +204,7 @@ def _left_out(report: CheckedSummary) -> Iterable[str]:
             yield f"{names}: không thấy liên hệ với cột nào"
         if not (columns.all_of("rank") or any(c.kind == "place" for c in columns.figures.values())):
             yield "thứ hạng: không thấy cột nào"
-        if not (columns.all_of("award") or any(row.said("award") for row in summary.rows)):
+        if not (columns.all_of("award") or any(row.text_in("award") for row in summary.rows)):
             yield "đề nghị khen thưởng: không thấy cột nào"
     lost_rows = {(fault.sheet, fault.line) for fault in summary.lost}
     feet = (row for row in summary.feet if (row.table.sheet.name, row.number) not in lost_rows)
@@ -206,7 +212,7 @@ def _left_out(report: CheckedSummary) -> Iterable[str]:
     yield from map(str, summary.lost)
     blank: Sequence[SummaryRow] = [row for row in summary.rows if row not in report.totals]
     if blank:
-        yield f"{named(blank)}: chưa có điểm sau cùng"
+        yield f"{list_names(blank)}: chưa có điểm sau cùng"
 
 
 def extent(results: Sequence[CheckedSummary]) -> str:
@@ -219,8 +225,8 @@ def extent(results: Sequence[CheckedSummary]) -> str:
         for row in report.summary.rows
     ]
     cells = [(row, column) in report.covered for report, row in rows for column in row.figures]
-    covered_cells, figures = counted(sum(cells)), counted(len(cells))
-    return f"Đã soát {covered_cells} trong {figures} ô số của {counted(len(rows))} dòng"
+    covered_cells, figures = viet_integer(sum(cells)), viet_integer(len(cells))
+    return f"Đã soát {covered_cells} trong {figures} ô số của {viet_integer(len(rows))} dòng"
 
 
 def conclusion(results: Sequence[CheckedSummary]) -> str:
@@ -235,15 +241,15 @@ def conclusion(results: Sequence[CheckedSummary]) -> str:
     now = len(wrong) - before
     questions = sum(len(report.questions) for report in results)
     if now:
-        parts = [f"Có {counted(now)} ô sai"]
+        parts = [f"Có {viet_integer(now)} ô sai"]
     else:
         parts = ["Chưa kết luận được" if questions else "Không thấy ô nào sai"]
-    parts += [f"{counted(questions)} điều cần hỏi"] if questions else []
+    parts += [f"{viet_integer(questions)} điều cần hỏi"] if questions else []
     if open_ := sum(
         finding.kind in OPEN and finding.at.file not in earlier for finding in findings
     ):
-        parts.append(f"{counted(open_)} đề nghị cần xem lại")
+        parts.append(f"{viet_integer(open_)} đề nghị cần xem lại")
     if earlier:
         changes = sum(finding.kind == "CHANGED" for finding in findings)
-        parts.append(f"{f'{counted(changes)} ô' if changes else 'không ô nào'} khác bản trước")
-    return "; ".join([*parts, *([f"bản trước có {counted(before)} ô sai"] if before else [])])
+        parts.append(f"{f'{viet_integer(changes)} ô' if changes else 'không ô nào'} khác bản trước")
+    return "; ".join([*parts, *([f"bản trước có {viet_integer(before)} ô sai"] if before else [])])

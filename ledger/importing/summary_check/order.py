@@ -52,7 +52,7 @@ def by_sheet(row: SummaryRow) -> Hashable:
     return row.table
 
 
-def grouped(rows: Iterable[SummaryRow], scope: Scope) -> list[list[SummaryRow]]:
+def group_rows(rows: Iterable[SummaryRow], scope: Scope) -> list[list[SummaryRow]]:
     """Return the rows that are compared with each other."""
     groups = defaultdict(list)
     for row in rows:
@@ -60,14 +60,14 @@ def grouped(rows: Iterable[SummaryRow], scope: Scope) -> list[list[SummaryRow]]:
     return [*groups.values()]
 
 
-def ranked(rows: Iterable[SummaryRow], figures: Figures) -> dict[SummaryRow, int]:
+def rank_rows(rows: Iterable[SummaryRow], figures: Figures) -> dict[SummaryRow, int]:
     """Return the ranks of those of the rows that have a figure."""
     rows_by_key = {str(n): row for n, row in enumerate(rows) if row in figures}
     ranks = ranks_of({key: figures[row] for key, row in rows_by_key.items()})
     return {rows_by_key[key]: rank for key, rank in ranks.items()}
 
 
-def named(rows: Sequence[SummaryRow], figures: Figures | None = None) -> str:
+def list_names(rows: Sequence[SummaryRow], figures: Figures | None = None) -> str:
     """Return the names of a few rows, with their figures if given."""
     names = (
         row.unit + (f" ({exactly(figures[row])} điểm)" if figures else "")
@@ -102,7 +102,7 @@ class _Ranking(NamedTuple):
         """Return the fewest rows without which ranks and figures are in the same order."""
         figures = self.figures(ranks, totals)
         strays = {*figures}
-        for group in grouped(figures, self.scope):
+        for group in group_rows(figures, self.scope):
             ends: list[SummaryRow] = []  # of the best run of each length
             before: dict[SummaryRow, list[SummaryRow]] = {}
             for row in sorted(group, key=lambda row: (-figures[row], ranks[row])):
@@ -117,7 +117,7 @@ class _Ranking(NamedTuple):
                 last = before[last[0]]
         return strays
 
-    def called(self, columns: SummaryColumns) -> str:
+    def describe(self, columns: SummaryColumns) -> str:
         """Return what it ranks by, in words."""
         basis = columns.figures[self.by].name if isinstance(self.by, int) else _CALLED[self.by]
         return basis + (", số nhỏ đứng trước" if self.sign < 0 else "")
@@ -126,9 +126,11 @@ class _Ranking(NamedTuple):
         """Return the right rank of each row that has another. Ties may have been decided."""
         figures = self.figures(file_ranks, totals)
         wrong: dict[SummaryRow, int] = {}
-        for group in grouped(figures, self.scope):
-            ranks = ranked(group, figures)
-            untied_ranks = ranked(group, {r: -ranks[r] - file_ranks[r] / _NO_RANK for r in group})
+        for group in group_rows(figures, self.scope):
+            ranks = rank_rows(group, figures)
+            untied_ranks = rank_rows(
+                group, {r: -ranks[r] - file_ranks[r] / _NO_RANK for r in group}
+            )
             fewest = min(
                 (self._differing(file_ranks, variant) for variant in (ranks, untied_ranks)), key=len
             )
@@ -146,13 +148,13 @@ class _Ranking(NamedTuple):
 def _figure_in_note(row: SummaryRow) -> Decimal | None:
     """Return the figure that a row's note says it is ranked by, if there is one."""
     with suppress(BadCell):
-        for figure in _NOTED.findall(row.said("reason")):
+        for figure in _NOTED.findall(row.text_in("reason")):
             return points(figure, Answers(decimal=","))
     return None
 
 
 def _grade(row: SummaryRow) -> int:
-    text = plain(row.said("grade"))
+    text = plain(row.text_in("grade"))
     return max((n for n, words in enumerate(_GRADES) if re.search(words, text)), default=1)
 
 
@@ -164,9 +166,10 @@ def _rank_columns(row: SummaryRow) -> tuple[int, ...]:
 def check_ranks(summary: CheckedSummary) -> None:
     """Find the ranks that do not fit the figures, and set the places that the totals give."""
     sheets = {
-        group[0].table: _rank_columns(group[0]) for group in grouped(summary.summary.rows, by_sheet)
+        group[0].table: _rank_columns(group[0])
+        for group in group_rows(summary.summary.rows, by_sheet)
     }
-    for rows in grouped(summary.summary.rows, lambda row: sheets[row.table]):
+    for rows in group_rows(summary.summary.rows, lambda row: sheets[row.table]):
         ways: dict[int, _Ranking] = {}
         for column in sheets[rows[0].table]:
             if way := _check_column(summary, rows, column, ways.values()):
@@ -181,9 +184,9 @@ def check_ranks(summary: CheckedSummary) -> None:
             summary.totals |= totals
         totals = {row: summary.totals[row] for row in rows if row in summary.totals}
         summary.merits |= totals | way.figures(totals, totals)
-        summary.ranked_whole |= len(grouped(rows, way.scope)) < len(grouped(rows, by_cluster))
-        for group in grouped(rows, way.scope):
-            summary.places |= ranked(group, summary.merits)
+        summary.ranked_whole |= len(group_rows(rows, way.scope)) < len(group_rows(rows, by_cluster))
+        for group in group_rows(rows, way.scope):
+            summary.places |= rank_rows(group, summary.merits)
             _report_moves(summary, group)
 
 
@@ -197,7 +200,7 @@ def _ways(summary: CheckedSummary, ranks: Figures, rank_at: int) -> Iterator[_Ra
     usual = (
         ["note"] * any(map(_figure_in_note, ranks))
         + ["total"]
-        + ["grade"] * bool(first.said("grade"))
+        + ["grade"] * bool(first.text_in("grade"))
     )
     yield from (_Ranking(scope, basis) for basis, scope in product(usual, scopes))
     is_free = _rank_columns(first)[1:] or not columns.sums or rank_at in columns.figures
@@ -209,7 +212,7 @@ def _ways(summary: CheckedSummary, ranks: Figures, rank_at: int) -> Iterator[_Ra
             if len(distinct_figures) > min(len(ranks) / 3, 5):
                 others.append(column.at)
     for scope in scopes:
-        largest = max(grouped(ranks, scope), key=len)
+        largest = max(group_rows(ranks, scope), key=len)
         sample = sorted(largest, key=ranks.__getitem__)
         sample = sample[:: len(sample) // _SAMPLE + 1]
         signs = (1, -1) if sum(len(row.figures) > 1 for row in sample) > _FEW else (1,)
@@ -229,7 +232,7 @@ def _scopes(ranks: Figures) -> list[Scope]:
             for column in firsts[0].texts
             if column not in firsts[0].figures
         )
-    parts = {tuple(map(len, grouped(ranks, scope))): scope for scope in scopes[::-1]}
+    parts = {tuple(map(len, group_rows(ranks, scope))): scope for scope in scopes[::-1]}
     distinct = [s for sizes, s in parts.items() if s is by_cluster or len(sizes) * 2 <= len(ranks)]
     return sorted(distinct, key=scopes.index)
 
@@ -256,7 +259,7 @@ def _meant_way(summary: CheckedSummary, ranks: Figures, rank_at: int) -> _Rankin
     if not way or is_usual(way):
         return way
     says = f"{columns.header.label(rank_at)} không xếp tổng điểm cao lên trước"
-    question = f"Có phải bảng xếp hạng theo {way.called(columns)} không?"
+    question = f"Có phải bảng xếp hạng theo {way.describe(columns)} không?"
     answer = summary.answer(first.table, rank_at, says, question, "không, điểm cao đứng trước")
     if answer == NO:
         return _best_way(summary, ranks, filter(is_usual, _ways(summary, ranks, rank_at)))
@@ -290,7 +293,7 @@ def _check_column(
         return None
     table, figures = next(iter(ranks)).table, way.figures(rows, summary.printed)
     columns, clear = table.columns, {row: rank for row, rank in ranks.items() if row in figures}
-    basis = way.called(columns)
+    basis = way.describe(columns)
     rows_to_rank = ranks if columns.sums else rows
     without_figure = {row for row in rows_to_rank if row not in figures}
     unclear = [row for row in rows if column in row.broken or row in without_figure]
@@ -307,9 +310,8 @@ def _check_column(
     # A rank that only follows from another row's sum is not told.
     wrong = {row: rank for row, rank in wrong.items() if row in with_bad_sum or row in as_added}
     strays = way.strays(clear, summary.printed) if wrong else set()
-    stray_ties = {
-        (way.scope(row), figures[row]) for row in strays
-    }  # a stray shifts those it ties with
+    # A stray shifts those it ties with.
+    stray_ties = {(way.scope(row), figures[row]) for row in strays}
     wrong = {
         row: rank
         for row, rank in wrong.items()
@@ -335,7 +337,7 @@ def _check_column(
     )
     is_open = (has_gaps and not (is_stated and is_typo)) or (is_partial and wrong and not strays)
     grounds = A_GUESS if is_open else RelationGrounds(len(witnesses), len(strays), is_stated)
-    says = f"{columns.header.label(column)} không khớp {basis} ở {named([*wrong])}"
+    says = f"{columns.header.label(column)} không khớp {basis} ở {list_names([*wrong])}"
     asks = f"Có phải chỉ các đơn vị này được xếp hạng, theo {basis} không?"
     if wrong and not summary.accepts(grounds, table, column, says, asks):
         return None
@@ -348,7 +350,7 @@ def _check_column(
             says += f"; hạng {clear[row]} khớp với số cộng lại, {exactly(summary.totals[row])} điểm"
         summary.find("RANK", row, column, says)
     if unclear:
-        summary.unchecked.append(f"thứ hạng quanh {named(unclear)}: thiếu số để so")
+        summary.unchecked.append(f"thứ hạng quanh {list_names(unclear)}: thiếu số để so")
     if way.by == "total":
         _report_ties(
             summary,
@@ -368,9 +370,9 @@ def _report_way(
     for row in rows:
         total = columns.figures[way.by] if isinstance(way.by, int) else total_of(row)
         summary.covered |= {(row, column), (row, total.at if total else column)}
-    scope_text = "trong từng cụm, khối" if grouped(rows, way.scope)[1:] else "chung cả bảng"
+    scope_text = "trong từng cụm, khối" if group_rows(rows, way.scope)[1:] else "chung cả bảng"
     ties = f"sau hai đơn vị cùng hạng 1 là hạng {2 if way.dense else 3}"
-    summary.understood.append(f"xếp hạng {scope_text}, theo {way.called(columns)}; {ties}")
+    summary.understood.append(f"xếp hạng {scope_text}, theo {way.describe(columns)}; {ties}")
 
 
 def _report_ties(
@@ -378,13 +380,13 @@ def _report_ties(
 ) -> None:
     """Remark on equal totals with different ranks, and on a good total without a rank."""
     totals = summary.totals
-    for group in grouped(ranks, lambda row: (scope(row), totals[row])):
+    for group in group_rows(ranks, lambda row: (scope(row), totals[row])):
         first = min(group, key=ranks.__getitem__)
         for row in (row for row in group if ranks[row] != ranks[first]):
             says = f"cùng {exactly(totals[row])} điểm với {first.unit}, xếp hạng {ranks[row]}"
             summary.find("TIE", row, cells[row], f"{says} so với {ranks[first]}")
     lowest = {
-        scope(peers[0]): min(map(totals.__getitem__, peers)) for peers in grouped(ranks, scope)
+        scope(peers[0]): min(map(totals.__getitem__, peers)) for peers in group_rows(ranks, scope)
     }
     for row, column in cells.items():
         is_blank = row in totals and column not in row.figures and column not in row.broken
@@ -399,7 +401,7 @@ def _report_moves(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> None:
         for row in rows
         if row in summary.totals and (total := own_total(row)) is not None
     }
-    before, after = ranked(self_scores, self_scores), ranked(self_scores, summary.totals)
+    before, after = rank_rows(self_scores, self_scores), rank_rows(self_scores, summary.totals)
     for row, self_score in self_scores.items():
         change, column = summary.totals[row] - self_score, total_of(row)
         if column and change * (before[row] - after[row]) > 0:

@@ -118,7 +118,7 @@ class FigureTable:
                 self.decimals[column] = -places[0]
         self.columns = [c for c in rows[0].table.columns.figures.values() if c.at in self.steps]
 
-    def judged(
+    def judge(
         self, total: FigureColumn, formula: Formula, values: Mapping[SummaryRow, Decimal | None]
     ) -> Relation:
         """Compare a column with the values that it should have, allowing for rounding."""
@@ -254,7 +254,7 @@ class FigureTable:
         )
         if hits <= 1:
             return None
-        relation = self.judged(total, formula, {row: formula.expected(row) for row in self.rows})
+        relation = self.judge(total, formula, {row: formula.expected(row) for row in self.rows})
         fitting = [
             row for row in relation.rows if row not in relation.wrong and formula.is_telling(row)
         ]

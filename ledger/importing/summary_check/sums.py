@@ -196,7 +196,7 @@ def check_sums(summary: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
     for total, entry in sums.items():
         formula = Formula(tuple((column, Decimal(1)) for term in entry.terms for column in term))
         values = {row: entry.expected(row) for row in rows}
-        relations[total] = figures.judged(total, formula, values)._replace(says=str(entry))
+        relations[total] = figures.judge(total, formula, values)._replace(says=str(entry))
     figures.add_relations(relations)
     sums = {column: entry for column, entry in sums.items() if str(entry) == relations[column].says}
     relations = {
@@ -259,7 +259,7 @@ def _guess_relations(
             weights = ((c, -c.weight if c.kind == "penalty" else c.weight) for c in parts)
             formula = Formula(tuple(weights))
             values = {row: formula.expected(row) for row in figures.rows}
-            yield total, figures.judged(total, formula, values)
+            yield total, figures.judge(total, formula, values)
 
 
 def _accept_relation(

@@ -26,9 +26,8 @@ def check_changes(current: CheckedSummary, earlier: CheckedSummary) -> None:
     for row, old in pairs.items():
         current.covered.update((row, column) for column in column_maps[row.table, old.table])
         for column, says in _changes(row, old, column_maps[row.table, old.table]):
-            follows = (
-                row in feet and (row.table, column) in changed_columns
-            )  # a mean moves with its column
+            # A mean moves with its column.
+            follows = row in feet and (row.table, column) in changed_columns
             current.find("MOVED" if follows else "CHANGED", row, column, says)
             changed_columns |= set() if row in feet else {(row.table, column)}
         if (total := total_of(row)) and (moves := [*_moves(current, row, earlier, old)]):
@@ -49,7 +48,7 @@ def _pair_columns(
         (other, other_columns, columns),
     ):
         if alone := [
-            side.columns.header.named(index)
+            side.columns.header.quoted_heading(index)
             for key, index in side_columns.items()
             if key not in others
         ]:
@@ -69,12 +68,12 @@ def _changes(
     """Yield each column in which a row differs from what it was, and how."""
     for index, old_at in column_map.items():
         if (before := _content(old, old_at)) != (now := _content(row, index)):
-            yield index, f"{row.table.columns.header.named(index)} từ {before} thành {now}"
+            yield index, f"{row.table.columns.header.quoted_heading(index)} từ {before} thành {now}"
     if (places := row.table.columns.all_of("cluster")) and plain(old.cluster) != plain(row.cluster):
         yield places[0], f"từ «{old.cluster}» sang «{row.cluster}»"
     for column, label in _WORDS.items():
-        old_text = old.said(column)
-        new_text = row.said(column)
+        old_text = old.text_in(column)
+        new_text = row.text_in(column)
         if plain(old_text) != plain(new_text) and (places := row.table.columns.all_of(column)):
             index = row.words.get(column, places)[0]
             yield index, f"{label} từ «{old_text or 'không'}» thành «{new_text or 'không'}»"
@@ -117,6 +116,6 @@ def _moves(
     has = current.allowed.get(row, [])
     yield from (f"nay đạt {name}" for name in has if name not in had)
     yield from (f"không còn đạt {name}" for name in had if name not in has)
-    if plain(old.said("award")) != plain(row.said("award")):
-        yield from (f"được đề nghị {name}" for name in [row.said("award")] if name)
-        yield from (f"mất đề nghị {name}" for name in [old.said("award")] if name)
+    if plain(old.text_in("award")) != plain(row.text_in("award")):
+        yield from (f"được đề nghị {name}" for name in [row.text_in("award")] if name)
+        yield from (f"mất đề nghị {name}" for name in [old.text_in("award")] if name)

@@ -58,7 +58,7 @@ def put_question(
     path, body, actor = _build_command(ledger, case, person, question)
     link = [(_LINK, (case, question.matter))]
     receipt = record_as_seen(
-        ledger, _ASK, path, body, by=actor, command=command, marks=marks, beside=link
+        ledger, _ASK, path, body, by=actor, command=command, marks=marks, extra_writes=link
     )
     return receipt.position
 

@@ -175,7 +175,9 @@ def _current_positions(
 ) -> tuple[int, ...]:
     """Map a signal's `earlier` positions to those of their replayed copies in `now`, if any."""
     versions = FactVersions(ledger.journal.chosen([*earlier, *now]), ledger.journal)
-    originals = {position: versions.typed(event) for position, event in versions.events.items()}
+    originals = {
+        position: versions.last_typed_version(event) for position, event in versions.events.items()
+    }
     copies = {entry.position: position for position, entry in originals.items() if position in now}
     return tuple(
         sorted(

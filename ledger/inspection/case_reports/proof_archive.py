@@ -18,7 +18,7 @@ from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.selection import is_of_season
 from ledger.audit.evidence.single import single_file
 from ledger.audit.evidence.verifier import LIMITS
-from ledger.audit.evidence.zip import packed
+from ledger.audit.evidence.zip import pack_zip
 from ledger.inspection.case_reports.sections import ReportSection
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import standing
@@ -114,7 +114,7 @@ def proof_archive(ledger: Ledger, season: str, sections: Sequence[ReportSection]
         _bundle_file_name(position): bundle(ledger, position) for position in {*plan.shown.values()}
     }
     index = "\r\n".join(_index(sections, plan)).encode("utf-8-sig")
-    return packed({**bundles, "verify.py": single_file().encode(), INDEX: index})
+    return pack_zip({**bundles, "verify.py": single_file().encode(), INDEX: index})
 
 
 def _bundle_file_name(position: int) -> str:

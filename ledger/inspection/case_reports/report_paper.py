@@ -159,7 +159,7 @@ class _Wording:
             f", với các việc đến hết ngày {viet_day(matter.valid_on)}" if matter.valid_on else ""
         )
         cut = f"Theo sổ đến hết sự kiện số {matter.position}{until}."
-        yield Paragraph(f"{cut} {self._since(matter)}".strip(), italic=True)
+        yield Paragraph(f"{cut} {self._change_since_pinning(matter)}".strip(), italic=True)
         if section.figures:
             rows = tuple(
                 PrintedRow((Cell(name), Cell(value, "right"), Cell(source, italic=not position)))
@@ -167,10 +167,10 @@ class _Wording:
             )
             yield PrintedTable((None, 20, 34), head("Số liệu", "Giá trị", "Nguồn"), rows, size=11)
         if matter.events:
-            yield self._events(matter.events, matter.units)
+            yield self._events_table(matter.events, matter.units)
         if matter.added:
             yield Paragraph("Đến nay dấu hiệu có thêm các sự kiện sau.", italic=True)
-            yield self._events(matter.added, matter.units)
+            yield self._events_table(matter.added, matter.units)
         yield from self._explanations(matter)
         yield from self._signatures(section.positions)
         yield from self._closing(matter)
@@ -182,7 +182,7 @@ class _Wording:
             if note.id in self._notes:
                 yield from _paragraphs(note.text, f"Ghi chú ngày {viet_day(_day(note.at))}:")
 
-    def _since(self, matter: PinnedMatter) -> str:
+    def _change_since_pinning(self, matter: PinnedMatter) -> str:
         """Return what has become of a matter since it was pinned; nothing if it is the same."""
         signal, figure = matter.signal_now, matter.figure_now
         if matter.signal and signal is None:
@@ -193,7 +193,7 @@ class _Wording:
             return f"Đến nay (tính ra) là {viet(figure.points)} điểm."
         return ""
 
-    def _events(self, events: Iterable[EventTold], units: tuple[str, ...]) -> PrintedTable:
+    def _events_table(self, events: Iterable[EventTold], units: tuple[str, ...]) -> PrintedTable:
         columns = head("Sự kiện", "Ai, khi nào", "Việc đã ghi, lý do", "Văn bản, điều khoản")
         events = [*events]
         recorded = self._ledger.journal.chosen([event.position for event in events])
@@ -215,7 +215,9 @@ class _Wording:
         papers = [*dict.fromkeys(paper.printed for paper in documents)]
         subjects = (*event.stream.split("/")[1:], event.author.body)
         lines = [
-            sentence(for_officials(event.says, self.names, event.on, about=subjects, keep=papers))
+            sentence(
+                for_officials(event.says, self.names, event.on, context_codes=subjects, keep=papers)
+            )
         ]
         if Scorecard.owns(event.stream) and units != (subjects[1],):
             lines.insert(0, f"{self.names.on(subjects[1], event.on)}.")
@@ -248,17 +250,17 @@ class _Wording:
 
     def _explanations(self, matter: PinnedMatter) -> Iterator[Paragraph]:
         for event in matter.volunteered:
-            yield self._said("Lý do nêu khi ghi:", event)
+            yield self._quotation("Lý do nêu khi ghi:", event)
         for inquiry in matter.inquiries:
             whom = self.names.get(inquiry.asked_of, inquiry.asked_of)
             due = f", hạn {viet_day(inquiry.due)}" if inquiry.due else ""
-            yield self._said("Yêu cầu giải trình:", inquiry.question, f", gửi {whom}{due}")
+            yield self._quotation("Yêu cầu giải trình:", inquiry.question, f", gửi {whom}{due}")
             for answer in inquiry.answers:
-                yield self._said("Giải trình:", answer)
+                yield self._quotation("Giải trình:", answer)
             if inquiry.is_waiting:
                 yield Paragraph("Chưa nhận được.", "Giải trình:")
 
-    def _said(self, lead: str, event: EventTold, addition: str = "") -> Paragraph:
+    def _quotation(self, lead: str, event: EventTold, addition: str = "") -> Paragraph:
         papers = "".join(f"; kèm {paper.printed}" for paper in event.documents)
         source = f"{self._author(event)}, ngày {viet_day(event.on)}{addition}{papers}"
         return Paragraph(f"{_quoted_reason(event)} ({source}; sự kiện số {event.position}.)", lead)
@@ -281,13 +283,12 @@ class _Wording:
         author, behalf = event.author, self.names.on(event.on_behalf_of or "", event.on)
         title = with_titles(self._ledger, author.role_name, (author.body,), event.on)
         full_title = role_at(title, self.names.on(author.body, event.on))
-        unbroken_title = "\u00a0".join(
-            full_title.rsplit(" ", 1)
-        )  # no line begins with a name's last word
+        # No line begins with a name's last word.
+        unbroken_title = "\u00a0".join(full_title.rsplit(" ", 1))
         return f"{unbroken_title}{attribution(event, behalf, self._objections)}"
 
     def _plain(self, text: str, matter: PinnedMatter) -> str:
-        return sentence(for_officials(text, self.names, about=matter.units))
+        return sentence(for_officials(text, self.names, context_codes=matter.units))
 
 
 def _quoted_reason(event: EventTold) -> str:

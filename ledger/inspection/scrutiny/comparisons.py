@@ -93,7 +93,7 @@ def change_grid(cluster: ClusterRecord) -> list[ChangeRow]:
                     cells[unit.code] = ChangeCell(
                         points,
                         tuple(change.position for change in changes),
-                        abs(points) >= unit.scaled(_MUCH),
+                        abs(points) >= unit.on_scale(_MUCH),
                         all(change.explained for change in changes),
                     )
     return [ChangeRow(code, name, cells) for (code, name), cells in rows.items() if cells]

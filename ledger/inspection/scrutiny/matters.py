@@ -39,9 +39,9 @@ from ledger.inspection.signals.view import (
 )
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import VIETNAM, counted
+from ledger.kernel.values import VIETNAM, viet_integer
 from ledger.ledger import Ledger
 from ledger.projections.versions import GRACE, carried_from
 from ledger.questions.answer import Moment
@@ -173,7 +173,7 @@ class SeasonMatter:
                 return phrase("Hủy quyết định tặng {award}, ngày {day}.", award=award, day=item.on)
             case "finding":
                 says: str = item.as_unknown or item.says
-                return says if (item.unit or "") in says else joined(": ", (item.unit, says))
+                return says if (item.unit or "") in says else join_messages(": ", (item.unit, says))
             case source:
                 return item.says if source == "signal" else ""
 
@@ -192,7 +192,9 @@ class SeasonMatter:
         if self.effect is None:
             return ""
         caption, table = self.effect
-        return phrase("{caption}: {rows}.", caption=caption, rows=joined(". ", table.lines(names)))
+        return phrase(
+            "{caption}: {rows}.", caption=caption, rows=join_messages(". ", table.lines(names))
+        )
 
     @cached_property
     def titles(self) -> Sequence[str]:
@@ -271,9 +273,9 @@ def season_matters(
 def matters_said(left: int, closed_count: int = 0) -> str:
     """Return as a heading how many matters are left on the list, and how many were concluded."""
     if left:
-        return phrase("{count} việc cần xem", count=both(counted(left), str(left)))
+        return phrase("{count} việc cần xem", count=both(viet_integer(left), str(left)))
     return (
-        f"Đã kết luận {counted(closed_count)} việc"
+        f"Đã kết luận {viet_integer(closed_count)} việc"
         if closed_count
         else phrase("Không có việc cần xem")
     )
@@ -296,7 +298,7 @@ def matters_of(ledger: Ledger, reckoning: Reckoning, checks: CheckAnswers) -> li
     matters: list[SeasonMatter] = []
     for cluster, items in by_cluster.items():
         events = _cluster_events(reckoning, record.season, cluster)
-        matters += ledger.kept.cached(
+        matters += ledger.kept.cached_result(
             ("matters", record.season, cluster, len(record.clusters)),
             partial(_cluster_matters, reckoning, record, cluster, items, events),
             source=(len(events), record.on, reckoning.valid_on, items),
@@ -322,7 +324,7 @@ def _cluster_matters(
     groups: dict[object, list[CheckRemark]] = defaultdict(list)
     group_of = {signal.key: _group_of(signal, own_signals) for signal in own_signals}
     for signal in own_signals:
-        groups[group_of[signal.key]].append(_of_signal(signal, events))
+        groups[group_of[signal.key]].append(_signal_remark(signal, events))
     strong = {
         position: signal
         for signal in reversed(own_signals)
@@ -336,7 +338,7 @@ def _cluster_matters(
         covering_signal = by_key.get(f"OVERRIDE~{override.event.position}") or next(citing, None)
         groups[group_of[covering_signal.key] if covering_signal else remark].append(remark)
     for finding in by_harm(item for item in items if isinstance(item, DutyFinding)):
-        remark = _of_finding(finding, events, own_signals, rules)
+        remark = _finding_remark(finding, events, own_signals, rules)
         matching_groups = (
             group_of[signal.key]
             for signal in own_signals
@@ -398,7 +400,7 @@ def _cluster_events(reckoning: Reckoning, season: str, cluster: str) -> _Events:
     return {r.position: r for history in histories for r in history}
 
 
-def _of_signal(signal: SignalView, events: _Events) -> CheckRemark:
+def _signal_remark(signal: SignalView, events: _Events) -> CheckRemark:
     is_usual = signal.routine and signal.signal == POSTDATED.code
     changes_nothing = signal.stake == "NONE" and signal.at_stake
     fold = "minor" if is_usual else "" if signal.listed else "minor" if changes_nothing else "other"
@@ -409,7 +411,7 @@ def _of_signal(signal: SignalView, events: _Events) -> CheckRemark:
     )  # fmt: skip
 
 
-def _of_finding(
+def _finding_remark(
     finding: DutyFinding, events: _Events, cluster_signals: Iterable[SignalView], rules: Regulation
 ) -> CheckRemark:
     kind = kind_of(finding)

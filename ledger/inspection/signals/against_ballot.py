@@ -8,7 +8,7 @@ from ledger.english.phrases import phrase
 from ledger.inspection.signals.grants import standing_grants
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 
 AGAINST_BALLOT = SignalKind(
     "AGAINST_BALLOT",
@@ -25,7 +25,7 @@ def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
         steps = [r for r in grant.history if getattr(r.facts, "level", None) == level]
         last_ballots = {r.facts.voters: r for r in steps if type(r.facts) is AwardBallotRecorded}
         if failed_ballots := [r for r in last_ballots.values() if not r.facts.met]:
-            counts = joined(
+            counts = join_messages(
                 " ",
                 (
                     phrase(

@@ -16,7 +16,7 @@ from ledger.inspection.signals.grants import (
 )
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded
 from ledger.questions.awarding.nominations import dropped_in
 from ledger.questions.quotations import verdict_quoted
@@ -110,7 +110,7 @@ def _nomination_signals(record: ClusterRecord) -> Iterator[SignalView]:
                     "{unit} được suy tôn {award}; {why}.",
                     unit=unit.name,
                     award=name,
-                    why=joined("; ", reasons),
+                    why=join_messages("; ", reasons),
                 ),
                 cluster=record.code,
                 units=[unit.code],

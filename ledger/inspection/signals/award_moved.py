@@ -40,7 +40,7 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         last = flags[-1].facts if flags else None
         unit = record.units.get(grant.unit)
         changes = [c for c in unit.changes if c.event.order > grant.decided.order] if unit else []
-        correction, unflagged_event = grounds.corrected, grounds.unflagged
+        correction, unflagged_event = grounds.corrected, grounds.unflagged_event
         old_points = correction.points if correction else old_verdict.points
         gain = unit.total - old_points if unit and old_points is not None else NO_POINTS
         if last and last.after.conclusion != old_verdict.conclusion:
@@ -51,7 +51,7 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
                 cause=phrase(CAUSES[cause]),
                 verdict=verdict_quoted(now, last.said),
             )
-        elif not flags and (better := grounds.improved):
+        elif not flags and (better := grounds.improved_verdict):
             since = phrase(
                 "nay xét theo quy định: {verdict}",
                 verdict=verdict_quoted(better, Wording.of(record.rules)),

@@ -23,7 +23,7 @@ BACKDATED = SignalKind(
 )
 
 
-def backdated(record: ClusterRecord) -> Iterator[SignalView]:
+def backdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such changes.
 
     It is strong if they decide an award, unless only somebody's later change made them decide it.

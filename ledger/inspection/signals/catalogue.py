@@ -10,17 +10,17 @@ from datetime import date
 from ledger.inspection.signals.against_ballot import against_ballot
 from ledger.inspection.signals.award_against_rules import award_against_rules
 from ledger.inspection.signals.award_moved import award_moved
-from ledger.inspection.signals.backdated import backdated
-from ledger.inspection.signals.contradicted import contradicted
-from ledger.inspection.signals.copied import copied
-from ledger.inspection.signals.crossed import crossed
+from ledger.inspection.signals.backdated import backdated_signals
+from ledger.inspection.signals.contradicted import contradicted_signals
+from ledger.inspection.signals.copied import copied_signals
+from ledger.inspection.signals.crossed import crossed_signals
 from ledger.inspection.signals.interested_vote import interested_vote
 from ledger.inspection.signals.lenient import lenient
-from ledger.inspection.signals.overturned import overturned
+from ledger.inspection.signals.overturned import overturned_signals
 from ledger.inspection.signals.own_cluster import own_cluster
 from ledger.inspection.signals.own_unit import own_unit
 from ledger.inspection.signals.passed_over import passed_over
-from ledger.inspection.signals.postdated import postdated
+from ledger.inspection.signals.postdated import postdated_signals
 from ledger.inspection.signals.record import (
     ClusterRecord,
     SeasonRecord,
@@ -33,14 +33,15 @@ from ledger.inspection.signals.self_scores import sent_scores
 from ledger.inspection.signals.signed_late import signed_late
 from ledger.inspection.signals.twice import twice
 from ledger.inspection.signals.uneven import Prices, uneven, usual_prices
-from ledger.inspection.signals.unexplained import unexplained
+from ledger.inspection.signals.unexplained import unexplained_signals
 from ledger.inspection.signals.view import SignalView
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.questions.inspecting.signatures import CitedPdf
 
 FINDERS: tuple[Callable[[ClusterRecord], Iterable[SignalView]], ...] = (
-    own_unit, rival, unexplained, backdated, twice, contradicted, award_against_rules,
-    against_ballot, award_moved, own_cluster, passed_over, postdated, overturned,
+    own_unit, rival, unexplained_signals, backdated_signals, twice, contradicted_signals,
+    award_against_rules,
+    against_ballot, award_moved, own_cluster, passed_over, postdated_signals, overturned_signals,
 )  # fmt: skip
 
 
@@ -87,7 +88,7 @@ def _cluster_signals(
     record = cluster_record(reckoning, season, cluster, on)
     rivals_record = season_record(reckoning, season, on, record.names.keys() - record.members)
     return (
-        *crossed(record, prices, rivals_record.clusters.values()),
+        *crossed_signals(record, prices, rivals_record.clusters.values()),
         *uneven(record, prices),
         *interested_vote(reckoning, record),
         *(signal for find in FINDERS for signal in find(record)),
@@ -99,7 +100,7 @@ def _self_score_signals(
     reckoning: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> tuple[SignalView, ...]:
     scores = [score for code in clusters for score in sent_scores(reckoning, season, code, on)]
-    return *same_file(scores), *copied(scores)
+    return *same_file(scores), *copied_signals(scores)
 
 
 def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tuple[SignalView, ...]:

@@ -126,7 +126,7 @@ class UnitRecord:
     postings: tuple[Posting, ...]
 
     @property
-    def judged(self) -> list[ScoreChange]:
+    def judged_changes(self) -> list[ScoreChange]:
         """Its judged changes."""
         return [change for change in self.changes if change.judged]
 
@@ -186,7 +186,7 @@ class UnitRecord:
         )  # fmt: skip
         return first.total - first.effect, self.total_at(changes[-1].event.order)
 
-    def scaled(self, points: int) -> Decimal:
+    def on_scale(self, points: int) -> Decimal:
         """Return on this card's scale what so many points are of 1000."""
         return points * self.card.scale.total / SCALE
 
@@ -232,14 +232,14 @@ def unit_record(
     cluster: str,
     left: bool,
     papers: Sequence[Listed],
-    disputed: Mapping[str, int],
-    reasoned: Collection[object] = (),
+    first_disputes: Mapping[str, int],
+    reasoned_commands: Collection[object] = (),
 ) -> UnitRecord:
     """Return the record of a member that has a self-score.
 
-    `papers` are the reprimands that name the unit. `disputed` has
-    for a line the position of the unit's first disagreement on it. `reasoned` are the commands
-    whose author gave a reason on the check page.
+    `papers` are the reprimands that name the unit. `first_disputes` has
+    for a line the position of the unit's first disagreement on it. `reasoned_commands` are the
+    commands whose author gave a reason on the check page.
     """
     card, rules = member.card, member.rules
     facts = member.facts._replace(points=None, zero=False)
@@ -253,7 +253,7 @@ def unit_record(
     unit_papers = tuple(_unit_papers(card, papers))
     deductions = (deduction for paper in unit_papers for deduction in paper.deductions)
     deducted_lines = {(cost.position, code) for cost in deductions for code in cost.criteria}
-    spoke_at = _first_statements(card, since, disputed)
+    spoke_at = _first_statements(card, since, first_disputes)
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
     changes = []
     for event, criterion, before, after in moves:
@@ -271,7 +271,7 @@ def unit_record(
             judged=is_judged,
             prompted=is_prompted,
             late=is_judged and not is_prompted and is_after_notice,
-            explained=_is_explained(event, reasoned),
+            explained=_is_explained(event, reasoned_commands),
         )
         changes.append(change)
     if card.groups:

@@ -16,7 +16,7 @@ from ledger.english.phrases import phrase
 from ledger.inspection.signals.changes import UnitRecord
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import Event
 from ledger.kernel.values import fold_marks
 from ledger.questions.working_year.dossier import Dossier
@@ -48,7 +48,7 @@ class _Contradiction(NamedTuple):
     due: Decimal = NO_POINTS
 
 
-def contradicted(record: ClusterRecord) -> Iterator[SignalView]:
+def contradicted_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such lines; strong if their points decide an award."""
     facts = _RecordedFacts(record.dossier)
     for leaves, units, _ in record.tables:
@@ -126,7 +126,7 @@ def _signal(
     lead = phrase("Nếu bớt {points} điểm này", points=points)
     stake = record.stakes.of(unit, deducted=too_many, lead=lead)
     return CONTRADICTED.seen(
-        joined(" ", sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
+        join_messages(" ", sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
         strong=stake.decides_award, points=points, stake=stake, figures=figures,
     )  # fmt: skip
 

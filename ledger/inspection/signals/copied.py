@@ -27,7 +27,7 @@ _Marks = frozenset[int]
 """A self-score: one number for each line with its points."""
 
 
-def copied(scores: Sequence[SentScore]) -> Iterator[SignalView]:
+def copied_signals(scores: Sequence[SentScore]) -> Iterator[SignalView]:
     """Yield one signal for each unit whose self-score is nearly an earlier one."""
     tables: dict[object, list[SentScore]] = defaultdict(list)
     for unit in scores:

@@ -28,7 +28,7 @@ from ledger.english.phrases import phrase
 from ledger.inspection.signals.changes import ScoreChange, UnitRecord, remaining
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.stake import from_to, gain_or_loss, totals_around
-from ledger.inspection.signals.steps import Weight, beyond_tariff, known_from, weighed
+from ledger.inspection.signals.steps import Weight, beyond_tariff, known_from, steps_by_weight
 from ledger.inspection.signals.uneven import Prices, priced_papers
 from ledger.inspection.signals.view import (
     NO_POINTS,
@@ -38,12 +38,12 @@ from ledger.inspection.signals.view import (
     SignalView,
     Stake,
 )
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, Baseline, OutcomeHistory, OutcomeStep
 from ledger.questions.quotations import (
-    capitalised,
+    capitalise,
     event_name,
     whole_points,
 )
@@ -80,7 +80,7 @@ class _Effect(NamedTuple):
     then: AwardOutcome | None
 
 
-def crossed(
+def crossed_signals(
     record: ClusterRecord, of_season: Prices = (), rival_clusters: Collection[ClusterRecord] = ()
 ) -> Iterator[SignalView]:
     """Yield at most one signal for each unit, the strongest.
@@ -102,7 +102,7 @@ def crossed(
             code: history for cluster in clusters for code, history in cluster.outcomes.items()
         },
     )
-    for history, groups in weighed(record, papers):
+    for history, groups in steps_by_weight(record, papers):
         new_signals = [
             _effect_signal(with_rivals, history, weight, effect)
             for weight in _WHEN
@@ -222,7 +222,7 @@ def _effect_signal(
     if when == _AFTER_NOTICE and not any(step.late for step in steps):
         agreement = history.baseline("AGREEMENT")
         when = _AFTER_AGREEMENT if agreement and agreement.position < steps[-1].position else when
-    when = joined("", (when, _cause_phrase(record, code, own_steps or steps)))
+    when = join_messages("", (when, _cause_phrase(record, code, own_steps or steps)))
     return CROSSED.seen(
         _sentence(record.names[code], points, when, totals, stake),
         cluster=record.code,
@@ -298,8 +298,10 @@ def _describe_stake(
     now = now._replace(waiting=(), granted=(), nominated=still_nominated_for)
     changes = differences(before._replace(waiting=(), granted=()), now, *regulations)
     if not stake.is_award:
-        says = joined("; ", (words for _, words in changes)) or phrase("kết quả xét thay đổi")
-        stake = Stake("AWARD", capitalised(says))
+        says = join_messages("; ", (words for _, words in changes)) or phrase(
+            "kết quả xét thay đổi"
+        )
+        stake = Stake("AWARD", capitalise(says))
     return stake, any(is_gain for is_gain, _ in changes)
 
 
@@ -374,7 +376,7 @@ def _events_on(record: ClusterRecord, unit: str, step: OutcomeStep) -> Sequence[
 
 
 def _at_meeting(unit: UnitRecord) -> list[ScoreChange]:
-    return [c for c in unit.judged if getattr(c.event.facts, "is_of_meeting", False)]
+    return [c for c in unit.judged_changes if getattr(c.event.facts, "is_of_meeting", False)]
 
 
 def _review_signal(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
@@ -382,21 +384,21 @@ def _review_signal(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | Non
 
     A meeting's changes are reported here until the agreement makes them part of the outcome.
     """
-    near, stakes = unit.scaled(NEAR), cluster.stakes
+    near, stakes = unit.on_scale(NEAR), cluster.stakes
     pending = _at_meeting(unit) if unit.notice is None or unit.card.stage not in LOCKED else []
     if pending and (stake := stakes.of_changes(unit, pending)).is_award:
         leads = unit.code in {cluster.head, *(change.event.whose for change in pending)}
         strong = leads and unit.lasting(pending)[1] > 0
         return _changes_signal(unit, pending, stake, _WHEN["MEETING"], strong=strong)
 
-    own_changes = [change for change in unit.judged if not change.prompted]
+    own_changes = [change for change in unit.judged_changes if not change.prompted]
     net = unit.net_of(own_changes)
     raises = [change for change in own_changes if net.get(change.criterion, 0) > 0]
     if raises and (stake := stakes.of_changes(unit, raises)).is_award:
         gain = unit.lasting(raises)[1]
         just_above = stake.mark is not None and (stake.without or 0) + gain - stake.mark <= near
         by_itself = any(change.event.whose == unit.code for change in raises)
-        strong = just_above and (by_itself or gain >= unit.scaled(LEAST_RAISE))
+        strong = just_above and (by_itself or gain >= unit.on_scale(LEAST_RAISE))
         when = phrase("khi rà soát, không qua giải trình")
         return _changes_signal(unit, raises, stake, when, strong=strong)
 
@@ -432,9 +434,9 @@ def _sentence(
     """Return what happened; totals are quoted only if these points alone lie between them."""
     if not points:
         return phrase("Kết quả xét của {unit} thay đổi {when}.", unit=name, when=when)
-    says = joined(" ", (name, gain_or_loss(points), when))
+    says = join_messages(" ", (name, gain_or_loss(points), when))
     if totals and totals[1] - totals[0] == points:
-        says = joined(", ", (says, from_to(*totals)))
+        says = join_messages(", ", (says, from_to(*totals)))
     if stake.mark is None:
         return phrase("{change}; kết quả xét khen thưởng thay đổi.", change=says)
     crossing = totals and min(totals) < stake.mark <= max(totals)

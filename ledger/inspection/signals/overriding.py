@@ -52,7 +52,7 @@ from ledger.inspection.signals.catalogue import signals_within
 from ledger.inspection.signals.record import ClusterRecord, season_record
 from ledger.inspection.signals.view import MOVES_AWARD, SignalKind, SignalView, Stake, StakeLevel
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
 from ledger.kernel.fields import STATED, fields_with, words_of
@@ -78,7 +78,7 @@ from ledger.questions.inspecting.overrides import (
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.quotations import (
     award_name,
-    capitalised,
+    capitalise,
     event_name,
     with_others,
 )
@@ -173,7 +173,7 @@ class _Snapshot(NamedTuple):
                 if stage not in award.stages_in_quota(code):
                     continue
                 if all(other > rank.get(code, -1) for other in won_ranks):
-                    return joined(" ", (stage_name, award_name(self.rules, code)))
+                    return join_messages(" ", (stage_name, award_name(self.rules, code)))
         return ""
 
 
@@ -201,9 +201,8 @@ def effects_of(reckoning: Reckoning, override: Override, on: date) -> list[Overr
         else ()
     )
     if any(type(r.facts) is DisagreementSettled and not r.corrects for r in act):
-        effects = {
-            effect: None for effect in effects if effect.kind != "MATTER"
-        }  # it ends in the open
+        # It ends in the open.
+        effects = {effect: None for effect in effects if effect.kind != "MATTER"}
     return sorted(effects, key=lambda effect: [*EFFECT_KINDS].index(effect.kind))
 
 
@@ -336,13 +335,13 @@ def override_signals(
             _stake(reckoning, override, home, units, on) if lost_awards or is_on_points else None
         )
         signal = OVERRIDE.seen(
-            joined(" ", (_sentence(reckoning, override, units, lost_awards), *undo_note)),
+            join_messages(" ", (_sentence(reckoning, override, units, lost_awards), *undo_note)),
             cluster=home,
             units=units,
             about=[str(override.event.position)],
             positions=(*positions, *(r.position for r in override.objections)),
             strong=True,
-            stake=computed_stake or Stake(level, capitalised(joined("; ", stake))),
+            stake=computed_stake or Stake(level, capitalise(join_messages("; ", stake))),
         )
         yield _at_the_top(signal)
 
@@ -380,7 +379,7 @@ def _stake(
 def override_said(override: Override) -> str:
     """Return what was done, as the end of a sentence about who did it."""
     owner = phrase(" của nơi khác") if is_of_others(override) else ""
-    return joined("", (override_deed(override), owner, _cleared_by_day(override)))
+    return join_messages("", (override_deed(override), owner, _cleared_by_day(override)))
 
 
 def _cleared_by_day(override: Override) -> str:
@@ -499,10 +498,12 @@ def _sentence(
             who=role,
             entry=_event_phrase(override.event),
             day=override.event.on,
-            held=joined("; ", holdings),
+            held=join_messages("; ", holdings),
         )
     deed = phrase("{who} {deed}.", who=role, deed=override_said(override))
-    return joined(": ", (with_others(name(units[0]), len(units) - 1), deed)) if units else deed
+    return (
+        join_messages(": ", (with_others(name(units[0]), len(units) - 1), deed)) if units else deed
+    )
 
 
 @reckoned

@@ -29,7 +29,7 @@ OVERTURNED = SignalKind(
 )
 
 
-def overturned(record: ClusterRecord) -> Iterator[SignalView]:
+def overturned_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield a signal for each unit and author of such cuts.
 
     Its `units` are the author, if that is a member, then the unit that was cut. It is strong if
@@ -38,7 +38,7 @@ def overturned(record: ClusterRecord) -> Iterator[SignalView]:
     for unit in record.units.values():
         returns = [change for change in unit.changes if _is_returned_by_council(unit, change)]
         cuts_by: dict[str, list[ScoreChange]] = defaultdict(list)
-        for cut in unit.judged:
+        for cut in unit.judged_changes:
             if cut.points < 0 and any(_answers(unit, back, cut) for back in returns):
                 cuts_by[cut.event.author.body].append(cut)
         for author, cuts in cuts_by.items():

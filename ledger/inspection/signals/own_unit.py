@@ -38,9 +38,9 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
         if unit.code not in leaders:
             continue
         distance = (unit.net - median(nets)).quantize(NO_POINTS)
-        if unit.net <= nets[-1] or distance < unit.scaled(ABOVE_MEDIAN):
+        if unit.net <= nets[-1] or distance < unit.on_scale(ABOVE_MEDIAN):
             continue
-        stake = cluster.stakes.of_lasting(unit, unit.judged) if unit.net > 0 else NO_STAKE
+        stake = cluster.stakes.of_lasting(unit, unit.judged_changes) if unit.net > 0 else NO_STAKE
         # A reprimand or the council can change the total without an adjustment.
         is_kept = unit.total == unit.self_score.facts.total
         own_change = phrase(
@@ -58,7 +58,7 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
             span = both("giữ nguyên điểm", "kept their points")
         if any(member.total != member.self_score.facts.total + member.net for member in members):
             span = phrase("{change}, chỉ kể các điều chỉnh do cụm, khối tự quyết", change=span)
-        late = [change.late for change in unit.judged]
+        late = [change.late for change in unit.judged_changes]
         when = phrase("khi rà soát")
         if any(late):
             when = phrase(
@@ -78,11 +78,12 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
             ),
             cluster=cluster.code,
             units=[unit.code],
-            positions=[change.position for change in unit.judged] or [unit.self_score.position],
-            strong=unit.net >= unit.scaled(LEAST_NET)
-            and unit.net - nets[-1] >= unit.scaled(ABOVE_BEST)
+            positions=[change.position for change in unit.judged_changes]
+            or [unit.self_score.position],
+            strong=unit.net >= unit.on_scale(LEAST_NET)
+            and unit.net - nets[-1] >= unit.on_scale(ABOVE_BEST)
             and stake.level != "NONE",
             points=distance,
             stake=stake,
-            figures=(*unit.among(members), *unit.figures(unit.judged)),
+            figures=(*unit.among(members), *unit.figures(unit.judged_changes)),
         )

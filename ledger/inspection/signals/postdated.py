@@ -37,7 +37,7 @@ _OF_A_SITTING = re.compile(
 )
 
 
-def postdated(record: ClusterRecord) -> Iterator[SignalView]:
+def postdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each such paper in a cluster; strong if its points decide an award."""
     dossier, cluster = record.dossier, record.code
     citing: dict[tuple[DocumentRef, date], list[tuple[AnyRecorded, UnitRecord]]] = defaultdict(list)

@@ -30,7 +30,7 @@ from ledger.projections.versions import FactVersions, figures_of
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.overrides import clerical_acts
-from ledger.questions.scoring.reprimand_states import Listed, listed
+from ledger.questions.scoring.reprimand_states import Listed, listed_papers
 from ledger.questions.supposing.effect import ClusterEvents, cluster_events
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.dossier import Dossier, cluster_dossier
@@ -188,13 +188,14 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
     units = {
         unit: unit_record(
             result.units[unit], name=names[unit], cluster=cluster, left=(unit, None) not in roster,
-            papers=papers.get(unit, ()), disputed=first_disputes[unit], reasoned=reasoned_commands,
+            papers=papers.get(unit, ()), first_disputes=first_disputes[unit],
+            reasoned_commands=reasoned_commands,
         )
         for unit in members
         if (card := result.units[unit].card).submitted_at and card.outcome not in _NOT_ASSESSED
     }  # fmt: skip
 
-    days = (change.on for unit in units.values() for change in unit.judged)
+    days = (change.on for unit in units.values() for change in unit.judged_changes)
     state = dossier.cluster
     review_day = dossier.season.within(max(days, default=day))
     is_mended = any(event.corrects or type(event.facts) is EnteredInError for event in acts)
@@ -247,7 +248,7 @@ def _papers(reckoning: Reckoning, season: str) -> Mapping[str, list[Listed]]:
     batches = reckoning.histories(
         [s for s in streams if ReprimandBatch.part(s, "season") in council_seasons]
     )
-    return listed(batches, seasons)
+    return listed_papers(batches, seasons)
 
 
 def _first_disputes(dossier: Dossier) -> Mapping[str, dict[str, int]]:

@@ -47,10 +47,10 @@ def _overtaking_signal(
     cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord
 ) -> SignalView | None:
     others = [u for u in cluster.units.values() if u is not unit and u is not head]
-    nets = [u.lasting(u.judged)[1] for u in others]  # without what the council gave back
-    if not nets or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
+    nets = [u.lasting(u.judged_changes)[1] for u in others]  # without what the council gave back
+    if not nets or median(nets) - unit.net < unit.on_scale(UNDER_MEDIAN):
         return None
-    stake = cluster.stakes.of_changes(unit, unit.judged)
+    stake = cluster.stakes.of_changes(unit, unit.judged_changes)
     is_most = unit.net <= min(nets)
     if not (is_most or head.code in stake.losers):
         return None
@@ -81,9 +81,9 @@ def _overtaking_signal(
         ),
         cluster=cluster.code,
         units=[unit.code, head.code],
-        positions=(change.position for change in unit.judged),
-        strong=decides and cut >= max(unit.scaled(LEAST_CUT), -2 * min(nets)),
+        positions=(change.position for change in unit.judged_changes),
+        strong=decides and cut >= max(unit.on_scale(LEAST_CUT), -2 * min(nets)),
         points=cut,
         stake=stake,
-        figures=(*unit.among([head, *others]), *unit.figures(unit.judged)),
+        figures=(*unit.among([head, *others]), *unit.figures(unit.judged_changes)),
     )

@@ -23,7 +23,7 @@ from ledger.inspection.signals.view import (
     SignalScenario,
     Stake,
 )
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.refusals import Refused
 from ledger.projections.cluster_result import ClusterResult
 from ledger.questions.awarding.award_state import state_pairs
@@ -62,7 +62,7 @@ class Stakes:
         for rung in rungs:
             if least := self._least(rung, unit):
                 names.setdefault(least, []).append(self._name(rung))
-        return {least: joined(", ", rung_names) for least, rung_names in names.items()}
+        return {least: join_messages(", ", rung_names) for least, rung_names in names.items()}
 
     def got_less(self, unit: UnitRecord, other: UnitRecord) -> bool:
         """Return whether `other` was granted a higher award, for which `unit` qualifies too."""
@@ -166,7 +166,9 @@ class Stakes:
         except Refused as cause:
             effect = self._events.effect(self._result, left_out, amounts)
             estimate = self._stake(unit, effect, left_out, amounts, lead)
-            return Stake(estimate.level, joined(": ", (lead, cause.says)), rank=estimate.rank)
+            return Stake(
+                estimate.level, join_messages(": ", (lead, cause.says)), rank=estimate.rank
+            )
         return self._stake(unit, effect, left_out, amounts, lead)
 
     def _stake(
@@ -230,7 +232,7 @@ class Stakes:
         pairs = state_pairs(effect.before, effect.after, subjects)
         table = effect_table(pairs, self._rules, effect.after.rules)
         return stake._replace(
-            says=joined(": ", (lead, joined(". ", table.lines(self._names)))),
+            says=join_messages(": ", (lead, join_messages(". ", table.lines(self._names)))),
             rank=min((rank_of(self._rules, rung) for rung in rungs_at_stake), default=NO_AWARD),
             supposes=lead,
             table=table,

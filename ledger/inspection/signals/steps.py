@@ -51,7 +51,7 @@ _SMALL_PRICE = 5
 """A deduction of up to so many points is ordinary where no price is usual."""
 
 
-def weighed(
+def steps_by_weight(
     record: ClusterRecord, papers: Iterable[PricedPaper]
 ) -> Iterator[tuple[OutcomeHistory, Mapping[Weight, list[OutcomeStep]]]]:
     """Yield each unit with steps that may raise a signal, and those steps in order.
@@ -61,7 +61,7 @@ def weighed(
     ordinary = {
         paper.first.position
         for paper in papers
-        if paper.first and paper.cost <= (paper.usual or paper.unit.scaled(_SMALL_PRICE))
+        if paper.first and paper.cost <= (paper.usual or paper.unit.on_scale(_SMALL_PRICE))
     }
     notice_positions = [
         baseline.position

@@ -88,7 +88,7 @@ def _for_reprimands(unit: UnitRecord) -> Iterator[_Deductions]:
 
 def _for_other_documents(unit: UnitRecord) -> Iterator[_Deductions]:
     equal_cuts = defaultdict[tuple[DocumentRef, Decimal], list[ScoreChange]](list)
-    for change in unit.judged:
+    for change in unit.judged_changes:
         for document in vars(change.event.facts).get("documents") or ():
             if change.points < 0 and not change.prompted:
                 equal_cuts[document, change.points].append(change)

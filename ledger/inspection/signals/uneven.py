@@ -146,7 +146,7 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
             units=[unit.code],
             about=[unit.code, paper.batch, paper.code],
             positions=[paper.forwarded, *([first.position] if first else ())],
-            strong=stake.decides_award and abs(gain) >= unit.scaled(_STRONG_FROM),
+            strong=stake.decides_award and abs(gain) >= unit.on_scale(_STRONG_FROM),
             points=usual - cost,
             stake=stake,
             figures=[

@@ -20,7 +20,7 @@ UNEXPLAINED = SignalKind(
 LEAST = 5
 
 
-def unexplained(record: ClusterRecord) -> Iterator[SignalView]:
+def unexplained_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such changes; strong if enough points decide an award.
 
     Where most units have them and no change has a reason, the cluster does not enter reasons.
@@ -77,7 +77,7 @@ def _unit_signals(record: ClusterRecord) -> Iterator[SignalView]:
             cluster=unit.cluster,
             units=[unit.code],
             positions=(change.position for change in changes),
-            strong=stake.decides_award and abs(points) >= unit.scaled(LEAST),
+            strong=stake.decides_award and abs(points) >= unit.on_scale(LEAST),
             points=points,
             stake=stake,
             figures=unit.figures(changes),

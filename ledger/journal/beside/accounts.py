@@ -48,12 +48,12 @@ class IssuerAccount(NamedTuple):
         return sha256(self.salt + text.encode()).hexdigest()
 
 
-def kept(account: IssuerAccount) -> Write:
+def account_upsert(account: IssuerAccount) -> Write:
     """Return the statement that inserts an account, or replaces its older row."""
     return _WRITE, account
 
 
-def erased(accounts: Sequence[IssuerAccount]) -> Write:
+def accounts_deletion(accounts: Sequence[IssuerAccount]) -> Write:
     """Return the statement that deletes accounts."""
     return _ERASE, ([a.issuer for a in accounts], [a.subject for a in accounts])
 

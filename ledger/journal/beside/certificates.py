@@ -73,7 +73,7 @@ class Certificates:
         with self._recorder.reading(_READS) as connection:
             return f"{REPORT_VERSION}:{connection.execute(_VERSION).fetchall()[0][0]}"
 
-    def stored(self) -> list[StoredTrustItem]:
+    def stored_items(self) -> list[StoredTrustItem]:
         """Return all certificates and lists, the oldest first."""
         self.copy_folder()
         with self._recorder.reading(_READS) as connection:
@@ -109,11 +109,13 @@ class Certificates:
         version = self.version()
         reports = self._cached_reports(files, version)
         if unread := [file for file, report in reports.items() if report is None]:
-            with _READING, pdf_reader(trust_store(row.item for row in self.stored())) as read_pdf:
+            with (
+                _READING,
+                pdf_reader(trust_store(row.item for row in self.stored_items())) as read_pdf,
+            ):
                 for file in unread:
-                    reports |= self._cached_reports(
-                        [file], version
-                    )  # another request may have read it
+                    # Another request may have read it.
+                    reports |= self._cached_reports([file], version)
                     if reports[file] is None and (body := self.pdf(file)):
                         reports[file] = report = read_pdf(body)
                         self._cache(file, version if report.signatures else _ANY_TRUST, report)

@@ -37,12 +37,12 @@ class StoredName(NamedTuple):
     title: str | None = None
 
 
-def named(council: str, person: str, name: str | None) -> Write:
+def name_upsert(council: str, person: str, name: str | None) -> Write:
     """Return the statement that stores the name of a council's reference; None erases it."""
     return _WRITE, (council, person, name)
 
 
-def titled(council: str, person: str, name: str | None, title: str | None) -> Write:
+def title_upsert(council: str, person: str, name: str | None, title: str | None) -> Write:
     """Return the statement that stores a title (chức vụ), and the name if none is stored."""
     return _WRITE_TITLED, (council, person, name, title)
 

@@ -132,7 +132,7 @@ class OutsideEvidence:
         """Return whether the log here has this ledger's history."""
         return False
 
-    def unchecked(self, _connection: Connection[Any]) -> dict[str, str]:
+    def impossible_checks(self, _connection: Connection[Any]) -> dict[str, str]:
         """Return the checks that are impossible on this host, by code, with the reason."""
         return {}
 

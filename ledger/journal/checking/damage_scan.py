@@ -8,7 +8,7 @@ from psycopg import Connection
 from ledger.journal.checking.checked_reads import BATCH_EVENTS, CheckedReads, Damaged
 from ledger.journal.event_rows import WHOLE, WITH_ENTRIES, stream_ids
 from ledger.kernel.bilingual import both, prefer_english
-from ledger.kernel.chosen_language import marked, message_of
+from ledger.kernel.chosen_language import mark_untranslated, message_of
 
 _CHANGED_FILES = "select sha256, body from ledger.files where sha256 <> encode(sha256(body), 'hex')"
 _FOLDED_STREAMS = "select distinct stream from reading.event"
@@ -69,7 +69,10 @@ def all_damage(checked_reads: CheckedReads, connection: Connection[Any]) -> list
 
 def in_one_message(damages: list[Damaged]) -> str:
     """Return the first damages and the number of the others."""
-    says, others = [marked(message_of(d)) for d in damages[:_LISTED]], len(damages) - _LISTED
+    says, others = (
+        [mark_untranslated(message_of(d)) for d in damages[:_LISTED]],
+        len(damages) - _LISTED,
+    )
     says += [both(f"và {others} chỗ nữa", f"And {others} more.")] if others > 0 else []
     return both("; ".join(says), " ".join(map(prefer_english, says)))
 

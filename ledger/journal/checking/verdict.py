@@ -20,7 +20,7 @@ from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
 from ledger.english.phrases import phrase
 from ledger.kernel import durable
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.values import viet_moment
 
 FILE_NAME = "verdicts.jsonl"
@@ -32,7 +32,7 @@ WHAT_TO_DO = phrase("xem docs/operator/incidents.md, mục «Khi sổ bị sửa
 def with_advice(says: str) -> str:
     """Return a message about tampering, followed by where to read what to do."""
     advice = both(f"; {WHAT_TO_DO}", "See «thidua repair --help» and docs/operator/incidents.md.")
-    return extended(says, after=advice)
+    return extend_message(says, after=advice)
 
 
 class VerdictLine(BaseModel, frozen=True):

@@ -228,7 +228,9 @@ class Server:
             postmaster = Postmaster.of(self.cluster)
             if postmaster is None:
                 if has_started:
-                    raise ServerUnavailable(self._why("PostgreSQL đã dừng ngay sau khi khởi động"))
+                    raise ServerUnavailable(
+                        self._with_log_tail("PostgreSQL đã dừng ngay sau khi khởi động")
+                    )
                 self._start()
                 has_started = True
             elif postmaster.ready:
@@ -238,7 +240,9 @@ class Server:
                 elif self._answers():
                     return
             if time.monotonic() > deadline:
-                raise ServerUnavailable(self._why("PostgreSQL không sẵn sàng sau 10 phút"))
+                raise ServerUnavailable(
+                    self._with_log_tail("PostgreSQL không sẵn sàng sau 10 phút")
+                )
             time.sleep(0.02)
 
     def _answers(self) -> bool:
@@ -279,7 +283,7 @@ class Server:
             "--timeout", str(_PATIENCE_SECONDS), "--options", options,
         )  # fmt: skip
         if process.returncode != 0:
-            raise ServerUnavailable(self._why("không khởi động được PostgreSQL"))
+            raise ServerUnavailable(self._with_log_tail("không khởi động được PostgreSQL"))
 
     def _stop(self) -> None:
         process = self._programs().run(
@@ -287,14 +291,14 @@ class Server:
             "--timeout", str(_PATIENCE_SECONDS),
         )  # fmt: skip
         if process.returncode != 0 and Postmaster.of(self.cluster) is not None:
-            raise ServerUnavailable(self._why("không dừng được PostgreSQL"))
+            raise ServerUnavailable(self._with_log_tail("không dừng được PostgreSQL"))
         self._remove_socket_directory()
 
     # Reading the directory.
 
     def _programs(self) -> Programs:
         """Return the programs of the version that made the cluster; for a new one, the newest."""
-        return Programs.found(
+        return Programs.locate(
             self._folder,
             self._account,
             copies=self.directory,
@@ -314,7 +318,7 @@ class Server:
             )
             raise MendFirst(message)
 
-    def _why(self, message: str) -> str:
+    def _with_log_tail(self, message: str) -> str:
         """Return the message followed by the last lines of the server's log."""
         try:
             log_lines = (self.cluster / "server.log").read_text(errors="replace").splitlines()[-8:]

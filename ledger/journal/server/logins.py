@@ -13,7 +13,7 @@ from psycopg.rows import TupleRow
 
 from ledger.journal.server.addresses import for_role
 from ledger.journal.server.connecting import connect, reason, refusal
-from ledger.journal.server.passwords import Login, file_of, keep, kept, new_password
+from ledger.journal.server.passwords import Login, file_of, keep, new_password, stored_login
 from ledger.journal.server.programs import MendFirst
 from ledger.journal.server.roles import (
     APP_ROLE,
@@ -47,13 +47,13 @@ def service_login(owner: str, data: Path) -> Service:
     psycopg.OperationalError: the server accepts no logins at the moment, so the password is
     untested.
     """
-    if login := kept(data):
+    if login := stored_login(data):
         service = _service(owner, data, login.role, login)
         if _login_refusal(service) is None:
             return service
     with connect(owner, autocommit=True) as connection:
         connection.execute("select pg_advisory_lock(%s)", (_LOCK,))  # two starts at once create one
-        login = kept(data)
+        login = stored_login(data)
         own_role = role_of(_database(connection))
         before = [role for role in serving(connection) if role.startswith(APP_ROLE)]
         refusals = []
@@ -88,7 +88,7 @@ def renew_password(owner: str, data: Path) -> list[str]:
     """
     with connect(owner, autocommit=True) as connection:
         connection.execute("select pg_advisory_lock(%s)", (_LOCK,))
-        login = kept(data)
+        login = stored_login(data)
         role = role_of(_database(connection))
         if login and exists(connection, login.role):
             service = _service(owner, data, login.role, login)

@@ -34,7 +34,7 @@ def file_of(data: Path) -> Path:
     return data / _FILE
 
 
-def kept(data: Path) -> Login | None:
+def stored_login(data: Path) -> Login | None:
     """Return the login stored in a data directory; None if there is none."""
     if login := _read(file_of(data)):
         return login

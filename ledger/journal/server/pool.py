@@ -100,7 +100,7 @@ class Pool:
             says = f"no connection was free within {self._patience} seconds"
             raise psycopg.OperationalError(says) from None
         try:
-            return self._found(deadline)
+            return self._reuse_or_open(deadline)
         except BaseException:
             self._places.put(None)
             raise
@@ -135,7 +135,7 @@ class Pool:
         self._closed = True
         self.close_unused(time.monotonic())
 
-    def _found(self, deadline: float) -> Connection[Any]:
+    def _reuse_or_open(self, deadline: float) -> Connection[Any]:
         while True:
             with suppress(IndexError):
                 while True:

@@ -102,7 +102,7 @@ class Programs:
     account: ServerAccount | None
 
     @classmethod
-    def found(
+    def locate(
         cls,
         folder: Path | None,
         account: ServerAccount | None,

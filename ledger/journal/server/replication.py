@@ -141,25 +141,25 @@ class WatchedConnection(Connection[TupleRow]):
     def wait[T](self, gen: Generator[Any, Any, T], *args: Any, **kwargs: Any) -> T:  # noqa: ANN401
         """Wait for the server's answer; the driver calls this for every statement."""
         try:
-            answer = super().wait(self._limited(gen), *args, **kwargs)
+            answer = super().wait(self._with_time_limits(gen), *args, **kwargs)
         except psycopg.OperationalError as error:
             if self._hung_up:
                 self.pgconn.finish()
                 raise ConnectionTimeout(f"timeout: {self._hung_up}") from None
             if self._warnings or (self._cancelled and isinstance(error, QueryCanceled)):
-                raise self._unconfirmed() from error
+                raise self._note_absent_standbys() from error
             raise
         if self._warnings:
-            raise self._unconfirmed()
+            raise self._note_absent_standbys()
         return answer
 
-    def _unconfirmed(self) -> NotReplicated:
+    def _note_absent_standbys(self) -> NotReplicated:
         if self._warnings:
             self._warnings.clear()
         self._cancelled, self.standbys.absent = False, True
         return NotReplicated()
 
-    def _limited[T](self, steps: Generator[Any, Any, T]) -> Generator[Any, Any, T]:
+    def _with_time_limits[T](self, steps: Generator[Any, Any, T]) -> Generator[Any, Any, T]:
         """Pass on the driver's steps. It wakes ten times a second while the server is silent."""
         since, not_before, silent, woke, checked_at, stuck = None, 0.0, 0.0, 0.0, 0.0, False
         try:

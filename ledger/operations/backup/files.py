@@ -31,7 +31,7 @@ already.
 """
 
 
-def packed(data: Path, keys: Path) -> Iterator[bytes]:
+def pack_files(data: Path, keys: Path) -> Iterator[bytes]:
     """Yield a tar of the log and the promises in a data directory, and of the public keys.
 
     A partial tile is deleted when the full one exists. So full tiles that appeared while the others

@@ -16,7 +16,7 @@ from psycopg.sql import SQL, Identifier
 
 from ledger.english.phrases import phrase
 from ledger.journal.erasure import Erased, erase_again
-from ledger.journal.migrations import Migration, migrate, shipped
+from ledger.journal.migrations import Migration, migrate, shipped_migrations
 from ledger.journal.server.connecting import connect
 from ledger.kernel.durable import make_directory
 from ledger.kernel.system_errors import is_there
@@ -75,7 +75,7 @@ class Backup(NamedTuple):
     """The application keys of a dump, whose summary lists none."""
 
 
-def checked(file: BinaryIO) -> Backup:
+def check_backup(file: BinaryIO) -> Backup:
     """Return the backup in a file after reading it to its end. BackupUnusable."""
     if is_dump(file):
         summary = read_dump_summary(file)
@@ -101,7 +101,7 @@ class RestoreResult(NamedTuple):
 
 def migrations_of(summary: Summary) -> list[Migration]:
     """Return the migrations that create a backup's tables. CannotRun: one is unknown here."""
-    by_number = {migration.number: migration for migration in shipped()}
+    by_number = {migration.number: migration for migration in shipped_migrations()}
     candidates = [by_number.get(migration.number) for migration in summary.migrations]
     migrations = [migration for migration in candidates if migration is not None]
     if [m.digest for m in migrations] != [m.sha256 for m in summary.migrations]:

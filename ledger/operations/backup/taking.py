@@ -18,7 +18,7 @@ from ledger.kernel.durable import rename_new, sync_directory
 from ledger.kernel.system_errors import NO_ROOM, is_there
 from ledger.log.alarm import CannotRun
 from ledger.operations.backup.archive import Migrated, PublicKey, Summary, Writer, Written
-from ledger.operations.backup.files import packed
+from ledger.operations.backup.files import pack_files
 from ledger.operations.backup.tables import SPELLING, root, rows_of, tables
 from ledger.proofs.merkle.reading import base64_of
 
@@ -56,7 +56,7 @@ def take(
     `last` says that the ledger was closed before (`ledger.journal.server.closing`).
     """
     writer = Writer(file)
-    writer.part(FILES, packed(place.log_home, place.keys))
+    writer.part(FILES, pack_files(place.log_home, place.keys))
     with connect(place.owner) as connection:
         connection.isolation_level = IsolationLevel.REPEATABLE_READ
         connection.execute(SPELLING.format("on"))

@@ -5,7 +5,7 @@ from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap.database import (
     TooPowerful,
     ensure_read_models,
-    owned,
+    owner_address,
     prepare,
     prepare_restored,
     rebuild,
@@ -53,7 +53,7 @@ __all__ = [
     "open_ledger",
     "open_log",
     "own_signer",
-    "owned",
+    "owner_address",
     "posix_seconds",
     "prepare",
     "prepare_restored",

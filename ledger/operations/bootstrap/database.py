@@ -14,7 +14,7 @@ from ledger.journal.checking.checked_reads import CheckedReads, Damaged
 from ledger.journal.checking.known_keys import due
 from ledger.journal.checking.verdict import WHAT_TO_DO
 from ledger.journal.event_rows import last_position
-from ledger.journal.migrations import APP_ROLE, migrate, unfinished
+from ledger.journal.migrations import APP_ROLE, migrate, needs_migration
 from ledger.journal.server.addresses import for_role
 from ledger.journal.server.connecting import connect, look, only_reads
 from ledger.journal.server.logins import PasswordUnknown, Service, renew_password, service_login
@@ -39,21 +39,23 @@ from ledger.settings import Settings, ledgers_in, office_data_directory
 
 
 @contextmanager
-def owned(settings: Settings, *, there: bool = False, restores: bool = False) -> Iterator[str]:
+def owner_address(
+    settings: Settings, *, must_exist: bool = False, restores: bool = False
+) -> Iterator[str]:
     """Yield the owner's address of the database; without a configured one, the embedded database's.
 
-    `there`: the ledger must exist. `restores`: a database may be created next to an existing log.
-    CannotRun: an earlier restore was interrupted here; only another restore may continue.
+    `must_exist`: the ledger must exist. `restores`: a database may be created next to an existing
+    log. CannotRun: an earlier restore was interrupted here; only another restore may continue.
     """
     refuse_many(settings)
     refuse_missing_owner(settings)
     _name_office_ledger(settings)
-    refuse_second(settings, there=there, logged=not restores)
+    refuse_second(settings, must_exist=must_exist, log_counts=not restores)
     with database(settings.database_url, settings.data, programs=settings.pg_bin) as owner:
         if not restores:
             refuse_half_restored(owner, settings.data)
             refuse_leftover(settings, owner)
-        if there:
+        if must_exist:
             refuse_missing(owner)
         yield owner
 
@@ -95,7 +97,7 @@ def prepare(owner: str, settings: Settings, *, despite_damage: bool = False) -> 
     service = _service(owner, settings)
     with connect(owner) as connection:
         if only_reads(connection):
-            if unfinished(connection) or tables.stale(connection, PROJECTIONS):
+            if needs_migration(connection) or tables.stale(connection, PROJECTIONS):
                 raise ServerUnavailable(ONLY_READS)
             return service.address
     migrate(owner, role=service.role, password=_password_of(service))

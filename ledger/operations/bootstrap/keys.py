@@ -16,7 +16,7 @@ from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import APP_LINE
-from ledger.operations.bootstrap.database import owned
+from ledger.operations.bootstrap.database import owner_address
 from ledger.operations.bootstrap.log import keyring
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.reading import MerkleError
@@ -95,7 +95,7 @@ def refuse_stranger(settings: Settings, keys: Keyring) -> None:
         return
     aside = {key.key_id.hex() for key in keys.published_apps(f"{APP}-*.vkey")}
     try:
-        with owned(settings) as owner, connect(owner) as connection:
+        with owner_address(settings) as owner, connect(owner) as connection:
             signs = refuses_new(connection, aside)
     except (ServerUnavailable, psycopg.OperationalError) as away:
         if keys.published_apps():

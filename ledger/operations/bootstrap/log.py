@@ -12,20 +12,20 @@ from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.kernel import durable
-from ledger.kernel.chosen_language import in_chosen_language, marked
+from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated
 from ledger.kernel.system_errors import is_there
-from ledger.kernel.terminal import escaped
+from ledger.kernel.terminal import escape_controls
 from ledger.log import guard
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
 from ledger.log.beginning import PolicyUnusable, begin, missing, policy_file, witness_file
 from ledger.log.comparing import expect_history
-from ledger.log.entry_checks import Trust, opened
+from ledger.log.entry_checks import Trust, connect_to_journal
 from ledger.log.feeder import Feeder
 from ledger.log.guard import Keepers, LedgerBehind
 from ledger.log.home import expect_home, settle_home, stay_home
 from ledger.log.integrator import Integrator
-from ledger.log.restored import restored
+from ledger.log.restored import restore_mark
 from ledger.log.running import RunningLog
 from ledger.log.signer import RemoteSigner, Signer, SignerStateLost, last_signed
 from ledger.log.succession import (
@@ -98,7 +98,7 @@ def settle_log(settings: Settings, conninfo: str) -> None:
     _follow_successor(settings, conninfo)
     if (next_origin := prepared_name(first_log(settings))) is None:
         return
-    with opened(conninfo) as connection:
+    with connect_to_journal(conninfo) as connection:
         if any(next_origin == successor.origin for successor in successors(connection)):
             take_place(first_log(settings), next_origin)
 
@@ -110,7 +110,7 @@ def _follow_successor(settings: Settings, conninfo: str) -> None:
     """
     if _has_log(settings) or not is_there(promise_file(settings)):
         return
-    with opened(conninfo) as connection:
+    with connect_to_journal(conninfo) as connection:
         new_logs = successors(connection)
     if new_logs and name_of(log_directory(settings)) != new_logs[-1].origin:
         draft = prepared_directory(first_log(settings))
@@ -138,12 +138,12 @@ def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | No
     """
     directory = log_directory(settings)
     if settings.signer is None and LOG in keys.missing() and not is_there(policy_file(directory)):
-        if copy := restored(first_log(settings)):
+        if copy := restore_mark(first_log(settings)):
             raise LedgerBehind(copy.says())
         return None
     signer = remote_signer(settings) or own_signer(settings, keys)
     if hosts := _may_have_hosts(settings):
-        with opened(service) as connection:
+        with connect_to_journal(service) as connection:
             settle_home(connection, settings.log_home)
     if isinstance(signer, Signer) and WITNESS not in keys.missing():
         begin(directory, keys.known_apps(), log_key(settings, keys), signer, keys.witness())
@@ -166,7 +166,7 @@ def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | No
             service,
             Trust(origin, {app.key_id.hex(): app.public for app in apps}),
             published=log_view(settings).tile,
-            promised=PromiseReader(promise_file(settings)).promised,
+            promised=PromiseReader(promise_file(settings)).promises_after,
             connected=partial(stay_home, directory=settings.log_home) if hosts else lambda _: None,
         ),
         signer,
@@ -190,7 +190,7 @@ def refuse_behind(settings: Settings, service: str, keys: Keyring) -> None:
     This asks the local parts, and remote ones for a short time only. Without any log there is
     nothing to compare. LedgerBehind, or CannotRun, with the reason.
     """
-    if copy := restored(first_log(settings)):
+    if copy := restore_mark(first_log(settings)):
         raise LedgerBehind(copy.says())
     refuse_second_log(settings, service)
     log_keepers = keepers(settings, keys)
@@ -208,10 +208,10 @@ def missing_events(settings: Settings, owner: str) -> str | None:
     Only the files here are read; `refuse_behind` asks the others before anything is recorded.
     """
     view, sizes = log_view(settings), [0]
-    for size in (view.integrated, view.size, partial(last_promised, promise_file(settings))):
+    for size in (view.integrated_size, view.size, partial(last_promised, promise_file(settings))):
         with suppress(MerkleError, PromisesBroken, OSError, ValueError):
             sizes.append(size())
-    with opened(owner) as connection:
+    with connect_to_journal(owner) as connection:
         first, last = last_position(connection) + 1, max(sizes)
     if first > last:
         return None
@@ -225,7 +225,7 @@ def missing_events(settings: Settings, owner: str) -> str | None:
 def refuse_second_log(settings: Settings, service: str) -> None:
     """Refuse a directory that has a log, or would begin one, if the ledger's is in another."""
     if _may_have_hosts(settings) and _has_log(settings):
-        with opened(service) as connection:
+        with connect_to_journal(service) as connection:
             expect_home(connection, settings.log_home)
 
 
@@ -329,4 +329,5 @@ def speaking_of(name: str) -> Iterator[None]:
 
 def warn(says: str) -> None:
     """Write a line to standard error, for the person who starts the program."""
-    print(escaped(_SUBJECT.get() + in_chosen_language(marked(says))), file=sys.stderr)  # noqa: T201 — the purpose of this function
+    line = escape_controls(_SUBJECT.get() + in_chosen_language(mark_untranslated(says)))
+    print(line, file=sys.stderr)  # noqa: T201 — the purpose of this function

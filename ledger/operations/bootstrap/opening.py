@@ -11,13 +11,13 @@ from shlex import quote
 from ledger.journal.checking.verdict import with_advice
 from ledger.journal.entries import SignedEntries
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
 from ledger.log.view import LogView
-from ledger.operations.bootstrap.database import owned, prepare
+from ledger.operations.bootstrap.database import owner_address, prepare
 from ledger.operations.bootstrap.keys import make_trial_keys, note_public_keys, settle_key
 from ledger.operations.bootstrap.log import (
     keyring,
@@ -69,7 +69,7 @@ def addresses(
     keys are never created again, but recorded events can be read and verified without them.
     """
     _name_other_ledgers(settings)
-    with owned(settings, there=there) as owner:
+    with owner_address(settings, must_exist=there) as owner:
         refuse_another(settings, owner)
         urls = Addresses(owner, prepare(owner, settings, despite_damage=despite_damage))
         settle_log(settings, owner)
@@ -168,7 +168,7 @@ def configured(
         )
         with closing(ledger):
             if warning := ledger.checked.verdicts.read().warning:
-                warn(with_advice(extended(warning, before=both("CHÚ Ý: ", "WARNING:"))))
+                warn(with_advice(extend_message(warning, before=both("CHÚ Ý: ", "WARNING:"))))
             yield ledger
 
 

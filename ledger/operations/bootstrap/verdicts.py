@@ -15,7 +15,7 @@ from ledger.journal.checking.checked_reads import CheckedReads, UnknownSigner
 from ledger.journal.checking.damage_scan import all_damage
 from ledger.journal.checking.known_keys import signers
 from ledger.journal.checking.verdict import VerdictLine
-from ledger.journal.migrations import EditedMigration, unfinished
+from ledger.journal.migrations import EditedMigration, needs_migration
 from ledger.journal.server.connecting import connect
 from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.bootstrap.verification_request import verification_request
@@ -93,7 +93,7 @@ def verify_unattended(
     """
     try:
         with connect(owner) as connection:
-            if unfinished(connection):
+            if needs_migration(connection):
                 raise NotVerified(phrase("cơ sở dữ liệu chưa được nâng cấp («thidua migrate»)"))
         request = verification_request(settings, owner)
         return verify_and_note(

@@ -49,7 +49,7 @@ def checklist(ledger: Ledger) -> Checklist:
     seasons = [s for s in directory(ledger).seasons if s.council == council.code(1)]
     running = (s for s in seasons if not s.closed and s.starts_on <= today)
     season = next(running, seasons[0] if seasons else None)
-    regulations = [regulation.code(1) for regulation in ledger.regulations.issued()]
+    regulations = [regulation.code(1) for regulation in ledger.regulations.issued_regulations()]
     clusters = units_in_season(ledger, season.season) if season else {}
     bare = _without_criteria(ledger, season.season, clusters) if season else ()
     staffed_units = _staffed_units(ledger, today)

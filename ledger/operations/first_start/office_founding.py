@@ -16,7 +16,7 @@ from ledger.aggregates.council import Council
 from ledger.aggregates.name_register import NameRegister
 from ledger.importing.enrolment.officials import checked_name
 from ledger.importing.season_files.founding import first_acts, founding_plan, plan_office
-from ledger.journal.beside.names import named
+from ledger.journal.beside.names import name_upsert
 from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import Faults
@@ -63,7 +63,7 @@ def found_office(ledger: Ledger, kind: OfficeKind, form: Mapping[str, str]) -> s
         first_acts(plan),
         under=Mandate(by=admin, on=first, command=STARTED),
         content=STARTED.encode(),
-        writes=[named(COUNCIL, person, full_name), *account],
+        writes=[name_upsert(COUNCIL, person, full_name), *account],
     )
     return person
 

@@ -16,7 +16,7 @@ import psycopg
 from psycopg.sql import SQL, Identifier
 
 from ledger.journal.server.connecting import connect
-from ledger.journal.server.passwords import Login, keep, kept, new_password
+from ledger.journal.server.passwords import Login, keep, new_password, stored_login
 from ledger.journal.server.roles import exists, make_role, role_of
 from ledger.kernel import durable
 from ledger.kernel.values import VIETNAM
@@ -54,18 +54,22 @@ def add_ledger(
     name: str,
     *,
     host: str | None = None,
-    own: Mapping[str, str] | None = None,
+    own_settings: Mapping[str, str] | None = None,
     fill: Callable[[Settings], object] = begin_empty,
     template: str = "template0",
 ) -> Settings:
     """Make a ledger with its own database, role and keys; return its settings.
 
-    `host`: by default NAME below the service's host name. `own`: its own settings, by variable.
-    `fill` gets the new directory and database, a copy of `template`. CannotRun names all faults.
+    `host`: by default NAME below the service's host name. `own_settings`: its own settings, by
+    variable. `fill` gets the new directory and database, a copy of `template`. CannotRun names all
+    faults.
     """
     host = f"{name}.{host_of(register.service)}" if host is None else host.lower()
     database = f"so_{name.replace('-', '_')}_{secrets.token_hex(3)}"
-    listing, draft = Listing(name, host, database, own or {}), register.directory / _DRAFTS / name
+    listing, draft = (
+        Listing(name, host, database, own_settings or {}),
+        register.directory / _DRAFTS / name,
+    )
     with changing(register):
         _refuse_faults(register, listing)
         settings = settings_for(register.service, register.server, listing, draft)
@@ -126,7 +130,7 @@ def _refuse_faults(register: Register, new: Listing) -> None:
 
 def make_database(server: str, database: str, data: Path, template: str = "template0") -> None:
     """Create a database that only its owner and its own new role may ever connect to."""
-    login = kept(data) or Login(role_of(database), new_password())
+    login = stored_login(data) or Login(role_of(database), new_password())
     names = Identifier(database), Identifier(login.role), Identifier(template)
     with connect(server, autocommit=True) as connection:
         may = "select from pg_roles where rolname = current_user"

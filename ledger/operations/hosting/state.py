@@ -14,11 +14,11 @@ from typing import Any, Literal
 from psycopg import Connection
 
 from ledger.journal.event_rows import last_position
-from ledger.journal.migrations import unfinished
+from ledger.journal.migrations import needs_migration
 from ledger.journal.server.closing import is_closed
 from ledger.kernel.patience import within
 from ledger.log.alarm import CannotRun
-from ledger.log.restored import restored
+from ledger.log.restored import restore_mark
 from ledger.log.view import Cosigner
 from ledger.operations.bootstrap import first_log, log_view, promise_file
 from ledger.operations.failed_acts import failed_act
@@ -85,7 +85,7 @@ def states_of(register: Register, names: Iterable[str] | None = None) -> Iterato
     """Yield the states of these ledgers, or of all; a silent server is waited for only once."""
     common_faults = shared_faults(register.service, register.server)
     for name in register.names() if names is None else names:
-        ask = partial(state_of, register, name, shared=common_faults)
+        ask = partial(state_of, register, name, common_faults=common_faults)
         try:
             yield within(3 * HANGING_SECONDS, ask, ask)
         except TimeoutError:
@@ -98,7 +98,7 @@ def silent(name: str) -> LedgerState:
 
 
 def state_of(
-    register: Register, name: str, *, shared: Faults | None = None, sparing: bool = False
+    register: Register, name: str, *, common_faults: Faults | None = None, sparing: bool = False
 ) -> LedgerState:
     """Return a ledger's state, however damaged it is.
 
@@ -114,23 +114,25 @@ def state_of(
         state.faults, state.unwell = [str(damaged)], {ServicePart.ACTS: NOT_SERVED}
         return state
     state.address = settings.address
-    shared = shared or {}
+    common_faults = common_faults or {}
     faults: Faults = {}
     if register.name_at(state.host) != name:
         faults[ServicePart.ACTS] = f"một sổ khác cũng ghi tên miền {state.host}"
     try:
         sparing &= _is_at_rest(settings, state) and not (data / _WATCHED).exists()
         state.keys_unsaved = not sparing and keys_unsaved(settings)
-        if restored(first_log(settings)):
+        if restore_mark(first_log(settings)):
             faults[ServicePart.HISTORY] = _RESTORED.format(name)
     except Exception as error:  # noqa: BLE001 — damage of any kind is what is looked for
         faults[ServicePart.LOG] = trouble_of(error)
-    health = LedgerHealth(settings, None if sparing else settings.database_url, shared=shared)
+    health = LedgerHealth(
+        settings, None if sparing else settings.database_url, common_faults=common_faults
+    )
     health.first = partial(_note_stage, state)
     faults = health.faults() | faults
     if not faults and why_not_served(data):  # its reason may quote what the ledger holds
         faults[ServicePart.ACTS] = NOT_SERVED
-    if not (sparing or shared):
+    if not (sparing or common_faults):
         _note_watched(data, faults)
     if settings.reports and not faults:
         state.reports_trouble = reports_trouble(data)
@@ -154,7 +156,7 @@ def _note_watched(data: Path, faults: Faults) -> None:
 
 
 def _note_stage(state: LedgerState, connection: Connection[Any]) -> str | None:
-    if unfinished(connection):
+    if needs_migration(connection):
         return NOT_MIGRATED
     events = last_position(connection)
     state.stage = "MOVED" if is_closed(connection) else "OPEN" if events else "EMPTY"

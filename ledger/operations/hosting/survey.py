@@ -52,11 +52,13 @@ class Survey:
                 self._ended, self._states, self._shared = None, {}, common_faults
                 threading.Thread(target=self._round, args=(names,), daemon=True).start()
             last = monotonic() + self._patience * 1.5
-            while (now := monotonic()) < last and not all(self._known(name) for name in names):
+            while (now := monotonic()) < last and not all(
+                self._known_state(name) for name in names
+            ):
                 self._changed.wait(min(last - now, _STEP_SECONDS))
-            return {name: self._known(name) for name in names}
+            return {name: self._known_state(name) for name in names}
 
-    def _known(self, name: str) -> LedgerState | None:
+    def _known_state(self, name: str) -> LedgerState | None:
         if name in self._asked and monotonic() - self._asked[name] > self._patience:
             return silent(name)
         return self._states.get(name)
@@ -82,7 +84,9 @@ class Survey:
     def _ask(self, name: str) -> None:
         state = LedgerState(name, faults=["không đọc được tình trạng của sổ"])
         try:
-            state = state_of(self._register, name, shared=self._shared, sparing=self._sparing)
+            state = state_of(
+                self._register, name, common_faults=self._shared, sparing=self._sparing
+            )
         finally:
             with self._changed:
                 self._states[name] = state

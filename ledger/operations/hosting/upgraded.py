@@ -1,8 +1,8 @@
 """The addresses of a listed ledger for the service, which migrates none by itself."""
 
-from ledger.journal.migrations import unfinished
+from ledger.journal.migrations import needs_migration
 from ledger.journal.server.connecting import connect
-from ledger.operations.bootstrap import Addresses, CannotRun, addresses, owned
+from ledger.operations.bootstrap import Addresses, CannotRun, addresses, owner_address
 from ledger.settings import Settings
 
 NOT_MIGRATED = "cơ sở dữ liệu không ở cấu trúc của bản này: xem «thidua ledgers migrate»"
@@ -10,8 +10,8 @@ NOT_MIGRATED = "cơ sở dữ liệu không ở cấu trúc của bản này: xe
 
 def upgraded_addresses(settings: Settings) -> Addresses:
     """Return a ledger's addresses. CannotRun: its database belongs to another release."""
-    with owned(settings, there=True) as owner, connect(owner) as connection:
-        if unfinished(connection):
+    with owner_address(settings, must_exist=True) as owner, connect(owner) as connection:
+        if needs_migration(connection):
             raise CannotRun(NOT_MIGRATED)
     with addresses(settings, there=True) as urls:
         return urls

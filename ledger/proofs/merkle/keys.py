@@ -11,7 +11,13 @@ from hashlib import sha256
 from typing import Self
 
 from ledger.proofs.merkle.cosignature import COSIGNATURE
-from ledger.proofs.merkle.reading import MalformedText, NoteError, base64_of, bytes_of, shown
+from ledger.proofs.merkle.reading import (
+    MalformedText,
+    NoteError,
+    base64_of,
+    bytes_of,
+    quote_excerpt,
+)
 
 ED25519 = 0x01
 """The signature type of a plain Ed25519 signature over a note's text."""
@@ -35,7 +41,7 @@ def key_id(name: str, algorithm: int, public: bytes) -> bytes:
 def check_name(name: str, place: str) -> None:
     """Refuse a key name that is empty, not UTF-8, or has spaces, plus or control characters."""
     if not name or _NO_NAME.search(name) or any(map(str.isspace, name)):
-        raise MalformedText(place, f"tên khóa không hợp lệ: {shown(name)}")
+        raise MalformedText(place, f"tên khóa không hợp lệ: {quote_excerpt(name)}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,7 +147,7 @@ def _split_key_line(text: str, place: str) -> tuple[str, bytes, bytes]:
     check_name(name, place)
     id_ascii = id_text.encode("ascii", "replace")
     if len(id_text) != 2 * ID_BYTES or id_ascii.strip(b"0123456789abcdef"):
-        raise MalformedText(place, f"mã khóa phải là 8 chữ số hex thường: {shown(id_text)}")
+        raise MalformedText(place, f"mã khóa phải là 8 chữ số hex thường: {quote_excerpt(id_text)}")
     return name, bytes.fromhex(id_text), bytes_of(material, place)
 
 

@@ -21,7 +21,7 @@ from ledger.proofs.merkle.reading import (
     base64_of,
     bytes_of,
     lines_of,
-    shown,
+    quote_excerpt,
 )
 
 SIGNATURES = 100
@@ -49,7 +49,7 @@ class SignatureLine:
         """Return the signature in a line (without its newline)."""
         name, space, base64_text = line.removeprefix(_DASH).partition(" ")
         if not line.startswith(_DASH) or not space:
-            raise MalformedText(place, f"không phải dòng chữ ký: {shown(line)}")
+            raise MalformedText(place, f"không phải dòng chữ ký: {quote_excerpt(line)}")
         check_name(name, place)
         data = bytes_of(base64_text, place)
         if len(data) <= ID_BYTES:

@@ -22,7 +22,7 @@ from ledger.proofs.merkle.reading import (
     NoteError,
     at_line,
     decimal_of,
-    shown,
+    quote_excerpt,
 )
 
 NONE = "none"
@@ -108,7 +108,7 @@ class Policy:
         checkpoint = Checkpoint.parse(note.text)
         logs = [key for key in self.logs if key.name == checkpoint.origin]
         if not logs:
-            raise NoteError(f"chính sách không có nhật ký {shown(checkpoint.origin)}")
+            raise NoteError(f"chính sách không có nhật ký {quote_excerpt(checkpoint.origin)}")
         valid_lines = open_note(note, [*logs, *self.witnesses.values()], verify)
         log = next((line for line in valid_lines if any(map(line.by, logs))), None)
         if log is None:
@@ -209,7 +209,7 @@ class _Reading:
         self._require_unused(name, place)
         grouped_names = {member for group in self.groups.values() for member in group.members}
         for member in members:
-            self._known(member, place)
+            self._require_defined(member, place)
             if member in grouped_names:
                 raise MalformedText(place, f"{printable(member)} đã thuộc một nhóm")
             grouped_names.add(member)
@@ -228,7 +228,7 @@ class _Reading:
         if self.quorum:
             raise MalformedText(place, "đã có dòng quorum ở trên")
         if name != NONE:
-            self._known(name, place)
+            self._require_defined(name, place)
         self.quorum = name
 
     def _names(self) -> set[str]:
@@ -240,7 +240,7 @@ class _Reading:
         if name == NONE or name in self._names():
             raise MalformedText(place, f"tên đã được dùng: {printable(name)}")
 
-    def _known(self, name: str, place: str) -> None:
+    def _require_defined(self, name: str, place: str) -> None:
         """Refuse a name that no earlier line defines."""
         if name not in self._names():
             raise MalformedText(place, f"chưa có nhân chứng hay nhóm {printable(name)} ở trên")

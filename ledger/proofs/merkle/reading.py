@@ -78,7 +78,7 @@ def lines_of(data: bytes | str, subject: str, first: int = 1) -> list[str]:
 def decimal_of(text: str, place: str, most: int = LARGEST) -> int:
     """Return a decimal number without sign, spaces or leading zeros, at most `most`."""
     if not _DECIMAL.fullmatch(text):
-        raise MalformedText(place, f"không phải số nguyên viết chuẩn: {shown(text)}")
+        raise MalformedText(place, f"không phải số nguyên viết chuẩn: {quote_excerpt(text)}")
     number = int(text)
     if number > most:
         raise MalformedText(place, f"số quá lớn: {number}")
@@ -94,9 +94,9 @@ def bytes_of(text: str, place: str, length: int | None = None) -> bytes:
     try:
         data = base64.b64decode(text, validate=True)
     except ValueError:
-        raise MalformedText(place, f"base64 sai: {shown(text)}") from None
+        raise MalformedText(place, f"base64 sai: {quote_excerpt(text)}") from None
     if base64_of(data) != text:
-        raise MalformedText(place, f"base64 không ở dạng chuẩn: {shown(text)}")
+        raise MalformedText(place, f"base64 không ở dạng chuẩn: {quote_excerpt(text)}")
     if length is not None and len(data) != length:
         raise MalformedText(place, f"có {len(data)} byte, phải là {length}")
     return data
@@ -114,6 +114,6 @@ def base64_of(data: bytes) -> str:
     return base64.b64encode(data).decode("ascii")
 
 
-def shown(text: str) -> str:
+def quote_excerpt(text: str) -> str:
     """Return the beginning of a text, quoted so that error messages can show it."""
     return repr(text if len(text) <= 40 else text[:40] + "…")  # noqa: PLR2004 - a glance

@@ -9,8 +9,14 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
-from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, MalformedText, ProofError, shown
-from ledger.proofs.merkle.tree import raised
+from ledger.proofs.merkle.reading import (
+    HASH_BYTES,
+    LARGEST,
+    MalformedText,
+    ProofError,
+    quote_excerpt,
+)
+from ledger.proofs.merkle.tree import nodes_above
 
 HEIGHT = 8
 """The height of a tile: eight levels of the tree form one level of tiles."""
@@ -75,7 +81,7 @@ def read_path(path: str) -> Tile | Bundle:
     """Return the tile or bundle that a path names. MalformedText: not the canonical form."""
     match = _PATH.fullmatch(path)
     if match is None:
-        raise MalformedText("đường dẫn", f"không phải đường dẫn của mảnh: {shown(path)}")
+        raise MalformedText("đường dẫn", f"không phải đường dẫn của mảnh: {quote_excerpt(path)}")
     index = int(match["n"].replace("x", "").replace("/", ""))
     width = int(match["width"] or WIDTH)
     target = (
@@ -88,10 +94,10 @@ def read_path(path: str) -> Tile | Bundle:
         or width > WIDTH
         or (isinstance(target, Tile) and target.level > _HIGHEST_LEVEL)
     ):
-        raise MalformedText("đường dẫn", f"không có mảnh như vậy: {shown(path)}")
+        raise MalformedText("đường dẫn", f"không có mảnh như vậy: {quote_excerpt(path)}")
     canonical_path = entries_path(*target) if isinstance(target, Bundle) else tile_path(*target)
     if canonical_path != path:
-        raise MalformedText("đường dẫn", f"viết không chuẩn: {shown(path)}")
+        raise MalformedText("đường dẫn", f"viết không chuẩn: {quote_excerpt(path)}")
     return target
 
 
@@ -134,7 +140,7 @@ def new_tiles(old_size: int, leaves: bytes, read_tile: TileReader) -> Iterator[t
             yield Tile(level, index, len(hashes) // HASH_BYTES), hashes
         full = len(run) - len(run) % _FULL_BYTES
         new_hashes = b"".join(
-            raised(run[offset : min(offset + _CHUNK_BYTES, full)], HEIGHT)
+            nodes_above(run[offset : min(offset + _CHUNK_BYTES, full)], HEIGHT)
             for offset in range(0, full, _CHUNK_BYTES)
         )
         level, old = level + 1, old >> HEIGHT

@@ -38,7 +38,7 @@ def node_hash(left: bytes, right: bytes) -> bytes:
     return sha256(NODE + left + right).digest()
 
 
-def raised(hashes: bytes, heights: int = 1) -> bytes:
+def nodes_above(hashes: bytes, heights: int = 1) -> bytes:
     """Return the nodes `heights` levels above these, which must fill them: 2^heights each."""
     for _ in range(heights):
         hashes = b"".join(
@@ -60,7 +60,7 @@ def fold(hashes: bytes) -> bytes:
         raise ProofError(f"{len(hashes)} byte không phải là một dãy giá trị băm 32 byte")
     while len(hashes) > HASH_BYTES:
         odd = len(hashes) % _PAIR
-        hashes = raised(hashes[: len(hashes) - odd]) + hashes[len(hashes) - odd :]
+        hashes = nodes_above(hashes[: len(hashes) - odd]) + hashes[len(hashes) - odd :]
     return hashes
 
 
@@ -101,7 +101,7 @@ class Frontier:
             is_aligned = self.size % (1 << _BLOCK_HEIGHT) == 0
             height = _BLOCK_HEIGHT if is_aligned and len(leaves) - offset >= _BLOCK_BYTES else 0
             length = HASH_BYTES << height
-            self._take(raised(leaves[offset : offset + length], height), height)
+            self._take(nodes_above(leaves[offset : offset + length], height), height)
             offset += length
 
     def append_full(self, node: bytes, height: int) -> None:

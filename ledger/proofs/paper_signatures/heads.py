@@ -54,9 +54,8 @@ def head_in(text: str, signature_texts: Sequence[str] = ()) -> PaperHead:
         for piece in signature_texts
         if (match := _NUMBER.fullmatch(f"Số: {piece.strip()}")) and match[1]
     ]
-    if (
-        not number_match and len(full_numbers) == 1 and "Số:" in text
-    ):  # a signature shows the symbol too
+    # A signature shows the symbol too.
+    if not number_match and len(full_numbers) == 1 and "Số:" in text:
         number_match = full_numbers[0]
     day_match = next(
         (d for d in _DAY.finditer(text) if not _CITED.search(text, 0, d.start())), None

@@ -47,9 +47,9 @@ def report_on(pdf: bytes, trust: TrustStore) -> PdfReport:
     ):
         return report
 
-    from ledger.proofs.paper_signatures.signature_checks import checked  # noqa: PLC0415 — slow
+    from ledger.proofs.paper_signatures.signature_checks import check_signatures  # noqa: PLC0415 — slow
 
-    signatures = checked(pdf, trust, visible_ends, last.objects_read())
+    signatures = check_signatures(pdf, trust, visible_ends, last.objects_read())
     verdicts = {signature.report.verdict for signature in signatures}
     signed_ends = (
         {signature.end for signature in signatures} - {0} if "BROKEN" not in verdicts else ()

@@ -60,12 +60,12 @@ class _Standing(NamedTuple):
     path: ValidationPath
     listings: Sequence[_Listing]
 
-    def is_revoked(self, moment: datetime, *, distrusted: bool = False) -> bool:
-        """Return whether it was out of force. `distrusted`: and its key may be in other hands."""
+    def is_revoked(self, moment: datetime, *, only_if_key_unsafe: bool = False) -> bool:
+        """Return whether it was out of force; with `only_if_key_unsafe`, also compromised."""
         for listing in self.listings:
             if not (listing.revoked and listing.since <= moment):
                 continue
-            if distrusted and listing.reason in _KEY_IS_SAFE:
+            if only_if_key_unsafe and listing.reason in _KEY_IS_SAFE:
                 continue
             if not (listing.reason == "certificate_hold" and self._may_be_lifted(listing, moment)):
                 return True
@@ -82,9 +82,8 @@ class _Standing(NamedTuple):
             for listing in self.listings
             if moment <= listing.issued <= self.path.last.not_valid_after
         ]
-        later = [
-            listing for listing in later if listing.revoked or not listing.has_entry
-        ]  # a lifted hold has one
+        # A lifted hold has one.
+        later = [listing for listing in later if listing.revoked or not listing.has_entry]
         if any(listing.revoked is not None for listing in later):
             return True
         # Lists that are each for some reasons may cover all of them together.

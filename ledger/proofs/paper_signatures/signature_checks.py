@@ -66,7 +66,7 @@ class CheckedSignature(NamedTuple):
     end: int = 0
 
 
-def checked(
+def check_signatures(
     pdf: bytes, trust: TrustStore, shown: set[int], used: set[int]
 ) -> list[CheckedSignature]:
     """Return the signatures of a file that shows traces of one, in the order of signing.
@@ -217,7 +217,7 @@ class _Checker:
                 standings = await self._revocations.of(status.validation_path)
                 now = datetime.now(UTC)
                 if not any(
-                    standing.is_revoked(moment) or standing.is_revoked(now, distrusted=True)
+                    standing.is_revoked(moment) or standing.is_revoked(now, only_if_key_unsafe=True)
                     for standing in standings
                 ):
                     return moment

@@ -8,7 +8,7 @@ from pydantic import AwareDatetime
 
 from ledger.english.phrases import phrase
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.values import VIETNAM, Value, viet_day
 from ledger.proofs.paper_signatures.report import (
@@ -68,7 +68,7 @@ class PaperSignature(Value):
     def who(self) -> str:
         """The signer with their office."""
         office = f" ({self.office})" if self.office and self.office != self.signer else ""
-        return joined("", [self.signer or phrase("không rõ người ký"), office])
+        return join_messages("", [self.signer or phrase("không rõ người ký"), office])
 
     @property
     def line(self) -> str:
@@ -80,7 +80,7 @@ class PaperSignature(Value):
             parts.append(
                 phrase("lúc {at}" if self.timestamped else "lúc {at} (tự ghi)", at=self.signed_at)
             )
-        return joined(", ", parts)
+        return join_messages(", ", parts)
 
 
 class FileSignatures(Value):
@@ -164,7 +164,7 @@ def verdict_lines(file: bytes, report: PdfReport) -> list[str]:
             parts.append(phrase(", chưa kiểm tra thu hồi"))
         if report.covered_pages:
             parts.append(phrase("; hình chữ ký có thể che nội dung"))
-    return [joined("", parts), *dict.fromkeys(_notes(pdf, report))]
+    return [join_messages("", parts), *dict.fromkeys(_notes(pdf, report))]
 
 
 def _notes(pdf: bytes, report: PdfReport) -> Iterator[str]:

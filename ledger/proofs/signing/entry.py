@@ -80,7 +80,7 @@ def instant(moment: datetime) -> str:
     return f"{utc.date().isoformat()}T{utc.time().isoformat('microseconds')}Z"
 
 
-def committed(salt: bytes, body: bytes) -> bytes:
+def commitment_to(salt: bytes, body: bytes) -> bytes:
     """Return the commitment to stored bytes: HMAC-SHA256 (RFC 2104) with their salt, 32 bytes.
 
     It is written out because setting up `hmac` takes longer than the hashing, for every verified
@@ -190,7 +190,7 @@ def signature_if_made(
 
 def commits_to(data: bytes, salt: bytes, state: bytes) -> bool:
     """Return whether an entry has the commitment to an event's stored bytes, without parsing it."""
-    return data.startswith(b2a_base64(committed(salt, state), newline=False), _COMMITMENT_AT)
+    return data.startswith(b2a_base64(commitment_to(salt, state), newline=False), _COMMITMENT_AT)
 
 
 def place_in_stream(data: bytes) -> tuple[bytes, int]:

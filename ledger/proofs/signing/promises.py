@@ -140,7 +140,7 @@ class Promises:
         PromisesBroken: it cannot be written.
         """
         with self._changed, self._as_broken():
-            return self._changed.wait_for(lambda: self._kept(position), seconds)
+            return self._changed.wait_for(lambda: self._is_synced(position), seconds)
 
     def close(self) -> None:
         """Sync everything and close the file; report what cannot be written."""
@@ -158,7 +158,7 @@ class Promises:
                 os.close(self._handle)
             self._handle, self._keeper, self._closing = None, None, False
 
-    def _kept(self, position: int) -> bool:
+    def _is_synced(self, position: int) -> bool:
         if self._trouble:
             raise self._trouble
         self._write()
@@ -177,7 +177,7 @@ class Promises:
         with _file_lock(self._handle):
             if cut_bytes := _cut_torn(self._handle):
                 self._say(f"{self._file}: đã cắt {cut_bytes} byte của bản ghi dở dang ở cuối")
-        self._keeper = Thread(target=self._keep, name="promises", daemon=True)
+        self._keeper = Thread(target=self._sync_in_groups, name="promises", daemon=True)
         self._keeper.start()
 
     def _read_others(self) -> None:
@@ -213,7 +213,7 @@ class Promises:
         self._unwritten.clear()
         self._changed.notify_all()
 
-    def _keep(self) -> None:
+    def _sync_in_groups(self) -> None:
         """Sync what was written, in groups, until closed."""
         while True:
             with self._changed:
@@ -260,7 +260,7 @@ class PromiseReader:
         self.offset = 0
         self._waiting: dict[int, bytes] = {}
 
-    def promised(self, after: int) -> Iterator[tuple[int, bytes]]:
+    def promises_after(self, after: int) -> Iterator[tuple[int, bytes]]:
         """Return the promises after a position, ordered by position; it must never decrease.
 
         If a position was promised twice, the first promise counts; the second shows that the first

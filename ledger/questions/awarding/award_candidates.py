@@ -61,7 +61,7 @@ class AwardCandidate:
 
     def question(self, rules: Regulation) -> str | None:
         """Return what to ask before proposing it, if its rank gives more than is suggested."""
-        level, usual = self.free_place, self.suggested(rules)
+        level, usual = self.free_place, self.suggested_award(rules)
         if not level or (usual and rules.rank[usual] <= rules.rank[level]):
             return None
         if any(award.is_proposal or award.ballots for award in self.awards if not award.beside):
@@ -74,7 +74,7 @@ class AwardCandidate:
             f"{rules.award_name(level)}. Anh/chị đề nghị mức nào?"
         )
 
-    def suggested(self, rules: Regulation) -> str | None:
+    def suggested_award(self, rules: Regulation) -> str | None:
         """Return the award to fill in: by its nomination as far as its place gives, or a ballot."""
         ladder = [award for award in self.awards if not award.beside]
         if self.vacated:

@@ -121,7 +121,7 @@ def _entered_on(recorded: AnyRecorded) -> date:
     return recorded.recorded_at.astimezone(VIETNAM).date()
 
 
-def relied(
+def verdict_to_record(
     unit_case: UnitCase,
     level: Level,
     award: Award,
@@ -196,10 +196,10 @@ class AwardGrounds:
         member, level = self.member, self.step.facts.level
         if level not in member.rules.rank:
             return None
-        return relied(case(member.known), level, member.award, member.rules)
+        return verdict_to_record(case(member.known), level, member.award, member.rules)
 
     @property
-    def improved(self) -> Verdict | None:
+    def improved_verdict(self) -> Verdict | None:
         """Today's verdict, if it has another conclusion that calls for no review."""
         now, level, rules = self.now, self.step.facts.level, self.member.rules
         if now is None or now.conclusion == self.then.conclusion:
@@ -212,7 +212,7 @@ class AwardGrounds:
         return [r for r, _ in self.member.award.reviews if r.facts.decided == self.step.position]
 
     @property
-    def unflagged(self) -> AnyRecorded | None:
+    def unflagged_event(self) -> AnyRecorded | None:
         """The event that moved a grant's total without a flag, as loaded files did before 0.6.0."""
         flags, card = self.flags, self.member.card_events
         since = max(r.position for r in (self.step, *flags))
@@ -245,7 +245,7 @@ class AwardGrounds:
             return False
         if award.status(level) not in {"NOMINATED", "PROPOSED"}:
             return award.granted(level)
-        ladder = [r for r in award.judged() if r.facts.level not in titles]
+        ladder = [r for r in award.verdict_events() if r.facts.level not in titles]
         return level in titles or ladder[-1] is self.step
 
     @property

@@ -30,7 +30,7 @@ from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, Points, Value, viet_day
@@ -56,7 +56,7 @@ from ledger.questions.awarding.nominations import (
     was_nominated,
 )
 from ledger.questions.awarding.place_views import ROUNDED_AWAY, outside_places
-from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
+from ledger.questions.awarding.recorded_steps import steps_in, unrecorded_step_codes
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
 from ledger.questions.organising.council_size import faults_of_count, head_count
 from ledger.rulebook.awarding import (
@@ -244,7 +244,7 @@ class AwardTold:
     @property
     def faults(self) -> tuple[ContradictionTold, ...]:
         """All that pages hold against the award: `lapsed`, then its contradictions, dated."""
-        serious_faults = (self.dated(fault) for fault in self.contradictions if fault.serious)
+        serious_faults = (self.with_timing(fault) for fault in self.contradictions if fault.serious)
         return (self.lapsed, *serious_faults) if self.lapsed else (*serious_faults,)
 
     @property
@@ -252,7 +252,7 @@ class AwardTold:
         """The codes of the steps that are only not recorded."""
         return tuple(fault.code for fault in self.contradictions if not fault.serious)
 
-    def dated(self, unmet: ContradictionTold) -> ContradictionTold:
+    def with_timing(self, unmet: ContradictionTold) -> ContradictionTold:
         """Return a contradiction; one about unmet conditions says when, and how they stand now."""
         earlier, now = self.verdict_then, self.verdict_now
         if not (unmet.code == "AGAINST_RULES" and earlier and earlier.on and now):
@@ -463,7 +463,7 @@ def award_remarks(
             award=names[level],
         )
     if placing and placing.awards[level].rounded_away:
-        yield joined(": ", [names[level], ROUNDED_AWAY])
+        yield join_messages(": ", [names[level], ROUNDED_AWAY])
     higher = rules.award(award.judged_from(level) or level) or rule
     is_confirmed = higher.code in {level, award.nominated_for, *result.numbered}
     if not (is_confirmed or rule.lowered_only):
@@ -553,7 +553,7 @@ class _ClusterRegister:
         if drop_reason and quota and quota.quota is not None:
             excess = int(came_too_late(award, level, self._listed, quota.quota))
         case = case_of_award(award, level, self._listed.guidance, over=excess)
-        unknown = unrecorded(self._steps, self._stored[award.stream], level)
+        unknown = unrecorded_step_codes(self._steps, self._stored[award.stream], level)
         case = case._replace(void=self._void_grounds(award, level), unrecorded=unknown)
         if not case.nominated:
             case = case._replace(was_nominated=was_nominated(award.past, level, rules))
@@ -605,7 +605,7 @@ class _ClusterRegister:
 
     def _void_grounds(self, award: Award, level: Level) -> tuple[int, ...]:
         """Return which grounds of the steps against the rules are void by now."""
-        verdicts = {r.position: r.facts.verdict for r in award.judged(level)}
+        verdicts = {r.position: r.facts.verdict for r in award.verdict_events(level)}
         grounds = [p for step in award.against_rules(level) for p in verdicts[step].positions]
         streams = sorted({r.stream for r in self._read.chosen(grounds)})
         void_positions = set[int]().union(*map(mistaken, self._read.histories(streams).values()))
@@ -642,7 +642,7 @@ def _with_procedure(row: AwardTold, award: Award, case: AwardCase) -> AwardTold:
 
 def _with_grounds(row: AwardTold, member: MemberResult, case: AwardCase) -> AwardTold:
     """Return a row with the verdicts then and now, once a step has recorded one."""
-    if not (steps := member.award.judged(row.level)):
+    if not (steps := member.award.verdict_events(row.level)):
         return row
     last, rules = steps[-1], member.rules
     grounds = AwardGrounds(member, last)

@@ -40,7 +40,7 @@ def changed_awards(
     rows = []
     for award in (award for award in register.awards if award.points_moved and not award.dropped):
         state = ledger.state(Award, season, award.unit, until=Cut(position, valid_on))
-        act = ledger.journal.at(state.judged(award.level)[-1].position)
+        act = ledger.journal.at(state.verdict_events(award.level)[-1].position)
         changes = whole_list(
             ledger,
             season,
@@ -52,7 +52,10 @@ def changed_awards(
         versions = FactVersions(
             ledger.journal.chosen([e.position for e in changes.events]), ledger.journal
         )
-        entered_at = {current: versions.typed(r).position for current, r in versions.events.items()}
+        entered_at = {
+            current: versions.last_typed_version(r).position
+            for current, r in versions.events.items()
+        }
         since = tuple(e for e in changes.events if entered_at[e.position] > act.stands_at)
         rows.append(ChangedAward(award=award, act=event_view(act), changes=since))
     return ChangedAwards(as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(rows))

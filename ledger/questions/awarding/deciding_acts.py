@@ -246,7 +246,7 @@ def _reaches(
         return [year_state.units] * len(candidates)
     leaf_positions = cluster_events(
         reckoning, year_state.season, year_state.results[0].cluster
-    ).unneeded
+    ).independent_events
     reaches: list[Collection[str]] = []
     for act in candidates:
         if all(event.position in leaf_positions for event in act.changes):

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.questions.awarding.award_state import AwardState, StatePair
 from ledger.questions.quotations import award_label
 from ledger.rulebook.regulation import Regulation
@@ -39,12 +39,15 @@ class EffectTable:
     def line(self, row: EffectRow) -> str:
         """Return a row as plain text, such as «điểm: 899,00 → 905,00; hạng: 6 → 5»."""
         cells = zip(self.columns, row.cells, strict=True)
-        return joined("; ", (_cell_text(column, cell) for column, cell in cells))
+        return join_messages("; ", (_cell_text(column, cell) for column, cell in cells))
 
     def lines(self, names: Mapping[str, str] | None = None) -> list[str]:
         """Return each row's line after its unit's name, or else after its code."""
         names = names or {}
-        return [joined(" – ", (names.get(row.unit, row.unit), self.line(row))) for row in self.rows]
+        return [
+            join_messages(" – ", (names.get(row.unit, row.unit), self.line(row)))
+            for row in self.rows
+        ]
 
 
 def effect_table(
@@ -84,7 +87,7 @@ def changed_cells(before: AwardState, after: AwardState, *rules: Regulation) -> 
 
 def _cell_text(column: str, cell: Sequence[str]) -> str:
     label = both(column.lower(), prefer_english(column).lower())
-    return joined(": ", (label, joined(" → ", cell)))
+    return join_messages(": ", (label, join_messages(" → ", cell)))
 
 
 def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
@@ -101,7 +104,7 @@ def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
         return phrase("{label} ({note})", label=label, note=note) if label and note else label
 
     highest = name(state.meets, phrase("chờ thông tin") if state.waits else "")
-    meets = joined(", ", filter(None, (highest, *map(name, state.titles))))
+    meets = join_messages(", ", filter(None, (highest, *map(name, state.titles))))
     tie_note, unfounded_note = phrase("ngang điểm"), phrase("ngoài kết quả xét")
     places = [*map(name, state.places or ()), *(name(code, tie_note) for code in state.tied)]
     grants = [
@@ -117,10 +120,10 @@ def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
         phrase("Hạng"): phrase("không ở cụm, khối") if state.left else rank,
         phrase("Đủ điều kiện đến"): meets
         or (_NONE if any(edition.awards for edition in rules) else ""),
-        _PLACES: joined(", ", places) or ("" if state.places is None else _NONE),
+        _PLACES: join_messages(", ", places) or ("" if state.places is None else _NONE),
         phrase("Xếp loại"): name(state.grade),
         phrase("Đã xếp loại"): name(state.graded),
-        _NOMINATED: joined(", ", map(name, state.nominated)),
-        phrase("Đã được tặng"): joined(", ", grants),
-        _MISSES: misses and joined(": ", (name(state.wanted), misses)),
+        _NOMINATED: join_messages(", ", map(name, state.nominated)),
+        phrase("Đã được tặng"): join_messages(", ", grants),
+        _MISSES: misses and join_messages(": ", (name(state.wanted), misses)),
     }

@@ -122,11 +122,12 @@ def unclaimed_places(
 
 
 def places_left(
-    ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView, *, whole: bool
+    ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView, *, all_clusters: bool
 ) -> Iterator[str]:
     """Yield in words the empty places and open ties after a rehearsal's proposals.
 
-    They are those of the proposed units' clusters; if `whole`, also of others that have nominated.
+    They are those of the proposed units' clusters; if `all_clusters`, also of others that have
+    nominated.
     """
     if not (streams := [r.stream for r in events if isinstance(r.facts, AwardProposed)]):
         return
@@ -135,7 +136,7 @@ def places_left(
     rules = after.regulations.of(after.state(Season, season), ledger.today())
     quotas, _ = quotas_and_awards(after, season, rules.id)
     clusters = {homes(after, season).get(Award.part(stream, "unit")) for stream in streams}
-    clusters |= {quota.cluster for quota in quotas if whole and quota.nominated}
+    clusters |= {quota.cluster for quota in quotas if all_clusters and quota.nominated}
     for quota in (quota for quota in quotas if quota.cluster in clusters):
         heading = f"{quota.name}, {quota.level_name}"
         if units := empty_places(after, season, quota.cluster, rules).get(quota.level):

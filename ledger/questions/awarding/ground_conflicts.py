@@ -22,7 +22,7 @@ from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.cluster_result import OF_A_UNIT
 from ledger.projections.eligibility import (
@@ -177,7 +177,7 @@ def _rows(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> dict[s
     return {u: NOTHING_KNOWN._replace(facts=facts[u], marks=marks[u]) for u in {*facts, *marks}}
 
 
-def quoted(recorded: AnyRecorded) -> str:
+def quote_with_position(recorded: AnyRecorded) -> str:
     """Return an event's sentence with its number."""
     event = event_quoted(recorded.facts)
     words = both(plainly(event), prefer_english(event))
@@ -189,7 +189,7 @@ def _conflict(
 ) -> GroundConflict:
     """Build a conflict; `way` is the advice on resolving it, then the commands that do so."""
     return GroundConflict(
-        code=code, says=joined(". ", [says, way[0]]), ended_by=way[1:],
+        code=code, says=join_messages(". ", [says, way[0]]), ended_by=way[1:],
         positions=(*dict.fromkeys(r.position for r in events),),
         arose_on=max(min(r.on, r.recorded_at.date()) for r in events),
     )  # fmt: skip
@@ -208,7 +208,8 @@ def out_of_order(inversion: Inversion) -> GroundConflict:
     says = phrase(
         "Việc ngày {day} được ghi sau, nên sổ tính theo {older}, dù đã có việc ngày {later_day}: "
         "{later}",
-        day=day, older=quoted(older), later_day=its_day, later=quoted(later),
+        day=day, older=quote_with_position(older), later_day=its_day,
+        later=quote_with_position(later),
     )  # fmt: skip
     way = (
         phrase("Hãy bỏ hoặc sửa việc cũ ở «Sửa sai», hoặc ghi lại việc mới với ngày hôm nay"),
@@ -276,7 +277,8 @@ def _stream_conflicts(reckoning: Reckoning, stream: str, unit: str) -> Iterator[
             )
             says = phrase(
                 "{rating} không nêu {unit}, dù trước đó đã có {certificate}",
-                rating=quoted(rating), unit=unit, certificate=quoted(certificate),
+                rating=quote_with_position(rating), unit=unit,
+                certificate=quote_with_position(certificate),
             )  # fmt: skip
             advice = phrase(
                 "{certify} lần nữa, hoặc bỏ xác nhận cũ ở «Sửa sai»", certify=_CERTIFY[0]
@@ -404,7 +406,7 @@ def _other_year_conflicts(
         says = phrase(
             "Sổ đang tính một việc ngoài năm thi đua, của ngày {day}: {event}",
             day=day,
-            event=quoted(event),
+            event=quote_with_position(event),
         )
         yield _conflict("OTHER_YEAR", says, _TAKE_BACK, event)
 
@@ -429,7 +431,7 @@ def _left_open(reckoning: Reckoning, stream: str, season: str) -> Iterator[Groun
             says = phrase(
                 "{season} chưa tính việc còn mở của {earlier}: {event}",
                 season=years[season].name, earlier=years[earlier_season].name,
-                event=quoted(opening),
+                event=quote_with_position(opening),
             )  # fmt: skip
             way = phrase(
                 "Hãy ghi kết luận, khắc phục ở năm đó, hoặc ghi việc này vào năm đang xét "
@@ -473,7 +475,9 @@ def _recall_conflicts(
     for recall, grounds in citing.items():
         for name, event in grounds:
             says = phrase(
-                "{fate}, nhưng sổ vẫn tính {event}", fate=_fate(recall), event=quoted(event)
+                "{fate}, nhưng sổ vẫn tính {event}",
+                fate=_fate(recall),
+                event=quote_with_position(event),
             )
             is_rating = type(event.facts) is PartyRatingRecorded and recall.fate == "RECALLED"
             way = _CANCEL if is_rating else _STATE_ANEW

@@ -68,7 +68,7 @@ def unconfirmed_lowering(result: ClusterResult, unit: str, level: Level) -> Lowe
     grounds = result.open_placing.grounds.get(unit)
     if result.quotas or level in result.numbered or not grounds:
         return None
-    higher = next((c for c in result.omitted if grounds.at_best(c) == (c, level)), None)
+    higher = next((c for c in result.omitted_levels if grounds.at_best(c) == (c, level)), None)
     return Lowering(higher, level, is_numbered=False) if higher and higher != level else None
 
 
@@ -96,7 +96,11 @@ def lost_place(
     if unit not in (placing := result.open_placing).ranks:
         return None
     grounds, number = placing.grounds[unit], result.placing.awards[higher].limit
-    if result.quotas and higher in result.omitted and not result.units[unit].is_up_for(higher):
+    if (
+        result.quotas
+        and higher in result.omitted_levels
+        and not result.units[unit].is_up_for(higher)
+    ):
         number = 0
     if number is None or not (grounds.lowers and grounds.admits(higher)):
         return None
@@ -145,7 +149,7 @@ def lowered_once(
     place is entered after it. `load_histories` gives the histories of the cluster's result.
     """
     corrected_steps = {}
-    for step in award.judged():
+    for step in award.verdict_events():
         facts = step.facts
         if not (facts.against_rules and facts.verdict.headline == "DOWNGRADED"):
             continue

@@ -101,12 +101,12 @@ def _ending(
     comes first, so it ends only a nomination that can no longer lead to more.
     """
     award, rules = member.award, member.rules
-    nomination = [r for r in award.judged(level) if type(r.facts) is AwardNominated][-1]
+    nomination = [r for r in award.verdict_events(level) if type(r.facts) is AwardNominated][-1]
     rule = rules.award(level)
     first = {a.code for a in rules.awards if rule and a.may_precede(rule)}
 
     def pursued_since(unit_award: Award) -> set[Level]:
-        later = {r.facts.level for r in unit_award.judged() if r.order > nomination.order}
+        later = {r.facts.level for r in unit_award.verdict_events() if r.order > nomination.order}
         rivals = later & {level} if level in rules.titles else later - {*rules.titles}
         return {code for code in rivals if unit_award.stages(code) - {"NOMINATED"}}
 
@@ -134,7 +134,8 @@ def _is_replaced(
     later = {
         rival.unit
         for rival in units.staying
-        if rival.award.is_nominated(level) and rival.award.judged(level)[0].on > nomination.on
+        if rival.award.is_nominated(level)
+        and rival.award.verdict_events(level)[0].on > nomination.on
     }
     if not later or _is_chosen(member.award, level) or not _is_fit(member, level):
         return False
@@ -159,7 +160,7 @@ def _fitting(level: Level, units: ClusterResult, placing: Placing | None) -> set
 def _is_fit(member: MemberResult, level: Level) -> bool:
     if not member.award.stages_in_quota(level):
         return False
-    grounds = AwardGrounds(member, member.award.judged(level)[-1])
+    grounds = AwardGrounds(member, member.award.verdict_events(level)[-1])
     now = grounds.now
     return not (grounds.is_unmet or (now and now.headline == "DOWNGRADED" and now.award != level))
 
@@ -179,7 +180,7 @@ def came_too_late(award: Award, level: Level, units: ClusterResult, number: int)
 
     It must also be recorded after them, since its day may be only that on which it was typed.
     """
-    nomination = award.judged(level)[-1]
+    nomination = award.verdict_events(level)[-1]
     awards_in_quota = (
         member.award for member in units.staying if member.award.stages_in_quota(level)
     )
@@ -189,7 +190,9 @@ def came_too_late(award: Award, level: Level, units: ClusterResult, number: int)
         return not is_nomination and step.on <= nomination.on and step.order < nomination.order
 
     rivals = (rival for rival in awards_in_quota if rival.stream != award.stream)
-    return number <= sum(any(map(is_earlier_choice, rival.judged(level))) for rival in rivals)
+    return number <= sum(
+        any(map(is_earlier_choice, rival.verdict_events(level))) for rival in rivals
+    )
 
 
 def _number(level: Level, units: ClusterResult, placing: Placing | None) -> int | None:

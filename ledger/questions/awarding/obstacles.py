@@ -10,7 +10,7 @@ from typing import Literal
 
 from ledger.english import english
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Points, viet
 from ledger.projections.cluster_result import ClusterResult
@@ -81,7 +81,7 @@ class Contender:
         """Return the next higher rung; one that a quota paper omits or sets to zero is skipped."""
         higher = [code for code in reversed(self.ladder) if not self.covers(rung, code)]
         if self.rules.awards:
-            on_offer = {*self.rules.requestable} - self.result.omitted | self._ranked_for
+            on_offer = {*self.rules.requestable} - self.result.omitted_levels | self._ranked_for
             on_offer |= {code for code, units in self.result.requests.items() if self.unit in units}
             higher = [c for c in higher if c in on_offer and self.result.quotas.get(c) != 0]
         return next(iter(higher), None)
@@ -256,7 +256,7 @@ class Contender:
         grant_text = phrase("đã tặng cho {units}", units=[*grantees])
         says = f"{grant_text}; theo số liệu hiện nay thì {says}"
         if not all(unit in ranks and ranks[unit] < ranks[self.unit] for unit in grantees):
-            return short(joined("; ", (by_rank, grant_text))), says
+            return short(join_messages("; ", (by_rank, grant_text))), says
         holder = max(grantees, key=ranks.__getitem__)
         return phrase(
             "kém đơn vị đã được tặng {gap} điểm ({unit})",

@@ -16,7 +16,7 @@ from ledger.aggregates.unit import Unit
 from ledger.english.phrases import phrase
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import VIETNAM, Points, Value
@@ -195,7 +195,7 @@ class OutcomeAct(CitedAct):
     @property
     def effect(self) -> str:
         """What it did to the unit."""
-        says = joined("; ", (difference.says for difference in self.differences))
+        says = join_messages("; ", (difference.says for difference in self.differences))
         if self.is_shared and not self.decisive:
             says = phrase("{effect}, tính cả các đơn vị khác được ghi cùng lúc", effect=says)
         before, after = self.total_before, self.total_after
@@ -329,7 +329,7 @@ class SeasonOutcomes:
         self.day = year.within(self.on)
         self.rules = ledger.regulations.of(year, self.day)
 
-    def moved(self, since: BaselineKind) -> list[MovedUnit]:
+    def moved_since(self, since: BaselineKind) -> list[MovedUnit]:
         """Return who gained or lost since their first baseline of a kind; late changes first."""
         moves = (m for c in self.clusters for m in _moved_units(self.read, self.season, c, self.on))
         return sorted(move for move in moves if move.baseline.kind == since)
@@ -477,7 +477,7 @@ def winners_and_losers(rows: Sequence[OutcomeRow], names: Mapping[str, str] | No
             sentences.append(
                 phrase("Được: {units}." if is_gain else "Mất: {units}.", units=unit_names)
             )
-    return joined(" ", sentences)
+    return join_messages(" ", sentences)
 
 
 def _describe_cancellations(
@@ -536,10 +536,13 @@ def differences(
     return entries or [  # only a number was set or lifted, or Giấy khen was opened or closed
         (
             code in before.outside,
-            joined(" ", (_OUTSIDE[code in before.outside], _award_name(code, rules))),
+            join_messages(" ", (_OUTSIDE[code in before.outside], _award_name(code, rules))),
         )
         if code in after.open
-        else (None, joined(" ", (_IN_CONTEST[code in before.outside], _award_name(code, rules))))
+        else (
+            None,
+            join_messages(" ", (_IN_CONTEST[code in before.outside], _award_name(code, rules))),
+        )
         for code in sorted({*before.outside} ^ {*after.outside})
     ]
 

@@ -8,7 +8,7 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.ledger import Ledger
 from ledger.rulebook.eligibility import PARTY_CONDITION
 from ledger.rulebook.regulation import Regulation, regulation
@@ -29,7 +29,7 @@ class PartyBases:
 
     def of(self, unit: str, rules: Regulation | None = None) -> str:
         """Return which organisations covered a unit in the season, none with a rating for it."""
-        year, organisations = self._known
+        year, organisations = self._season_and_organisations
         rules = rules or regulation()
         clause = rules.cite(PARTY_CONDITION)
         requirement = ACCEPTED
@@ -57,16 +57,16 @@ class PartyBases:
             )
         return phrase(
             "Chưa có xếp loại nào tính cho đơn vị trong năm: {covering}; {accepted}",
-            covering=joined("; ", covering),
+            covering=join_messages("; ", covering),
             accepted=requirement,
         )
 
     @cached_property
-    def _known(self) -> tuple[Season, list[PartyOrganisation]]:
+    def _season_and_organisations(self) -> tuple[Season, list[PartyOrganisation]]:
         if self.cut.valid_on:
             return self._read()
         key = ("party organisations", self._season)
-        return self._ledger.kept.cached(key, self._read, at=self.cut.position)
+        return self._ledger.kept.cached_result(key, self._read, at=self.cut.position)
 
     def _read(self) -> tuple[Season, list[PartyOrganisation]]:
         of_season = Season.stream_id(self._season)

@@ -33,7 +33,9 @@ def steps_in(events: Iterable[AnyRecorded]) -> frozenset[str]:
     )
 
 
-def unrecorded(of_cluster: frozenset[str], history: Sequence[AnyRecorded], level: str) -> set[str]:
+def unrecorded_step_codes(
+    of_cluster: frozenset[str], history: Sequence[AnyRecorded], level: str
+) -> set[str]:
     """Return the steps of one award that the ledger knows nothing of, so blames nobody for.
 
     `history` is the unit's stored one. It knows of a step that was voided, unless a correction

@@ -39,7 +39,7 @@ from ledger.questions.awarding.place_views import (
 from ledger.questions.awarding.recorded_steps import steps_in
 from ledger.questions.awarding.result_steps import ResultStep, result_steps
 from ledger.questions.owed.debts import debts_around
-from ledger.questions.owed.on_awards import Overruled, overruled
+from ledger.questions.owed.on_awards import Overruled, overruled_decisions
 from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.explanation import Explanation, explanation
 
@@ -166,7 +166,7 @@ def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     home = result_around(reckoning, season, unit, rules)
     result = home or result_among(reckoning, season, NO_CLUSTER, [MemberPlace(unit, None)], rules)
     standing = _Standing(
-        Contender(result.as_asked, unit), overruled(reckoning, result.units[unit].award)
+        Contender(result.as_asked, unit), overruled_decisions(reckoning, result.units[unit].award)
     )
     fields = {
         "season": season, "unit": unit, "cluster": result.cluster or None, "regulation": rules.id,
@@ -442,7 +442,7 @@ class _Standing:
         """The answer in one line: what the unit has or has lost, then why it has no more."""
         if not (self.is_scored or self.member.award.decisions or self.granted):
             return "chưa có điểm" + (f"; {self._why_no_more}" if self.barred else "")
-        why_no_more, endings = self._why_no_more, "; ".join(self._ended())
+        why_no_more, endings = self._why_no_more, "; ".join(self._describe_endings())
         if not (held_level := self.granted):
             has = ""
             if self.award and self.award != self.wanted:
@@ -473,7 +473,7 @@ class _Standing:
             return self.has
         return "; ".join(filter(None, (has, endings, why_no_more)))
 
-    def _ended(self) -> Iterator[str]:
+    def _describe_endings(self) -> Iterator[str]:
         """Yield the awards that were cancelled or deferred, unless it holds a higher one."""
         for code in (c for c in self.among.ladder if not self.among.covers(self.granted, c)):
             if ending := _ENDED.get(self.member.award.status(code)):

@@ -6,7 +6,7 @@ from pydantic import SkipValidation
 
 from ledger.aggregates.complaint import Complaint, ComplaintMatter
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
@@ -82,7 +82,7 @@ def complaint(
         running = clocks(state.known_on, state.courses, on=on, withdrawn_on=state.withdrawn_on)
     late = [clock.words() for clock in running if clock.days_late]
     lacking = [
-        joined(": ", [phrase(INSTANCES[instance]), SHORTFALLS[shortfall]])
+        join_messages(": ", [phrase(INSTANCES[instance]), SHORTFALLS[shortfall]])
         for instance, shortfall in shortfalls(state.courses)
     ]
     debts = debts_around(ledger.reckoning(cut), season, on, state.matter.unit)

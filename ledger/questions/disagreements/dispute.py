@@ -31,7 +31,7 @@ from ledger.aggregates.scorecard.stages import LOCKED
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import AsOf, Ledger
@@ -48,7 +48,12 @@ from ledger.questions.answer import (
 )
 from ledger.questions.disagreements.disputed import declined_referral
 from ledger.questions.disagreements.ending import ending_of
-from ledger.questions.disagreements.hearing import as_frozen, papers, prepared, reproduced
+from ledger.questions.disagreements.hearing import (
+    as_frozen,
+    papers,
+    prepare_hearing,
+    reproduce_hearing,
+)
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.owed.terms import OwedTold
 from ledger.questions.working_year.dossier import Upto
@@ -261,9 +266,9 @@ def hearing_file(
         return _answer(moment, valid_on, season, code, round_number, NOT_REPORTED)
     readings = partial(Upto, ledger.journal)
     rebuilt_file = (
-        reproduced(stream, as_frozen(frozen), readings)
+        reproduce_hearing(stream, as_frozen(frozen), readings)
         if frozen
-        else prepared(stream, readings(Cut(escalation.stands_at - 1)).histories)
+        else prepare_hearing(stream, readings(Cut(escalation.stands_at - 1)).histories)
     )
     file = frozen.facts.file if frozen else rebuilt_file.file if rebuilt_file else None
     hashes_match = (
@@ -274,7 +279,7 @@ def hearing_file(
     says = NOT_FROZEN if frozen is None else REPRODUCED if hashes_match else NOT_REPRODUCED
     procedure = file.procedure if file else None
     if hashes_match and procedure is not None and procedure.reading != READING:
-        says = joined("", [says, OTHER_READING])
+        says = join_messages("", [says, OTHER_READING])
     answer_so_far = _answer(moment, valid_on, season, code, round_number, says)
     return answer_so_far.model_copy(
         update={

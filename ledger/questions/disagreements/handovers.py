@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import body_name
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.questions.disagreements.remedies import DisputeRemedy
 from ledger.questions.supposing.shifts import Allotment, Shift
 from ledger.rulebook.placing import Placing
@@ -137,7 +137,7 @@ def follow_ups(
     return tuple(
         FollowUp(
             body=body,
-            asks=joined("; ", (says for addressee, says in requests if addressee == body)),
+            asks=join_messages("; ", (says for addressee, says in requests if addressee == body)),
         )
         for body in dict(requests)
     )

@@ -80,7 +80,7 @@ class Prepared(NamedTuple):
     versions: Mapping[str, int]
 
 
-def prepared(
+def prepare_hearing(
     stream: str,
     read_histories: Read,
     procedure: ProcedureHeard | None = None,
@@ -158,7 +158,9 @@ def as_frozen(recorded: Recorded[HearingFileFrozen]) -> HearingFileFrozen:
     return recorded.facts.model_copy(update={"escalated": recorded.stands_at - 1})
 
 
-def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Prepared | None:
+def reproduce_hearing(
+    stream: str, frozen: HearingFileFrozen, readings: Readings
+) -> Prepared | None:
     """Return a frozen file as computed again from the journal; None if that is impossible.
 
     Findings that were worked out by another reading than today's are not computed again: they
@@ -173,7 +175,7 @@ def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Pr
     read_histories = readings(Cut(frozen.escalated - 1)).histories
     all_rounds = bool(frozen.file.all_rounds)
     with_parts = any(step.criterion for step in frozen.file.steps)
-    rebuilt_file = prepared(
+    rebuilt_file = prepare_hearing(
         stream, read_histories, part, all_rounds=all_rounds, with_parts=with_parts
     )
     if rebuilt_file and frozen.file.attributions is None:  # earlier versions sealed none

@@ -334,7 +334,9 @@ def sheet_in(
         dispute=code,
         matter=row,
         line=line_or_group(ledger, card, row.criterion or "", cut) if on_card else None,
-        unitemised=(*card.unitemised(row.criterion or "", Layer.COUNCIL),) if on_card else (),
+        unitemised=(*card.unitemised_groups(row.criterion or "", Layer.COUNCIL),)
+        if on_card
+        else (),
         partly_scored=tuple(peer for peer, member in result.units.items() if member.score.lacking),
         sides=tuple(_sides(row, head, card, histories[card_stream], events, versions)),
         report=_last_event_view(events, DisagreementEscalated),

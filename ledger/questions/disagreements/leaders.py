@@ -35,14 +35,14 @@ class Leaders:
         self.has_heads = self.rules.scoring.review
 
     @cached_property
-    def _known(self) -> Mapping[str, Cluster]:
+    def _clusters(self) -> Mapping[str, Cluster]:
         clusters = self.read.states(Cluster).values()
         return {c.code(1): c for c in clusters if c.council == self._season.council}
 
     def of(self, unit: str, day: date) -> str | None:
         """Return the cluster in which a unit was on a day of the season."""
         on = self._season.within(day)
-        return next((code for code, c in self._known.items() if unit in c.roster(on)), None)
+        return next((code for code, c in self._clusters.items() if unit in c.roster(on)), None)
 
     def owes(self, role: Role, cluster: str | None) -> OwedTold:
         """Return who acts for a cluster, or the council, on the day that is asked about."""
@@ -53,7 +53,7 @@ class Leaders:
         elif role is Role.HEAD:
             day = self._season.within(self.on)
             season = self._season.code(1)
-            code = self._known[cluster].holder("HEAD", day, season) if cluster else None
+            code = self._clusters[cluster].holder("HEAD", day, season) if cluster else None
         return OwedTold(role=role.value, role_name=self.title(role, cluster), code=code)
 
     def reviewer(self, cluster: str | None) -> OwedTold:
@@ -62,7 +62,7 @@ class Leaders:
 
     def kind(self, cluster: str | None) -> str:
         """Return whether it is a cluster (CUM) or a block (KHOI); empty for none."""
-        return (self._known[cluster].kind or "") if cluster else ""
+        return (self._clusters[cluster].kind or "") if cluster else ""
 
     def title(self, role: Role, cluster: str | None) -> str:
         """Return what a role is called: the head of a block is not that of a cluster."""
@@ -70,7 +70,7 @@ class Leaders:
             return Role.STANDING_BODY.viet
         if role is not Role.HEAD or cluster is None:
             return role.viet
-        return "Khối trưởng" if self._known[cluster].kind == "KHOI" else "Cụm trưởng"
+        return "Khối trưởng" if self._clusters[cluster].kind == "KHOI" else "Cụm trưởng"
 
     def deadline(self, cluster: str | None, stage: DisputeStage) -> DisputeDeadline | None:
         """Return for what a disagreement of a cluster has to be ready, and by when."""

@@ -209,7 +209,7 @@ def _losses(
 ) -> Iterator[tuple[int, LostPlace]]:
     """Yield each time that an award lost its place or its nomination, with the position."""
     season, unit = awards.code(1), awards.code(2)
-    steps = awards.judged(level)
+    steps = awards.verdict_events(level)
     if by_rank := _loss_by_rank(reckoning, result, awards, level):
         yield by_rank
     for event in () if awards.is_nominated(level) else awards.past:
@@ -231,7 +231,7 @@ def _loss_by_rank(
     if not places or unit in places.inside:
         return None
     is_overtaken = _is_overtaken(result, unit, level)
-    steps = awards.judged(level)
+    steps = awards.verdict_events(level)
     is_unfit = not is_overtaken and _is_unfit(result, unit, level)
     if not (is_overtaken or is_unfit or decisions_in(reckoning, season, cluster)):
         return None
@@ -263,7 +263,7 @@ def _is_unfit(result: ClusterResult, unit: str, level: str) -> bool:
     member = result.units[unit]
     if member.award.status(level) not in {"NOMINATED", "PROPOSED"}:
         return False
-    grounds = AwardGrounds(member, member.award.judged(level)[-1])
+    grounds = AwardGrounds(member, member.award.verdict_events(level)[-1])
     return grounds.has_lapsed and bool(grounds.now and grounds.now.headline != "PENDING")
 
 

@@ -207,7 +207,10 @@ class DisputeRemedy:
         card = self.read.state(Scorecard, self.season, self.unit)
         earlier = takewhile(lambda event: not self._is_own_decision(event), card.past)
         card = with_group(self.read, Scorecard.folded(card.stream, [*earlier]), code)
-        if code not in card.groups or (figure := card.group_figure(code, card.counted())) is None:
+        if (
+            code not in card.groups
+            or (figure := card.group_figure(code, card.counted_points())) is None
+        ):
             return None
         parts = changes.keys() & codes_below(card.groups, code)
         outermost = parts.difference(*(codes_below(card.groups, part) for part in parts))
@@ -220,7 +223,7 @@ class DisputeRemedy:
 
     def outcome_says(self) -> str:
         """Return what the last decision did, in Vietnamese words that follow «Hội đồng»."""
-        is_partial = self.is_partial(self.ruled)
+        is_partial = self.is_partial(self.last_ruling)
         return ACCEPTED_IN_PART if is_partial else OUTCOMES[self.decision.facts.outcome]
 
     def _gains(self, effects: Sequence[Effect]) -> dict[str, Decimal]:
@@ -304,7 +307,7 @@ class DisputeRemedy:
         return next(r for r in self.state.past[::-1] if type(r.facts) is CouncilDecisionIssued)
 
     @property
-    def ruled(self) -> Ruling:
+    def last_ruling(self) -> Ruling:
         """What that decision ruled."""
         facts = self.decision.facts
         return Ruling(facts.outcome, facts.effects, chosen=facts.chosen, level=facts.chosen_level)
@@ -515,7 +518,7 @@ class ReferralRemedy(DisputeRemedy):
     def request(self, ruling: Ruling) -> str:
         """Ask it to look at the fact again."""
         del ruling
-        return phrase("xem xét lại {fact} đối với {unit}", fact=self._called, unit=self.unit)
+        return phrase("xem xét lại {fact} đối với {unit}", fact=self._fact_name, unit=self.unit)
 
     def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
         """Return the disputed reprimand documents."""
@@ -531,7 +534,7 @@ class ReferralRemedy(DisputeRemedy):
         """Yield the change of the fact, or else the answer."""
         debtor = self.clerk if self._is_clerks else body
         yield debt(
-            says=f"Hội đồng đề nghị xem xét lại {self._called}", step=f"xem xét lại, {_KEEP}",
+            says=f"Hội đồng đề nghị xem xét lại {self._fact_name}", step=f"xem xét lại, {_KEEP}",
             ways=(self._revision_act(), replace(self.answer, by=None if debtor == body else body)),
             fact=self.fact.position, debtor=debtor,
         )  # fmt: skip
@@ -566,7 +569,7 @@ class ReferralRemedy(DisputeRemedy):
         return [paper for paper in papers if self.unit in paper.units]
 
     @property
-    def _called(self) -> str:
+    def _fact_name(self) -> str:
         titles = (f"«{paper.document.printed}»" for paper in self._papers)
         return ", ".join(titles) or phrase(
             "việc {event_name}", event_name=phrase(self.fact.facts.viet_name)
@@ -624,20 +627,20 @@ class RivalRemedy(ReferralRemedy):
         if ruling.outcome == "ACCEPTED":
             yield phrase(
                 "Giữ nguyên {fact} đối với {unit}, làm căn cứ khi xét khen thưởng",
-                fact=self._called,
+                fact=self._fact_name,
                 unit=self.unit,
             )
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return who granted the award; else the standing body, if anything is left to do."""
         del after
-        if step := self._contested(ruling):
+        if step := self._contested_step(ruling):
             return step.whose if self._award.granted(step.facts.level) else self.clerk.code
         return self.clerk.code if ruling.is_in_words else None
 
     def request(self, ruling: Ruling) -> str:
         """Ask it to look at the award again."""
-        if not (step := self._contested(ruling)):
+        if not (step := self._contested_step(ruling)):
             return DisputeRemedy.request(self, ruling)
         status = self._award.status(level := step.facts.level)
         return phrase(
@@ -651,7 +654,7 @@ class RivalRemedy(ReferralRemedy):
         """Return that body, until it answers or the award ends."""
         if not (self.state.awaits and is_applied(self.state)):
             return super().awaited()  # an earlier round may have referred the fact
-        if not (step := self._contested(self.ruled)):
+        if not (step := self._contested_step(self.last_ruling)):
             return self.clerk
         now, level = self.read.state(Award, self.season, self.unit), step.facts.level
         if not (self._award.granted(level) and now.granted(level)):
@@ -664,8 +667,8 @@ class RivalRemedy(ReferralRemedy):
         if not is_applied(self.state):
             yield from super().debts(debt, body)
             return
-        step = self._contested(self.ruled)
-        says = f"Hội đồng đề nghị {self.request(self.ruled)}"
+        step = self._contested_step(self.last_ruling)
+        says = f"Hội đồng đề nghị {self.request(self.last_ruling)}"
         if not (step and self._award.granted(level := step.facts.level)):
             yield debt(says=says, step="thực hiện xong mới trả lời Hội đồng", ways=(self.answer,))
             return
@@ -684,13 +687,13 @@ class RivalRemedy(ReferralRemedy):
     def _award(self) -> Award:
         return self.award_then(self.unit)
 
-    def _contested(self, ruling: Ruling) -> AnyRecorded | None:
+    def _contested_step(self, ruling: Ruling) -> AnyRecorded | None:
         """Return the last step of the highest award that is granted, or else under way."""
         award = self._award
         levels = self.leaders.rules.in_order(filter(award.stages_in_quota, award.levels))
         level = next(filter(award.granted, levels), next(iter(levels), None))
         is_upheld = ruling.outcome == "ACCEPTED" and not ruling.effects
-        return award.judged(level)[-1] if level and is_upheld else None
+        return award.verdict_events(level)[-1] if level and is_upheld else None
 
 
 class ChoiceRemedy(AnsweredRemedy):
@@ -729,7 +732,7 @@ class NominationRemedy(ChoiceRemedy):
         return [
             Act(Award, old.stream, end)
             for old in (self.read.state(Award, self.season, u) for u in sorted(filter(None, units)))
-            if old.is_nominated(level) and old.judged(level)[0].on <= self.leaders.on
+            if old.is_nominated(level) and old.verdict_events(level)[0].on <= self.leaders.on
         ]
 
     def declares(self, ruling: Ruling) -> Iterator[str]:
@@ -749,20 +752,20 @@ class NominationRemedy(ChoiceRemedy):
         name = self.leaders.rules.award_name
         texts = [
             phrase("{award} đối với {unit}", award=phrase(name(level)), unit=unit)
-            for unit, level in self._asked(ruling)
+            for unit, level in self._requested_nominations(ruling)
         ]
         return phrase("suy tôn {nominees}", nominees=texts) if texts else super().request(ruling)
 
     def awaited(self) -> OwedTold | None:
         """Return the head, until the units are nominated."""
-        is_open = not self.state.awaits or self.ruled.is_in_words or self._owed
+        is_open = not self.state.awaits or self.last_ruling.is_in_words or self._missing_nominations
         return super().awaited() if is_open else None
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield the nominations."""
-        if self.ruled.is_in_words:
+        if self.last_ruling.is_in_words:
             yield from super().debts(debt, body)
-        for unit, level in self._owed:
+        for unit, level in self._missing_nominations:
             yield debt(
                 unit=unit, level=level, step="ghi việc suy tôn",
                 says=f"Hội đồng đề nghị suy tôn {self.leaders.rules.award_name(level)}",
@@ -770,15 +773,15 @@ class NominationRemedy(ChoiceRemedy):
             )  # fmt: skip
 
     @property
-    def _owed(self) -> list[tuple[str, str]]:
+    def _missing_nominations(self) -> list[tuple[str, str]]:
         return [
             (unit, level)
-            for unit, level in self._nominees(self.ruled)
-            for steps in [self.read.state(Award, self.season, unit).judged(level)]
+            for unit, level in self._nominees(self.last_ruling)
+            for steps in [self.read.state(Award, self.season, unit).verdict_events(level)]
             if not any(r.order > self.decision.order for r in steps)
         ]
 
-    def _asked(self, ruling: Ruling) -> list[tuple[str, str]]:
+    def _requested_nominations(self, ruling: Ruling) -> list[tuple[str, str]]:
         """Return the units that a ruling wants nominated, each with its award."""
         pairs = (_wanted_unit(self.matter, ruling), self.matter.level), (self.unit, ruling.level)
         return [
@@ -790,7 +793,9 @@ class NominationRemedy(ChoiceRemedy):
     def _nominees(self, ruling: Ruling) -> list[tuple[str, str]]:
         awards = partial(self.read.state, Award, self.season)
         return [
-            (unit, level) for unit, level in self._asked(ruling) if not awards(unit).stages(level)
+            (unit, level)
+            for unit, level in self._requested_nominations(ruling)
+            if not awards(unit).stages(level)
         ]
 
 
@@ -892,7 +897,9 @@ def nominating(
 ) -> OwedAct:
     """Return the act that nominates a unit, at the conference of the cluster's last nomination."""
     members = cluster_result(reckoning, season, cluster).staying if cluster else ()
-    steps = sorted((r for member in members for r in member.award.judged()), key=lambda r: r.order)
+    steps = sorted(
+        (r for member in members for r in member.award.verdict_events()), key=lambda r: r.order
+    )
     meetings = [stream for r in steps if (stream := vars(r.facts).get("meeting"))]
     meeting = {"meeting": meetings[-1].rpartition("/")[2]} if meetings else {}
     return OwedAct("award.nominate", {"unit": unit, "level": level} | meeting)

@@ -36,7 +36,7 @@ from ledger.questions.disagreements.remedies import (
 )
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.supposing.shifts import Shift, shifts
-from ledger.questions.supposing.supposed_cards import imagined
+from ledger.questions.supposing.supposed_cards import hypothetical_event
 from ledger.rulebook.leadership import VIET_LEADS
 
 
@@ -117,7 +117,7 @@ def supposed_parts(reckoning: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyR
                 for facts in (new_events if isinstance(new_events, list) else [new_events])
             )
     return [
-        imagined(*event, position)
+        hypothetical_event(*event, position)
         for position, event in enumerate(events, reckoning.cut.position + 1)
     ]
 
@@ -184,7 +184,7 @@ def _recorded_ruling(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedClu
         before = SupposedCluster(at_decision, remedy.season, remedy.unit, without=parts)
         after = SupposedCluster(at_decision, remedy.season, remedy.unit)
     sides = before, after.result
-    return _view(remedy, remedy.ruled, parts, decision.facts.referred_to, sides)
+    return _view(remedy, remedy.last_ruling, parts, decision.facts.referred_to, sides)
 
 
 def _view(

@@ -17,7 +17,7 @@ from ledger.projections.cluster_result import (
 )
 from ledger.projections.criteria import with_group
 from ledger.projections.rosters import MemberPlace
-from ledger.questions.supposing.supposed_cards import imagined, supposed_decision
+from ledger.questions.supposing.supposed_cards import hypothetical_event, supposed_decision
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.unitemised import inner_first
 
@@ -57,7 +57,7 @@ class SupposedCluster:
         card = self.card(unit, criterion)
         if criterion in card.groups:
             return card.figure(criterion, Layer.COUNCIL)
-        return card.counted().get(criterion)
+        return card.counted_points().get(criterion)
 
     def card(self, unit: str, criterion: str) -> Scorecard:
         """Return a member's scorecard, on which `criterion` may be a group or the total."""
@@ -81,7 +81,7 @@ class SupposedCluster:
         if figures and (unit, figures) not in self._members:
             decision = self._decision(self.result.units[unit].card, figures)
             position = self._read.cut.position + len(self._coming) + 1
-            event = imagined(Scorecard.stream_id(self._season, unit), decision, position)
+            event = hypothetical_event(Scorecard.stream_id(self._season, unit), decision, position)
             reckoning = self._read.supposing([*self._coming, event], self._without)
             alone = [MemberPlace(unit, None)]
             result = result_among(reckoning, self._season, self.result.cluster, alone, self.rules)

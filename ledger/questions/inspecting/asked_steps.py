@@ -31,7 +31,7 @@ from ledger.projections.reprimand_account import Accounts
 from ledger.questions.disagreements.moved_places import OUTSIDE, carries_out, moved_places
 from ledger.questions.organising.season_streams import season_of, streams_of
 from ledger.questions.owed.debts import debts_around
-from ledger.questions.scoring.reprimand_states import accounts_on, listed
+from ledger.questions.scoring.reprimand_states import accounts_on, listed_papers
 
 _WITH_CAUSES = ("dispute", "complaint", "reprimand")
 _REVIEWED = {award.AwardDecided, award.AwardReviewClosed}
@@ -345,7 +345,7 @@ def _accounts(stream: str, card: Sequence[AnyRecorded], past: Sequence[AnyRecord
     for event in past:
         if ReprimandBatch.owns(event.stream):
             batches[event.stream].append(event)
-    return accounts_on(state, listed(batches, {}, {state.code(2)}).get(state.code(2), ()))
+    return accounts_on(state, listed_papers(batches, {}, {state.code(2)}).get(state.code(2), ()))
 
 
 def _positions_relied_on(step: AnyRecorded) -> set[int]:

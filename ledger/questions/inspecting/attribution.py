@@ -70,7 +70,7 @@ def attribution(
 
 def objections_at(ledger: Ledger, cut: Cut | None = None) -> list[ObjectionView]:
     """Return the objections that stand now or at a point in time, in recorded order."""
-    history, views = ledger.kept.cached(_read_objections, lambda: _read_objections(ledger))
+    history, views = ledger.kept.cached_result(_read_objections, lambda: _read_objections(ledger))
     return [views[r.position] for r in standing([*filter((cut or _NOW).keeps, history)])]
 
 
@@ -131,7 +131,7 @@ def respelt_since(
         }
 
     stream = Unit.stream_id(unit)
-    if not (history := ledger.kept.cached(respelt_since, ask).get(stream)):
+    if not (history := ledger.kept.cached_result(respelt_since, ask).get(stream)):
         return None
     event, cut = ledger.journal.at(position), ledger.cut(as_of, valid_on)[0]
     known_events = [*filter(cut.keeps, history)]

@@ -21,7 +21,7 @@ from ledger.questions.answer import (
     version_view,
     voiders,
 )
-from ledger.questions.inspecting.papers import PaperFate, fates, noted
+from ledger.questions.inspecting.papers import PaperFate, document_changes, fates
 
 EVENTS_SHOWN = 100
 NOT_NAMED = "chưa có sự kiện nào nêu văn bản này"
@@ -105,7 +105,7 @@ def document(
         total=len(positions) - len(events) + len(shown_events),
         events=tuple(version_view(event, versions) for event in shown_events),
         units={event.position: units_of(event) for event in events},
-        fates=fates(spellings.values(), noted(ledger, cut)),
+        fates=fates(spellings.values(), document_changes(ledger, cut)),
         file_cited=file_citations(
             ledger, {d.file for d in spellings.values() if d.file}, cut.position
         ),

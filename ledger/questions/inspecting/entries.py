@@ -49,7 +49,7 @@ def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
     versions = FactVersions.around(ledger.journal, events, Cut(LAST_POSITION))
     void, typed_versions = (
         versions.voiders,
-        {event.position: versions.typed(event) for event in events},
+        {event.position: versions.last_typed_version(event) for event in events},
     )
     contested_acts = {
         event.act for event in typed_versions.values() if event.position in objected_entries
@@ -68,7 +68,7 @@ def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
 
 def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
     """Return the position by which an objection names an event's entry; a correction is one too."""
-    act = journal.with_its_act(FactVersions((), journal).typed(recorded))
+    act = journal.with_its_act(FactVersions((), journal).last_typed_version(recorded))
     return next(
         event.position
         for event in act
@@ -76,7 +76,7 @@ def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
     )
 
 
-def contested(ledger: Ledger) -> list[AnyRecorded]:
+def contested_entries(ledger: Ledger) -> list[AnyRecorded]:
     """Return the entries that still count though their body has objected."""
     positions = [
         entry for objections in ledger.states(Objections).values() for entry in objections.entries
@@ -84,9 +84,8 @@ def contested(ledger: Ledger) -> list[AnyRecorded]:
     if not positions:
         return []
     entries = ledger.journal.chosen(positions)
-    entries += copies_from(
-        ledger, min(event.stands_at for event in entries)
-    )  # perhaps on another card
+    # Perhaps on another card.
+    entries += copies_from(ledger, min(event.stands_at for event in entries))
     streams = sorted({event.stream for event in entries if {*_versions(event)} & {*positions}})
     events = [event for history in ledger.journal.histories(streams).values() for event in history]
     void = voided(events)

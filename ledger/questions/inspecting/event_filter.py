@@ -57,7 +57,7 @@ class EventFilter(NamedTuple):
 
         def is_wanted(event: AnyRecorded | None) -> bool:
             while event and not self._matches(event):
-                event = versions.meant(event) if type(event.facts) in AMENDING else None
+                event = versions.target_of(event) if type(event.facts) in AMENDING else None
             return event is not None
 
         orders = {

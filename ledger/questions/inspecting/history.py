@@ -35,10 +35,10 @@ from ledger.questions.answer import (
 from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
 from ledger.questions.inspecting.event_filter import EventFilter
 from ledger.questions.inspecting.fact_versions import VersionKind, version_among
-from ledger.questions.inspecting.papers import PaperFate, fates, noted
+from ledger.questions.inspecting.papers import PaperFate, document_changes, fates
 from ledger.questions.inspecting.proof import ProofTold, proof_view
 from ledger.questions.organising.persons import NOBODY, Seer, names_of, reference
-from ledger.questions.reporting.feed_tokens import ResumeToken, reached, subject_of
+from ledger.questions.reporting.feed_tokens import ResumeToken, mark_of_position, subject_of
 
 PAGE_MAX = 1_000
 
@@ -150,12 +150,12 @@ def history_entries(
     unit: str,
     cut: Cut,
     viewer: Seer = NOBODY,
-    read: Sequence[AnyRecorded] = (),
+    preloaded: Sequence[AnyRecorded] = (),
 ) -> tuple[HistoryEntry, ...]:
     """Return the events about a unit in a season up to `cut`, with the points that they changed.
 
-    `read` holds events that the caller has already loaded in full, to avoid reading them again.
-    Raises `Unknown` if there are no events about the unit.
+    `preloaded` holds events that the caller has already loaded in full, to avoid reading them
+    again. Raises `Unknown` if there are no events about the unit.
     """
     rows = ledger.rows(
         "select at_position, criterion, before, after from reading.history"
@@ -167,7 +167,7 @@ def history_entries(
             season_at(ledger, season, Cut(cut.position))
         raise nothing_about(unit, season)
     figures = {row[0]: row[1:] for row in rows}
-    by_position = {event.position: event for event in read}
+    by_position = {event.position: event for event in preloaded}
     by_position |= {
         event.position: event
         for event in ledger.journal.chosen([*figures.keys() - by_position.keys()])
@@ -265,9 +265,9 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
         raise Refused(says, field="after")
     with ledger.glancing() as connection:
         # Take the mark before reading, so the next request detects a history changed meanwhile.
-        mark = reached(ledger, connection, horizon, "as_of")
+        mark = mark_of_position(ledger, connection, horizon, "as_of")
         if resume is not None:
-            token = ResumeToken.checked(ledger, connection, resume, subject)
+            token = ResumeToken.parse_and_check(ledger, connection, resume, subject)
             if after not in {0, token.after}:
                 raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
             after = token.after
@@ -349,7 +349,7 @@ def _fates(ledger: Ledger, recorded: AnyRecorded, cut: Cut) -> tuple[PaperFate, 
 
     Changes that this event itself records are left out.
     """
-    all_fates = fates(event_view(recorded).documents, noted(ledger, cut))
+    all_fates = fates(event_view(recorded).documents, document_changes(ledger, cut))
     return tuple(fate for fate in all_fates if fate.position != recorded.position)
 
 

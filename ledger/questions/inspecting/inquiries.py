@@ -118,7 +118,7 @@ class OpenInquiry(NamedTuple):
     as_head: bool = False
 
 
-def unanswered(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
+def unanswered_inquiries(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
     """Return the questions that a unit has still to answer, in open and closed seasons."""
 
     def ask() -> dict[str, list[OpenInquiry]]:
@@ -134,4 +134,4 @@ def unanswered(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
             )
         return by_unit
 
-    return tuple(ledger.kept.cached("unanswered inquiries", ask).get(unit, ()))
+    return tuple(ledger.kept.cached_result("unanswered inquiries", ask).get(unit, ()))

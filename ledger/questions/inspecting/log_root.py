@@ -23,7 +23,7 @@ def log_root(ledger: Ledger, position: int) -> bytes:
     It is the same before and after the log has taken the event in: until then it is computed from
     the signed entries, once they are replicated.
     """
-    if ledger.log and position <= ledger.log.integrated():
+    if ledger.log and position <= ledger.log.integrated_size():
         with suppress(ProofError):  # a partial tile is written only with the next checkpoint
             return root_from_tiles(position, ledger.log.tile)
     tree = Frontier()

@@ -588,9 +588,9 @@ class _OverrideTracker:
             if keeps_stated(event.facts):
                 continue
             if is_inserted(event):
-                links += self._late(event, act)
+                links += self._late_links(event, act)
                 continue
-            earlier = self.versions.meant(event)
+            earlier = self.versions.target_of(event)
             if event.facts.nature == "DERIVED" or (earlier and not _is_open_to_change(earlier)):
                 continue
             if (
@@ -641,7 +641,7 @@ class _OverrideTracker:
                 by_card[stream] = weightiest
         return by_card
 
-    def _late(self, event: AnyRecorded, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
+    def _late_links(self, event: AnyRecorded, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
         """Return how a late paper changes what was settled, or the size of a later step.
 
         A self-score replaces the claims and the evidence of the last, even if no points move.
@@ -664,7 +664,7 @@ class _OverrideTracker:
     ) -> Iterator[tuple[AnyRecorded, AnyRecorded]]:
         """Yield each step of a stream that an act records anew, with its copy."""
         copies = (r for r in act if r.stream == stream and r.facts.nature != "DERIVED")
-        return ((old, r) for r in copies if carried_from(r) and (old := self.versions.meant(r)))
+        return ((old, r) for r in copies if carried_from(r) and (old := self.versions.target_of(r)))
 
     def bears(self, event: AnyRecorded) -> bool:
         """Return whether an event is of the season, or of a register before the season's end."""
@@ -682,7 +682,7 @@ class _OverrideTracker:
         if earlier.facts.nature == "DERIVED":
             return False
         since = earlier.stands_at if carried_from(earlier) else earlier.position
-        is_version = self.versions.meant(link.event) is not None
+        is_version = self.versions.target_of(link.event) is not None
         dependents = (
             self._dependents_and_replies(link.event, earlier, since) if is_version else None
         )
@@ -700,11 +700,11 @@ class _OverrideTracker:
         """Return whether a body only undoes the act by which another voided its event."""
         voids = [link.earlier for link in links if link.earlier and link.kind == "OTHERS"]
         voids = [r for r in voids if type(r.facts) is EnteredInError]
-        authors = (r.whose for r in map(self.versions.meant, voids) if r)
+        authors = (r.whose for r in map(self.versions.target_of, voids) if r)
         return len(voids) == len(links) and links[0].event.by.body in authors
 
     def _link(self, event: AnyRecorded, earlier: AnyRecorded | None) -> OverrideLink | None:
-        link = self._over(event, earlier) if earlier else None
+        link = self._replacement_link(event, earlier) if earlier else None
         if (
             event.facts.nature == "DEED"
             or (earlier and not event.corrects)
@@ -717,9 +717,8 @@ class _OverrideTracker:
         other = self._restatement_link(event) or self._backdating_link(
             event, min(_day(event), event.on)
         )
-        if other and self.answers_referral(
-            event
-        ):  # the fact may have ended before the council asked
+        # The fact may have ended before the council asked.
+        if other and self.answers_referral(event):
             self.overriding.add(event.position)
             return None
         if other and ((is_asked := self.is_asked(event)) or self._is_only_entered(other)):
@@ -749,13 +748,12 @@ class _OverrideTracker:
             for step in dependents
             if step.on > day or (step.on == day and not is_soon(event, step))
         ]
-        if (
-            type(event.facts) is AwardNominated
-        ):  # long afterwards, it could cover a grant without one
+        # Long afterwards, it could cover a grant without one.
+        if type(event.facts) is AwardNominated:
             return all(is_soon(event, step) for step in later)
         return not later or _is_no_ground(event)
 
-    def _over(self, event: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
+    def _replacement_link(self, event: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
         dependent = _weightiest(self._dependents_and_replies(event, earlier, self._since(earlier)))
         if earlier.whose != typist(event).body:
             return OverrideLink("OTHERS", event, earlier, dependent)
@@ -781,12 +779,11 @@ class _OverrideTracker:
         ]
 
     def _restatement_link(self, event: AnyRecorded) -> OverrideLink | None:
-        for earlier in self.versions.restated(event) or self._voided_step(event):
+        for earlier in self.versions.previous_setters_of(event) or self._voided_step(event):
             # A register only says something anew for the days that it covers.
             first_day = date.min if season_of(event.stream) else _day(event)
-            if (
-                "reprimand" in event.facts.identity
-            ):  # it is news, unless it claims to have come before
+            # It is news, unless it claims to have come before.
+            if "reprimand" in event.facts.identity:
                 first_day = event.on + timedelta(days=1)
             dependents = (
                 step
@@ -914,9 +911,8 @@ def _grounds(event: AnyRecorded) -> Iterator[object]:
     """Yield the keys of what a notice, vote or decision depends on; see `_GROUNDS`."""
     unit_kinds, member_kinds = _GROUNDS.get(kind_of(event.stream), ((), ()))
     yield from (event.stream, vars(event.facts).get("meeting"), *member_kinds)
-    if (
-        member_kinds and event.facts.nature == "DECISION"
-    ):  # rivals are put forward for the same places
+    # Rivals are put forward for the same places.
+    if member_kinds and event.facts.nature == "DECISION":
         yield kind_of(event.stream)
     yield from ((kind, unit) for unit in (None, *units_of(event)) for kind in unit_kinds)
 

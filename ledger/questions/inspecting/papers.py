@@ -21,7 +21,7 @@ class PaperFate:
     position: int
 
 
-def noted(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
+def document_changes(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
     """Return all recorded replacements, corrections and recalls of documents, in order."""
     return noted_in(ledger.reckoning(cut))
 

@@ -7,8 +7,8 @@ from time import monotonic, sleep
 
 from ledger.aggregates.log import STREAM, ClockConfirmed, EntriesBegun, SuccessorBegun
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import joined
-from ledger.kernel.chosen_language import marked
+from ledger.kernel.bilingual import join_messages
+from ledger.kernel.chosen_language import mark_untranslated
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.kernel.values import Value
@@ -84,7 +84,7 @@ def log_state_view(ledger: Ledger) -> LogTold:
     return LogTold(
         origin=latest.checkpoint.origin if latest else None,
         head=head,
-        integrated=log.integrated(),
+        integrated=log.integrated_size(),
         size=latest.checkpoint.size if latest else 0,
         root=base64_of(latest.checkpoint.root) if latest else None,
         witnesses=proof.witnesses,
@@ -149,7 +149,7 @@ def proof_view(ledger: Ledger, position: int) -> ProofTold:
     return _view(ledger, _state(ledger, position))
 
 
-def awaited(
+def wait_for_proof(
     ledger: Ledger, position: int, seconds: float, *, has_left: Callable[[], bool] = lambda: False
 ) -> ProofTold:
     """Return the proof once the position is witnessed, the log has stopped, or time is up.
@@ -217,13 +217,13 @@ def _describe_proof(ledger: Ledger, state: ProofState) -> str:
         )
     for step in clock_steps(ledger):
         if state.position >= (step.facts.first or step.position):
-            doubts = joined("; ", step.facts.consequences)
+            doubts = join_messages("; ", step.facts.consequences)
             sentences.append(
                 phrase(
                     "Theo sự kiện số {position}: {doubts}.", position=step.position, doubts=doubts
                 )
             )
-    return joined(" ", sentences)
+    return join_messages(" ", sentences)
 
 
 def _signed_much_later(ledger: Ledger, state: ProofState) -> datetime | None:
@@ -268,7 +268,7 @@ def set_back_by(ledger: Ledger, position: int, recorded_at: datetime) -> int | N
 
 
 def _log_events(ledger: Ledger) -> tuple[AnyRecorded, ...]:
-    return ledger.kept.cached("log", lambda: ledger.journal.histories([STREAM])[STREAM])
+    return ledger.kept.cached_result("log", lambda: ledger.journal.histories([STREAM])[STREAM])
 
 
 def _status_sentences(state: ProofState) -> list[str]:
@@ -276,7 +276,7 @@ def _status_sentences(state: ProofState) -> list[str]:
         return [phrase("Chưa có sự kiện nào để chứng thực.")]
     match state.state:
         case Proven.WITNESSED:
-            signers = joined(
+            signers = join_messages(
                 "; ",
                 (
                     phrase(
@@ -319,7 +319,9 @@ def _status_sentences(state: ProofState) -> list[str]:
         case Proven.RECORDED:
             sentences = [phrase("Đã ghi vào sổ cái, chưa vào nhật ký minh bạch.")]
     if state.alarm is not None:
-        sentences.append(phrase("Nhật ký minh bạch đang dừng: {alarm}", alarm=marked(state.alarm)))
+        sentences.append(
+            phrase("Nhật ký minh bạch đang dừng: {alarm}", alarm=mark_untranslated(state.alarm))
+        )
     return sentences
 
 

@@ -25,7 +25,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import fold_marks, position_written
 from ledger.ledger import Ledger
 from ledger.projections.papers import papers_of
-from ledger.projections.search import NAMED, shortened, words_of
+from ledger.projections.search import NAMED, abbreviate, words_of
 from ledger.projections.versions import FactVersions, mistaken
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.questions.organising.directory import names_over_time
@@ -141,7 +141,7 @@ def search(ledger: Ledger, asked: str, *, as_of: Moment = None, to: Seer = NOBOD
     point in time is found.
     """
     cut, moment = ledger.cut(as_of)
-    words = shortened(words_of(asked))[:MOST_WORDS]
+    words = abbreviate(words_of(asked))[:MOST_WORDS]
     answer = SearchResult(as_of=cut_view(moment), asked=asked)
     if not words:
         return answer

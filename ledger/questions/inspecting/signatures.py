@@ -10,7 +10,7 @@ from psycopg.errors import UndefinedTable
 from ledger.english.phrases import phrase
 from ledger.journal.journal import PAGE, Cut
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import DocumentRef, printed_day, printed_number
@@ -99,7 +99,7 @@ def _verdicts(ledger: Ledger, files: Iterable[str | None]) -> dict[str, Signatur
 
     return {
         file: SignaturesView(
-            **dict(ledger.kept.cached((file, reports[file]), partial(read_verdict, file))),
+            **dict(ledger.kept.cached_result((file, reports[file]), partial(read_verdict, file))),
             as_issued=_compare_pages(reports[file], reports[drafts[file]])
             if file in drafts
             else None,
@@ -130,7 +130,7 @@ def cited_pdfs(
     if cut.valid_on:
         return _read_cited_pdfs(ledger, season, cut, streams)
     key = cited_pdfs, season, ledger.certificates.version(), frozenset(streams)
-    cache: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.cached(key, dict)
+    cache: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.cached_result(key, dict)
     cached_position, pdfs = cache.get(None, (0, []))
     if not (cached_position and 0 <= cut.position - cached_position <= PAGE) or any(
         type(event.facts) is EnteredInError or papers_with_files([event])
@@ -180,7 +180,7 @@ def papers_with_files(events: Iterable[AnyRecorded]) -> list[DocumentRef]:
     return [*dict.fromkeys(paper for paper in papers if paper.file)]
 
 
-def mistyped(document: DocumentRef, number: str | None, day: date | None) -> str:
+def describe_mismatch(document: DocumentRef, number: str | None, day: date | None) -> str:
     """Return how a document's number and day differ from those in its file."""
     typed_number = document.number or printed_number(document.printed).get("number", "")
     typed_number, typed_day = (
@@ -194,4 +194,4 @@ def mistyped(document: DocumentRef, number: str | None, day: date | None) -> str
         )
     if day and typed_day and typed_day != day:
         differences.append(phrase("ghi ngày {typed}, tệp đề ngày {day}", typed=typed_day, day=day))
-    return joined("; ", differences)
+    return join_messages("; ", differences)

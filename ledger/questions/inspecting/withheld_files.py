@@ -38,7 +38,7 @@ def files_cited(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[str, str]
     """
     cited_papers = _papers_of(events)
     printed_titles = sorted({paper.printed for paper in cited_papers})
-    others = ledger.kept.cached(
+    others = ledger.kept.cached_result(
         ("files of titles", *printed_titles), partial(_papers_with_titles, ledger, printed_titles)
     )
     papers = [
@@ -64,7 +64,9 @@ def _papers_with_titles(ledger: Ledger, titles: list[str]) -> list[DocumentRef]:
 
 def withheld_files(ledger: Ledger) -> set[str]:
     """Return the SHA-256 of every file that only inspectors may get."""
-    erased_positions = ledger.kept.cached("erased positions", lambda: _erased_positions(ledger))
+    erased_positions = ledger.kept.cached_result(
+        "erased positions", lambda: _erased_positions(ledger)
+    )
     if not (
         files := erased_positions and files_cited(ledger, ledger.journal.chosen(erased_positions))
     ):

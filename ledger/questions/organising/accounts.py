@@ -18,7 +18,7 @@ STARTED = "ledger.start"
 
 def opens_by_code(ledger: Ledger, person: str) -> bool:
     """Return whether `thidua token` can name this person; never if the first page was used."""
-    has_accounts = ledger.kept.cached("ever linked", lambda: ever_linked(ledger))
+    has_accounts = ledger.kept.cached_result("ever linked", lambda: ever_linked(ledger))
     return is_known(ledger, person) and not (has_accounts and started_by_page(ledger))
 
 

@@ -53,7 +53,7 @@ def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = 
             return ledger.regulations.of(state, state.within(on))
         return ledger.regulations.nearest(None, on)
 
-    return ledger.kept.cached(("rules at hand", season, on), looked_up)
+    return ledger.kept.cached_result(("rules at hand", season, on), looked_up)
 
 
 def rules_of_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> Regulation | None:

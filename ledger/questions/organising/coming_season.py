@@ -126,7 +126,7 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
 
 
 def _kept_seasons(ledger: Ledger) -> dict[str, Season]:
-    return ledger.kept.cached("all seasons", lambda: _seasons(ledger))
+    return ledger.kept.cached_result("all seasons", lambda: _seasons(ledger))
 
 
 def _seasons(ledger: Ledger) -> dict[str, Season]:
@@ -177,7 +177,7 @@ def _regulation(ledger: Ledger, this: Season, first: date) -> str | None:
 
 def _successor(ledger: Ledger, rules: Regulation, council: str) -> Regulation | None:
     """Return what replaces a regulation: the office's own, also of a shipped one, comes first."""
-    for state in reversed(ledger.regulations.issued()):
+    for state in reversed(ledger.regulations.issued_regulations()):
         if state.issued and state.issued.replaces == rules.id and state.council in {None, council}:
             return ledger.regulations.by_id(state.code(1))
     expiry = ending(rules)

@@ -63,7 +63,7 @@ def directory(ledger: Ledger) -> Directory:
     """Return every season with its present clusters."""
     _, moment = ledger.cut(None)
     ask = partial(_list_seasons, ledger)
-    seasons = ledger.kept.cached("directory", ask, at=moment.position)
+    seasons = ledger.kept.cached_result("directory", ask, at=moment.position)
     return Directory(as_of=cut_view(moment), seasons=seasons)
 
 
@@ -142,7 +142,7 @@ def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
             if not ledger.regulations.by_id(regulation_id).is_shipped
         }
 
-    school, years = ledger.kept.cached("years", by_years).get(season, (False, season))
+    school, years = ledger.kept.cached_result("years", by_years).get(season, (False, season))
     return f"{word.partition(' ')[0]} học {years}" if school else f"{word} {years}"
 
 
@@ -269,17 +269,17 @@ class NamesView(dict[str, str]):
     def _all_named(self, text: str, day: date | None) -> str:
         if TOTAL_LINE in text:
             text = _TOTAL.sub("tổng điểm", text)
-        pieces = _CODE.split(_MEETING.sub(lambda match: self._gathered(match, day), text))
+        pieces = _CODE.split(_MEETING.sub(lambda match: self._meeting_name(match, day), text))
         pieces[1::2] = [
-            self._named(word, day) if word in self else member_called(word) or word
+            self._name_of(word, day) if word in self else member_called(word) or word
             for word in pieces[1::2]
         ]
         return "".join(pieces).replace("Hội đồng Hội đồng", "Hội đồng")
 
-    def _gathered(self, match: re.Match[str], day: date | None) -> str:
+    def _meeting_name(self, match: re.Match[str], day: date | None) -> str:
         return (self.meetings and self.meetings.on(match[1], day)) or match[0]
 
-    def _named(self, code: str, day: date | None) -> str:
+    def _name_of(self, code: str, day: date | None) -> str:
         if code in self._words:
             return code
         return self[code] if day is None else self.on(code, day)
@@ -321,7 +321,7 @@ def names_in_season(
     `known` is the season as of then, if it was read already.
     """
     if as_of is None and valid_on is None:
-        return ledger.kept.cached(
+        return ledger.kept.cached_result(
             ("names", season),
             lambda: _in_season(ledger, season, None, None, known),
         )
@@ -433,7 +433,7 @@ def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, s
 def roles_of(ledger: Ledger, person: str) -> RoleBinding:
     """Return every role that a person was ever given."""
     key = RoleBinding.stream_id(person)
-    return ledger.kept.cached(key, lambda: ledger.state(RoleBinding, person))
+    return ledger.kept.cached_result(key, lambda: ledger.state(RoleBinding, person))
 
 
 def usable_roles(ledger: Ledger, person: str, on: date) -> tuple[Held, ...]:

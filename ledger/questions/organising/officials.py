@@ -40,7 +40,7 @@ def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
             if RoleBinding.stream_id(person) in with_roles
         }
 
-    return ledger.kept.cached("names of officials", ask)
+    return ledger.kept.cached_result("names of officials", ask)
 
 
 def official_called(ledger: Ledger, person: str, reader: str) -> str:
@@ -62,7 +62,7 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
     near = person == reader or (near and person not in _in_conduct(ledger))
     if near or seer(ledger, reader, today).sees(official.council):
         return official.name
-    names = ledger.kept.cached("places", lambda: {**names_now(ledger)})
+    names = ledger.kept.cached_result("places", lambda: {**names_now(ledger)})
     return " ".join(["Cán bộ", *(names.get(place, place) for place in places[-1:])])
 
 
@@ -71,7 +71,7 @@ def _in_conduct(ledger: Ledger) -> frozenset[str]:
         with ledger.glancing() as connection:
             return persons_in_conduct(connection)
 
-    return ledger.kept.cached("persons in conduct", ask)
+    return ledger.kept.cached_result("persons in conduct", ask)
 
 
 def _by_role(ledger: Ledger) -> Mapping[str, str]:
@@ -98,7 +98,7 @@ def _by_role(ledger: Ledger) -> Mapping[str, str]:
             for number, (_, person) in enumerate(sorted(persons), start=1)
         }
 
-    return ledger.kept.cached("officials by role", ask)
+    return ledger.kept.cached_result("officials by role", ask)
 
 
 def official_apart(ledger: Ledger, person: str, reader: str) -> str:

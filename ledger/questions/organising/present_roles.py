@@ -82,7 +82,7 @@ def at_work(ledger: Ledger, person: str, on: date, season: str | None = None) ->
     With a season, open or closed, clusters and leaders are those of that season alone.
     """
     key = ("at work", person, on, season)
-    return ledger.kept.cached(key, lambda: _at_work(ledger, person, on, season))
+    return ledger.kept.cached_result(key, lambda: _at_work(ledger, person, on, season))
 
 
 def roles_of_unit(ledger: Ledger, unit: str, on: date, season: str) -> tuple[PresentRole, ...]:
@@ -92,7 +92,7 @@ def roles_of_unit(ledger: Ledger, unit: str, on: date, season: str) -> tuple[Pre
         member = PresentRole(unit, Role.MEMBER, Role.MEMBER.viet, unit)
         return tuple(_of_unit(ledger, member, [ledger.state(Season, season)], on))
 
-    return ledger.kept.cached(("roles of unit", unit, on, season), ask)
+    return ledger.kept.cached_result(("roles of unit", unit, on, season), ask)
 
 
 def bygone_seasons(ledger: Ledger, on: date) -> frozenset[str]:

@@ -105,7 +105,7 @@ class FileChecked(Value):
 def regulation_list(ledger: Ledger) -> RegulationList:
     """Return every regulation that was not declared an error."""
     _, moment = ledger.cut(None)
-    listings = tuple(_listing(ledger, rules) for rules in ledger.regulations.offered())
+    listings = tuple(_listing(ledger, rules) for rules in ledger.regulations.adoptable())
     return RegulationList(as_of=cut_view(moment), regulations=listings)
 
 

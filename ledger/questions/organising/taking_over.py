@@ -94,7 +94,7 @@ def proposed_names(ledger: Ledger, rules: Regulation, council: str | None) -> Ow
     matches = [candidate for candidate in councils if council in {None, candidate.code(1)}]
     names: dict[NamedBody, str] = {"CITY": rules.names["CITY"]} if "CITY" in rules.names else {}
     names |= registered_names(ledger, matches[0] if len(matches) == 1 else None)
-    for state in reversed(ledger.regulations.issued()):
+    for state in reversed(ledger.regulations.issued_regulations()):
         if council is None or state.council in {None, council}:
             own_rules = ledger.regulations.by_id(state.code(1))
             names = (

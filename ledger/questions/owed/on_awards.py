@@ -12,7 +12,7 @@ from ledger.aggregates.scorecard.stages import TAKES
 from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded, successors
 from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.questions.disagreements.leaders import Leaders
@@ -71,7 +71,7 @@ def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
         else "phải hủy theo kết quả giải quyết khiếu nại"
     )  # fmt: skip
     if complaint.is_undecided:
-        says = joined(", ", [says, phrase("đang bị khiếu nại lần hai")])
+        says = join_messages(", ", [says, phrase("đang bị khiếu nại lần hai")])
     paper = ruling_facts.document.printed
     return Overruled(code, against, level, ruling.position, is_grant, is_amended, says, paper)
 
@@ -84,7 +84,7 @@ def _decided_complaints(reckoning: Reckoning, season: str) -> tuple[Complaint, .
     )
 
 
-def overruled(reckoning: Reckoning, award: Award) -> list[Overruled]:
+def overruled_decisions(reckoning: Reckoning, award: Award) -> list[Overruled]:
     """Return a unit's overruled decisions."""
     complaints = _decided_complaints(reckoning, award.code(1)) if award.decisions else ()
     return [entry for complaint in complaints if (entry := overruled_by(complaint, award))]
@@ -93,7 +93,7 @@ def overruled(reckoning: Reckoning, award: Award) -> list[Overruled]:
 def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
     """Yield a unit's overruled decisions, then its flagged grants."""
     unit = award.code(2)
-    for overruling in overruled(leaders.read, award):
+    for overruling in overruled_decisions(leaders.read, award):
         prefill, name = (
             {"unit": unit, "level": overruling.level},
             recorded_names(award.past)[overruling.level],

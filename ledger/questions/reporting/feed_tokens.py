@@ -44,7 +44,7 @@ class ResumeToken(NamedTuple):
         return f"{text}.{self.cursor}" if self.cursor else text
 
     @classmethod
-    def checked(
+    def parse_and_check(
         cls, ledger: Ledger, connection: Connection[Any], text: str, subject: str, mask: int = 0
     ) -> Self:
         """Return the token that a reader sent.
@@ -67,7 +67,7 @@ class ResumeToken(NamedTuple):
         if token.subject != subject:
             says = "mã đọc tiếp này là của luồng khác, hoặc của năm thi đua, cụm, khối, bộ lọc khác"
             raise Refused(f"{says}; hãy hỏi như lần trước, hoặc bỏ mã", field="resume")
-        if not same_history(connection, token.seen, masked(token.mark, mask)):
+        if not same_history(connection, token.seen, apply_mask(token.mark, mask)):
             ledger.checked.expect_genuine_at(connection, token.seen)
             if mask:
                 says = (
@@ -79,7 +79,7 @@ class ResumeToken(NamedTuple):
         return token
 
 
-def masked(mark: bytes, mask: int) -> bytes:
+def apply_mask(mark: bytes, mask: int) -> bytes:
     """Return a mark that is valid only with this mask; masking it again gives the mark back."""
     return (int.from_bytes(mark) ^ mask).to_bytes(len(mark)) if mark else mark
 
@@ -89,7 +89,9 @@ def subject_of(name: str, season: str | None, cluster: str | None, *filters: obj
     return sha256(json.dumps([name, season, cluster, *filters]).encode()).hexdigest()[:8]
 
 
-def reached(ledger: Ledger, connection: Connection[Any], position: int, field: str) -> bytes:
+def mark_of_position(
+    ledger: Ledger, connection: Connection[Any], position: int, field: str
+) -> bytes:
     """Return the mark of a position that a reader has read up to. Conflict: beyond the head."""
     mark = mark_at(connection, max(position, 0))
     if mark is None:

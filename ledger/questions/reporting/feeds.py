@@ -38,7 +38,7 @@ from ledger.questions.reporting.feed_definitions.declaration import (
     FeedColumn,
     Selected,
 )
-from ledger.questions.reporting.feed_tokens import reached
+from ledger.questions.reporting.feed_tokens import mark_of_position
 
 __all__ = [
     "BY_DAY",
@@ -118,7 +118,7 @@ def feed(  # noqa: PLR0913 — all but two are optional
         _decode_cursor(cursor, shape) if cursor is not None else (after, [], None)
     )
     with _selecting(ledger, shape, as_of, season, cluster) as (connection, source, moment):
-        reached(ledger, connection, position, "after" if cursor is None else "cursor")
+        mark_of_position(ledger, connection, position, "after" if cursor is None else "cursor")
         if reader_start is None:
             reader_start = _started_at(after, moment)
         page_rows: list[FeedRow] = []
@@ -176,7 +176,7 @@ def whole_feed(
         source,
         moment,
     ):
-        reached(ledger, connection, after, "after")
+        mark_of_position(ledger, connection, after, "after")
         with closing(_stream_rows(ledger, connection, shape, source, after)) as rows:
             yield WholeFeed(moment, shape.columns, _for_reader(rows, _started_at(after, moment)))
 

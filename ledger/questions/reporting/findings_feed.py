@@ -32,7 +32,7 @@ from ledger.questions.working_year.calendar import (
 )
 from ledger.questions.working_year.duties.duty import State
 from ledger.questions.working_year.finding_kinds import KINDS, TITLES, kind_by_code
-from ledger.questions.working_year.findings.duties import missed
+from ledger.questions.working_year.findings.duties import findings_on_duties
 
 _OF_DUTY = (
     text(
@@ -132,7 +132,8 @@ def _rows(ledger: Ledger, season: SeasonListed, answer: Findings) -> Iterator[Fe
             "unit": finding.unit, "unit_name": finding.unit and names.get(finding.unit),
             "kind": kind.code, "kind_name": kind.name,
             "finding": finding.finding, "finding_name": title,
-            "serious": finding.serious, "says": for_officials(finding.says, names, about=subjects),
+            "serious": finding.serious,
+            "says": for_officials(finding.says, names, context_codes=subjects),
             "regulation": answer.regulation, "clause": finding.clause,
             "arose_on": finding.arose_on.isoformat(),
             "cured_on": finding.cured_on.isoformat() if finding.cured_on else None,
@@ -153,7 +154,7 @@ def _duties(
     for dossier in dossiers_in(ledger, reckoning, answer.season, answer.on):
         cluster = dossier.cluster.code(1)
         for duty in cluster_duties(reckoning, answer.season, cluster, answer.on):
-            for finding in missed([duty]):
+            for finding in findings_on_duties([duty]):
                 columns: FeedRow = {
                     "duty_state": duty.state, "duty_name": duty.name,
                     "due_on": duty.due.last.isoformat() if duty.due else None,

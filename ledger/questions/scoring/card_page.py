@@ -33,7 +33,12 @@ from ledger.questions.awarding.eligibility import Eligibility, eligibilities_at
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import NamesView, names_in_season
 from ledger.questions.scoring.charges import charges_of
-from ledger.questions.scoring.explanation import Explanation, explained, explanation, in_its_cluster
+from ledger.questions.scoring.explanation import (
+    Explanation,
+    build_explanation,
+    explanation,
+    in_its_cluster,
+)
 from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands_of_card
 from ledger.questions.scoring.scorecard import card
@@ -109,7 +114,7 @@ def card_page(
     season_stream = Season.stream_id(season)
     award_stream = Award.stream_id(season, unit)
     until = Cut(reading.cut.position)
-    around = ledger.kept.cached(
+    around = ledger.kept.cached_result(
         ("around cards", season),
         lambda: ledger.journal.below(
             Season.stream_prefix(),
@@ -119,12 +124,12 @@ def card_page(
         ),
         at=until.position,
     )
-    awards = ledger.kept.cached(
+    awards = ledger.kept.cached_result(
         award_stream,
         lambda: ledger.journal.histories([award_stream], until)[award_stream],
         at=until.position,
     )
-    papers, disagreements = ledger.kept.cached(
+    papers, disagreements = ledger.kept.cached_result(
         ("around a card", season, unit, valid_on),
         lambda: (
             reprimands_of_card(ledger, season, unit, reading.history, around, reading.cut),
@@ -136,7 +141,7 @@ def card_page(
     year = Season.folded(season_stream, around.get(season_stream, ()))
     rules = ledger.regulations.of(year, valid_on or ledger.today())
     award = Award.folded(award_stream, [r for r in awards if reading.cut.keeps(r)])
-    view = explained(ledger, reading, season, unit, valid_on=valid_on, around=around)
+    view = build_explanation(ledger, reading, season, unit, valid_on=valid_on, around=around)
     return CardPage(
         charged=charges_of(ledger, season, unit, reading.cut) if rules.tariffs else None,
         explained=in_its_cluster(ledger.reckoning(Cut(reading.cut.position, valid_on)), view),
@@ -171,7 +176,7 @@ def verdicts_on_card(
         )
         return verdicts[0] if verdicts else None
 
-    verdicts = ledger.kept.cached(("verdicts", season, unit, valid_on), ask, at=position)
+    verdicts = ledger.kept.cached_result(("verdicts", season, unit, valid_on), ask, at=position)
     if verdicts and depends_on_cluster(ledger.regulations.by_id(verdicts.regulation)):
         return ask()
     return verdicts

@@ -10,7 +10,7 @@ from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventTold, Moment, version_view
-from ledger.questions.scoring.explanation import restated
+from ledger.questions.scoring.explanation import restated_criterion
 from ledger.questions.scoring.scorecard import ScorecardTold, cards, scorecard_view
 from ledger.rulebook.scale import Rescaling, Summing
 
@@ -69,7 +69,7 @@ def _changes(versions: FactVersions) -> tuple[PointsChange, ...]:
                 criterion=row.criterion, layer=row.layer, after=row.after,
                 before=None if row.is_first else row.before,
                 event=version_view(row.event, versions),
-                restates=restated(row.event.facts, row.criterion),
+                restates=restated_criterion(row.event.facts, row.criterion),
             )  # fmt: skip
             changes.append(change)
     return tuple(changes)

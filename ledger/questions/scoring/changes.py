@@ -7,7 +7,7 @@ from decimal import Decimal
 
 from ledger.aggregates.cluster import Cluster
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, no_cluster
 from ledger.questions.inspecting.event_list import EventList, ListedEvent, Wanted, whole_list
@@ -33,7 +33,7 @@ def by_author(events: Iterable[ListedEvent]) -> dict[str, list[ListedEvent]]:
     return authors
 
 
-def summed(events: Iterable[ListedEvent]) -> str:
+def describe_totals(events: Iterable[ListedEvent]) -> str:
     """Return in words how often some events cut and raised points, and by how much in all."""
     amounts = [amount for _, amount in _amounts(events)]
     cuts, raises = [a for a in amounts if a < 0], [a for a in amounts if a > 0]
@@ -52,8 +52,8 @@ def net_by_criterion(events: Iterable[ListedEvent]) -> str:
     for criterion, amount in _amounts(events):
         nets[criterion] += amount
     by_loss = sorted(nets, key=nets.__getitem__)
-    rows = [joined("", ("  ", name, ": ", signed_change(nets[name]))) for name in by_loss]
-    return joined("\n", [phrase("Cộng theo tiêu chí:"), *rows]) if rows else ""
+    rows = [join_messages("", ("  ", name, ": ", signed_change(nets[name]))) for name in by_loss]
+    return join_messages("\n", [phrase("Cộng theo tiêu chí:"), *rows]) if rows else ""
 
 
 def _amounts(events: Iterable[ListedEvent]) -> Iterator[tuple[str, Decimal]]:

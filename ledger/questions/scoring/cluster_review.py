@@ -20,7 +20,7 @@ from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import DocumentRef, Points, signed, viet, viet_whole
+from ledger.kernel.values import DocumentRef, Points, viet, viet_signed, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.rosters import places
 from ledger.questions.answer import Answer, cut_view, no_cluster, season_at
@@ -403,8 +403,8 @@ def _units_on_criterion(
         submission = submissions[unit]
         leaf = card.leaves.get(criterion)
         leaf = card.leaf_or_group(criterion) if criterion in card.groups else leaf
-        stated_groups = card.unitemised(criterion, Layer.COUNCIL)[:1] if leaf else ()
-        rests = ((g, signed(card.figures(Layer.COUNCIL)[rest_of(g)])) for g in stated_groups)
+        stated_groups = card.unitemised_groups(criterion, Layer.COUNCIL)[:1] if leaf else ()
+        rests = ((g, viet_signed(card.figures(Layer.COUNCIL)[rest_of(g)])) for g in stated_groups)
         lines = submission.facts.lines if submission else ()
         line = next((row for row in lines if row.criterion == criterion), None)
         explanations = [

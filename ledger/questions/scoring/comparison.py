@@ -20,7 +20,7 @@ from ledger.aggregates.criteria import (
     Origin,
 )
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
@@ -136,11 +136,11 @@ def _compare_sets(old: CriteriaSetIssued, new: CriteriaSetIssued) -> Iterator[Fi
     for name, viet_name in OF_SET.items():
         before, after = (fields[name] for fields in versions)
         if before != after:
-            says = joined(
+            says = join_messages(
                 ": ",
                 [
                     viet_name,
-                    joined(" → ", [_set_field_text(old, name), _set_field_text(new, name)]),
+                    join_messages(" → ", [_set_field_text(old, name), _set_field_text(new, name)]),
                 ],
             )
             yield FieldCompared(field=name, before=before, after=after, says=says)
@@ -199,12 +199,12 @@ def _compare_criterion(
     if not kinds:
         return None
     says = [
-        joined(" ", [FIELDS[name], _field_text(old, name), "→", _field_text(new, name)])
+        join_messages(" ", [FIELDS[name], _field_text(old, name), "→", _field_text(new, name)])
         for name in differing
     ]
     if is_reordered:
         says.append(phrase("chuyển thứ tự"))
-    return _row(new, tuple(kinds), fields, joined("; ", says))
+    return _row(new, tuple(kinds), fields, join_messages("; ", says))
 
 
 def _reordered_codes(before: list[str], after: list[str]) -> set[str]:

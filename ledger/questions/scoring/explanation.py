@@ -257,10 +257,10 @@ def explanation(
     Raises `Unknown` if there is no such scorecard or criterion.
     """
     card_history = card(ledger, season, unit, as_of, valid_on, whole=True)
-    return explained(ledger, card_history, season, unit, criterion, valid_on=valid_on)
+    return build_explanation(ledger, card_history, season, unit, criterion, valid_on=valid_on)
 
 
-def explained(
+def build_explanation(
     ledger: Ledger,
     card_history: CardHistory,
     season: str,
@@ -357,14 +357,14 @@ def _trace_steps(
                 views[position] = FigureStep(
                     layer=layer, criterion=code, before=before, after=after, computed=computation,
                     causes=step_causes, cited_numbers=numbers,
-                    restates=restated(recorded.facts, code), **fields,
+                    restates=restated_criterion(recorded.facts, code), **fields,
                     overruled_by=decided_at.get(code) if is_valid and layer != "COUNCIL" else None,
                 )  # fmt: skip
                 steps[code].append(views[position])
     return steps, views, other
 
 
-def restated(facts: Event, code: str) -> str | None:
+def restated_criterion(facts: Event, code: str) -> str | None:
     """Return the criterion whose change an event offsets by keeping the figure of group `code`."""
     if type(facts) is CouncilScoreDetermined:
         return next((line.restates for line in facts.lines if line.criterion == code), None)
@@ -408,7 +408,7 @@ def _posting_view(
     )  # fmt: skip
     if kind == "REMAINDER":
         return row
-    row.restates = restated(event.facts, code or "")
+    row.restates = restated_criterion(event.facts, code or "")
     row.author = None if kind == "RECOMPUTATION" else step.author
     row.reason, row.documents, row.reprimands = step.reason, step.documents, step.reprimands
     row.entered_on = entered_late(step)

@@ -26,7 +26,7 @@ from ledger.questions.answer import Answer, Moment, cut_view, no_cluster, no_uni
 from ledger.questions.scoring.reprimand_states import (
     ReprimandTold,
     accounts_on,
-    listed,
+    listed_papers,
     reprimand_states,
 )
 
@@ -243,7 +243,7 @@ def already_cost(
     """
     unit = card.code(2)
     histories = {batch.stream: batch.past for batch in batches}
-    books = accounts_on(card, listed(histories, seasons or {}, {unit}).get(unit, ()))
+    books = accounts_on(card, listed_papers(histories, seasons or {}, {unit}).get(unit, ()))
     cited_grounds = {g for g in books if document and g.document and cites(document, g.document)}
     for recorded in grounds:
         if isinstance(facts := recorded.facts, ReprimandBatchForwarded):

@@ -15,7 +15,7 @@ from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.scoring.notified import changed_after_notice
-from ledger.questions.scoring.standings import Standing, grants_of, ranked
+from ledger.questions.scoring.standings import Standing, grants_of, rank_members
 
 _PAST = {
     "SELF": {"SUBMITTED", "REVIEW", "REVIEWED", "AGREED", "VERIFIED", "CLOSED"},
@@ -120,7 +120,7 @@ def cluster_overview(reckoning: Reckoning, season: str, code: str) -> ClusterOve
             for member in result.staying
             if result.went_unverified and member.card.waits_for_council(rules)
         ),
-        rows=ranked(
+        rows=rank_members(
             result.members,
             result.scores,
             {},

@@ -164,7 +164,9 @@ def standings_in(
         if past and Award.owns(stream)
     )
     scores = unit_scores(reckoning, season, units)
-    rows = ranked(members, scores, member_names(reckoning, members, day), rules, placing, grants)
+    rows = rank_members(
+        members, scores, member_names(reckoning, members, day), rules, placing, grants
+    )
     return Standings(
         as_of=cut_view(moment),
         valid_on=valid_on,
@@ -180,7 +182,7 @@ def standings_in(
     )
 
 
-def ranked(
+def rank_members(
     members: Sequence[MemberPlace],
     scores: Scores,
     names: Mapping[str, str],

@@ -47,7 +47,7 @@ def read_from(events: Sequence[AnyRecorded]) -> int:
     return min(begins) - _ACT
 
 
-def unneeded(events: Sequence[AnyRecorded]) -> set[int]:
+def independent_positions(events: Sequence[AnyRecorded]) -> set[int]:
     """Return the positions of the events that can be left out, in any number, with no other one."""
     needed_keys = set[Key]()
     for event in events:

@@ -27,7 +27,7 @@ from ledger.projections.criteria import line_of
 from ledger.projections.history import units_of
 from ledger.projections.rosters import places
 from ledger.questions.organising.season_streams import streams_of
-from ledger.questions.supposing.consequences import dependants, read_from, unneeded
+from ledger.questions.supposing.consequences import dependants, independent_positions, read_from
 from ledger.questions.supposing.shifts import Shift, shifts
 from ledger.questions.supposing.supposed_cards import check_formulas, points_without, settings
 
@@ -59,9 +59,9 @@ class ClusterEvents:
     regulations: Regulations
 
     @cached_property
-    def unneeded(self) -> Collection[int]:
+    def independent_events(self) -> Collection[int]:
         """The positions of the events on which no other one depends."""
-        return unneeded(self.in_order)
+        return independent_positions(self.in_order)
 
     @cached_property
     def _by_position(self) -> Mapping[int, AnyRecorded]:
@@ -97,7 +97,7 @@ class ClusterEvents:
         ]
         first = read_from(named_events) if named_events else LAST_POSITION
         omissions = {r.position for r in named_events}
-        if not all(position in self.unneeded for position in omissions):
+        if not all(position in self.independent_events for position in omissions):
             omissions.update(
                 dependants([r for r in self.in_order if r.position > first], omissions).left
             )

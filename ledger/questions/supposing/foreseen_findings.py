@@ -164,7 +164,7 @@ def _breaches(
         for breach in award.contradictions:
             is_new = (award.unit, award.level, breach) not in old_breaches
             if is_new or advances:
-                says = breach.says if is_new else award.dated(breach).says
+                says = breach.says if is_new else award.with_timing(breach).says
                 key = (breach.code, breach.clause, says, is_new, not breach.serious)
                 groups.setdefault(key, []).append(award)
     names = {award.level: award.level_name for award in new_awards}
@@ -230,9 +230,8 @@ def _cluster_findings(
         all_findings = findings(cluster_dossier(reckoning, season, cluster, today))
     except Unknown:
         return ()  # the act itself begins the season or the cluster
-    return [
-        replace(finding, detail="") if finding.detail else finding for finding in all_findings
-    ]  # it makes none a new one
+    # It makes none a new one.
+    return [replace(finding, detail="") if finding.detail else finding for finding in all_findings]
 
 
 def _new_findings(before: Sequence[Finding], after: Sequence[Finding]) -> Iterator[Finding]:

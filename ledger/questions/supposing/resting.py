@@ -16,7 +16,7 @@ from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, Par
 from ledger.aggregates.scorecard import Layer, ResultNotified, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.versions import as_corrected
 from ledger.questions.supposing.consequences import ExclusionCause
@@ -135,7 +135,7 @@ def _differing(
                     instead=instead,
                 )
             )
-    return {position: ExclusionCause(because_of, joined("; ", reasons))} if reasons else {}
+    return {position: ExclusionCause(because_of, join_messages("; ", reasons))} if reasons else {}
 
 
 def _summing(

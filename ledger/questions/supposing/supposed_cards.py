@@ -52,7 +52,7 @@ def present_points(card: Scorecard) -> dict[str, Decimal]:
     """Return a scorecard's points, with the self-score where the scorer has given none yet."""
     submissions = [event.facts for event in card.past if type(event.facts) is SelfScoreSubmitted]
     first = {} if card.own else {n.criterion: n.points for e in submissions[-1:] for n in e.lines}
-    return first | card.counted()
+    return first | card.counted_points()
 
 
 def points_without(
@@ -196,7 +196,7 @@ def settings(
         is_unscored = code not in card.figures(Layer.COUNCIL) and code in actual_card.moved
         if target != present or (is_unscored and card.stage is not CardStage.SUBMITTED):
             facts = _setting(card, code, present, _in_range(card, code, target, exact=exact))
-            yield (event := imagined(stream, facts, after := after + 1))
+            yield (event := hypothetical_event(stream, facts, after := after + 1))
             card = card.after(event).but(past=(*card.past, event))
     if not points.keys() <= card.leaves.keys():
         # Voided events count here: the points that a voiding gave back can be supposed away.
@@ -224,7 +224,7 @@ def check_formulas(now: Sequence[Scorecard], what_if: Sequence[Scorecard]) -> No
 
     The points of each card depend on the results that were known when it was sent or locked.
     """
-    if [card.achieved() for card in now] == [card.achieved() for card in what_if]:
+    if [card.achievements() for card in now] == [card.achievements() for card in what_if]:
         return
     if stale := sorted(_stale_formula_points(what_if) - _stale_formula_points(now)):
         unit, code, _ = stale[0]
@@ -237,16 +237,18 @@ def check_formulas(now: Sequence[Scorecard], what_if: Sequence[Scorecard]) -> No
 
 def _stale_formula_points(cards: Sequence[Scorecard]) -> set[tuple[str, str, Decimal]]:
     """Return the unit, criterion and formula's points wherever a card has other points."""
-    results = [(card, code, result) for card in cards for code, result in card.achieved().items()]
+    results = [
+        (card, code, result) for card in cards for code, result in card.achievements().items()
+    ]
     stale = set()
     for card in cards:
         others = {
             code: tuple(
                 result for other, line, result in results if line == code and other is not card
             )
-            for code in card.achieved()
+            for code in card.achievements()
         }
-        changes = (due for due in card.recomputed(others) if due.how.points != due.standing)
+        changes = (due for due in card.outdated_figures(others) if due.how.points != due.standing)
         stale |= {(card.code(2), due.criterion, due.how.points) for due in changes}
     return stale
 
@@ -274,7 +276,7 @@ def _group_settings(
         is_councils = any(code in card.determined for code in within(card.groups, group))
         if is_councils or card.stage is CardStage.SUBMITTED:
             facts = supposed_decision(card, [figure])
-        yield (event := imagined(card.stream, facts, after := after + 1))
+        yield (event := hypothetical_event(card.stream, facts, after := after + 1))
         card = card.after(event)
 
 
@@ -300,7 +302,7 @@ def supposed_decision(card: Scorecard, lines: Sequence[Figure]) -> CouncilScoreD
     return CouncilScoreDetermined(lines=tuple(lines), document=SUPPOSED_PAPER, early=early)
 
 
-def imagined(stream: str, event: Event, position: int) -> AnyRecorded:
+def hypothetical_event(stream: str, event: Event, position: int) -> AnyRecorded:
     """Return a supposed event as if it were recorded at a position."""
     nobody = Actor(person="gia-dinh", body="gia-dinh", role=Role.COUNCIL)
     return AnyRecorded(

@@ -61,7 +61,7 @@ from ledger.questions.awarding.place_views import (
     places_of_awards,
 )
 from ledger.questions.scoring.reprimands import reprimands_in
-from ledger.questions.scoring.standings import Standing, grants_of, member_names, ranked
+from ledger.questions.scoring.standings import Standing, grants_of, member_names, rank_members
 from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.supposing.left_out import Affected, left_out
 from ledger.questions.supposing.scenario import (
@@ -78,7 +78,7 @@ from ledger.questions.supposing.shifts import Allotment, Shift, allotment, shift
 from ledger.questions.supposing.supposed_cards import (
     SUPPOSED_PAPER,
     check_formulas,
-    imagined,
+    hypothetical_event,
     points_without,
     settings,
     supposed_decision,
@@ -337,7 +337,9 @@ def _reckoning_under(
     for offset, decision in enumerate(scenario.decisions, start=len(coming) + 1):
         stream, facts = _event(reckoning, scenario.season, decision, card_of)
         if facts is not None:
-            coming.append(event := imagined(stream, facts, reckoning.cut.position + offset))
+            coming.append(
+                event := hypothetical_event(stream, facts, reckoning.cut.position + offset)
+            )
             if stream in cards:
                 cards[stream] = cards[stream].after(event)
     return reckoning.supposing(coming, without)
@@ -552,7 +554,7 @@ def _outcomes(
         placing, full = capped_result.placing, result.placing if result.is_placed else None
         names = member_names(reckoning, members, day)
         grants = grants_of(member.award for member in result.units.values())
-        rows = ranked(members, result.scores, names, rules, placing, grants)
+        rows = rank_members(members, result.scores, names, rules, placing, grants)
         clusters[cluster] = rows, places_of_awards(placing, rules)
         for row in (row for row in rows if not row.left_on):
             share = allotment(placing, row.unit)

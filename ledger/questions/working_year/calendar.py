@@ -33,7 +33,7 @@ from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.absences import LACKING_NAMES, rests_on_absence
 from ledger.questions.working_year.findings.complaints import decided_below
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
-from ledger.questions.working_year.findings.duties import missed, voided_before_ledger
+from ledger.questions.working_year.findings.duties import findings_on_duties, voided_before_ledger
 from ledger.questions.working_year.findings.impossible import impossible_streams
 from ledger.questions.working_year.findings.signed_papers import of_signed_papers
 from ledger.questions.working_year.findings.year import as_of_its_day
@@ -231,7 +231,7 @@ def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyTo
         return ()
 
 
-def subscribed(ledger: Ledger, season: str, cluster: str) -> Calendar:
+def subscription_calendar(ledger: Ledger, season: str, cluster: str) -> Calendar:
     """Return today's duties as of the last event that they rest on.
 
     What is recorded elsewhere in the ledger leaves the answer as it is, to the byte. Unknown: there
@@ -378,7 +378,7 @@ def _missed_duty_findings(
 ) -> tuple[DutyFinding, ...]:
     all_duties = cluster_duties(reckoning, season, cluster, on)
     year = cluster_dossier(reckoning, season, cluster, on)
-    omissions = (*missed(all_duties), *voided_before_ledger(year, all_duties))
+    omissions = (*findings_on_duties(all_duties), *voided_before_ledger(year, all_duties))
     return tuple(_finding_view(finding, cluster) for finding in as_of_its_day(year, omissions))
 
 

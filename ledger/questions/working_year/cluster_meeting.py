@@ -24,7 +24,7 @@ from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.working_year.calendar import duties_of_cluster
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.sessions import AgendaItem, Part, lacking, untreated
+from ledger.rulebook.sessions import AgendaItem, Part, lacking, missing_agenda_items
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -123,7 +123,7 @@ def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind
         kind=kind,
         members=tuple(_members(ledger, state, season, today, kind, awards=yearend)),
         disputes=disputes(ledger, season, state="OPEN", cluster=cluster).disputes,
-        agenda=untreated(kind.value, ()),
+        agenda=missing_agenda_items(kind.value, ()),
         held=tuple(
             HeldThere(
                 meeting=recorded.stream.rpartition("/")[2],

@@ -85,8 +85,8 @@ def _event(answer: Calendar, due: date, duties: list[DutyTold], domain: str) -> 
     event = icalendar.Event()
     event.add("uid", f"{_kind(first)}.{answer.season}.{answer.cluster}@{domain}".replace("/", "."))
     event.add("organizer", _ORGANIZER, parameters={"CN": "Sổ cái thi đua"})
-    event.add("dtstamp", changed(answer))
-    event.add("last-modified", changed(answer))
+    event.add("dtstamp", last_modified(answer))
+    event.add("last-modified", last_modified(answer))
     event.add("dtstart", first.opens or due)
     event.add("dtend", due + timedelta(days=1))
     event.add("summary", _line(f"{_mark(duties)} {first.name}"))
@@ -128,7 +128,7 @@ def _line(text: str) -> str:
     return " ".join(text.split())
 
 
-def changed(answer: Calendar) -> datetime:
+def last_modified(answer: Calendar) -> datetime:
     """Return when the calendar last became what it is: with an event, or as the day began.
 
     A duty becomes overdue with the day, without an event.

@@ -40,7 +40,7 @@ from ledger.questions.answer import (
 )
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.sessions import AgendaItem, Part, observer_clause, untreated
+from ledger.rulebook.sessions import AgendaItem, Part, missing_agenda_items, observer_clause
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
@@ -287,7 +287,7 @@ def _meeting(
         delegates=tuple(delegates.values()),
         untold=tuple(unit for unit in present if unit not in delegates),
         treated=meeting.treated,
-        untreated=untreated(kind.value, meeting.treated, rules) if is_held else (),
+        untreated=missing_agenda_items(kind.value, meeting.treated, rules) if is_held else (),
         events=tuple(event_view(r, voided_by.get(r.position)) for r in history),
         outcomes=tuple(sorted(outcomes, key=lambda event: event.order)),
     )

@@ -99,9 +99,8 @@ def _as_code(number: float, code: str) -> str | None:
     parts = re.findall(r'"([^"]*)"|\\(.)|(-)|0', code)
     places = [*map("".join, parts)]
     digits = f"{number:0{places.count('')}.0f}"
-    first_width = (
-        len(digits) - places.count("") + 1
-    )  # the first place takes all digits that are left
+    # The first place takes all digits that are left.
+    first_width = len(digits) - places.count("") + 1
     filling = iter([digits[:first_width], *digits[first_width:]])
     code_text = "".join(literal or next(filling) for literal in places)
     return None if code_text == f"{number:.0f}" else code_text

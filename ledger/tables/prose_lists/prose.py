@@ -253,16 +253,16 @@ class _Reading:
             if topic := self.subject.topic(clause):
                 opening = clause.removesuffix(topic.whom)
                 is_of_persons = bool(re.search(r"^(?!.*tập thể).*\bcá nhân", opening))
-                self.open = _List(topic.value, abridged(clause), marker, is_of_persons)
+                self.open = _List(topic.value, abridge(clause), marker, is_of_persons)
                 self.lists.append(self.open)
                 self._add(self.open, number, topic.whom, clause)
                 is_whole = bool(topic.whom) or (self.subject is _REPRIMANDS and bool(index))
             else:
-                self._other(number, clause, None if index else marker)
+                self._read_other_clause(number, clause, None if index else marker)
         if is_whole and self.subject is not _CLUSTERS and not text.endswith(":"):
             self.open = None
 
-    def _other(self, paragraph: int, clause: str, marker: str | None) -> None:
+    def _read_other_clause(self, paragraph: int, clause: str, marker: str | None) -> None:
         """Read a clause that opens no list; `marker` is None unless it begins its paragraph."""
         open_list, label = self.open, _LABEL.fullmatch(clause)
         speaks = self.subject.speaks.search(clause)
@@ -338,14 +338,16 @@ class _Reading:
         for name_list in self.lists:
             for name in sorted(filter(leads.__contains__, name_list.bodies), key=len):
                 if (
-                    unit_named(name, {n: n for n in name_list.bodies if n != name}, whole=True)
+                    unit_named(
+                        name, {n: n for n in name_list.bodies if n != name}, keep_brackets=True
+                    )
                     in leads
                 ):
                     del name_list.bodies[name]
         return leads
 
 
-def abridged(clause: str) -> str:
+def abridge(clause: str) -> str:
     """Return a clause without the middle of a long list; its ends say what is given, and why."""
     if len(clause) <= 2 * _SOURCE_LENGTH:
         return clause

@@ -19,7 +19,7 @@ from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
-from ledger.tables.faults import shown
+from ledger.tables.faults import printable_excerpt
 from ledger.tables.files.sheets import Listed, Prose, ProseRow
 from ledger.tables.prose_lists.mentions import Token, UnitFinder, UnitMention, tokens_of
 from ledger.tables.prose_lists.prose_clauses import COUNT, DENIED, VALUE_WORDS
@@ -111,10 +111,14 @@ def check_prose(
     doubts = [*_wrong_counts(sentences, prose)]
     for sentence in (sentence for sentence in sentences if sentence.rows):
         if _has_second_name(sentence) or not _is_plain(sentence) or not _gives_one_thing(sentence):
-            doubts.append(f"không rõ câu «{shown(sentence.text)}» kể những đơn vị nào")
+            doubts.append(f"không rõ câu «{printable_excerpt(sentence.text)}» kể những đơn vị nào")
         elif not _has_whole_names(sentence, subject):
-            doubts.append(f"không rõ từng tên trong câu «{shown(sentence.text)}»")
-    doubts += (f"không thấy «{shown(row.name)}» trong câu" for row in rows if row in unplaced_rows)
+            doubts.append(f"không rõ từng tên trong câu «{printable_excerpt(sentence.text)}»")
+    doubts += (
+        f"không thấy «{printable_excerpt(row.name)}» trong câu"
+        for row in rows
+        if row in unplaced_rows
+    )
 
     # A value without rows may refer to names anywhere, as «phê bình các đơn vị nêu trên» does.
     loose = [*_without_rows(sentences)]
@@ -125,7 +129,9 @@ def check_prose(
         if (DENIED if sentence.mentions else PROPER_NAME).search(sentence.text)
     ]
     suspects += filter(_may_change_list, sentences)
-    doubts += (f"có thể chưa đọc hết câu «{shown(sentence.text)}»" for sentence in suspects)
+    doubts += (
+        f"có thể chưa đọc hết câu «{printable_excerpt(sentence.text)}»" for sentence in suspects
+    )
     unread = _unread_units(sentences, prose, subject, finder)
     if names := [units[code] for code, source in unread if source.is_operative or loose]:
         doubts.append(f"văn bản còn nêu {', '.join(dict.fromkeys(names))}")

@@ -16,7 +16,7 @@ from ledger.tables.answers import Answers
 from ledger.tables.candidates import YES
 from ledger.tables.faults import FileFault
 from ledger.tables.files.sheets import Listed, Prose, Sheet, SheetRow, Sheets, letters
-from ledger.tables.prose_lists.prose import abridged
+from ledger.tables.prose_lists.prose import abridge
 from ledger.tables.prose_lists.prose_check import OfferedName, check_prose
 from ledger.tables.prose_lists.prose_clauses import VALUE_WORDS
 from ledger.tables.questions import NAMES, TICKS, FileQuestion, NameChoice, RowConfirmation, RowTick
@@ -31,7 +31,7 @@ def is_of_one_unit(sheet: Sheet, units: Mapping[str, str]) -> bool:
     return not doubts if prose.rows else len({offer.name for offer in names if offer.name}) <= 1
 
 
-def confirmed(
+def confirm_prose_rows(
     sheets: Sheets, answers: Answers, units: Mapping[str, str], awards: Mapping[str, str] = AWARDS
 ) -> tuple[Sheets, list[FileFault]]:
     """Return the sheets with the chosen rows, and the question if it is still open."""
@@ -102,7 +102,7 @@ def _options(
         roles = product(offer.values, ("", "Trưởng", "Phó"))
         return [(f"{c}: {lead.lower() or 'thành viên'}", (c, lead)) for c, lead in roles]
     if subject in {"awards", "proposals"}:
-        return [(a, (a, *prose.other_cells, abridged(offer.clause))) for a in awards.values()]
+        return [(a, (a, *prose.other_cells, abridge(offer.clause))) for a in awards.values()]
     values = PARTY_LEVELS.values() if subject == "ratings" else ("Phê bình", "Nhắc nhở")
     return [(value, (value, *prose.other_cells)) for value in values]
 
@@ -111,7 +111,7 @@ def _question(file: str, confirmation: RowConfirmation) -> FileFault:
     """Return the confirmation as a command prints it."""
     lines = ["; ".join(confirmation.doubts)]
     for text, names in confirmation.paragraphs:
-        lines += [f"  «{abridged(text)}»"] if text else []
+        lines += [f"  «{abridge(text)}»"] if text else []
         for name in names:
             edit = f" (sửa tên: --choose {name.key}=TÊN)" if name.key else ""
             lines.append(f"    {name.number}. {name.name or 'tên khác, nếu còn thiếu'}{edit}")

@@ -29,7 +29,7 @@ class Meant(NamedTuple):
     fault: str = ""
 
 
-def meant(entry: Decimal | PointsOutOf | None, leaf: Leaf) -> Meant:
+def interpret_points(entry: Decimal | PointsOutOf | None, leaf: Leaf) -> Meant:
     """Return what the points of a line mean; None stands for a blank cell."""
     if isinstance(entry, PointsOutOf):
         if entry.most != leaf.max:
@@ -38,7 +38,7 @@ def meant(entry: Decimal | PointsOutOf | None, leaf: Leaf) -> Meant:
                 f"The criterion's maximum is {leaf.max}, not {entry.most}.",
             )
             return Meant(None, fault=most)
-        return meant(entry.points, leaf)
+        return interpret_points(entry.points, leaf)
     if leaf.rule is None and entry is None and leaf.type in {"bonus", "penalty"}:
         return Meant(Decimal("0.00"), BLANK)
     if leaf.rule is None and entry is not None and entry > 0 and leaf.type == "penalty":

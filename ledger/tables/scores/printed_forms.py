@@ -22,7 +22,7 @@ from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.tables.candidates import NO, YES, at_header, choose, with_chosen_columns
 from ledger.tables.cells import words
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.files.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.headings import (
@@ -32,8 +32,8 @@ from ledger.tables.headings import (
     is_rank,
     is_total,
     number_and_words,
-    numbered,
     plain,
+    row_number_text,
 )
 from ledger.tables.left_out import around_left_out, row_words, rows_left_out, with_unread_asked
 from ledger.tables.paper_head import paper_head
@@ -169,16 +169,16 @@ class PrintedForm:
             any(has_points(words(self._cell(row, "points"))) for row in self.others),
         )
         scores.set_aside_own_totals(self.issued.layer, lambda _: self.unit)
-        if (header := scores.judged()) is None:
+        if (header := scores.settle_points_column()) is None:
             return
         self.header = self._with_unread_asked(header, [line.row for line in lines])
         for row, criterion in lines:
-            self._leaf(row, criterion)
+            self._read_line(row, criterion)
             self.sheet.grid.took(row.number, "line", f"tiêu chí {criterion.code}")
         for criterion in self.criteria.values():
             if criterion.type in OUTSIDE and criterion.code not in self.lines:
                 self._add(line, criterion.code, "points", {})
-        self._account([*self.others, *scores.strays])
+        self._report_other_rows([*self.others, *scores.strays])
 
     def _with_unread_asked(self, header: Header, rows: Sequence[SheetRow]) -> Header:
         """Ask about the other columns of the criteria's rows, except those of another scorer."""
@@ -239,7 +239,7 @@ class PrintedForm:
     def _classify_row(self, row: SheetRow, ruled_role: str | None) -> None:
         """Keep a row as a criterion's, as a sum, or as neither."""
         name, number = self._cell(row, "name"), self._cell(row, "number")
-        criterion = self._criterion(row, numbered(number), plain(name))
+        criterion = self._criterion(row, row_number_text(number), plain(name))
         apart, says = number_and_words(number, name)
         if criterion is None and says != words(name):
             criterion = self._criterion(row, apart, plain(says))
@@ -285,9 +285,16 @@ class PrintedForm:
 
     def _asked_criterion(self, row: SheetRow) -> Criterion | None:
         """Return the criterion that a person names for a row which they have ruled a line."""
-        leaves = {code: f"{code}. {shown(c.name)}" for code, c in self.criteria.items() if c.type}
+        leaves = {
+            code: f"{code}. {printable_excerpt(c.name)}"
+            for code, c in self.criteria.items()
+            if c.type
+        }
         fault = FileFault(self.reading.file, row.number, "", "", sheet=self.sheet.name)
-        asks = f"Dòng {row.number} «{shown(words(self._cell(row, 'name')))}» là tiêu chí nào?"
+        asks = (
+            f"Dòng {row.number} "
+            f"«{printable_excerpt(words(self._cell(row, 'name')))}» là tiêu chí nào?"
+        )
         return self.criteria.get(choose(self.reading, fault, asks, leaves) or "")
 
     def _is_heading(self, line: ScoreLine) -> bool:
@@ -333,7 +340,7 @@ class PrintedForm:
         )
         if is_same or not self.reading.answers.preview:
             return True
-        says = f"khác tên tiêu chí {criterion.code} «{shown(criterion.name)}»"
+        says = f"khác tên tiêu chí {criterion.code} «{printable_excerpt(criterion.name)}»"
         fault = FileFault(self.reading.file, row.number, "", says, name, sheet=self.sheet.name)
         asks = "Các dòng khác tên nhưng cùng số mục và điểm tối đa có phải là tiêu chí đã ban hành?"
         return choose(self.reading, fault, asks, {YES: "đúng", NO: "không, là tiêu chí khác"}) != NO
@@ -365,7 +372,7 @@ class PrintedForm:
         summing = self.issued.summing(self.unit)
         return [sum_row._replace(summing=summing) for sum_row in sum_rows]
 
-    def _account(self, others: Sequence[SheetRow]) -> None:
+    def _report_other_rows(self, others: Sequence[SheetRow]) -> None:
         """Add an error for each other row that has points; name the rest, and unread columns."""
         ignored_rows: list[SheetRow] = []
         for row in others:
@@ -383,7 +390,7 @@ class PrintedForm:
 
     # Lines
 
-    def _leaf(self, row: SheetRow, criterion: Criterion) -> None:
+    def _read_line(self, row: SheetRow, criterion: Criterion) -> None:
         usual_column = criterion.type if criterion.type in OUTSIDE else "points"
         column = usual_column if words(self._cell(row, usual_column)).strip("-–—") else "points"
         for other in ("points", *OUTSIDE):
@@ -405,7 +412,7 @@ class PrintedForm:
         cells["measured"] = self.marks.levels.get((criterion.code, level), cells["measured"])
         if criterion.rule is None and not self.marks.values and cells["measured"] != "":
             cells["measured"] = ""  # an office's own remark on the result, such as «Đạt 100%»
-            heading = self.header.named(self.header.places["measured"])
+            heading = self.header.quoted_heading(self.header.places["measured"])
             self.reading.remark(f"bỏ qua cột {heading} ở các tiêu chí không có cách tính")
         self._add(row.number, criterion.code, column, cells)
 
@@ -419,7 +426,10 @@ class PrintedForm:
             if other_points is not None and abs(other_points) != abs(
                 self._figure(row, column) or _NONE
             ):
-                says = f"khác với «{shown(words(self._cell(row, column)))}» ghi ở cùng dòng"
+                says = (
+                    f"khác với «{printable_excerpt(words(self._cell(row, column)))}» "
+                    "ghi ở cùng dòng"
+                )
                 self._fault(row, "points", says, text, other)
         elif (
             other != usual_column

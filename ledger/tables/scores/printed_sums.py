@@ -8,7 +8,7 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import viet
 from ledger.tables.answers import Answers
-from ledger.tables.cells import bare_maximum, measured
+from ledger.tables.cells import a_measurement, bare_maximum
 from ledger.tables.files.sheets import Cell
 
 DIFFERS = "các dòng cộng lại là"
@@ -28,7 +28,7 @@ def figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
     cell = bare_maximum(cell)
     bare_cell = _OUT_OF.sub("", cell).strip() if isinstance(cell, str) else cell
     try:
-        return round(Decimal(measured(bare_cell, Answers(decimal or ","))), 2)
+        return round(Decimal(a_measurement(bare_cell, Answers(decimal or ","))), 2)
     except Invalid, ArithmeticError:
         return None
 

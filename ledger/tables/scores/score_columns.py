@@ -17,7 +17,7 @@ from ledger.kernel.values import viet
 from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import NO, YES, at_header, choose, column_of, remark
 from ledger.tables.cells import words
-from ledger.tables.faults import shown
+from ledger.tables.faults import printable_excerpt
 from ledger.tables.file_table import FileRow
 from ledger.tables.files.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.grids import IGNORED
@@ -171,7 +171,7 @@ class ScoreSheet:
                 self.sheet.grid.took(row.number, "total")
                 self.set_aside.add(row.number)
 
-    def judged(self) -> Header | None:
+    def settle_points_column(self) -> Header | None:
         """Return the header with the column of scores, and remark on sums that differ from it.
 
         None: a question is open, or a person said that there is no such column.
@@ -206,7 +206,7 @@ class ScoreSheet:
         at_most = self._is_maximum(likeliest)
         adds_up = self._adds_up(likeliest, likeliest)
         doubt = self._doubt(likeliest, at_most=at_most, adds_up=adds_up)
-        others = [*self._others(likeliest, at_most=at_most, adds_up=adds_up)]
+        others = [*self._rival_columns(likeliest, at_most=at_most, adds_up=adds_up)]
         if others:
             places = sorted((likeliest, *others))
             self.header = header._replace(declined=header.declined.union(places))
@@ -225,7 +225,9 @@ class ScoreSheet:
             return likeliest
         says = both(f"{header.label(likeliest)} {doubt}", english_of(doubt))
         fault = at_header(self.reading, self.sheet, header, likeliest, says)
-        sheet_prefix = f"trang «{shown(self.sheet.name)}» của " if self.sheet.name else ""
+        sheet_prefix = (
+            f"trang «{printable_excerpt(self.sheet.name)}» của " if self.sheet.name else ""
+        )
         asks = f"Ở {sheet_prefix}tệp {self.reading.file}, {header.label(likeliest)} "
         asks += "có đúng ở từng dòng không?" if is_own else "có phải điểm tự chấm?"
         asks = both(asks, f"Does {prefer_english(header.label(likeliest))} have the self-scores?")
@@ -279,7 +281,7 @@ class ScoreSheet:
         first = next(differing, "")
         return first and both(f"không khớp các dòng tổng của bảng ({first})", english_of(first))
 
-    def _others(self, likeliest: int, *, at_most: bool, adds_up: bool) -> Iterator[int]:
+    def _rival_columns(self, likeliest: int, *, at_most: bool, adds_up: bool) -> Iterator[int]:
         """Yield the other columns that could be the score."""
         header = self.header
         movable = {"points", "max", "measured"} if at_most else {"points"}
@@ -393,7 +395,7 @@ class ScoreSheet:
         """
         known_excesses = {_NONE}
         for sum_row in sorted((row for row in self.sums if row.sure), key=lambda s: not s.group):
-            for column, printed_sum, actual_sum, says in self._compared(sum_row, index, index):
+            for column, printed_sum, actual_sum, says in self._compare_sums(sum_row, index, index):
                 lines = [n for n in sum_row.scopes[0] if column in {"points", n.criterion.type}]
                 sign = -1 if all(line.criterion.type == "penalty" for line in lines) else 1
                 excess = sign * (abs(actual_sum) - abs(printed_sum))
@@ -423,9 +425,9 @@ class ScoreSheet:
 
     def _differences(self, sum_row: SumRow, index: int, printed_at: int) -> Iterator[str]:
         """Yield a remark for each figure of a sum's row that the lines in a column do not give."""
-        return (says for *_, says in self._compared(sum_row, index, printed_at) if says)
+        return (says for *_, says in self._compare_sums(sum_row, index, printed_at) if says)
 
-    def _compared(
+    def _compare_sums(
         self, sum_row: SumRow, index: int, printed_at: int
     ) -> Iterator[tuple[str, Decimal, Decimal, str]]:
         """Yield column, figure and right sum of each figure of a sum's row; and any difference."""
@@ -448,7 +450,7 @@ class ScoreSheet:
                 if total
             ]
             if column == "points" and sum_row.summing:
-                right.append(self._counted(sum_row, sum_row.summing, index))
+                right.append(self._sum_as_on_card(sum_row, sum_row.summing, index))
             first = self._acceptable_sums(sum_row, column, scopes[0], index)[0]
             if abs(printed_sum) not in {abs(total) for total in (first, *right)}:
                 label = f"mục {sum_row.group}" if sum_row.group else "tổng cộng"
@@ -462,7 +464,7 @@ class ScoreSheet:
             else:
                 yield column, printed_sum, printed_sum, ""
 
-    def _counted(self, sum_row: SumRow, summing: Summing, index: int) -> Decimal:
+    def _sum_as_on_card(self, sum_row: SumRow, summing: Summing, index: int) -> Decimal:
         """Return a sum as it counts on the card: a group's within its cap, or the card's total."""
         lines = sum_row.scopes[0]
         figures = {line.criterion.code: self._points(line, index) or _NONE for line in lines}
@@ -489,7 +491,7 @@ class ScoreSheet:
         if text in _BLANK:
             return
         if self._figure(sum_row.row, index) is None and not total_in_words(sum_row.row):
-            says = f"«{shown(text)}» không phải là số, nên không đối chiếu"
+            says = f"«{printable_excerpt(text)}» không phải là số, nên không đối chiếu"
         elif not self.is_ours and any(
             self._parts(lines, index) is None for lines in sum_row.scopes
         ):

@@ -27,8 +27,8 @@ from ledger.tables.headings import (
     header_of,
     is_figure,
     is_number,
-    numbered,
     plain,
+    row_number_text,
     show_header,
 )
 from ledger.tables.left_out import comments_left_out, sheets_left_out
@@ -105,7 +105,7 @@ def find_self_scores(
     if reference.season and season != reference.season:
         says = f"là phiếu của năm thi đua {season}, không phải năm {reference.season}"
         reading.faults.append(FileFault(sheets.file, 0, "", says, accepts="phiếu của đúng năm"))
-    season_forms = reading.meant(forms, reference.years)
+    season_forms = reading.meant_tables(forms, reference.years)
     for sheet, header in season_forms:
         PrintedForm(reading, sheet, header, reference, marks, alone=len(season_forms) == 1).read()
     return _finish_table(
@@ -159,7 +159,7 @@ def _read_line_table(sheets: Sheets, reference: Issued, answers: Answers) -> Fil
     read_sheet = partial(
         read_lines, reference.criteria, summing_of=reference.summing, layer=reference.layer
     )
-    table = find_table(layout, sheets, answers, years=reference.years, read=read_sheet)
+    table = find_table(layout, sheets, answers, years=reference.years, read_sheet=read_sheet)
     if reference.layer == REVIEWED and not (table.rows or table.faults):
         table.faults.append(FileFault(sheets.file, 0, "", f"không có {REVIEWED} của năm này"))
     return table
@@ -220,7 +220,7 @@ def _required_name_column(sheet: Sheet, header: Header, reference: Issued) -> se
         return {"name"}
     codes = {criterion.code for unit in reference.units for criterion in reference.criteria(unit)}
     numbers = filter(is_number, column_of(sheet, header, header.places["number"]))
-    return {"name"} if header.unknown() and {*map(numbered, numbers)} - codes else set()
+    return {"name"} if header.unknown() and {*map(row_number_text, numbers)} - codes else set()
 
 
 def _read_summaries(

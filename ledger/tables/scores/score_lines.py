@@ -78,7 +78,7 @@ def read_lines(
     scores.set_aside_own_totals(
         layer, lambda total: "" if total.scopes[1:] else owners[total.scopes[0][0].row.number]
     )
-    if (final_header := scores.judged()) is None:
+    if (final_header := scores.settle_points_column()) is None:
         return
     # Columns with another scorer's points are read when that scorer's table is recorded.
     layers = (

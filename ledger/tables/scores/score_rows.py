@@ -5,7 +5,7 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
-from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.tables.candidates import (
     NO,
     at_header,
@@ -172,7 +172,7 @@ def read_unit_rows(
                 f"Whose points are in row {row.number} «{name}»?",
             )
             skip = both("bỏ qua dòng này", "leave the row out")
-            unit = unit_named(name, reference.units, whole=True)
+            unit = unit_named(name, reference.units, keep_brackets=True)
             unit = unit or asked_unit(reading, fault, name, asks, reference.units, skip)
         if not unit or unit == NO:
             reading.leave_out(
@@ -274,7 +274,7 @@ def _read_row(
             )
             scores = ScoreSheet(reading, sheet, header, {}, lines, [sum_row], across=places)
             sums += scores.equations(index)
-    for says in (joined(": ", [unit, equation.says]) for equation in sums if equation.says):
+    for says in (join_messages(": ", [unit, equation.says]) for equation in sums if equation.says):
         reading.remarks.append(says)
         if reference.layer == OWN and not (reading.answers.preview or reading.answers.previewed):
             fault = FileFault(reading.file, row.number, "", says, sheet=sheet.name)

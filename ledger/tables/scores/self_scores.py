@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 
-from ledger.tables.cells import a_code, a_criterion, a_day, a_text, entered, scored
+from ledger.tables.cells import a_code, a_criterion, a_day, a_score, a_text, an_achieved_result
 from ledger.tables.file_table import Column, Layout, spare
 
 MAXIMUM = (
@@ -51,10 +51,10 @@ SELF_SCORES = Layout(
     (
         Column("unit", a_code, headings=("Mã đơn vị", "Đơn vị", "Tên đơn vị")),
         Column("code", a_criterion, headings=("Mã tiêu chí", "Mã", "Mục")),
-        Column("points", scored, blank=True, headings=POINTS),
+        Column("points", a_score, blank=True, headings=POINTS),
         spare("evidence", a_text, *EVIDENCE),
         spare("note", a_text, *NOTE),
-        spare("measured", entered, *ACHIEVED),
+        spare("measured", an_achieved_result, *ACHIEVED),
         spare("on", a_day, "Ngày gửi"),
     ),
 )

@@ -122,7 +122,7 @@ def scored_columns(
         for index in summary.units
         if index not in chosen_columns.values() and header.heading(index)
     ]:
-        remark(reading, f"bỏ qua cột {', '.join(map(header.named, unread))}")
+        remark(reading, f"bỏ qua cột {', '.join(map(header.quoted_heading, unread))}")
     return chosen_columns
 
 
@@ -137,9 +137,8 @@ def _ask_about_cross_scoring(
     head = paper_head(sheet, header)
     scored_name = next((match[1] for line in head.lines if (match := _SCORED.search(line))), "")
     unit = unit_in_head([scored_name or head.title], "", units)
-    if (
-        not (unit or scored_name) and head.named(units) not in across
-    ):  # else it only wrote the table
+    # Else it only wrote the table.
+    if not (unit or scored_name) and head.named(units) not in across:
         unit = head.named(units)
     if not (name := units[unit] if unit else scored_name) or across == {unit}:
         return None

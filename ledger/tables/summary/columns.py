@@ -400,7 +400,7 @@ def _figure_columns(
                 kind, group = "total", ""  # a table of nothing but deductions
         kind = _RULED_KINDS.get(sheet.grid.ruled_columns.get(index, ""), kind)
         above, block = block, "" if plain(block) in layers else block
-        name = header.named(index) if heading else f"cột {letters(index)}"
+        name = header.quoted_heading(index) if heading else f"cột {letters(index)}"
         yield FigureColumn(
             index, kind, group, layer, maxima.get(index, most), block, name, _weight(heading), above
         )

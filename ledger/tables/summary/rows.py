@@ -15,7 +15,7 @@ from ledger.kernel import patterns as re
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import NO, YES, choose, column_of, with_chosen_columns
 from ledger.tables.cells import BadCell, any_figure, points, words
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import Layout
 from ledger.tables.files.sheets import Cell, Sheet, SheetRow, Sheets, letters
 from ledger.tables.headings import is_figure, is_total, plain
@@ -114,7 +114,7 @@ class SummaryRow:
     percentages: frozenset[int] = frozenset()
     """The figures that are written with a per cent sign."""
 
-    def said(self, column: str) -> str:
+    def text_in(self, column: str) -> str:
         """Return its award, grade or reason; empty if it has none."""
         return self.words[column][1] if column in self.words else ""
 
@@ -172,11 +172,11 @@ class ClusterSummary:
     @property
     def reasons(self) -> dict[str, str]:
         """Return the reason beside each unit's name."""
-        return {row.unit: row.said(REASON) for row in self.rows}
+        return {row.unit: row.text_in(REASON) for row in self.rows}
 
     def show(self, units: Mapping[str, str]) -> None:
         """Note for the preview that the totals of these units were read."""
-        for row in (row for row in self.rows if unit_named(row.unit, units, whole=True)):
+        for row in (row for row in self.rows if unit_named(row.unit, units, keep_brackets=True)):
             grid, columns = row.table.sheet.grid, row.table.columns
             for index, (group, layer) in columns.sums.items():
                 if not group and index in row.figures:
@@ -480,7 +480,7 @@ def _read_row(
             and row.unit
             and is_sum
         ):
-            summary.leave(row.place(index), f"«{shown(text)}» {reason}")
+            summary.leave(row.place(index), f"«{printable_excerpt(text)}» {reason}")
     if not row.unit and row.figures:
         summary.lost.append(row.at(unit_at, "dòng có điểm mà không có tên đơn vị"))
     elif row.unit and (has_figures or is_figure(cell_at(sheet_row, 0))):

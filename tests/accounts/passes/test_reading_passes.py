@@ -13,7 +13,7 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.sign_in.identity import identity
 from ledger.accounts.local_accounts import LOCAL
-from ledger.accounts.passes.overview import listed
+from ledger.accounts.passes.overview import list_passes
 from ledger.accounts.passes.secret import PREFIX, issue
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.values import viet_day
@@ -187,7 +187,7 @@ def test_a_use_is_written_once_a_minute_and_an_erased_name_leaves_the_pass_valid
 
     def used():
         assert client.get(FEED, headers=bearer(secret)).status_code == 200
-        return listed(ledger, by=ADMIN)[0].last_used
+        return list_passes(ledger, by=ADMIN)[0].last_used
 
     first = used()
     assert used() == first
@@ -196,7 +196,7 @@ def test_a_use_is_written_once_a_minute_and_an_erased_name_leaves_the_pass_valid
     approver = STANDING.model_dump(mode="json")
     office.put("erasure.order", COUNCIL, council="HD", positions=[issued], approver=approver, **LAW)
     assert used() > first
-    assert listed(ledger, by=ADMIN)[0].name is None
+    assert list_passes(ledger, by=ADMIN)[0].name is None
     assert tables_with(office, "Hường") == set()
 
 

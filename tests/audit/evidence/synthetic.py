@@ -10,10 +10,10 @@ from hashlib import sha256
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
-from ledger.audit.evidence.assembling import Materials, StoredRow, assembled
+from ledger.audit.evidence.assembling import Materials, StoredRow, assemble_bundle
 from ledger.audit.evidence.json_text import canonical_json
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
-from ledger.audit.evidence.zip import packed
+from ledger.audit.evidence.zip import pack_zip
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.keys import ED25519, SignerKey
@@ -21,7 +21,7 @@ from ledger.proofs.merkle.note import Note, sign
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.merkle.tiles import HEIGHT, new_tiles
 from ledger.proofs.merkle.tree import leaf_hash, root_of
-from ledger.proofs.signing.entry import Entry, committed, instant, oid_of
+from ledger.proofs.signing.entry import Entry, commitment_to, instant, oid_of
 
 ORIGIN = "thidua.vi-du/quan-x"
 START = datetime(2026, 3, 2, 1, 0, tzinfo=UTC)
@@ -90,11 +90,11 @@ class World:
         salt = sha256(f"salt {position}".encode()).digest()
         private = None if reason is None else canonical_json({"reason": reason})
         if private is not None:
-            told["commitment"] = base64_of(committed(salt, private))
+            told["commitment"] = base64_of(commitment_to(salt, private))
         state = canonical_json(told)
         key = self.keys.setdefault(stream, sha256(f"key {stream}".encode()).digest())
         entry = Entry(
-            at, committed(salt, state), self.app.k, oid_of(key, stream), version, leaf
+            at, commitment_to(salt, state), self.app.k, oid_of(key, stream), version, leaf
         ).signed(ORIGIN, self.app.sign)
         self.entries.append(entry)
         self.heads[stream] = version, entry.leaf
@@ -142,7 +142,7 @@ class World:
             if (row.stream in wanted if positions is None else row.position in positions)
         ]
         about = more.pop("about", ABOUT)
-        return assembled(
+        return assemble_bundle(
             Materials(
                 about=about,
                 made=made,
@@ -237,4 +237,4 @@ def repacked(parts):
     told_["files"] = {
         name: sha256(data).hexdigest() for name, data in parts.items() if name != "manifest.json"
     }
-    return packed(parts | {"manifest.json": canonical_json(told_)})
+    return pack_zip(parts | {"manifest.json": canonical_json(told_)})

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ledger.audit.evidence.zip import packed
+from ledger.audit.evidence.zip import pack_zip
 from tests.audit.evidence.synthetic import told
 from tests.audit.evidence.test_verifier import restated
 
@@ -23,7 +23,7 @@ def sound():
 
 def archive(bundles, *lines):
     index = "\r\n".join(("MỤC LỤC BỘ CHỨNG CỨ", "", "1. Tổng điểm", *lines, ""))
-    return packed({**bundles, "verify.py": b"", "muc-luc.txt": index.encode("utf-8-sig")})
+    return pack_zip({**bundles, "verify.py": b"", "muc-luc.txt": index.encode("utf-8-sig")})
 
 
 def figures(findings):

@@ -14,13 +14,13 @@ from hypothesis import strategies as st
 
 from ledger.audit.evidence.json_text import canonical_json
 from ledger.audit.evidence.verifier import main
-from ledger.audit.evidence.zip import packed, unpacked
+from ledger.audit.evidence.zip import pack_zip, unpack_zip
 from ledger.proofs.merkle.reading import MalformedText
 from tests.audit.evidence.synthetic import ABOUT, CARD, SCORE, World, repacked, told
 
 WORLD, MADE_AT = told()
 SOUND = WORLD.bundle(MADE_AT)
-PARTS = unpacked(SOUND)
+PARTS = unpack_zip(SOUND)
 FREE = {"README.vi.md", "INTEROP.md", "policy.txt", "verify.py"}
 """Parts that are for people, and stand for nothing."""
 BOUND = sorted(n for n in PARTS if n not in FREE and not n.startswith("keys/"))
@@ -103,7 +103,7 @@ def test_a_bundle_too_large_is_not_read(monkeypatch):
 def test_a_manifest_that_is_not_one_cannot_be_read(change):
     manifest = change(PARTS["manifest.json"])
     assert manifest != PARTS["manifest.json"]
-    found = WORLD.check(packed(PARTS | {"manifest.json": manifest}))
+    found = WORLD.check(pack_zip(PARTS | {"manifest.json": manifest}))
     assert found.code == 2
     assert "manifest.json" in found.text()
 
@@ -182,7 +182,7 @@ def test_no_mutation_of_a_part_passes_or_raises(name, changes):
     if part == PARTS[name]:
         return
     changed = PARTS | {name: part}
-    data = packed(changed) if name == "manifest.json" else repacked(changed)
+    data = pack_zip(changed) if name == "manifest.json" else repacked(changed)
     assert code(data) in {1, 2, 3, 4}
 
 
@@ -208,7 +208,7 @@ def test_no_odd_value_in_a_json_part_passes_or_raises(name, data):
     if canonical_json(changed) == PARTS[name]:
         return
     parts = PARTS | {name: canonical_json(changed)}
-    bundle = packed(parts) if name == "manifest.json" else repacked(parts)
+    bundle = pack_zip(parts) if name == "manifest.json" else repacked(parts)
     assert code(bundle) in {1, 2, 3, 4}
 
 
@@ -315,7 +315,7 @@ def test_json_tells_the_same(ran):
 
 def test_names_that_leave_the_bundle_are_not_written_either():
     with pytest.raises(MalformedText, match="tên tệp không được dùng"):
-        packed({"../x": b""})
+        pack_zip({"../x": b""})
 
 
 def test_a_result_with_more_than_the_events_give_is_tampered():

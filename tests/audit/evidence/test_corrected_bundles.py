@@ -5,7 +5,7 @@ import json
 import pytest
 
 from ledger.audit.evidence.bundle import bundle
-from ledger.audit.evidence.zip import unpacked
+from ledger.audit.evidence.zip import unpack_zip
 from tests.acts.conftest import INSPECTOR, PAPER, PARTY, UNITS, A
 from tests.acts.late_clerk import Clerk, Paper, december
 from tests.acts.typed_year import B, TypedYear
@@ -28,7 +28,7 @@ def accepted(office, tmp_path):  # noqa: F811
         printed = verified_alone(data, tmp_path, "--account")
         assert says in printed
         assert not [word for word in never if word in printed.lower()], printed
-        return unpacked(data)
+        return unpack_zip(data)
 
     return verified
 

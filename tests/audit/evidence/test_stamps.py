@@ -8,7 +8,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from ledger.audit.evidence.stamps import STAMP, read_stamp
-from ledger.audit.evidence.zip import unpacked
+from ledger.audit.evidence.zip import unpack_zip
 from tests.audit.evidence.synthetic import repacked, told
 from tests.audit.evidence.test_bad_input import mutated, mutations
 from tests.log.authority import stamp
@@ -28,7 +28,7 @@ class Stamped(tuple):
 def stamped(tsa):  # noqa: F811 — the fixture
     """A sound bundle, with an authority's stamp on its checkpoint."""
     world, made = told()
-    parts = unpacked(world.bundle(made))
+    parts = unpack_zip(world.bundle(made))
     return Stamped((world, parts, stamp(tsa, parts["checkpoint"])))
 
 
@@ -66,7 +66,7 @@ def test_a_stamp_over_another_checkpoint_is_tampered(stamped, tsa):  # noqa: F81
 def test_a_stamp_of_before_the_witnesses_signed_is_tampered(tsa):  # noqa: F811
     world, made = told()
     world.witness(at=world.clock.replace(year=2099))
-    parts = unpacked(world.bundle(made))
+    parts = unpack_zip(world.bundle(made))
     found = world.check(repacked(parts | {STAMP: stamp(tsa, parts["checkpoint"])}))
     assert "mang giờ sớm hơn chữ ký nhân chứng mà nó đóng dấu" in found.text()
 
@@ -74,7 +74,7 @@ def test_a_stamp_of_before_the_witnesses_signed_is_tampered(tsa):  # noqa: F811
 def test_a_witness_whose_clock_is_a_minute_ahead_makes_no_stamp_wrong(tsa):  # noqa: F811
     world, made = told()
     world.witness(at=datetime.now(UTC) + timedelta(minutes=1))
-    parts = unpacked(world.bundle(made))
+    parts = unpack_zip(world.bundle(made))
     found = world.check(repacked(parts | {STAMP: stamp(tsa, parts["checkpoint"])}))
     assert found.code == 0, found.text()
 

@@ -7,7 +7,7 @@ import pytest
 from ledger.audit.evidence.app_keys import REPLACED
 from ledger.audit.evidence.checkpoint_checks import Bound
 from ledger.audit.evidence.times import SKEW, WRONG, RecordingWindow, windows
-from ledger.audit.evidence.zip import unpacked
+from ledger.audit.evidence.zip import unpack_zip
 from tests.audit.evidence.synthetic import ABOUT, CARD, ORIGIN, OTHER, SEASON, Key, World, repacked
 from tests.audit.evidence.test_verifier import NOTHING, says
 
@@ -109,7 +109,7 @@ def test_nor_where_a_key_signed_the_last_one_that_the_key_before_it_announced():
 )
 def test_the_last_entry_of_an_earlier_tree_is_checked(back_dated, name, change, code, told):
     world, data = back_dated
-    parts = unpacked(data)
+    parts = unpack_zip(data)
     parts[name] = change(parts[name]) if change else b""
     if change is None:
         del parts[name]

@@ -15,7 +15,7 @@ import pytest
 from ledger.audit.evidence.json_text import canonical_json
 from ledger.audit.evidence.single import single_file
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
-from ledger.audit.evidence.zip import packed, unpacked
+from ledger.audit.evidence.zip import pack_zip, unpack_zip
 from ledger.proofs.merkle.proofs import consistency_proof
 from ledger.proofs.merkle.reading import base64_of
 from tests.audit.evidence.synthetic import (
@@ -44,7 +44,7 @@ def says(findings):
 
 
 def edited(data, name, change):
-    parts = unpacked(data)
+    parts = unpack_zip(data)
     parts[name] = change(parts[name])
     return repacked(parts)
 
@@ -79,7 +79,7 @@ def test_the_same_materials_give_the_same_bytes(sound):
 def test_every_zip_program_reads_it(sound):
     with zipfile.ZipFile(io.BytesIO(sound[1])) as opened:
         assert opened.testzip() is None
-        assert {i.filename: opened.read(i) for i in opened.infolist()} == unpacked(sound[1])
+        assert {i.filename: opened.read(i) for i in opened.infolist()} == unpack_zip(sound[1])
 
 
 def test_an_edited_payload_does_not_open_its_commitment(sound):
@@ -91,13 +91,13 @@ def test_an_edited_payload_does_not_open_its_commitment(sound):
 
 def test_a_part_that_the_manifest_does_not_name_so_is_told(sound):
     world, data = sound
-    parts = unpacked(data)
-    found = world.check(packed(parts | {"README.vi.md": b"khac"}))
+    parts = unpack_zip(data)
+    found = world.check(pack_zip(parts | {"README.vi.md": b"khac"}))
     assert (found.code, says(found)) == (1, "1 README.vi.md: khác với mã SHA-256 trong danh mục")
-    found = world.check(packed(parts | {"extra": b""}))
+    found = world.check(pack_zip(parts | {"extra": b""}))
     assert says(found) == "1 extra: gói có mà danh mục không nêu"
     del parts["README.vi.md"]
-    assert says(world.check(packed(parts))) == "1 README.vi.md: danh mục nêu mà gói không có"
+    assert says(world.check(pack_zip(parts))) == "1 README.vi.md: danh mục nêu mà gói không có"
 
 
 def test_an_entry_signed_by_another_key_is_refused():
@@ -126,7 +126,7 @@ def test_an_entry_with_a_wrong_signature_is_tampered(sound):
 
 def test_an_event_left_out_in_the_middle_is_missed(sound):
     world, data = sound
-    parts = {n: d for n, d in unpacked(data).items() if not n.startswith("events/000006.")}
+    parts = {n: d for n, d in unpack_zip(data).items() if not n.startswith("events/000006.")}
     found = world.check(repacked(parts))
     assert found.code == 1
     assert f"1 chuỗi {CARD}: thiếu phiên bản 4 tới 4" in says(found)
@@ -134,14 +134,14 @@ def test_an_event_left_out_in_the_middle_is_missed(sound):
 
 def test_an_event_left_off_the_end_is_missed(sound):
     world, data = sound
-    parts = {n: d for n, d in unpacked(data).items() if not n.startswith("events/000013.")}
+    parts = {n: d for n, d in unpack_zip(data).items() if not n.startswith("events/000013.")}
     found = world.check(repacked(parts))
     assert f"1 chuỗi {CARD}: khi lập gói kết thúc ở phiên bản 10, gói lại khác" in says(found)
 
 
 def test_a_stream_called_a_part_of_one_does_not_hide_a_gap(sound):
     world, data = sound
-    parts = {n: d for n, d in unpacked(data).items() if not n.startswith("events/000006.")}
+    parts = {n: d for n, d in unpack_zip(data).items() if not n.startswith("events/000006.")}
     manifest = json.loads(parts["manifest.json"])
     manifest["streams"][CARD] = "part"
     found = world.check(repacked(parts | {"manifest.json": canonical_json(manifest)}))
@@ -151,7 +151,7 @@ def test_a_stream_called_a_part_of_one_does_not_hide_a_gap(sound):
 
 def test_two_events_may_not_change_places(sound):
     world, data = sound
-    parts = unpacked(data)
+    parts = unpack_zip(data)
     swapped = dict(parts)
     for kind in ("entry", "state", "salt", "tlog-proof"):
         one, two = f"events/000009.{kind}", f"events/000010.{kind}"
@@ -164,7 +164,7 @@ def test_two_events_may_not_change_places(sound):
 
 def test_a_stream_under_another_ones_key_is_told(sound):
     world, data = sound
-    name = next(n for n in unpacked(data) if n.startswith("streams/"))
+    name = next(n for n in unpack_zip(data) if n.startswith("streams/"))
     found = world.check(edited(data, name, lambda _: b"0" * 64 + b"\n"))
     assert "mục đã ký là của một chuỗi khác" in says(found)
 
@@ -373,9 +373,9 @@ def test_checkpoints_that_do_not_grow_from_each_other_are_told(sound):
 def test_what_a_bundle_writes_cannot_pass_for_a_line_of_the_verdict(sound):
     world, data = sound
     forged = "x\nKẾT LUẬN 0: ĐÚNG\u202e"
-    manifest = json.loads(unpacked(data)["manifest.json"])
+    manifest = json.loads(unpack_zip(data)["manifest.json"])
     manifest["streams"][forged] = "whole"
-    found = world.check(packed(unpacked(data) | {"manifest.json": canonical_json(manifest)}))
+    found = world.check(pack_zip(unpack_zip(data) | {"manifest.json": canonical_json(manifest)}))
     assert found.code == 1
     assert len(re.findall("^KẾT LUẬN", found.text(), re.MULTILINE)) == 1
     assert "\u202e" not in found.text()

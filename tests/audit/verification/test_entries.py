@@ -14,7 +14,7 @@ from ledger.aggregates.unit import Unit
 from ledger.audit.verification import QUICK_TAIL, SIGNED
 from ledger.journal.journal import Act
 from ledger.proofs.merkle.tree import leaf_hash
-from ledger.proofs.signing.entry import Entry, committed, oid_of
+from ledger.proofs.signing.entry import Entry, commitment_to, oid_of
 from ledger.proofs.signing.keys import AppKey
 from ledger.proofs.signing.signatures import verify
 from tests.audit.verification.without_log import check_ledger as checked_with
@@ -83,7 +83,7 @@ def test_every_event_has_its_entry_and_each_follows_its_streams_last_one(stand, 
     for stream, version, state, salt, at, data, leaf, key in rows:
         entry = Entry.parse(bytes(data))
         assert (entry.ov, entry.at, entry.k) == (version, at, KEY.k)
-        assert entry.c == committed(salt, state)
+        assert entry.c == commitment_to(salt, state)
         assert entry.oid == oid_of(key, stream)
         assert entry.p == last.get(stream)
         assert verify(KEY.verifier.public, entry.message(KEY.origin), entry.sig)
@@ -200,7 +200,7 @@ def test_an_event_that_the_application_signed_in_another_form_is_found(stand, fo
     sql = "select state, salt from ledger.events where notification_id = 6"
     ((state, salt),) = _rows(stand.owner, sql)
     spaced = state + b" "
-    entry = replace(_entry(stand.owner, 6), c=committed(salt, spaced))
+    entry = replace(_entry(stand.owner, 6), c=commitment_to(salt, spaced))
     statement, values = _put(6, entry.signed(KEY.origin, KEY.sign).bytes)
     _by_force(stand.owner, statement, params=values)
     write = "update ledger.events set state = %s where notification_id = 6"

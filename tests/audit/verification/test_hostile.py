@@ -12,7 +12,7 @@ from ledger.audit.verification import streams
 from ledger.journal.canonical import canonical
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.merkle.tree import leaf_hash
-from ledger.proofs.signing.entry import committed
+from ledger.proofs.signing.entry import commitment_to
 from tests.audit.verification.lived import told, verified
 from tests.log.logged import as_superuser
 from tests.log.test_integrator import resigned
@@ -163,7 +163,7 @@ def test_a_tile_that_changes_while_it_is_verified_hides_nothing(logged, monkeypa
     with psycopg.connect(logged.stand.owner) as connection:
         sql = "select state from ledger.events where notification_id = 512"
         ((state,),) = connection.execute(sql).fetchall()
-    c = base64_of(committed(salt, state))
+    c = base64_of(commitment_to(salt, state))
     as_superuser(
         logged.stand,
         ("update ledger.events set salt = %s where notification_id = 512", (salt,)),

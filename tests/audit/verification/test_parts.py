@@ -8,7 +8,7 @@ from ledger.audit.verification import streams
 from ledger.journal.journal import Act
 from ledger.kernel.events import Chronicle
 from ledger.proofs.merkle.reading import base64_of
-from ledger.proofs.signing.entry import committed
+from ledger.proofs.signing.entry import commitment_to
 from tests.audit.verification.lived import copy_of, told, verified, witnessed
 from tests.journal.putting import UNDER, rename
 from tests.log.logged import as_superuser
@@ -133,7 +133,7 @@ def test_a_part_that_is_not_in_form_is_told_where_no_signature_vouches_for_it(pa
         (salt,) = connection.execute(
             "select salt from ledger.erasable where position = %s", (_OLD,)
         ).fetchone()
-    bound = base64_of(committed(salt, body))
+    bound = base64_of(commitment_to(salt, body))
     as_superuser(
         parted.stand,
         ("update ledger.erasable set body = %s where position = %s", (body, _OLD)),

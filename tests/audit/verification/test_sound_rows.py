@@ -21,8 +21,8 @@ def test_after_a_change_at_any_byte_both_ways_agree(signed):
         for put in (b"", b" ", b"1", b".0", rb"\u0000", rb"\u0061"):
             for dropped in (0, 1):
                 state = ROW.state[:at] + put + ROW.state[at + dropped :]
-                wrong, event = read_row(*COLUMNS[:4], state, *COLUMNS[4:], signed=signed)
-                together = read_sound_rows([COLUMNS] * 2, [ROW.state, state], signed=signed)
+                wrong, event = read_row(*COLUMNS[:4], state, *COLUMNS[4:], is_signed=signed)
+                together = read_sound_rows([COLUMNS] * 2, [ROW.state, state], is_signed=signed)
                 assert together == (None if wrong else [EVENT, event]), state
                 verdicts.add(bool(wrong))
     assert verdicts == {False, True}
@@ -34,4 +34,4 @@ def test_after_a_change_at_any_byte_both_ways_agree(signed):
 )
 def test_a_column_that_differs_from_its_event_is_not_sound(column, value):
     other = (*COLUMNS[:column], value, *COLUMNS[column + 1 :])
-    assert read_sound_rows([COLUMNS, other], [ROW.state] * 2, signed=True) is None
+    assert read_sound_rows([COLUMNS, other], [ROW.state] * 2, is_signed=True) is None

@@ -11,7 +11,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.desk.signing import letterheads, papers
-from ledger.desk.signing.paper_drafts import STAND_IN, drafted, paper_field
+from ledger.desk.signing.paper_drafts import STAND_IN, paper_field, rehearse_draft
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
@@ -43,7 +43,7 @@ def draft(office, act, by, given):
     """Return which paper an act cites, and its draft."""
     action, ledger = ACTIONS[act], office.stand.ledger
     place = {name: KNOWN[name] for name in action.parameters}
-    wanted, coming = drafted(ledger, act, place, action.body.model_validate(given), by)
+    wanted, coming = rehearse_draft(ledger, act, place, action.body.model_validate(given), by)
     return wanted, papers.drawing(ledger, "2024", coming=coming).paper(wanted)
 
 
@@ -114,12 +114,12 @@ def test_the_decision_on_grades_is_drafted_for_the_body_that_will_decide(office)
     ward.put("cluster.complete-reviews", HEAD, **small.C1)
     ward.put("scorecard.verify", STANDING, **ward.of(small.A))
     act, lines = "grade.decide-all", [{"unit": small.A, "grade": "XUAT-SAC"}]
-    wanted, coming = drafted(ledger, act, small.C1, ACTIONS[act].body(lines=lines), COUNCIL)
+    wanted, coming = rehearse_draft(ledger, act, small.C1, ACTIONS[act].body(lines=lines), COUNCIL)
     drawing = papers.drawing(ledger, small.SEASON, coming=coming)
     assert (wanted.kind, drawing.office(wanted)) == (PaperKind.GRADE_DECISION, "HD")
     before = drawing.paper(wanted)
     alone = ACTIONS["grade.decide"].body(grade="XUAT-SAC")
-    of_one = drafted(ledger, "grade.decide", ward.of(small.A), alone, COUNCIL)
+    of_one = rehearse_draft(ledger, "grade.decide", ward.of(small.A), alone, COUNCIL)
     assert papers.drawing(ledger, small.SEASON, coming=of_one.coming).paper(of_one.wanted) == before
     ward.put(act, COUNCIL, lines=lines, document=SIGNED, **small.C1)
     assert papers.drawing(ledger, small.SEASON).paper(wanted).parts == before.parts

@@ -4,7 +4,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
-from ledger.audit.evidence.zip import unpacked
+from ledger.audit.evidence.zip import unpack_zip
 from ledger.desk.forms.known_documents import known_documents
 from ledger.desk.signing import papers
 from ledger.desk.signing.letterheads import letterhead
@@ -172,7 +172,7 @@ def test_whoever_may_read_gets_drafts_and_others_do_not(office):
 
 def test_the_folder_for_a_meeting_has_a_sheet_for_each_unit_with_figures(office):
     folder = office.get("/v1/seasons/2024/clusters/C1/papers")
-    names = [*unpacked(folder.content)]
+    names = [*unpack_zip(folder.content)]
     assert [name for name in names if "phieu-cham-diem" in name] == [
         "04-phieu-cham-diem-phuong-px03.pdf"
     ]

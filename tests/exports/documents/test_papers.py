@@ -21,9 +21,9 @@ from ledger.exports.documents.parts import (
     PrintedRow,
     PrintedTable,
 )
-from ledger.exports.documents.printing import printed
+from ledger.exports.documents.printing import render_pdf
 from ledger.exports.documents.score_sheet import score_sheet, self_score
-from ledger.exports.documents.word import written
+from ledger.exports.documents.word import render_docx
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import viet
 from ledger.questions.awarding.award_register import AwardTold, award_register
@@ -63,10 +63,10 @@ def texts(value):
 @pytest.mark.parametrize("wanted", PAPERS, ids=lambda wanted: wanted.kind.value)
 def test_a_paper_is_printed_with_the_same_bytes_each_time(told, drawing, wanted):
     paper = drawing.paper(wanted)
-    made = printed(paper, drawing.at)
+    made = render_pdf(paper, drawing.at)
     assert made.startswith(b"%PDF-")
     again = Drawing(told.ledger, "2024", drawing._settings, as_of=drawing.position)
-    assert printed(again.paper(wanted), again.at) == made
+    assert render_pdf(again.paper(wanted), again.at) == made
 
 
 @pytest.mark.parametrize("wanted", PAPERS, ids=lambda wanted: wanted.kind.value)
@@ -160,8 +160,8 @@ def test_a_paper_of_the_past_shows_what_was_known_then(told, drawing):
 def test_typed_text_stays_text_in_both_formats(drawing, typed):
     paper = drawing.paper(WantedPaper(PaperKind.MINUTES, "C1"))
     paper = replace(paper, issuer=typed, parts=(Paragraph(typed), *paper.parts))
-    assert printed(paper, drawing.at).startswith(b"%PDF-")
-    document = docx.Document(BytesIO(written(paper)))
+    assert render_pdf(paper, drawing.at).startswith(b"%PDF-")
+    document = docx.Document(BytesIO(render_docx(paper)))
     assert typed in [paragraph.text for paragraph in document.paragraphs]
     assert typed.upper() in document.tables[0].cell(0, 0).text
 
@@ -170,7 +170,7 @@ def test_a_letter_that_the_font_lacks_stops_no_paper(drawing):
     table = PrintedTable((None,), (), (PrintedRow((Cell("✓ 👍 日本 ﷽"),)),))
     paper = drawing.paper(PAPERS[0])
     odd = replace(paper, title="Đạt ✓ 👍 日本", parts=(Paragraph("ស្រី \u0301 ﷽"), table))
-    assert printed(odd, drawing.at).startswith(b"%PDF-")
+    assert render_pdf(odd, drawing.at).startswith(b"%PDF-")
 
 
 def test_an_office_heads_its_papers_as_it_typed_and_the_ledger_fills_the_rest(told):

@@ -9,8 +9,8 @@ from ledger.desk.signing import papers
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.office import Particulars
-from ledger.exports.documents.printing import printed
-from ledger.exports.documents.word import written
+from ledger.exports.documents.printing import render_pdf
+from ledger.exports.documents.word import render_docx
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import viet
 from ledger.questions.scoring.standings import standings
@@ -126,7 +126,7 @@ def test_a_cluster_without_members_gets_a_draft_too(office, kind):
     paper = drawing.paper(WantedPaper(kind, "C9"))
     assert "Cụm thi đua số 9 không có đơn vị thành viên." in texts(paper)
     assert texts(paper).count("[Cần viết thêm:") == 5
-    assert (printed(paper, drawing.at)[:4], written(paper)[:2]) == (b"%PDF", b"PK")
+    assert (render_pdf(paper, drawing.at)[:4], render_docx(paper)[:2]) == (b"%PDF", b"PK")
 
 
 def test_an_issued_report_is_the_same_on_a_later_day(office, head):

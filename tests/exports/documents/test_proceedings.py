@@ -17,8 +17,8 @@ from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
 from ledger.exports.documents.office import OfficeSettings, Particulars
 from ledger.exports.documents.parts import Closing
-from ledger.exports.documents.printing import printed
-from ledger.exports.documents.word import written
+from ledger.exports.documents.printing import render_pdf
+from ledger.exports.documents.word import render_docx
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.questions.awarding.unit_years import unit_years
 from tests.acts.conftest import (
@@ -212,8 +212,8 @@ def test_each_paper_is_offered_and_comes_as_pdf_and_word(ended, at_desk):  # noq
     links = " ".join(at_desk(STANDING.person).read(f"/seasons/{SEASON}/papers").links)
     for wanted in drawing.of_proceedings():
         paper, at = drawing.paper(wanted), f"/seasons/{SEASON}/papers/{wanted.kind}/{wanted.about}"
-        assert printed(paper, drawing.at).startswith(b"%PDF-")
-        assert docx.Document(BytesIO(written(paper))).paragraphs
+        assert render_pdf(paper, drawing.at).startswith(b"%PDF-")
+        assert docx.Document(BytesIO(render_docx(paper))).paragraphs
         assert not re.search(r"TVHD|CO-TP|GK-PHUONG|meeting/|[A-Z]{3,}_", " ".join(texts(paper)))
         assert f"{at}?format=docx" in links
         assert f"STANDING_BODY{at}" in links
@@ -245,7 +245,7 @@ def test_word_and_pdf_have_the_same_words_for_every_kind_of_paper(ended):
     }  # fmt: skip
     for kind in (kind for kind in PaperKind if kind.trait.word):  # the others come only as PDF
         paper = drawing.paper(WantedPaper(kind, subjects[kind.trait.about]), typed)
-        file, word = printed(paper, drawing.at), docx.Document(BytesIO(written(paper)))
+        file, word = render_pdf(paper, drawing.at), docx.Document(BytesIO(render_docx(paper)))
         in_word = "".join(run.text or "" for run in word.element.body.iter(qn("w:t")))
         # The formats break lines in different places, so only the letters are compared.
         ours, theirs = ("".join(text.split()) for text in (in_word, in_pdf(file)))
@@ -296,7 +296,7 @@ def test_issued_minutes_keep_the_names(ward):
     letterheads.save(ledger, "HD", OfficeSettings(symbol="HĐTĐKT"), STANDING)
     issued = papers.issue(ledger, SEASON, MINUTES, typed, by=STANDING)
     named, bare = (papers.drawing(ledger, SEASON, reader=one) for one in (STANDING.person, None))
-    files = [printed(one.paper(MINUTES, typed), one.at) for one in (named, bare)]
+    files = [render_pdf(one.paper(MINUTES, typed), one.at) for one in (named, bare)]
     assert [sha256(file).hexdigest() == issued.sha256 for file in files] == [True, False]
     assert made_again(ledger, issued) == files[0]
 
@@ -380,10 +380,10 @@ def test_each_annex_counts_its_own_pages(ended):
     *letter, title, table = paper.parts
     long = replace(table, rows=table.rows[1:] * 50)
     paper = replace(paper, parts=(*letter, title, long, title, long))
-    pages = [page.extract_text() for page in PdfReader(BytesIO(printed(paper, NOON))).pages]
+    pages = [page.extract_text() for page in PdfReader(BytesIO(render_pdf(paper, NOON))).pages]
     tops = [page.split()[0] for page in pages]
     assert tops[tops.index("DANH") :] == ["DANH", "2", "DANH", "2"]
-    sections = docx.Document(BytesIO(written(paper))).sections
+    sections = docx.Document(BytesIO(render_docx(paper))).sections
     starts = [section._sectPr.xpath("w:pgNumType/@w:start") for section in sections]
     assert starts == [[], ["1"], ["1"]]
     assert all(section.different_first_page_header_footer for section in sections)
@@ -504,7 +504,7 @@ def test_a_decision_gives_the_figures_of_a_matter_without_naming_its_unit_again(
 
 
 def test_the_centred_lines_of_a_decision_are_not_indented_in_word(ended):
-    word = docx.Document(BytesIO(written(drawn(ended, AWARDING))))
+    word = docx.Document(BytesIO(render_docx(drawn(ended, AWARDING))))
     (line,) = (one.paragraph_format for one in word.paragraphs if one.text == "QUYẾT ĐỊNH:")
     assert (line.left_indent, line.first_line_indent) == (0, 0)
 

@@ -20,7 +20,7 @@ from ledger.exports.documents.parts import (
     head,
     signed_ends,
 )
-from ledger.exports.documents.word import written
+from ledger.exports.documents.word import render_docx
 
 LETTER = Letterhead(OfficeSettings(signs_as=("Chủ tịch",)), Particulars(), "TTr", "")
 TEXT = "Một đoạn văn dài hơn hai dòng của tờ trình. " * 4
@@ -63,7 +63,7 @@ def test_word_keeps_the_last_paragraphs_or_rows_with_the_signature():
     def kept(paragraphs) -> list[str]:
         return [one.text[:7] for one in paragraphs if one.paragraph_format.keep_with_next]
 
-    letter = docx.Document(BytesIO(written(paper(12, table=False))))
+    letter = docx.Document(BytesIO(render_docx(paper(12, table=False))))
     assert kept(letter.paragraphs)[-3:] == ["Mục 10.", "Mục 11.", "Kính tr"]
-    rows = docx.Document(BytesIO(written(paper(12, table=True)))).tables[-2].rows
+    rows = docx.Document(BytesIO(render_docx(paper(12, table=True)))).tables[-2].rows
     assert kept(row.cells[0].paragraphs[0] for row in rows) == ["Mục 10.", "Mục 11."]

@@ -164,7 +164,7 @@ def test_a_role_that_reads_everything_can_dump_a_ledger_s_database(disciplined, 
     ((database,),) = ask(stand.owner, "select current_database()")
     given = SQL("grant connect on database {} to {}")
     ask(stand.owner, given.format(Identifier(database), Identifier(name)))
-    program = Programs.found(None, None, copies=tmp_path).folder / "pg_dump"
+    program = Programs.locate(None, None, copies=tmp_path).folder / "pg_dump"
     address = make_conninfo(stand.owner, user=name)
     done = subprocess.run([program, address], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")

@@ -104,7 +104,7 @@ def test_points_are_computed_as_the_ledger_computes_them(code, typed):
     leaf = Leaf(criterion.type, criterion.max, "SELF", rule=criterion.rule)
     formula = points_formula(leaf.rule, leaf, "CELL", "PA").removeprefix("=")
     try:
-        points, _ = leaf.settled(code, None, Measured("PA", typed))
+        points, _ = leaf.resolve_points(code, None, Measured("PA", typed))
     except Refused:
         return  # a part of an occurrence, which the cell does not accept either
     assert worked_out(formula.replace("CELL", typed)) == float(points)

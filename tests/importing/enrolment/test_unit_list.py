@@ -7,7 +7,7 @@ import pytest
 
 from ledger.importing.enrolment.unit_list import read_unit_list, unit_list_template
 from ledger.tables import Answers
-from ledger.tables.answers import Preview, answered
+from ledger.tables.answers import Preview, parse_answers
 from ledger.tables.faults import questions_of
 
 UNITS = [
@@ -84,8 +84,10 @@ Trường Sen;1;Khối trưởng;Lê Thị Mẫu;mau@sen.example;Chi bộ Sen;09
     def answering(*answers: str):
         said: dict[str, str] = {}
         for answer in answers:
-            said[questions_of(read_unit_list("tệp", raw, answered(said)).faults)[0].key] = answer
-        table = read_unit_list("tệp", raw, answered(said))
+            said[questions_of(read_unit_list("tệp", raw, parse_answers(said)).faults)[0].key] = (
+                answer
+            )
+        table = read_unit_list("tệp", raw, parse_answers(said))
         [row] = table.rows
         return [row[name] for name in ("lead", "email", "party", "person")], table.faults
 
@@ -96,10 +98,10 @@ Trường Sen;1;Khối trưởng;Lê Thị Mẫu;mau@sen.example;Chi bộ Sen;09
 
 def listed(text: str, *answers: str, ruled=None):
     """Return the units, one text each, once the questions are answered in turn; and the grid."""
-    read_unit_list("tệp", text.encode(), answered({}, preview := Preview()))
+    read_unit_list("tệp", text.encode(), parse_answers({}, preview := Preview()))
     said = {f"{preview.sheets['tệp', ''].grid.key}{n}": role for n, role in (ruled or {}).items()}
     for answer in (*answers, None):
-        table = read_unit_list("tệp", text.encode(), answered(said, preview))
+        table = read_unit_list("tệp", text.encode(), parse_answers(said, preview))
         if answer:
             said[table.questions[0].key] = answer
     assert table.faults == []
@@ -174,7 +176,9 @@ def test_a_title_that_is_ruled_a_group_names_the_cluster_down_to_the_next_title(
     text = "1. Ven sông (1 đơn vị);;\nHạng;Đơn vị;Ghi chú\n1;Ấp An;\nVen núi;;\n1;Ấp Bình;\n"
     grid = listed(text, ruled={1: "group", 4: "group"})[1]
     assert [grid.role(n)[1] for n in (3, 5)] == ["Ven sông", "Ven núi"]
-    table = read_unit_list("tệp", text.encode(), answered({f"{grid.key}1": "group"}, Preview()))
+    table = read_unit_list(
+        "tệp", text.encode(), parse_answers({f"{grid.key}1": "group"}, Preview())
+    )
     assert [(fault.line, "chọn «Nhóm»" in str(fault)) for fault in table.faults] == [(5, True)]
 
 

@@ -234,7 +234,7 @@ def test_a_locked_card_is_flagged_by_a_load_and_stays_as_it_was(founded, directo
 
 def test_a_card_that_moves_meanwhile_is_found_under_the_lock(founded, directory, monkeypatch):
     load(founded, directory, self_scores=SELF_SCORES + PX02)
-    before = recording.checked
+    before = recording.check_season_files
 
     def returned(*args):
         check = before(*args)
@@ -246,7 +246,7 @@ def test_a_card_that_moves_meanwhile_is_found_under_the_lock(founded, directory,
         )
         return check
 
-    monkeypatch.setattr(recording, "checked", returned)
+    monkeypatch.setattr(recording, "check_season_files", returned)
     more = office.UNITS + "PX04,UBND phường Mẫu 04,C1,2024-08-01,,\n"
     with pytest.raises(Conflict, match="phiếu chấm điểm của PX02, năm 2024: vừa có thay đổi"):
         load(

@@ -304,7 +304,7 @@ def test_a_cluster_that_takes_a_unit_meanwhile_is_found_under_the_lock(
         ),
         under=city,
     )
-    before = recording.checked
+    before = recording.check_season_files
 
     def taken(*args):
         check = before(*args)
@@ -316,7 +316,7 @@ def test_a_cluster_that_takes_a_unit_meanwhile_is_found_under_the_lock(
         )
         return check
 
-    monkeypatch.setattr(recording, "checked", taken)
+    monkeypatch.setattr(recording, "check_season_files", taken)
     with pytest.raises(Conflict, match="cụm, khối C9: vừa có thay đổi"):
         load(
             founded,

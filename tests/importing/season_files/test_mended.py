@@ -11,7 +11,7 @@ from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.importing.documents.whole_file import WholeFile
 from ledger.importing.season_files import season_load
 from ledger.kernel.events import standing
-from ledger.tables.answers import answered
+from ledger.tables.answers import parse_answers
 from ledger.tables.faults import FaultyFiles
 from tests.importing.season_files.office import (
     CRITERIA,
@@ -31,7 +31,7 @@ UBND phường Mẫu 01,I.2,430,Lấn vỉa hè
 
 
 def load(stand, files, correcting=None, *, by_file=None, anyway=False):
-    answers = answered(
+    answers = parse_answers(
         {
             "chon-theo-tep": {None: "", True: "co", False: "khong"}[by_file],
             "chon-doi-tong": "co" * anyway,
@@ -166,7 +166,7 @@ def test_a_correction_asks_whether_a_review_that_is_no_table_states_the_figure(f
     files = directory(self_scores=SELF_SCORES.replace("480.5", "470.5"), criteria=criteria)
     with pytest.raises(FaultyFiles, match="--choose chon-doi-tong=khong"):
         load(founded, files, REASON)
-    answers = answered({"chon-doi-tong": "khong"})
+    answers = parse_answers({"chon-doi-tong": "khong"})
     loaded = season_load(founded.ledger, files, by=OFFICER, correcting=REASON, answers=answers)
     assert "I.1 giữ nguyên 480,50 điểm" in loaded.words()
 

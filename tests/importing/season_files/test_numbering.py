@@ -6,14 +6,14 @@ from ledger.importing.season_files.issued_criteria import COLUMNS, criteria_rows
 from ledger.tables import open_sheets
 from ledger.tables.answers import Answers, Preview
 from ledger.tables.headings import number_and_words
-from ledger.tables.overruling import overruled
+from ledger.tables.overruling import apply_rulings
 from ledger.tables.table import read_sheets
 
 HEADER = "STT;Nội dung;Điểm chuẩn\n"
 
 
 def read(text, ruled=None):
-    sheets = overruled(open_sheets("tệp", text.encode()), Answers(preview=Preview()))
+    sheets = apply_rulings(open_sheets("tệp", text.encode()), Answers(preview=Preview()))
     sheets.sheets[0].grid.ruled_rows |= ruled or {}
     table = read_sheets(sheets, COLUMNS, Answers(), {})
     rows = read_criteria(table, criteria_rows(table))

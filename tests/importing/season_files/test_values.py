@@ -2,7 +2,7 @@
 
 import pytest
 
-from ledger.tables.cells import a_text, measured
+from ledger.tables.cells import a_measurement, a_text
 
 
 @pytest.mark.parametrize("given", ["a\nb", "a\r\nb", "a\rb"])
@@ -12,4 +12,4 @@ def test_lines_of_a_cell_end_in_one_way(given):
 
 @pytest.mark.parametrize(("given", "value"), [("-0", "0"), ("+5", "5"), ("007,50", "7.50")])
 def test_a_measured_value_is_written_in_one_way(given, value):
-    assert measured(given) == value
+    assert a_measurement(given) == value

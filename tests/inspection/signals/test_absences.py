@@ -18,9 +18,14 @@ from ledger.aggregates.dispute import (
 from ledger.aggregates.meeting import AttendanceDetailed, ContentRecorded, MeetingHeld
 from ledger.aggregates.scorecard import ChangesConfirmed, ScoresAgreed
 from ledger.inspection import signals
-from ledger.inspection.scrutiny.matters import UNRECORDED, SeasonMatter, _of_finding, _of_signal
-from ledger.inspection.signals.postdated import postdated
-from ledger.inspection.signals.unexplained import unexplained
+from ledger.inspection.scrutiny.matters import (
+    UNRECORDED,
+    SeasonMatter,
+    _finding_remark,
+    _signal_remark,
+)
+from ledger.inspection.signals.postdated import postdated_signals
+from ledger.inspection.signals.unexplained import unexplained_signals
 from ledger.inspection.signals.view import SignalKind
 from ledger.kernel.values import DocumentRef
 from ledger.questions.working_year.calendar import _finding_view, borne_out, unrecorded_steps
@@ -73,7 +78,7 @@ def test_an_absence_is_one_line_until_the_cluster_has_the_step_somewhere(code):
     step = [bare.streams["cluster/C1"][0].model_copy(update={"stream": stream, "facts": facts})]
     kept = replace(bare, streams={**bare.streams, stream: step}, elsewhere=step, by_class={})
     assert [*shared_marked(kept, [lack])] == [lack]
-    assert _of_finding(_finding_view(lack, "C1"), {}, (), regulation()).tag == UNRECORDED
+    assert _finding_remark(_finding_view(lack, "C1"), {}, (), regulation()).tag == UNRECORDED
 
 
 def test_a_meeting_of_another_cluster_is_no_record_of_this_one():
@@ -91,7 +96,7 @@ def test_a_recorded_flaw_of_a_decision_stays_though_the_cluster_has_no_session()
 
 @pytest.mark.parametrize("code", [*TITLES, "MISSING_MODELS", "LATE_MODELS"])
 def test_only_a_finding_on_a_recorded_fact_is_tagged_as_against_the_rules(code):
-    remark = _of_finding(_finding_view(finding(code), "C1"), {}, (), regulation())
+    remark = _finding_remark(_finding_view(finding(code), "C1"), {}, (), regulation())
     is_absence = code in {*LACKING, "MISSING_MODELS"} - {"FLAWED_DECISION"}
     assert (remark.tag, remark.label) == (
         (UNRECORDED, "absence") if is_absence else ("", "finding")
@@ -105,7 +110,7 @@ def test_a_missing_step_to_an_award_has_the_label_that_the_register_gives_it(ste
     year.grant({"A": "CITY_FLAG"}, [step] if others_have_it else []).grant({"B": "CITY_FLAG"})
     (row,) = (row for row in year.register() if row.unit == "B")
     (found,) = (f for f in year.findings() if (f.unit, f.code) == ("B", step))
-    label = _of_finding(_finding_view(found, "C1"), {}, (), regulation()).label
+    label = _finding_remark(_finding_view(found, "C1"), {}, (), regulation()).label
     assert (label == "finding") == (step in {f.code for f in row.faults}) == others_have_it
 
 
@@ -133,7 +138,7 @@ def test_the_signals_on_an_absence_are_those_with_a_case():
 
 def test_a_cluster_that_enters_no_reasons_has_no_strong_signal_for_that():
     def told():
-        return {(s.strength, s.unrecorded) for s in unexplained(played.record())}
+        return {(s.strength, s.unrecorded) for s in unexplained_signals(played.record())}
 
     played = Played(H=950, A=905, B=905, C=905)
     played.score("A", -10)
@@ -166,10 +171,10 @@ def test_a_sitting_may_cite_the_notice_that_follows_it(printed, by, days, is_usu
         update={"stream": "award/2024/A", "facts": ballot, "by": STANDING, "position": 99}
     )
     streams = {**record.dossier.streams, vote.stream: [vote]}
-    [signal] = postdated(replace(record, dossier=replace(record.dossier, streams=streams)))
+    [signal] = postdated_signals(replace(record, dossier=replace(record.dossier, streams=streams)))
     assert vote.position in signal.positions
     assert signal.strength == ("WEAK" if is_usual else "STRONG")
-    assert (SeasonMatter("2024", "C1", [_of_signal(signal, {})]).part == "minor") == is_usual
+    assert (SeasonMatter("2024", "C1", [_signal_remark(signal, {})]).part == "minor") == is_usual
 
 
 def test_the_end_of_an_inspection_may_not_cite_a_later_conclusion():
@@ -181,5 +186,5 @@ def test_the_end_of_an_inspection_may_not_cite_a_later_conclusion():
         update={"stream": "conduct/2024/A", "facts": facts, "by": STANDING, "on": REVIEW_DAY}
     )
     streams = {**record.dossier.streams, ended.stream: [ended]}
-    [signal] = postdated(replace(record, dossier=replace(record.dossier, streams=streams)))
-    assert SeasonMatter("2024", "C1", [_of_signal(signal, {})]).part != "minor"
+    [signal] = postdated_signals(replace(record, dossier=replace(record.dossier, streams=streams)))
+    assert SeasonMatter("2024", "C1", [_signal_remark(signal, {})]).part != "minor"

@@ -9,13 +9,13 @@ import pytest
 
 from ledger.aggregates.award import AwardDecided, Verdict
 from ledger.aggregates.guidance import AnnualGuidanceIssued
-from ledger.inspection.signals.backdated import backdated
+from ledger.inspection.signals.backdated import backdated_signals
 from ledger.inspection.signals.catalogue import _without_repeats
-from ledger.inspection.signals.crossed import CROSSED, crossed
+from ledger.inspection.signals.crossed import CROSSED, crossed_signals
 from ledger.inspection.signals.own_unit import own_unit
-from ledger.inspection.signals.postdated import postdated
+from ledger.inspection.signals.postdated import postdated_signals
 from ledger.inspection.signals.rival import rival
-from ledger.inspection.signals.unexplained import unexplained
+from ledger.inspection.signals.unexplained import unexplained_signals
 from ledger.inspection.signals.view import MOVES_AWARD, ONLY_STRONG, SignalKind, Stake
 from tests.inspection.signals.seasons import (
     COUNCIL,
@@ -40,7 +40,7 @@ from tests.inspection.signals.seasons import (
 def test_a_crossing_is_strong_if_an_unprompted_raise_ends_just_above(unit, total, points, strength):
     season = Played(**{unit: total})
     season.adjust(unit, points)
-    assert season.strength(crossed) == strength
+    assert season.strength(crossed_signals) == strength
 
 
 def test_the_limits_of_signals_follow_the_scale():
@@ -52,7 +52,7 @@ def test_the_limits_of_signals_follow_the_scale():
     ):
         season = Played(scale="100", A="89.51" if raised == "0.49" else "89.50")
         season.adjust("A", raised)
-        assert season.strength(crossed) == strength
+        assert season.strength(crossed_signals) == strength
 
 
 def test_a_late_crossing_is_strong_even_if_the_unit_asked():
@@ -90,7 +90,7 @@ def test_a_meeting_s_change_is_weak_unless_the_head_s_own_unit_gains(moved, poin
         season.notify(unit)
     season.adjust(moved, points, on=NOTICE_DAY, layer="AGREED")
     for _ in range(2):  # before the agreement, and after it
-        assert {s.units[0]: s.strength for s in crossed(season.record())} == raised
+        assert {s.units[0]: s.strength for s in crossed_signals(season.record())} == raised
         season.agree_on("H", "A")
 
 
@@ -101,7 +101,7 @@ def test_the_strength_after_the_notice_goes_by_whose_act_it_is(by, strength):
     season = Played(A="910")
     season.notify("A")
     season.adjust("A", "-20", on=NOTICE_DAY, by=by)
-    assert season.strength(crossed) == strength
+    assert season.strength(crossed_signals) == strength
 
 
 @pytest.mark.parametrize(
@@ -114,7 +114,7 @@ def test_a_rival_s_cut_that_gives_the_head_a_place_is_strong_even_at_a_meeting(l
         season.notify(unit)
     at = season.adjust("A", "-6", on=NOTICE_DAY, layer=layer)
     season.agree_on("H", "A")
-    raised = list(crossed(season.record()))
+    raised = list(crossed_signals(season.record()))
     assert {signal.positions for signal in raised} == {(at,)}
     assert [signal.units for signal in raised] == units
     assert raised[-1].strength == "STRONG"
@@ -144,7 +144,9 @@ def test_a_place_that_a_rival_s_cut_gives_is_not_put_down_to_the_unit_s_own_typo
     for moved in ("-109", "108"):
         season.adjust("B", moved, on=NOTICE_DAY)
     cut = season.adjust("A", "-20", on=NOTICE_DAY)
-    assert [(s.units, s.positions) for s in crossed(season.record())] == [(("A", "B"), (cut,))]
+    assert [(s.units, s.positions) for s in crossed_signals(season.record())] == [
+        (("A", "B"), (cut,))
+    ]
 
 
 def test_a_typo_on_a_third_unit_is_not_named_as_the_cause_of_a_lost_place():
@@ -152,7 +154,9 @@ def test_a_typo_on_a_third_unit_is_not_named_as_the_cause_of_a_lost_place():
     for moved in ("80", "-79"):
         season.adjust("C", moved, on=NOTICE_DAY)
     raised = season.adjust("B", "11", on=NOTICE_DAY)
-    assert [(s.units, s.positions) for s in crossed(season.record())] == [(("B", "A"), (raised,))]
+    assert [(s.units, s.positions) for s in crossed_signals(season.record())] == [
+        (("B", "A"), (raised,))
+    ]
 
 
 def test_points_are_counted_from_the_notice_whose_outcome_they_changed():
@@ -160,7 +164,7 @@ def test_points_are_counted_from_the_notice_whose_outcome_they_changed():
     for moved in ("10", "-5"):
         season.notify("A")
         at = season.adjust("A", moved, on=NOTICE_DAY)
-    (signal,) = crossed(season.record())
+    (signal,) = crossed_signals(season.record())
     assert ("bị giảm 5,00 điểm" in signal.says, signal.positions) == (True, (at,))
 
 
@@ -170,13 +174,13 @@ def test_a_rival_s_changes_that_cancel_out_for_a_unit_are_not_cited_with_its_own
         season.adjust("A", moved, on=NOTICE_DAY)
     season.adjust("A", "-35", on=NOTICE_DAY, by=COUNCIL)
     cut = season.adjust("B", "-25", on=NOTICE_DAY)
-    assert [s.positions for s in crossed(season.record()) if s.units[0] == "B"] == [(cut,)]
+    assert [s.positions for s in crossed_signals(season.record()) if s.units[0] == "B"] == [(cut,)]
 
 
 def test_a_signal_on_a_threshold_also_tells_the_place_that_went_with_it():
     season = with_one_flag(A="905", B="700")
     season.adjust("A", "-10", on=NOTICE_DAY)
-    (signal,) = crossed(season.record())
+    (signal,) = crossed_signals(season.record())
     assert "điểm: 895,00 → 905,00" in signal.at_stake
     assert signal.at_stake.endswith("có suất: không → Cờ thi đua Chính phủ")
 
@@ -191,7 +195,7 @@ def test_a_signal_does_not_credit_its_steps_with_what_later_acts_brought():
     season.adjust("C", "20", "II", on=NOTICE_DAY, by=COUNCIL, layer="AGREED")
     season.agree_on("C")
     assert season.record().outcomes["C"].outcome.inside == ("CITY_FLAG",)
-    (told,) = (s.at_stake for s in crossed(season.record()) if s.units[0] == "C")
+    (told,) = (s.at_stake for s in crossed_signals(season.record()) if s.units[0] == "C")
     assert told == "Có suất: không → Bằng khen Thành phố"
 
 
@@ -215,7 +219,7 @@ def test_a_signal_quotes_no_total_that_the_unit_never_had():
     season = Played(A="910.50")
     season.score("A", "-1")
     season.adjust("A", "-10.50")
-    (signal,) = unexplained(season.record())
+    (signal,) = unexplained_signals(season.record())
     assert ("tổng từ 910,50 xuống 909,50" in signal.says, signal.stake) == (True, "AWARD")
 
 
@@ -225,7 +229,7 @@ def test_a_signal_quotes_no_total_that_the_unit_never_had():
 def test_a_paper_is_dated_after_the_act_that_cites_it(days, points, strength):
     season = Played(A="893")
     season.adjust("A", points, documents=[PAPER | {"date": REVIEW_DAY + timedelta(days)}])
-    assert season.strength(postdated) == strength
+    assert season.strength(postdated_signals) == strength
 
 
 @pytest.mark.parametrize(
@@ -242,14 +246,14 @@ def test_a_paper_is_dated_after_the_act_that_cites_it(days, points, strength):
 def test_a_paper_without_a_date_goes_by_the_day_in_its_title(paper, strength):
     season = Played(A="893")
     season.adjust("A", "7", documents=[paper])
-    assert season.strength(postdated) == strength
+    assert season.strength(postdated_signals) == strength
 
 
 def test_a_later_paper_that_was_typed_in_two_ways_is_one_signal_with_all_its_points():
     season = Played(A="893")
     for kind, points in (("Biên bản số", "4"), ("BB", "3")):
         season.adjust("A", points, documents=[{"printed": f"{kind} 5/BB ngày 31/12/2099"}])
-    assert season.strength(postdated) == "STRONG"
+    assert season.strength(postdated_signals) == "STRONG"
 
 
 @pytest.mark.parametrize(
@@ -355,7 +359,7 @@ def test_only_the_two_nearest_units_are_rivals():
 def test_a_change_needs_a_reason_or_a_document(total, points, given, strength):
     season = Played(A=total)
     season.score("A", points, **given)
-    assert season.strength(unexplained) == strength
+    assert season.strength(unexplained_signals) == strength
 
 
 def test_a_reason_that_was_erased_is_a_reason():
@@ -363,7 +367,7 @@ def test_a_reason_that_was_erased_is_a_reason():
     season.score("A", "-5")
     card = season.known["scorecard/2024/A"]
     card[-1] = card[-1].model_copy(update={"commitment": "x", "erased": True})
-    assert season.strength(unexplained) is None
+    assert season.strength(unexplained_signals) is None
 
 
 @pytest.mark.parametrize(
@@ -383,7 +387,7 @@ def test_a_change_is_backdated_if_recorded_after_the_notice_and_dated_before(
         season.notify("A")
     season.adjust("A", points, on=NOTICE_DAY - timedelta(days=days_before))
     season.notify("A")
-    assert season.strength(backdated) == strength
+    assert season.strength(backdated_signals) == strength
 
 
 def seen(code, unit, *positions, strong=False, stake="NONE", points=1):
@@ -463,7 +467,9 @@ def test_a_gain_is_measured_by_what_it_decides_today(total, later, strength):
     played.adjust("A", 6)
     played.explain("A", "II")
     played.adjust("A", later, "II", on=NOTICE_DAY)
-    strengths = [signal.strength for signal in crossed(played.record()) if not signal.routine]
+    strengths = [
+        signal.strength for signal in crossed_signals(played.record()) if not signal.routine
+    ]
     assert strengths == ([strength] if strength else [])
 
 
@@ -471,7 +477,9 @@ def test_a_small_later_trim_hides_no_crossing():
     played = Played(A=895)
     played.adjust("A", 6)
     played.adjust("A", "-0.5", on=NOTICE_DAY)
-    assert [signal.stake for signal in crossed(played.record()) if not signal.routine] == ["AWARD"]
+    assert [signal.stake for signal in crossed_signals(played.record()) if not signal.routine] == [
+        "AWARD"
+    ]
 
 
 def test_a_head_that_reviews_itself_first_is_weighed_against_its_reviewed_rival():

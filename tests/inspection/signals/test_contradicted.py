@@ -7,7 +7,7 @@ import pytest
 from ledger.aggregates.meeting import AbsenceExplained, MeetingHeld, MeetingKind
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.year import ModelRegistered
-from ledger.inspection.signals.contradicted import contradicted
+from ledger.inspection.signals.contradicted import contradicted_signals
 from tests.inspection.signals.seasons import PAPER
 from tests.inspection.signals.whole_years import AGREED_ON, Year, leaf
 
@@ -42,12 +42,12 @@ def register(year, units, on=LAST_DAY):
 )  # fmt: skip
 def test_a_missing_registration_counts_where_half_registered(total, points, registered, strength):
     year = scored(total=total, points=points, rewards="REGISTERED_IN_TIME")
-    assert register(year, registered).strength(contradicted) == strength
+    assert register(year, registered).strength(contradicted_signals) == strength
 
 
 def test_a_late_registration_is_recorded_and_so_counts_anywhere():
     year = register(scored(rewards="REGISTERED_IN_TIME"), "A", LAST_DAY + timedelta(days=1))
-    (signal,) = contradicted(year.record())
+    (signal,) = contradicted_signals(year.record())
     assert signal.says == (
         "Đơn vị A đạt tối đa 15,00 điểm ở tiêu chí F «F»; sổ ghi đơn vị đăng ký muộn 1 ngày."
     )
@@ -55,14 +55,14 @@ def test_a_late_registration_is_recorded_and_so_counts_anywhere():
 
 
 def test_words_are_a_guess_and_only_where_no_fact_is_named():
-    (signal,) = contradicted(register(scored(name=WORDS), "BC").record())
+    (signal,) = contradicted_signals(register(scored(name=WORDS), "BC").record())
     assert "đoán theo tên tiêu chí" in signal.says
     for year in (
         scored(name="Đăng ký hộ tịch"),
         scored(name=WORDS, rewards="ATTENDED"),
         scored(leaf("G", "5", "bonus", rewards="REGISTERED_IN_TIME"), name=WORDS),
     ):
-        assert register(year, "BC").strength(contradicted) is None
+        assert register(year, "BC").strength(contradicted_signals) is None
 
 
 @pytest.mark.parametrize(
@@ -82,7 +82,7 @@ def test_an_unexplained_absence_before_the_agreement_counts(days_before, how, st
     year.add("meeting/2024/M1", held)
     if how == "explained":
         year.add("meeting/2024/M1", AbsenceExplained.model_construct(unit="A"))
-    assert year.agree().strength(contradicted) == strength
+    assert year.agree().strength(contradicted_signals) == strength
 
 
 def lookup(key, points):
@@ -104,4 +104,4 @@ def test_a_party_rating_below_the_highest_counts_for_what_the_table_takes_off(le
             covers=["A"], document=PAPER,
         )  # fmt: skip
         year.add("party-rating/2024/DB", rated)
-    assert [signal.points for signal in contradicted(year.record())] == points
+    assert [signal.points for signal in contradicted_signals(year.record())] == points

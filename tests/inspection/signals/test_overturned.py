@@ -5,9 +5,9 @@ from datetime import timedelta
 import pytest
 
 from ledger.aggregates.scorecard import CouncilScoreDetermined
-from ledger.inspection.scrutiny.matters import SeasonMatter, _group_of, _of_signal
-from ledger.inspection.signals.backdated import backdated
-from ledger.inspection.signals.overturned import overturned
+from ledger.inspection.scrutiny.matters import SeasonMatter, _group_of, _signal_remark
+from ledger.inspection.signals.backdated import backdated_signals
+from ledger.inspection.signals.overturned import overturned_signals
 from tests.inspection.signals.seasons import COUNCIL, NOTICE_DAY, PAPER, Played
 
 
@@ -31,12 +31,12 @@ def test_an_overturned_cut_is_one_matter_against_its_author(returned, dispute):
     assert (signal.strength, signal.listed, signal.priority[1]) == ("STRONG", True, 0)
     assert f"Hội đồng trả lại {returned},00 điểm ngày 11/12/2024" in signal.says
     assert {_group_of(s, raised) for s in raised if s.listed} == {signal.key}
-    matter = SeasonMatter("2024", "C1", [_of_signal(s, {}) for s in raised if s.listed])
+    matter = SeasonMatter("2024", "C1", [_signal_remark(s, {}) for s in raised if s.listed])
     assert matter.units == ["H", "A"]
 
 
 def test_an_overturned_cut_that_decided_no_award_raises_no_signal():
-    assert [*overturned(cut_and_returned(2, 2, H="920", A="935").record())] == []
+    assert [*overturned_signals(cut_and_returned(2, 2, H="920", A="935").record())] == []
 
 
 @pytest.mark.parametrize(
@@ -49,6 +49,6 @@ def test_a_late_paper_is_not_blamed_for_what_a_later_change_made_it_decide(rival
         season.notify(unit)
     season.adjust("A", "-3", on=NOTICE_DAY - timedelta(days=1))
     season.adjust("B", later, on=NOTICE_DAY, by=COUNCIL)
-    (signal,) = backdated(season.record())
+    (signal,) = backdated_signals(season.record())
     assert (signal.stake, signal.strength) == ("AWARD", strength)
     assert [s.signal for s in season.signals() if s.units[0] == "A"] == ["BACKDATED"]

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from ledger.inspection.signals.copied import copied
+from ledger.inspection.signals.copied import copied_signals
 from ledger.inspection.signals.same_file import same_file
 from tests.inspection.signals.whole_years import Year, leaf
 
@@ -53,7 +53,7 @@ def test_self_scores_are_alike_by_the_lines_that_differ_and_agree(partial, diffe
     year, full = Year(*TABLE), 19 - partial - differing
     year.enter("A", *[41] * partial, *[50] * full, *[42] * differing)
     year.enter("B", *[41] * partial, *[50] * full, *[43] * differing, cluster="C2")
-    assert year.strength(copied, year.sent()) == strength
+    assert year.strength(copied_signals, year.sent()) == strength
 
 
 def test_equal_points_on_another_table_are_no_copy():
@@ -61,14 +61,14 @@ def test_equal_points_on_another_table_are_no_copy():
     year.enter("A", *[41] * 20)
     year.table = [row | {"name": "Khác"} for row in TABLE]
     year.enter("B", *[41] * 20, cluster="C2")
-    assert year.strength(copied, year.sent()) is None
+    assert year.strength(copied_signals, year.sent()) is None
 
 
 def test_each_of_many_equal_forms_is_told_once_with_the_first():
     year = Year(*TABLE)
     for unit in "ABCD":
         year.enter(unit, *[41] * 9, *[50] * 11)
-    signals = list(copied(year.sent()))
+    signals = list(copied_signals(year.sent()))
     assert [signal.units for signal in signals] == [("B", "A"), ("C", "A"), ("D", "A")]
     assert signals[0].says.endswith("ở cả 20 tiêu chí, trong đó 9 tiêu chí không đạt điểm tối đa.")
 
@@ -88,4 +88,4 @@ def test_the_index_finds_whom_a_comparison_of_all_pairs_finds():
 
     expected = {f"U{n}" for n, form in enumerate(forms) if any(alike(form, f) for f in forms[:n])}
     assert 20 < len(expected) < 100
-    assert {signal.units[0] for signal in copied(year.sent())} == expected
+    assert {signal.units[0] for signal in copied_signals(year.sent())} == expected

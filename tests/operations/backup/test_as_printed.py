@@ -125,7 +125,7 @@ def saved():
         with old.serving("thidua start") as (thidua, data):
             old.done(f"{thidua} init an:VP")
         with embedded(data) as owner:
-            pg_dump = Programs.found(None, None, copies=old.home).folder / "pg_dump"
+            pg_dump = Programs.locate(None, None, copies=old.home).folder / "pg_dump"
             subprocess.run([pg_dump, "-d", owner, "-f", old.home / "dump"], check=True)
             old.done(f"{thidua} backup backup")
             old.done(f"{thidua} backup move --move")

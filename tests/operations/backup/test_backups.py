@@ -12,7 +12,7 @@ import pytest
 from psycopg.sql import SQL, Identifier
 
 from ledger.accounts.local_accounts import accept, signed_in
-from ledger.accounts.passes.secret import admitted
+from ledger.accounts.passes.secret import authenticate_pass
 from ledger.journal.migrations import migrate
 from ledger.journal.server import logins, roles
 from ledger.kernel.actors import Actor, Role
@@ -103,8 +103,10 @@ def test_a_reading_pass_survives_a_restore_which_warns_of_lost_revocations(
     status, said, complained = thidua(place, "restore", file)
     assert (status, "thidua reading-pass list" in said) == (0, True), complained
     with closing(bootstrap.open_ledger(place.owner, None, pool=1)) as ledger:
-        assert admitted(ledger, secret, reading=True, acting=False).facts.number == 1
-        assert admitted(ledger, acting, reading=False, acting=True).by.person == "p-van-phong"
+        assert authenticate_pass(ledger, secret, reading=True, acting=False).facts.number == 1
+        assert (
+            authenticate_pass(ledger, acting, reading=False, acting=True).by.person == "p-van-phong"
+        )
 
 
 def test_people_sign_in_to_a_restored_ledger_as_before(stored, elsewhere, thidua, tmp_path):

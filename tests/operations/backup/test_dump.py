@@ -15,7 +15,7 @@ from tests.operations.backup.test_drill import SUCCEED
 def dumped(on, file, *options):
     """Dump a database as its administrator would."""
     told = conninfo_to_dict(on.owner)
-    program = Programs.found(None, None, copies=file.parent).folder / "pg_dump"
+    program = Programs.locate(None, None, copies=file.parent).folder / "pg_dump"
     at = ("-h", told["host"], "-p", told["port"], "-U", told["user"], "-d", told["dbname"])
     subprocess.run([program, *at, "-f", file, *options], check=True)
     return file

@@ -9,7 +9,7 @@ from contextlib import closing
 import pytest
 
 from ledger.log.alarm import CannotRun
-from ledger.operations.backup.files import packed, unpack
+from ledger.operations.backup.files import pack_files, unpack
 from ledger.operations.backup.taking import new_file
 
 
@@ -18,7 +18,7 @@ def test_a_tile_that_is_finished_meanwhile_is_there_in_one_form(tmp_path):
     (tiles / "000.p").mkdir(parents=True)
     (tiles / "000.p" / "7").write_bytes(b"7")
     (tmp_path / "data" / "log" / "policy").write_bytes(b"policy")
-    taking = packed(tmp_path / "data", tmp_path / "keys")
+    taking = pack_files(tmp_path / "data", tmp_path / "keys")
     begun = next(taking)
     (tiles / "000").write_bytes(b"256")
     (tiles / "000.p" / "7").unlink()
@@ -38,7 +38,7 @@ def test_a_database_of_sqlite_is_taken_as_one_transaction_left_it(tmp_path):
         writer.execute("insert into tree values (1)")
         writer.execute("begin")
         writer.execute("update tree set size = 2")
-        unpack(packed(tmp_path / "data", tmp_path / "keys"), tmp_path / "back")
+        unpack(pack_files(tmp_path / "data", tmp_path / "keys"), tmp_path / "back")
     back = tmp_path / "back" / "log" / "integrator"
     assert [found.name for found in back.iterdir()] == ["state.sqlite"]
     with closing(sqlite3.connect(back / "state.sqlite")) as reader:
@@ -50,7 +50,7 @@ def test_a_damaged_database_of_sqlite_is_told_and_not_taken(tmp_path):
     file.parent.mkdir(parents=True)
     file.write_bytes(b"no database" * 100)
     with pytest.raises(CannotRun, match=r"witness\.sqlite"):
-        [*packed(tmp_path / "data", tmp_path / "keys")]
+        [*pack_files(tmp_path / "data", tmp_path / "keys")]
 
 
 def test_a_run_that_comes_as_another_ends_leaves_its_backup_alone(tmp_path, monkeypatch):

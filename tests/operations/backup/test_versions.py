@@ -32,7 +32,7 @@ def version(conninfo):
 
 
 def test_data_is_opened_by_the_version_that_made_it(directory):
-    older = Programs.found(None, None, copies=directory, major=OLDER).folder
+    older = Programs.locate(None, None, copies=directory, major=OLDER).folder
     with embedded(directory / "data", programs=older, fsync=False) as conninfo:
         assert version(conninfo) == OLDER
     with embedded(directory / "data", fsync=False) as conninfo:
@@ -54,7 +54,7 @@ def test_a_ledger_moves_to_an_embedded_server_of_another_version_and_to_ones_own
     stored, elsewhere, thidua, directory, tmp_path
 ):
     """From the server of the tests to an embedded PostgreSQL 16, to an embedded 18, and back."""
-    older = Programs.found(None, None, copies=directory, major=OLDER).folder
+    older = Programs.locate(None, None, copies=directory, major=OLDER).folder
     at = stored
     for name, major in (("older", OLDER), ("newer", NEWER), ("own", None)):
         file = tmp_path / f"{name}.backup"

@@ -1,7 +1,7 @@
 """What one place knows of a ledger's health, the others tell too."""
 
 from api.switchboard.own_host import SharedParts
-from ledger.journal.server.passwords import kept
+from ledger.journal.server.passwords import stored_login
 from ledger.operations.bootstrap import log_view
 from ledger.operations.health import LedgerHealth, ServicePart
 from ledger.operations.hosting.adding import drop_database
@@ -16,7 +16,7 @@ from tests.operations.hosting.test_switchboard import QUICK, as_owner, found, se
 
 def test_a_refused_service_role_is_told_and_watched_until_it_may_log_in(wards):
     settings = wards.settings_of("an")
-    role = kept(settings.data).role
+    role = stored_login(settings.data).role
     with as_owner(wards, "an") as owner:
         owner.execute(f'alter role "{role}" nologin')
         faults = LedgerHealth(settings, settings.database_url).faults()

@@ -94,7 +94,7 @@ def twins(register):
     own = {"THIDUA_ISSUER": ISSUER, "THIDUA_JWKS": str(keys)}
     made = []
     for name, cents in (("anphu", 17), ("binhloi", 29)):
-        settings = add_ledger(register, name, own=own)
+        settings = add_ledger(register, name, own_settings=own)
         with configured(settings, write=True) as ledger:
             made.append(Twin(settings, ledger, cents))
     return made

@@ -146,7 +146,7 @@ def test_a_ledger_with_its_own_mail_server_does_not_get_the_operators_password(p
     with registered(postgres, tmp_path, **mail) as register:
         an = add_ledger(register, "an", fill=lambda _: None)
         own = {"THIDUA_SMTP": "smtp://127.0.0.1:2", "THIDUA_MAIL_FROM": 'Xã "Bình" <b@x.vn>'}
-        binh = add_ledger(register, "binh", own=own, fill=lambda _: None)
+        binh = add_ledger(register, "binh", own_settings=own, fill=lambda _: None)
     assert (an.smtp_password, an.mail_from) == ("cua-tinh", "Sổ thi đua an <t@x.vn>")
     assert (binh.smtp_password, binh.mail_from) == (None, own["THIDUA_MAIL_FROM"])
 

@@ -151,7 +151,9 @@ def test_a_witness_is_tried_beside_the_service_in_a_directory_of_its_own(registe
 
 @pytest.mark.slow
 def test_all_that_is_lost_is_restored_and_what_cannot_be_is_named(register, thidua, safe, tmp_path):
-    add_ledger(register, "an", host="an.example", own={"THIDUA_MAIL_FROM": "an@an.example"})
+    add_ledger(
+        register, "an", host="an.example", own_settings={"THIDUA_MAIL_FROM": "an@an.example"}
+    )
     add_ledger(register, "binh")
     add_ledger(register, "cat")
     for name in ("an", "binh"):

@@ -38,7 +38,7 @@ def test_a_reader_of_one_ledger_gets_no_other(wards, thidua, monkeypatch):
     assert name not in thidua("ledgers", "migrate")
 
     with monkeypatch.context() as earlier_release:
-        earlier_release.setattr(access, "_shared", lambda *_: None)
+        earlier_release.setattr(access, "_other_ledgers_warning", lambda *_: None)
         second = thidua(*BINH, "reports", "reader", name).splitlines()[1]
     assert f"«{name}» đọc được sổ «binh»" in thidua("ledgers", "migrate")
     thidua(*BINH, "reports", "reader", name, "--revoke")

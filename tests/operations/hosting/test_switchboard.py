@@ -195,13 +195,13 @@ def test_a_ledger_that_hangs_under_a_flood_takes_only_its_share(wards, monkeypat
 
 
 def test_waiting_readers_take_only_their_ledgers_share_and_keep_it_open(wards, monkeypatch):
-    began, moved = threading.Semaphore(0), routes._moved
+    began, moved = threading.Semaphore(0), routes._wait_for_new_head
 
     async def counted(request, ledger, head, until):
         began.release()
         return await moved(request, ledger, head, until + 60)
 
-    monkeypatch.setattr(routes, "_moved", counted)
+    monkeypatch.setattr(routes, "_wait_for_new_head", counted)
     heads, cookies = {name: found(wards, name, is_clerk=True) for name in ("an", "binh")}, {}
     for name in heads:
         with configured(wards.settings_of(name), write=True) as ledger:

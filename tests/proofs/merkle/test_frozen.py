@@ -9,7 +9,7 @@ from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.proof_text import TlogProof
 from ledger.proofs.merkle.tiles import bundles_of, entries_path, pack_entries, tile_path
 from ledger.proofs.merkle.witnessing import AddCheckpoint
-from ledger.proofs.signing.entry import Entry, committed, oid_of
+from ledger.proofs.signing.entry import Entry, commitment_to, oid_of
 from tests.proofs.merkle.logs import LOG, NOON, ORIGIN, WITNESSES, Key, Log, verify
 
 FROZEN = json.loads(Path(__file__).with_name("vectors").joinpath("ours.json").read_text("utf-8"))
@@ -25,7 +25,7 @@ def entries():
         before = heads.get(n % 7)
         heads[n % 7] = Entry(
             at=datetime.fromtimestamp(NOON - SIZE + n, UTC),
-            c=committed(sha256(f"muối {n}".encode()).digest(), f"nội dung {n}".encode()),
+            c=commitment_to(sha256(f"muối {n}".encode()).digest(), f"nội dung {n}".encode()),
             k=APP.signer.key_id.hex(),
             oid=oid_of(sha256(f"khóa {n % 7}".encode()).digest(), f"unit/{n % 7}"),
             ov=1 if before is None else before.ov + 1,

@@ -18,10 +18,10 @@ from cryptography.hazmat.primitives.serialization import (
 )
 from pypdf import PdfWriter
 
-from ledger.demo.authority import certified, signed_pdf, timestamp_service
+from ledger.demo.authority import new_key_holder, signed_pdf, timestamp_service
 from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
 from ledger.exports.documents.parts import Paragraph
-from ledger.exports.documents.printing import printed
+from ledger.exports.documents.printing import render_pdf
 from ledger.proofs.paper_signatures.trust import TrustItem
 
 AT = datetime(2024, 12, 5, 3, tzinfo=UTC)
@@ -32,13 +32,13 @@ LINE = "Quyết định số 12/QĐ-UBND ngày 05/12/2024"
 
 @cache
 def authority():
-    root = certified("Gốc thử")
-    issuer = certified("Nơi cấp thử", root, issues=True)
+    root = new_key_holder("Gốc thử")
+    issuer = new_key_holder("Nơi cấp thử", root, issues=True)
     return SimpleNamespace(
         root=root,
         issuer=issuer,
         clock=timestamp_service(root),
-        person=certified(f"{SIGNER} (CCCD: {CITIZEN})", issuer),
+        person=new_key_holder(f"{SIGNER} (CCCD: {CITIZEN})", issuer),
         items=[TrustItem("ROOT", root.der, confirmed=True), TrustItem("ISSUER", issuer.der)],
     )
 
@@ -47,7 +47,7 @@ def authority():
 def paper(text="Tặng giấy khen.", number="12", day=AT.date()):
     office = OfficeSettings(name="UBND xã Thử", symbol="UBND", place="Thử")
     letter = Letterhead(office, Particulars(number=number, date=day), "QĐ", "")
-    return printed(letter.paper(title="Quyết định", about="", parts=(Paragraph(text),)), AT)
+    return render_pdf(letter.paper(title="Quyết định", about="", parts=(Paragraph(text),)), AT)
 
 
 def sign(pdf=None, by=None, at=AT, **how):
@@ -104,7 +104,7 @@ def bundle(*holders, lists=()):
 
 @cache
 def misnamed_root():
-    return certified("G\ufffdc lạ")
+    return new_key_holder("G\ufffdc lạ")
 
 
 @cache

@@ -29,7 +29,7 @@ from pypdf.annotations import Rectangle
 from pypdf.generic import NameObject, NumberObject, RectangleObject, StreamObject
 
 from ledger.demo import authority as invented
-from ledger.demo.authority import certified, painted_over
+from ledger.demo.authority import new_key_holder, painted_over
 from ledger.kernel.refusals import Refused
 from ledger.proofs.paper_signatures.heads import head_in
 from ledger.proofs.paper_signatures.pdf_process import report_on
@@ -172,7 +172,7 @@ FILES = {
     "stray bytes after": ("VALID", lambda: sign() + b"\0<html>" * 400),
     "painted before signing": ("VALID", lambda: sign(painted(paper()))),
     "only described afterwards": ("VALID", lambda: updated(sign(), lambda w: w.add_metadata({"/Title": "x"}))),
-    "expired since": ("VALID", lambda: sign(by=certified("Cũ", authority().issuer, until=AT))),
+    "expired since": ("VALID", lambda: sign(by=new_key_holder("Cũ", authority().issuer, until=AT))),
     "painted between": ("CHANGED", lambda: sign(painted(sign()))),
     "painted after": ("CHANGED", lambda: painted(sign())),
     "painted, without the end mark": ("CHANGED", lambda: painted(sign()).rpartition(b"%%EOF")[0]),
@@ -194,10 +194,10 @@ FILES = {
     "saved without its form": ("BROKEN", lambda: saved_anew(sign(), lambda w: w.root_object.pop("/AcroForm"))),
     "a byte changed": ("BROKEN", lambda: sign().replace(b"%PDF-1.7", b"%PDF-1.6", 1)),
     "another's key": ("BROKEN", lambda: sign(by=authority().person._replace(key=authority().clock.key))),
-    "expired": ("EXPIRED", lambda: sign(by=certified("Cũ", authority().issuer, until=AT - DAY))),
-    "a stranger": ("UNKNOWN_ISSUER", lambda: sign(by=certified("Lạ"))),
-    "a stranger signs too": ("UNKNOWN_ISSUER", lambda: sign(sign(), by=certified("Lạ"))),
-    "the issuer's name alone": ("UNKNOWN_ISSUER", lambda: sign(by=certified("Lạ", certified("Nơi cấp thử")))),
+    "expired": ("EXPIRED", lambda: sign(by=new_key_holder("Cũ", authority().issuer, until=AT - DAY))),
+    "a stranger": ("UNKNOWN_ISSUER", lambda: sign(by=new_key_holder("Lạ"))),
+    "a stranger signs too": ("UNKNOWN_ISSUER", lambda: sign(sign(), by=new_key_holder("Lạ"))),
+    "the issuer's name alone": ("UNKNOWN_ISSUER", lambda: sign(by=new_key_holder("Lạ", new_key_holder("Nơi cấp thử")))),
     "unsigned": ("UNSIGNED", paper),
     "encrypted": ("UNREADABLE", lambda: saved_anew(paper(), lambda w: w.encrypt("x", algorithm="AES-128"))),
     "cut off": ("UNREADABLE", lambda: paper()[:3000]),
@@ -301,8 +301,8 @@ LISTS = {
 def listed():
     """A signer whose certificate names its list and has expired since, and their paper."""
     point = x509.DistributionPoint([x509.UniformResourceIdentifier(HERE)], None, None, None)
-    issuer = certified("Nơi cấp cũ", authority().root, issues=True, until=AT + 90 * DAY)
-    signer = certified("Ký", issuer, x509.CRLDistributionPoints([point]), until=AT + 90 * DAY)
+    issuer = new_key_holder("Nơi cấp cũ", authority().root, issues=True, until=AT + 90 * DAY)
+    signer = new_key_holder("Ký", issuer, x509.CRLDistributionPoints([point]), until=AT + 90 * DAY)
     return issuer, signer, sign(by=signer)
 
 
@@ -323,7 +323,7 @@ def test_an_entry_counts_though_the_certificate_names_who_issues_its_lists():
     own = authority()
     named = [x509.DirectoryName(own.issuer.certificate.subject)]
     point = x509.DistributionPoint([x509.UniformResourceIdentifier(HERE)], None, None, named)
-    signer = certified("Ký", own.issuer, x509.CRLDistributionPoints([point]))
+    signer = new_key_holder("Ký", own.issuer, x509.CRLDistributionPoints([point]))
     answer = judged(sign(by=signer), revocations(own.issuer, signer, why="key_compromise"))
     assert answer.verdict == "EXPIRED"
 
@@ -391,7 +391,7 @@ def test_a_time_is_only_claimed_without_a_timestamp_or_with_that_of_a_revoked_se
 
 
 def test_a_time_that_was_written_after_signing_is_not_the_signers():
-    late = sign(by=certified("Cũ", authority().issuer, until=AT), at=None)
+    late = sign(by=new_key_holder("Cũ", authority().issuer, until=AT), at=None)
     answer = judged(rewritten(late, b"/ByteRange", rb"/M \(.*?\)", b"/M (D:20230101000000Z)"))
     assert (answer.signatures[0].signed_at, answer.signatures[0].verified) == (None, False)
 

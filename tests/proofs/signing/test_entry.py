@@ -15,7 +15,7 @@ from ledger.proofs.merkle.reading import MalformedText
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import (
     Entry,
-    committed,
+    commitment_to,
     leaf_linked,
     message_over,
     oid_of,
@@ -154,7 +154,7 @@ def test_no_edit_of_one_byte_reads_as_the_same_entry(data):
 
 
 def test_commitment_and_oid_need_their_salt_and_key():
-    assert committed(b"s" * 32, b"state") != committed(b"t" * 32, b"state")
+    assert commitment_to(b"s" * 32, b"state") != commitment_to(b"t" * 32, b"state")
     assert oid_of(b"k" * 32, "season/1") != oid_of(b"l" * 32, "season/1")
     assert oid_of(b"k" * 32, "season/1") != oid_of(b"k" * 32, "season/2")
 
@@ -165,7 +165,7 @@ def test_a_commitment_is_hmac_sha256(length, data):
     salt, body = (
         data.draw(st.binary(min_size=n, max_size=m)) for n, m in ((length,) * 2, (0, 300))
     )
-    assert committed(salt, body) == hmac.digest(salt, body, "sha256")
+    assert commitment_to(salt, body) == hmac.digest(salt, body, "sha256")
 
 
 def _made(data, at, c, oid, ov, p):

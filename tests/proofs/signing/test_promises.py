@@ -38,21 +38,21 @@ def journal(file):
 
 def test_what_is_promised_is_read_by_another_once_and_from_where_it_stopped(file, journal):
     reader = PromiseReader(file)
-    assert list(reader.promised(0)) == []
+    assert list(reader.promises_after(0)) == []
     journal.promise([(1, leaf(1)), (2, leaf(2))])
-    assert list(reader.promised(0)) == [(1, leaf(1)), (2, leaf(2))]
-    assert list(reader.promised(1)) == [(2, leaf(2))]
+    assert list(reader.promises_after(0)) == [(1, leaf(1)), (2, leaf(2))]
+    assert list(reader.promises_after(1)) == [(2, leaf(2))]
     journal.promise([(4, leaf(4))])
     journal.promise([(3, leaf(3))])
-    assert list(reader.promised(2)) == [(3, leaf(3)), (4, leaf(4))]
-    assert list(PromiseReader(file).promised(3)) == [(4, leaf(4))]
-    assert list(PromiseReader(file.with_name("none")).promised(0)) == []
+    assert list(reader.promises_after(2)) == [(3, leaf(3)), (4, leaf(4))]
+    assert list(PromiseReader(file).promises_after(3)) == [(4, leaf(4))]
+    assert list(PromiseReader(file.with_name("none")).promises_after(0)) == []
 
 
 def test_of_two_promises_of_one_position_the_first_counts(file, journal):
     journal.promise([(7, leaf(1))])
     journal.promise([(7, leaf(2))])
-    assert list(PromiseReader(file).promised(0)) == [(7, leaf(1))]
+    assert list(PromiseReader(file).promises_after(0)) == [(7, leaf(1))]
 
 
 def test_promising_returns_at_once_and_waiting_returns_when_it_is_on_disk(
@@ -93,14 +93,14 @@ def test_a_torn_last_record_is_cut_at_the_next_start_and_said(file, journal, cut
     journal.promise([(1, leaf(1)), (2, leaf(2))])
     journal.close()
     os.truncate(file, 2 * RECORD_BYTES - cut)
-    assert list(PromiseReader(file).promised(0)) == [(1, leaf(1))]
+    assert list(PromiseReader(file).promises_after(0)) == [(1, leaf(1))]
     said = []
     again = Promises(file, said.append)
     again.ready()
     again.promise([(2, leaf(2))])
     again.close()
     assert said == [f"{file}: đã cắt {RECORD_BYTES - cut} byte của bản ghi dở dang ở cuối"]
-    assert list(PromiseReader(file).promised(0)) == [(1, leaf(1)), (2, leaf(2))]
+    assert list(PromiseReader(file).promises_after(0)) == [(1, leaf(1)), (2, leaf(2))]
 
 
 def test_zeros_that_a_power_cut_left_at_the_end_are_cut_too(file, journal):
@@ -124,7 +124,7 @@ def test_an_edited_file_is_neither_read_over_nor_cut(file, journal):
     data[5 * RECORD_BYTES + 9] ^= 1
     file.write_bytes(data)
     with pytest.raises(MalformedText, match=f"byte {5 * RECORD_BYTES}"):
-        list(PromiseReader(file).promised(0))
+        list(PromiseReader(file).promises_after(0))
     file.write_bytes(bytes(len(data)))
     with pytest.raises(PromisesBroken, match="đã bị sửa"):
         Promises(file).ready()
@@ -134,10 +134,10 @@ def test_an_edited_file_is_neither_read_over_nor_cut(file, journal):
 def test_a_file_that_became_shorter_is_told(file, journal):
     journal.promise([(1, leaf(1)), (2, leaf(2))])
     reader = PromiseReader(file)
-    assert len(list(reader.promised(0))) == 2
+    assert len(list(reader.promises_after(0))) == 2
     os.truncate(file, RECORD_BYTES)
     with pytest.raises(MalformedText, match="bị cắt"):
-        list(reader.promised(0))
+        list(reader.promises_after(0))
 
 
 def test_a_full_disk_leaves_whole_records_stops_what_comes_next_and_is_made_good(
@@ -156,7 +156,7 @@ def test_a_full_disk_leaves_whole_records_stops_what_comes_next_and_is_made_good
     monkeypatch.setattr(module.os, "write", write)
     journal.ready()
     assert journal.wait(2)
-    assert list(PromiseReader(file).promised(0)) == [(1, leaf(1)), (2, leaf(2))]
+    assert list(PromiseReader(file).promises_after(0)) == [(1, leaf(1)), (2, leaf(2))]
 
 
 def test_a_disk_that_fails_to_sync_is_told_and_all_is_written_again(file, journal, monkeypatch):
@@ -176,7 +176,7 @@ def test_a_disk_that_fails_to_sync_is_told_and_all_is_written_again(file, journa
     monkeypatch.setattr(module.os, "fdatasync", fdatasync)
     journal.ready()
     assert journal.wait(1)
-    assert list(PromiseReader(file).promised(0)) == [(1, leaf(1))]
+    assert list(PromiseReader(file).promises_after(0)) == [(1, leaf(1))]
 
 
 def test_a_place_that_cannot_be_written_stops_before_anything_is_recorded(tmp_path):
@@ -197,7 +197,7 @@ def test_two_processes_write_one_file_without_tearing_it(file):
         for first in (1, 1_001)
     ]
     assert [process.wait(60) for process in started] == [0, 0]
-    positions = [position for position, _ in PromiseReader(file).promised(0)]
+    positions = [position for position, _ in PromiseReader(file).promises_after(0)]
     assert positions == [*range(1, 201), *range(1_001, 1_201)]
 
 
@@ -209,4 +209,4 @@ def test_what_was_promised_before_a_kill_is_there(file):
         "os.kill(os.getpid(), signal.SIGKILL)"
     )
     assert subprocess.run([sys.executable, "-c", program, str(file)], check=False).returncode == -9
-    assert [position for position, _ in PromiseReader(file).promised(0)] == [1]
+    assert [position for position, _ in PromiseReader(file).promises_after(0)] == [1]

@@ -23,7 +23,7 @@ from ledger.tables.answers import Preview
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.files.sheets import letters
 from ledger.tables.left_out import row_words
-from ledger.tables.overruling import overruled
+from ledger.tables.overruling import apply_rulings
 from ledger.tables.scores.arithmetic import AS_WRITTEN
 from ledger.tables.scores.printed_sums import figure
 from ledger.tables.scores.unit_columns import OWN, REPEATED, REVIEWED
@@ -159,7 +159,7 @@ def _read(draft, answers):
         units = {r["unit"]: ((r["cluster"] or "").casefold(), r["lead"]) for r in table.rows}
         return units, table.faults
     try:
-        sheets = overruled(open_sheets(draft.file, draft.raw), answers)
+        sheets = apply_rulings(open_sheets(draft.file, draft.raw), answers)
     except UnreadableFile as unreadable:
         return {}, [FileFault(draft.file, 0, "", unreadable.says)]
     if draft.kind in LISTS:

@@ -298,14 +298,13 @@ class _Reader:
         names = _names_in(text)
         says = _shorten_quote(says)
         units = self._units_in(names)
-        sure_units = units & self._listed(names) if level else units
+        sure_units = units & self._leading_units(names) if level else units
         listing.nominees += self._members(sure_units, level, says)
         unit_names = [plain(self._units[unit]) for unit in units]
         for item in dict.fromkeys(re.split(r"[,;]| và ", names)):
             name = _AFTER_NAME.split(_BEFORE_NAMES.sub("", item))[0].strip(" .")
-            is_part = any(
-                plain(name) in unit_name for unit_name in unit_names
-            )  # of a name with «và»
+            # Of a name with «và».
+            is_part = any(plain(name) in unit_name for unit_name in unit_names)
             if _is_name(name) and not (is_part or self._units_in(item)):
                 listing.nominees.append(Nominee(name, "", level, says))
         if others := units - sure_units:
@@ -320,7 +319,7 @@ class _Reader:
             start = lead.end()
         return names[start:]
 
-    def _listed(self, names: str) -> set[str]:
+    def _leading_units(self, names: str) -> set[str]:
         """Return the units at the start of some words, as far as only separators join them."""
         parts = _SEPARATOR.split(_FIGURES.sub("", self._past_lead_in(names)))
         sure, joined_units, index = set[str](), set[str](), 0

@@ -150,12 +150,12 @@ def correction(
     patch: Callable[[Known], object],
     *,
     whole: bool = True,
-    cited: Callable[[Known], Mapping[str, DocumentRef]] | None = None,
+    find_papers: Callable[[Known], Mapping[str, DocumentRef]] | None = None,
 ) -> PlannedAct:
     """Return an entry's own request, with what `patch` changes in it, to stand in its place.
 
-    `cited` finds the documents that the file is a copy of, if that is not the request's own paper.
-    They lose their earlier file, which says something else, unless that is a signed copy.
+    `find_papers` finds the documents that the file is a copy of, if that is not the request's own
+    paper. They lose their earlier file, which says something else, unless that is a signed copy.
     """
     action, position = ACTIONS[act], entry.events[0].position
     events = entry_at(plan.ledger, position, whole=whole)
@@ -174,7 +174,7 @@ def correction(
     form_values = [*typed_fields(fields, request), ("corrects.keep_files", "1")]
     form_values += ((f"corrects.{name}", value) for name, value in corrects.items())
     place = {name: str(request[name]) for name in action.parameters}
-    papers = (cited or _own_paper)(request)
+    papers = (find_papers or _own_paper)(request)
     kinds = (plan.ledger.file(paper.file)[0] for paper in papers.values() if paper.file)
     is_signed = any(kind.startswith(("application/pdf", "image/")) for kind in kinds)
     stale_fields = () if is_signed else [f"{name}.file" for name in papers]
@@ -220,7 +220,7 @@ def with_heading(plan: FilePlan, entry: PaperEntry, request: Known) -> None:
         return
     old, new = paper_of(entry.lead), plan.paper
     if old and new:
-        new = mended(old, new)
+        new = merge_document(old, new)
         request |= _with_paper(request, old, new)
     if plan.day:
         request["on"] = plan.day
@@ -229,7 +229,7 @@ def with_heading(plan: FilePlan, entry: PaperEntry, request: Known) -> None:
         request |= {"on_behalf_of": author, "represented": role or None}
 
 
-def mended(old: DocumentRef, new: DocumentRef) -> DocumentRef:
+def merge_document(old: DocumentRef, new: DocumentRef) -> DocumentRef:
     """Return a document as a file states it, with the details that only the ledger has."""
     details = {name: value for name, value in new if value is not None}
     if old.issuer and same_issuer(old, new):  # no difference was shown, so none is recorded

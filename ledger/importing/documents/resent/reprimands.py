@@ -17,7 +17,7 @@ from ledger.aggregates.reprimand import (
 )
 from ledger.aggregates.scorecard import Scorecard
 from ledger.importing.documents.plan import ANSWER, HEAD, PAPER, PART, FilePlan
-from ledger.importing.documents.resent.entries import PaperEntry, correction, mended
+from ledger.importing.documents.resent.entries import PaperEntry, correction, merge_document
 from ledger.importing.matching import (
     ISSUER,
     NUMBER,
@@ -195,7 +195,7 @@ def _plan_correction(
         patch = partial(_patch, parts, *head)
         find_papers = partial(_rows_of_letter, parts) if is_letter else None
         entry = PaperEntry([batch])
-        plan.acts.append(correction(plan, entry, _ACT, patch, whole=False, cited=find_papers))
+        plan.acts.append(correction(plan, entry, _ACT, patch, whole=False, find_papers=find_papers))
 
 
 def _valid_and_void_copies(
@@ -423,7 +423,7 @@ def _patch(
         if not number_of(new.document) and _figure(new.document) not in {None, _figure(document)}:
             bare = {"printed": new.document.printed, "number": None, "symbol": None}
             document = document.model_copy(update=bare)
-        row["document"] = mended(document, new.document)
+        row["document"] = merge_document(document, new.document)
     request["documents"] = [row for row in rows.values() if row["units"]]
     now = [row["document"].date for row in request["documents"]] or days
     marks = {*(request.get("assumed") or ())} - ({"month"} if month else set())
@@ -436,5 +436,5 @@ def _patch(
         (request["month"],) = is_in
     request |= {"month": month or request["month"], "assumed": (*sorted(marks),)}
     if listing and number_of(listing) and request.get("listing"):
-        request["listing"] = mended(request["listing"], listing)
+        request["listing"] = merge_document(request["listing"], listing)
     request |= {"on": sent_on, "sent_on": sent_on} if sent_on else {}

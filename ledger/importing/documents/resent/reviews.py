@@ -209,18 +209,18 @@ class ResentReview:
     @property
     def _roll(self) -> Values:
         """Return who was absent and who chaired, as far as the file states it."""
-        absent = self._named(self._names.keys() - self._came) if self._came else None
+        absent = self._unit_names(self._names.keys() - self._came) if self._came else None
         return {_ABSENT: absent, _CHAIR: self._names.get(self._chair or "")}
 
     def _roll_of(self, events: Sequence[AnyRecorded]) -> Values:
         for facts in (r.facts for r in events if isinstance(r.facts, MeetingHeld)):
-            roll = {"present": self._named(self._names.keys() - {*facts.present})}
+            roll = {"present": self._unit_names(self._names.keys() - {*facts.present})}
             roll["chair"] = self._names.get(facts.chair, facts.chair)
             roll |= dict.fromkeys(facts.stand_ins, UNSTATED)
             return {_ABSENT: roll["present"], _CHAIR: roll["chair"]}
         return {}
 
-    def _named(self, units: Collection[str]) -> str:
+    def _unit_names(self, units: Collection[str]) -> str:
         return ", ".join(name for unit, name in self._names.items() if unit in units) or "không ai"
 
     def _with_heading(self, entry: PaperEntry, request: Known) -> None:

@@ -20,7 +20,7 @@ from ledger.tables.faults import FileFault
 from ledger.tables.files.sheets import letters
 from ledger.tables.paper_head import paper_head
 from ledger.tables.scores.issued import Issued, code_meant
-from ledger.tables.scores.meant_points import meant
+from ledger.tables.scores.meant_points import interpret_points
 from ledger.tables.scores.printed_sums import is_doubt
 from ledger.tables.scores.score_columns import OUTSIDE
 from ledger.tables.scores.score_forms import find_self_scores
@@ -260,7 +260,7 @@ def _line(table: TableReading, row: FileRow, leaf: Leaf) -> tuple[ReadLine, str]
     )
     if not row.reads("points"):
         return line, ""
-    line.figure, remark, fault = meant(row["points"], leaf)
+    line.figure, remark, fault = interpret_points(row["points"], leaf)
     grid = table.answers.grid(table.file, row.part.sheet)
     grid.records(row.line, row.part.places["points"], line.figure)
     if remark and remark not in table.remarks:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.importing.documents.scores.cards import ReadCard, ReadLine, line_of
-from ledger.kernel.values import signed
+from ledger.kernel.values import viet_signed
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.unitemised import ITEMISES, inner_first, itemises_question, rest_of
 
@@ -34,13 +34,13 @@ class PaperLines(NamedTuple):
 
     def itemises(self, code: str, name: str, key: str, ask: Callable[..., str]) -> dict[str, str]:
         """Return the field `itemises` of a changed line; ask only if the paper does not tell."""
-        above = self.card.unitemised(code, self.layer)
+        above = self.card.unitemised_groups(code, self.layer)
         if not (unstated_groups := [group for group in above if group not in self.lines]):
             return {"itemises": "0"} if above else {}
         group = unstated_groups[0]
         rest = self.card.figures(self.layer)[rest_of(group)]
         change = (self.lines[code].figure or 0) - (self.now[code] or Decimal(0))
-        label = f"{name}. {itemises_question(group, signed(rest))}"
+        label = f"{name}. {itemises_question(group, viet_signed(rest))}"
         fits = 0 < change / rest <= 1
         return {"itemises": ask(key, label, ITEMISES, first="1" if fits else "0")}
 

@@ -117,7 +117,9 @@ def fill(
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
     meeting = review.meeting(paper) if units else {}
     done_units = (
-        review.entered(plan, cards, self_scores, totals, paper, meeting) if units else set()
+        review.compare_with_entries(plan, cards, self_scores, totals, paper, meeting)
+        if units
+        else set()
     )
     choices = review.on_its_day(plan, units - done_units, paper) if plan else choices
     cards |= _as_stored(choices) if is_bare else {}  # the paper's day may have other points
@@ -278,7 +280,7 @@ class _Review:
         at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
         return paper in {_AGREEMENT, _BOTH} or (paper == _CONFERENCE and at_conference)
 
-    def entered(
+    def compare_with_entries(
         self,
         plan: FilePlan | None,
         cards: Mapping[str, ReadCard],
@@ -312,7 +314,7 @@ class _Review:
         resent_review = ResentReview(plan, choices, meeting or {})
         kind = _MINUTES.get(paper, "")
         units = resent_review.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
-        resent_review.correct(MendedTable(file_cards, repeated, partial(self._before, plan)))
+        resent_review.correct(MendedTable(file_cards, repeated, partial(self._reader_in, plan)))
         self._planned = resent_review.planned_nominations
         plan.goes_on = bool(kind) and any(choices.card_of(unit).stage in TAKES for unit in units)
         differing = {key[0] for key in rows.keys() - plan.same}
@@ -349,7 +351,7 @@ class _Review:
             self._totals.choices = self._choices
         return self._choices
 
-    def _before(self, plan: FilePlan, ledger: Ledger) -> _Review:
+    def _reader_in(self, plan: FilePlan, ledger: Ledger) -> _Review:
         """Return the reader of the same table in an earlier ledger; it asks in this one's form."""
         earlier = _Review(self._table, Choices(ledger, plan.by, ACTIONS[ACT], plan.place), (), "")
         for attribute in ("defaults", "doubts", "unanswered"):
@@ -387,11 +389,11 @@ class _Review:
     ) -> Known:
         """Return the part of a request that takes some lines from `now` to their figures."""
         card, self.fields = ReadCard(self._choices.leaves_of(unit), {**lines}), {}
-        file_lines = self._stated(unit, card, now)
+        file_lines = self._paper_lines(unit, card, now)
         self._figures(unit, card, file_lines, self._cells(unit, card, file_lines) or {})
         return body_of(ACTIONS[ACT].body, Filled([*self.fields.items()]))
 
-    def _stated(
+    def _paper_lines(
         self, unit: str, file_card: ReadCard, first: Mapping[str, Decimal | None] = {}
     ) -> PaperLines:
         """Return a unit's lines as they are set; `first` are the points of a card that has none."""
@@ -522,7 +524,7 @@ class _Review:
         if now is None:
             self.replaced += tuple(self._line(unit, code) for code in card.lines)
             return
-        file_lines = self._stated(unit, card, now)
+        file_lines = self._paper_lines(unit, card, now)
         card = replace(card, lines=file_lines.lines)
         disputed_codes = self._take_disputes(
             unit, card, is_locked=not is_new and stage not in TAKES
@@ -747,7 +749,7 @@ class _Review:
             elif code not in now:
                 lacking.append(code)
             elif line.figure != now[code] or (cell and cell.rest != cell.was):
-                values |= self._changed(unit, code, line, file_lines.seen[code])
+                values |= self._note_change(unit, code, line, file_lines.seen[code])
                 answer = file_lines.itemises(code, label, f"da-tinh-{unit}-{code}", self.ask)
                 if cell is None or cell.rest != cell.was or is_group:
                     values |= {GIVEN: "unit criterion seen", "unit": unit}
@@ -763,7 +765,7 @@ class _Review:
                 self._apply(unit, cell, fields, places, is_group=is_group)
         return lacking
 
-    def _changed(
+    def _note_change(
         self, unit: str, code: str, line: ReadLine, before: Decimal | None
     ) -> dict[str, str]:
         """Show that a line differs from the ledger's; return its own reason, if it has one."""

@@ -71,7 +71,7 @@ def fill_one(
     is_sent = bool(sent_points) and card.lines.keys() <= sent_points.keys()
     form.is_known = is_sent and is_whole and not changed_codes and not table.faults
     form.reason_in = [fields.name("notes", code, "note") for code in changed_codes]
-    form.typed = fields.typed
+    form.typed = fields.as_pairs
     return form
 
 
@@ -200,7 +200,7 @@ class _Fields:
         self._values[f"{prefix}{index}.printed"] = [citation]
 
     @property
-    def typed(self) -> Typed:
+    def as_pairs(self) -> Typed:
         """Return all fields."""
         return [(name, value) for name, values in self._values.items() for value in values]
 

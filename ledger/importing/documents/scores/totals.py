@@ -94,7 +94,7 @@ class TotalsTable:
         rows = {
             unit: (row, self._columns(unit, row))
             for row in summary.rows
-            if (unit := unit_named(row.unit, names, whole=True))
+            if (unit := unit_named(row.unit, names, keep_brackets=True))
         }
         used_reasons = {row.table.why_left(c.at) for row, columns in rows.values() for c in columns}
         unread = {
@@ -111,7 +111,7 @@ class TotalsTable:
             for place in [cell for cell in places if cell not in unsent][:1]
         ]
         for name, _, layer, points, _ in (figure for figure in summary.figures if not figure.group):
-            if not (unit := unit_named(name, names, whole=True)):
+            if not (unit := unit_named(name, names, keep_brackets=True)):
                 doubts.append(f"không đọc «{name}»: không phải tên đơn vị nào ở đây")
             elif totals.setdefault(unit, {}).setdefault(layer or titled, points) != points:
                 return {}  # several figures of one unit are no total
@@ -119,7 +119,7 @@ class TotalsTable:
             table.faults[:], table.remarks[:] = summary.faults, summary.remarks
             summary.show(names)
             for name, reason in summary.reasons.items():
-                self.reasons[unit_named(name, names, whole=True)] = reason
+                self.reasons[unit_named(name, names, keep_brackets=True)] = reason
             for unit in (unit for unit in rows if unit in totals):
                 doubts += self._take_parts(unit, *rows[unit], totals[unit])
             has_parts = any(self.parts.values())
@@ -211,7 +211,7 @@ class TotalsTable:
     def _unsent(self, summary: ClusterSummary) -> Iterator[str]:
         """Yield the places of cells that say «không gửi» of a self-score that the ledger lacks."""
         for row in summary.rows:
-            unit = unit_named(row.unit, self.choices.names_of_units, whole=True)
+            unit = unit_named(row.unit, self.choices.names_of_units, keep_brackets=True)
             for column, fault in row.broken.items():
                 is_own = "own" in row.table.columns.sums.get(column, ())
                 says_so = is_own and _UNSENT.fullmatch(plain(fault.found or ""))

@@ -11,7 +11,7 @@ from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import group_of_rest
 from ledger.tables.cells import BadCell, points
-from ledger.tables.scores.meant_points import meant
+from ledger.tables.scores.meant_points import interpret_points
 
 CELLS = "_cells"
 """The key, in the answers of a file without content, of the typed cells as JSON."""
@@ -71,7 +71,9 @@ def typed_cards(
             cell = f"{unit}/{code}"
             low, high = leaf.span()
             try:
-                figure = meant(points(cells[cell]), leaf).points if cells.get(cell) else None
+                figure = (
+                    interpret_points(points(cells[cell]), leaf).points if cells.get(cell) else None
+                )
             except BadCell as bad:
                 faults[cell] = str(bad)
                 continue

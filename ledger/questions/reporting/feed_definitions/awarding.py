@@ -119,7 +119,7 @@ def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
     `seasons` and `former` pair each season with the awards that it lost through a change of
     regulation or gained through a quota.
     """
-    regulations = ledger.regulations.offered()
+    regulations = ledger.regulations.adoptable()
     former = list(_further_awards(ledger, cut))
     pairs = [(rules.id, award.code) for rules in regulations for award in open_awards(rules)]
     return {

@@ -67,7 +67,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     role_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
-from ledger.questions.scoring.reprimand_states import Listed, accounts_on, listed
+from ledger.questions.scoring.reprimand_states import Listed, accounts_on, listed_papers
 from ledger.rulebook.scale import NOTHING
 
 _SUBMITTED = SelfScoreSubmitted.topic
@@ -184,7 +184,7 @@ def _add_changes(
     events = {recorded.position: recorded for recorded, _, _ in changes}
     versions = FactVersions(recorded for history in histories.values() for recorded in history)
     columns_by_event = {
-        position: event_columns(ledger, recorded, versions.typed(recorded))
+        position: event_columns(ledger, recorded, versions.last_typed_version(recorded))
         for position, recorded in events.items()
     }
     reckoning = reckoning_on(ledger, connection, source)
@@ -229,7 +229,7 @@ def _reprimands(reckoning: Reckoning, season: str) -> dict[str, list[Listed]]:
     council_seasons = {
         code: state for code, state in seasons.items() if state.council == seasons[season].council
     }
-    return listed(
+    return listed_papers(
         {
             stream: history
             for stream, history in batches.items()

@@ -94,7 +94,7 @@ def _add_facts(
             level = facts.get("level") or facts.get("after")
             moves = lines_set(recorded.facts) if kind == "ADJUSTMENT" else ()
             row.update(
-                event_columns(ledger, recorded, versions.typed(recorded), row["unit"]),
+                event_columns(ledger, recorded, versions.last_typed_version(recorded), row["unit"]),
                 self_total=facts["total"] if kind == "SELF_SCORE" else None,
                 party_rating=level if kind == "PARTY_RATING" else None,
                 level=level if kind in {"NOMINATION", "AWARD"} else None,

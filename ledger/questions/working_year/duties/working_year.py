@@ -152,7 +152,7 @@ def _standing(dossier: Dossier) -> Owed:
     return Owed(role=Role.STANDING_BODY, code=dossier.season.council)
 
 
-def _translated(name: str) -> str:
+def _with_english(name: str) -> str:
     """Return a deadline's name, with its English unless an office has worded it itself."""
     return phrase(name) if name in _SHIPPED_NAMES else name
 
@@ -163,7 +163,9 @@ def _name_and_clause(
     """Return a duty's name and clause, those of its deadline if it has one; no clause: no duty."""
     deadline = dossier.deadline(code)
     return (
-        (_translated(deadline.name), deadline.clause) if deadline else (name, dossier.asked(topic))
+        (_with_english(deadline.name), deadline.clause)
+        if deadline
+        else (name, dossier.asked(topic))
     )
 
 
@@ -315,7 +317,7 @@ def reprimands(dossier: Dossier) -> Iterator[Duty]:
         ] or candidates
         name = phrase(
             "{duty}: tháng {month}",
-            duty=_translated(dossier.rules.windows[0].name),
+            duty=_with_english(dossier.rules.windows[0].name),
             month=both(f"{month:%m/%Y}", of_month),
         )
         month_duty = duty(
@@ -517,7 +519,7 @@ def results(dossier: Dossier) -> Iterator[Duty]:
     if dossier.skipped_preparatory:  # a finding; neither it nor its report can be made up for
         return
     lead = dossier.rules.lead("PREPARATORY")
-    name = _translated(lead.name) if lead else phrase("Họp thống nhất điểm")
+    name = _with_english(lead.name) if lead else phrase("Họp thống nhất điểm")
     yield duty(
         dossier, "PREPARATORY", name, clause, owed_by, preparatory,
         _fulfilment_by_meeting(dossier.sitting(MeetingKind.PREPARATORY)),

@@ -22,18 +22,23 @@ from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.guidance import Guidance, QuotaTieDecided
 from ledger.aggregates.scorecard import Scorecard
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
-from ledger.questions.awarding.award_grounds import AwardGrounds, case_without, facts_after, relied
+from ledger.questions.awarding.award_grounds import (
+    AwardGrounds,
+    case_without,
+    facts_after,
+    verdict_to_record,
+)
 from ledger.questions.awarding.award_register import case_of_award
 from ledger.questions.awarding.lowering import lost_place, lowered_once
 from ledger.questions.awarding.nominations import Dropped, dropped_in, was_nominated
 from ledger.questions.awarding.place_views import outside_places
-from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
+from ledger.questions.awarding.recorded_steps import steps_in, unrecorded_step_codes
 from ledger.questions.quotations import award_named, event_quoted, verdict_quoted
 from ledger.questions.working_year.dossier import Dossier
-from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
+from ledger.questions.working_year.findings.finding import Finding, clause_of, cure_fields
 from ledger.rulebook.awarding import AwardCase, Contradiction, contradictions, void_grounds
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
@@ -66,7 +71,7 @@ def awards(dossier: Dossier) -> Iterator[Finding]:
                 rule="R-26", says=phrase("{step}{void}", step=_against_rules(recorded), void=void),
                 unit=Award.part(recorded.stream, "unit"),
                 positions=(recorded.position, *recorded.facts.verdict.positions),
-                arose_on=recorded.on, **cured(_cancellations(dossier, recorded)),
+                arose_on=recorded.on, **cure_fields(_cancellations(dossier, recorded)),
             )  # fmt: skip
     flagged_in = dict.fromkeys(r.stream for r in dossier.of(AwardReviewFlagged, "award"))
     states = (Award.folded(stream, dossier.streams[stream]) for stream in flagged_in)
@@ -77,7 +82,7 @@ def awards(dossier: Dossier) -> Iterator[Finding]:
             clause=clause_of(flag, dossier.rules) or clause_about("award.decide"),
             rule="R-27", says=_to_review(flag.facts), unit=Award.part(flag.stream, "unit"),
             positions=(flag.facts.decided, flag.facts.because_of, flag.position),
-            arose_on=flag.on, **cured(cures),
+            arose_on=flag.on, **cure_fields(cures),
         )  # fmt: skip
 
 
@@ -122,7 +127,9 @@ def by_their_days(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Fin
         rules = (
             dossier.by_id(facts.verdict.regulation) if facts.verdict.regulation else dossier.rules
         )
-        verdict = relied(case_without(earlier, award, step.on, later), facts.level, award, rules)
+        verdict = verdict_to_record(
+            case_without(earlier, award, step.on, later), facts.level, award, rules
+        )
         new_fields = {"verdict": verdict, "contradicts": contradicts(facts.level, verdict, rules)}
         grounds = {*finding.positions} - {r.stands_at for r in later}  # those were only corrected
         if facts.model_copy(update=new_fields).against_rules or dossier.void & grounds:
@@ -141,7 +148,7 @@ def by_their_days(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Fin
 
 def is_lowered_twice(dossier: Dossier, step: AnyRecorded) -> bool:
     """Return whether a stored step is against the rules only by a second lowering."""
-    steps = _lowered_once(dossier, step.stream).judged()
+    steps = _lowered_once(dossier, step.stream).verdict_events()
     return any(r.position == step.position and not r.facts.against_rules for r in steps)
 
 
@@ -150,7 +157,7 @@ def _lowered_once(dossier: Dossier, stream: str) -> Award:
     return lowered_once(award, dossier.cluster, lambda: dossier.streams, dossier.by_id)
 
 
-def unflagged(dossier: Dossier) -> Iterator[Finding]:
+def unflagged_grants(dossier: Dossier) -> Iterator[Finding]:
     """Granted awards whose total has moved, though no flag was recorded (R-27)."""
     for unit, history in _awards(dossier).items():
         decisions = {r.facts.level: r for r in history if isinstance(r.facts, AwardDecided)}
@@ -159,7 +166,7 @@ def unflagged(dossier: Dossier) -> Iterator[Finding]:
             if grant.facts.outcome != "GRANTED" or not card or card[-1].position < grant.position:
                 continue
             grounds = AwardGrounds(dossier.result.units[unit], grant)
-            if (cause := grounds.unflagged) is None or (now := grounds.now) is None:
+            if (cause := grounds.unflagged_event) is None or (now := grounds.now) is None:
                 continue
             if not (grounds.flags or needs_review(level, grounds.then, now, dossier.rules)):
                 continue
@@ -181,7 +188,7 @@ def unflagged(dossier: Dossier) -> Iterator[Finding]:
                     then=grounds.then.points, now=now.points,
                 ),
                 unit=unit, positions=(grant.position, cause.position),
-                arose_on=max(grant.on, cause.on), **cured(cancellations),
+                arose_on=max(grant.on, cause.on), **cure_fields(cancellations),
             )  # fmt: skip
 
 
@@ -214,7 +221,9 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
             for step, event in firsts.items()
             if not cure or (event.order < cure.order and event.act != cure.act)
         )
-        unknown = unrecorded(known_steps, dossier.with_errors.get(since.stream, ()), case.level)
+        unknown = unrecorded_step_codes(
+            known_steps, dossier.with_errors.get(since.stream, ()), case.level
+        )
         faults = contradictions(case._replace(unrecorded=unknown), dossier.rules)
         name = recorded_names(histories[unit])[case.level]
         return _finding(
@@ -348,9 +357,9 @@ def unequal_ties(dossier: Dossier) -> Iterator[Finding]:
             code="UNEQUAL_TIE", clause=clause_about("award.quota"), rule="R-25",
             says=phrase(
                 "Hội đồng quyết định thứ tự xét {award} giữa các đơn vị không ngang điểm: {units}",
-                award=award, units=joined("; ", units),
+                award=award, units=join_messages("; ", units),
             ),
-            positions=(recorded.position,), arose_on=recorded.on, **cured(later),
+            positions=(recorded.position,), arose_on=recorded.on, **cure_fields(later),
         )  # fmt: skip
 
 
@@ -386,7 +395,7 @@ def _finding(
         code=contradiction.code, clause=contradiction.clause, rule="R-26", says=says, unit=unit,
         positions=tuple(dict.fromkeys((since.position, *contradiction.positions))),
         only_unrecorded=not contradiction.serious,
-        arose_on=since.on, **cured([cure] if cure else []),
+        arose_on=since.on, **cure_fields([cure] if cure else []),
     )  # fmt: skip
 
 
@@ -403,5 +412,5 @@ def _over_quota_finding(
             quota=quota, award=award_named(dossier.rules.award_name(level)),
         ),
         rule="R-25", positions=(since.position,), arose_on=since.on,
-        **cured([cure] if cure else []),
+        **cure_fields([cure] if cure else []),
     )  # fmt: skip

@@ -24,7 +24,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import is_early
 from ledger.english.phrases import phrase
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import joined
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.values import Points
 from ledger.projections.criteria import line_of
 from ledger.projections.reprimand_account import LineCost, accounts
@@ -269,13 +269,13 @@ def _compare_with_card(
         ]
         says = phrase(
             "đã trừ {deducted} điểm, mức là {tariff} điểm ({charges})",
-            deducted=points_lost, tariff=in_all(due), charges=joined("; ", due_texts),
+            deducted=points_lost, tariff=in_all(due), charges=join_messages("; ", due_texts),
         )  # fmt: skip
         differences.append((max(review_end, *(charge.on for charge in due)), says))
     return ChargedCard(
         unit=unit, regulation=dossier.rules.id, charges=tuple(charges), proposed=in_all(charges),
         deducted=points_lost, to_apply=to_apply, limit=limit, room=room,
-        differs=joined("; ", (says for _, says in differences)) or None,
+        differs=join_messages("; ", (says for _, says in differences)) or None,
         since=min((day for day, _ in differences), default=None),
     )  # fmt: skip
 

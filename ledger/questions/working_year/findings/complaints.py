@@ -15,7 +15,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.working_year.dossier import Dossier
-from ledger.questions.working_year.findings.finding import Finding, cured
+from ledger.questions.working_year.findings.finding import Finding, cure_fields
 
 _ABOVE = {"DISTRICT": ("CITY", "PRIME_MINISTER"), "CITY": ("PRIME_MINISTER",)}
 _ABOVE["COMMUNE"] = _ABOVE["DISTRICT"]  # a commune grants its own awards in that role
@@ -58,5 +58,5 @@ def decided_below(reckoning: Reckoning, dossier: Dossier) -> Iterator[Finding]:
                 yield Finding(
                     code="COMPLAINT_DECIDED_BELOW", clause=None, rule="", says=says,
                     unit=event.facts.matter.unit, positions=(event.position,), arose_on=event.on,
-                    **cured(later for later in decisions[index:] if not fault(later.facts)),
+                    **cure_fields(later for later in decisions[index:] if not fault(later.facts)),
                 )  # fmt: skip

@@ -24,7 +24,7 @@ from ledger.questions.awarding.ground_conflicts import (
     out_of_order,
 )
 from ledger.questions.working_year.dossier import Dossier
-from ledger.questions.working_year.findings.finding import Cure, Finding, cured
+from ledger.questions.working_year.findings.finding import Cure, Finding, cure_fields
 
 
 def conflicting_grounds(reckoning: Reckoning, dossier: Dossier) -> Iterator[Finding]:
@@ -46,13 +46,13 @@ def conflicting_grounds(reckoning: Reckoning, dossier: Dossier) -> Iterator[Find
     for unit, inversion in _outside_clusters(reckoning, dossier.code, dossier.on):
         conflict = out_of_order(inversion)
         conflict = replace(conflict, says=phrase("{unit}: {says}", unit=unit, says=conflict.says))
-        yield finding(conflict, None, cured(filter(None, [inversion.ended_by])))
+        yield finding(conflict, None, cure_fields(filter(None, [inversion.ended_by])))
     for valid in dossier.streams.values():
         # Of two events that share several lines, one that is still open is told.
         for inversion in sorted(inversions(valid), key=lambda inversion: bool(inversion.ended_by)):
             units = {unit for r in (inversion.older, *inversion.later) for unit in units_of(r)}
             conflict = out_of_order(inversion)
-            cure = cured(filter(None, [inversion.ended_by]))
+            cure = cure_fields(filter(None, [inversion.ended_by]))
             yield from (finding(conflict, unit, cure) for unit in members if unit in units)
             if not units and cluster_of(valid[0]) in {None, dossier.cluster.code(1)}:
                 yield finding(conflict, None, cure)

@@ -17,7 +17,7 @@ from ledger.questions.working_year.duties.duty import NOT_KNOWN
 from ledger.questions.working_year.findings.finding import Finding
 
 
-def missed(all_duties: Iterable[Duty]) -> Iterator[Finding]:
+def findings_on_duties(all_duties: Iterable[Duty]) -> Iterator[Finding]:
     """Return what was done late, too early, on the boundary day, or not at all (R-06, R-28)."""
     for duty in all_duties:
         if duty.due is None or duty.state not in _MISSED:

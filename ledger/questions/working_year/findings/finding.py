@@ -49,7 +49,7 @@ class Cure(TypedDict, total=False):
     cured_by: tuple[int, ...]
 
 
-def cured(
+def cure_fields(
     cures: Iterable[AnyRecorded], day: Callable[[AnyRecorded], date] = lambda r: r.on
 ) -> Cure:
     """Return when and by which event a finding was cured: the first of these, if any."""

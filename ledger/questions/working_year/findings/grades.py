@@ -7,7 +7,7 @@ from ledger.aggregates.grade import GradeDecided
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.questions.working_year.dossier import Dossier
-from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
+from ledger.questions.working_year.findings.finding import Finding, clause_of, cure_fields
 
 
 def grades(dossier: Dossier) -> Iterator[Finding]:
@@ -27,7 +27,7 @@ def grades(dossier: Dossier) -> Iterator[Finding]:
             code="GRADE_AGAINST_RULES", clause=clause_of(recorded, dossier.rules), rule="",
             says=_against_rules(recorded.facts), unit=recorded.stream.split("/")[2],
             positions=(recorded.position, *recorded.facts.by_rules.positions),
-            arose_on=recorded.on, **cured(cures),
+            arose_on=recorded.on, **cure_fields(cures),
         )  # fmt: skip
 
 

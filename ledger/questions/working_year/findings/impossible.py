@@ -89,9 +89,8 @@ def _decide_again(state: State, step: AnyRecorded, rules: Regulation) -> Event |
         | {"rules": rules, "quorate": True}
     )
     arguments |= {"on": step.on, "seen": fields.get("before")}
-    arguments["role"] = fields.get(
-        "escalated_by_role", arguments.get("role")
-    )  # not the matter's role
+    # Not the matter's role.
+    arguments["role"] = fields.get("escalated_by_role", arguments.get("role"))
     if isinstance(state, Scorecard):
         state = state.knowing(fields.get("criterion", ""), fields.get("covers"))
         points = state.figure(fields.get("criterion", ""), Layer.AGREED)

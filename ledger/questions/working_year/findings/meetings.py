@@ -13,19 +13,19 @@ from ledger.aggregates.meeting import (
 )
 from ledger.english import english
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
 from ledger.questions.quotations import event_quoted, sentence_cased
 from ledger.questions.working_year.dossier import Dossier, Sitting
-from ledger.questions.working_year.findings.finding import Finding, cured
+from ledger.questions.working_year.findings.finding import Finding, cure_fields
 from ledger.rulebook.sessions import (
     CONTENTS,
     PARTICIPATION,
     VIET_PART,
+    missing_agenda_items,
     names_delegates,
     observer_clause,
-    untreated,
 )
 
 
@@ -50,7 +50,7 @@ def quorum(of: Dossier) -> Iterator[Finding]:
                 members=session.facts.members_count, part=numerator, whole=denominator,
             ),
             positions=(session.position,), arose_on=session.facts.held_on,
-            **cured(later, lambda r: r.facts.held_on),
+            **cure_fields(later, lambda r: r.facts.held_on),
         )  # fmt: skip
 
 
@@ -75,7 +75,7 @@ def against_concurrence(dossier: Dossier) -> Iterator[Finding]:
                 meeting=_name(sitting, session),
             ),
             positions=(last.position, session.position), arose_on=session.facts.held_on,
-            **cured(consents),
+            **cure_fields(consents),
         )  # fmt: skip
 
 
@@ -97,7 +97,7 @@ def stayed_away(dossier: Dossier) -> Iterator[Finding]:
                 code="ABSENT", clause=PARTICIPATION, rule="R-05", unit=unit,
                 says=phrase("{unit} vắng {meeting}", unit=unit, meeting=meeting),
                 positions=(session.position,), arose_on=session.facts.held_on,
-                **cured(r for r in excuses if r.facts.unit == unit),
+                **cure_fields(r for r in excuses if r.facts.unit == unit),
             )  # fmt: skip
 
 
@@ -118,7 +118,8 @@ def composition(dossier: Dossier) -> Iterator[Finding]:
                 wrong = f"{unit} sent the wrong delegates{lacking and f' (missing: {lacking})'}"
                 yield Finding(
                     code="WRONG_COMPOSITION", clause=recorded.facts.happens_under(), rule="R-05",
-                    says=joined(": ", [_name(sitting, session), both(delegates.words(), wrong)]),
+                    says=join_messages(": ",
+                    [_name(sitting, session), both(delegates.words(), wrong)]),
                     unit=unit, positions=(recorded.position,), arose_on=session.facts.held_on,
                 )  # fmt: skip
         clause = observer_clause(sitting.kind.value, dossier.rules)
@@ -140,14 +141,16 @@ def contents(dossier: Dossier) -> Iterator[Finding]:
         if kind not in CONTENTS:
             continue
         records = list(dossier.of(ContentRecorded, sitting.stream))
-        left = untreated(kind, [item for r in records for item in r.facts.items], dossier.rules)
+        left = missing_agenda_items(
+            kind, [item for r in records for item in r.facts.items], dossier.rules
+        )
         if not left:
             continue
         yield Finding(
             code="NOT_TREATED", clause=CONTENTS[kind], rule="R-06",
             says=phrase(
                 "{meeting} chưa ghi nhận nội dung: {items}", meeting=_name(sitting, session),
-                items=joined("; ", (phrase(VIET_ITEM[item]) for item in left)),
+                items=join_messages("; ", (phrase(VIET_ITEM[item]) for item in left)),
             ),
             positions=(session.position, *(r.position for r in records)),
             arose_on=session.facts.held_on,

@@ -19,7 +19,7 @@ from ledger.kernel.values import VIETNAM
 from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.scoring.reprimand_states import TURNS, ReprimandTold, reprimand_states
 from ledger.questions.working_year.dossier import Dossier
-from ledger.questions.working_year.findings.finding import Finding, cured
+from ledger.questions.working_year.findings.finding import Finding, cure_fields
 from ledger.rulebook.tariffs import for_reprimand
 
 _UNAPPLIED = frozenset({"UNAPPLIED", "APPLIED"})
@@ -63,7 +63,7 @@ def reprimands(dossier: Dossier) -> Iterator[Finding]:
     yield from twice.values()
 
 
-def resized(dossier: Dossier) -> Iterator[Finding]:
+def resized_applications(dossier: Dossier) -> Iterator[Finding]:
     """Applications that got another size when an earlier step was corrected. Never sealed.
 
     Only stored ledgers have them. Correcting the application ends the finding; it is cured once
@@ -104,7 +104,7 @@ def resized(dossier: Dossier) -> Iterator[Finding]:
                 ),
                 unit=unit, positions=(event.position,),
                 arose_on=min(copy.recorded_at.astimezone(VIETNAM).date(), dossier.on),
-                **cured(cures),
+                **cure_fields(cures),
             )  # fmt: skip
 
 
@@ -128,7 +128,7 @@ def _twice(paper: ReprimandTold, events: dict[int, AnyRecorded]) -> Iterator[Fin
             ),
             unit=paper.unit, positions=(repeat.earlier, repeat.position),
             arose_on=_day(events, repeat.position),
-            **cured([events[repeat.given_back]] if repeat.given_back else []),
+            **cure_fields([events[repeat.given_back]] if repeat.given_back else []),
         )  # fmt: skip
 
 
@@ -168,7 +168,7 @@ def _unapplied_findings(paper: ReprimandTold, events: dict[int, AnyRecorded]) ->
         says=says, detail=doubt,
         unit=paper.unit, positions=(paper.forwarded, *([since.position] if since else ())),
         arose_on=since.on if since else paper.sent_on or _day(events, paper.forwarded),
-        **cured([application] if application and not since else []),
+        **cure_fields([application] if application and not since else []),
     )  # fmt: skip
 
 
@@ -185,7 +185,7 @@ def _withdrawal_findings(paper: ReprimandTold, events: dict[int, AnyRecorded]) -
             document=paper.document.printed, unit=paper.unit, turn=_turn(paper),
         ),
         unit=paper.unit, positions=(paper.forwarded, withdrawal), arose_on=arose,
-        **cured([answer] if answer else []),
+        **cure_fields([answer] if answer else []),
     )  # fmt: skip
 
 

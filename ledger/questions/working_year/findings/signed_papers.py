@@ -12,11 +12,11 @@ from ledger.aggregates.unit import Unit
 from ledger.english import english
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
-from ledger.questions.inspecting.signatures import CitedPdf, cited_pdfs, mistyped
+from ledger.questions.inspecting.signatures import CitedPdf, cited_pdfs, describe_mismatch
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding
 
@@ -34,7 +34,7 @@ def of_signed_papers(
     )
     pdfs = cited_pdfs(ledger, dossiers[0].code, cut, streams)
     key = of_signed_papers, dossiers[0].code
-    faulty = ledger.kept.cached(
+    faulty = ledger.kept.cached_result(
         key, lambda: [(c, *f) for c in pdfs for f in _faults(c)], source=pdfs
     )
     for dossier in dossiers if faulty else ():
@@ -74,5 +74,5 @@ def _faults(pdf: CitedPdf) -> Iterator[tuple[str, str]]:
             "{document}: {fault} (xét theo chứng thư sổ có hôm nay)", document=title, fault=fault
         )
         yield f"PAPER_{verdict}", says
-    if differences := mistyped(pdf.document, head.number, head.day):
-        yield "PAPER_MISTYPED", joined(": ", [title, differences])
+    if differences := describe_mismatch(pdf.document, head.number, head.day):
+        yield "PAPER_MISTYPED", join_messages(": ", [title, differences])

@@ -49,7 +49,7 @@ from ledger.aggregates.season import RegulationAdopted
 from ledger.aggregates.unit import UnitDissolved
 from ledger.aggregates.year import DocumentAdopted
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import ONE_DAY, VIETNAM
@@ -67,11 +67,11 @@ from ledger.questions.working_year.findings.awards import (
     over_quota,
     steps_left_out,
     unequal_ties,
-    unflagged,
+    unflagged_grants,
 )
 from ledger.questions.working_year.findings.charges import off_tariff
-from ledger.questions.working_year.findings.duties import missed
-from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
+from ledger.questions.working_year.findings.duties import findings_on_duties
+from ledger.questions.working_year.findings.finding import Finding, clause_of, cure_fields
 from ledger.questions.working_year.findings.grades import grades
 from ledger.questions.working_year.findings.meetings import (
     absences,
@@ -81,7 +81,7 @@ from ledger.questions.working_year.findings.meetings import (
     quorum,
     without_session,
 )
-from ledger.questions.working_year.findings.reprimands import reprimands, resized
+from ledger.questions.working_year.findings.reprimands import reprimands, resized_applications
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
@@ -103,7 +103,12 @@ def findings(dossier: Dossier, known_duties: Sequence[Duty] | None = None) -> tu
         *shared_marked(dossier, by_their_days(dossier, findings_to_seal(dossier, known_duties))),
         *never_sealed,
         *as_of_its_day(
-            dossier, [*unflagged(dossier), *corrected_notices(dossier), *resized(dossier)]
+            dossier,
+            [
+                *unflagged_grants(dossier),
+                *corrected_notices(dossier),
+                *resized_applications(dossier),
+            ],
         ),
     )
     return tuple(
@@ -120,7 +125,11 @@ def findings_to_seal(
     """Return the findings of a cluster's year on the dossier's day, by the day they arose."""
     all_duties = duties(dossier) if known_duties is None else known_duties
     return as_of_its_day(
-        dossier, [*missed(all_duties), *(finding for part in PARTS for finding in part(dossier))]
+        dossier,
+        [
+            *findings_on_duties(all_duties),
+            *(finding for part in PARTS for finding in part(dossier)),
+        ],
     )
 
 
@@ -157,7 +166,9 @@ def miscounts(dossier: Dossier) -> Iterator[Finding]:
         unit, subject = None, phrase("Phiên họp ngày {day}", day=on)
         if Award.owns(event.stream):
             unit = Award.part(event.stream, "unit")
-            subject = joined(", ", [unit, award_named(event.facts.said.award(event.facts.level))])
+            subject = join_messages(
+                ", ", [unit, award_named(event.facts.said.award(event.facts.level))]
+            )
         elif Dispute.owns(event.stream):
             unit, code = event.facts.matter.raised_by, event.stream.split("/")[2]
             subject = both(
@@ -169,9 +180,9 @@ def miscounts(dossier: Dossier) -> Iterator[Finding]:
             if other.subject == event.subject and other.order > event.order
         )
         yield Finding(
-            **fault._replace(says=joined(": ", [subject, fault.says]))._asdict(), unit=unit,
+            **fault._replace(says=join_messages(": ", [subject, fault.says]))._asdict(), unit=unit,
             arose_on=on, rule="R-05" if dossier.rules.is_shipped else "",
-            **cured(other for other in later if other.position in counts.keys() - faulty),
+            **cure_fields(other for other in later if other.position in counts.keys() - faulty),
         )  # fmt: skip
 
 
@@ -228,7 +239,7 @@ def without_deputy(dossier: Dossier) -> Iterator[Finding]:
                 count=len(alone), unit=unit.unit,
             ),
             unit=unit.unit, positions=tuple(r.position for r in alone),
-            arose_on=min(r.on for r in alone), **cured(joined_by),
+            arose_on=min(r.on for r in alone), **cure_fields(joined_by),
         )  # fmt: skip
 
 
@@ -262,7 +273,7 @@ def moved_after_notice(dossier: Dossier) -> Iterator[Finding]:
             code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13",
             says=phrase("Điểm của {unit} thay đổi sau khi đã thông báo kết quả", unit=unit.unit),
             unit=unit.unit, positions=tuple(event.position for event in after),
-            arose_on=after[0].on, **cured([*anew, *agreements]),
+            arose_on=after[0].on, **cure_fields([*anew, *agreements]),
         )  # fmt: skip
 
 
@@ -286,7 +297,7 @@ def corrected_notices(dossier: Dossier) -> Iterator[Finding]:
                 ),
                 positions=(*(r.position for r in changes), notice.position),
                 arose_on=min(changes[0].recorded_at.astimezone(VIETNAM).date(), dossier.on),
-                **cured(r for r in anew if r.stands_at > changes[-1].position),
+                **cure_fields(r for r in anew if r.stands_at > changes[-1].position),
             )  # fmt: skip
             break
 
@@ -300,7 +311,7 @@ def missing_cards(dossier: Dossier) -> Iterator[Finding]:
             code="NO_SELF_SCORE", clause=dossier.self_score_clause, rule="R-11",
             says=phrase("{unit} không gửi điểm tự chấm", unit=unit),
             unit=unit, positions=(recorded.position,), arose_on=recorded.on,
-            **cured(r for r in scores if r.order > recorded.order),
+            **cure_fields(r for r in scores if r.order > recorded.order),
         )  # fmt: skip
 
 
@@ -323,7 +334,7 @@ def not_agreed(dossier: Dossier) -> Iterator[Finding]:
                 "Hội nghị tổng kết họp ngày {day} khi điểm của {unit} chưa được thống nhất",
                 day=day, unit=unit,
             ),
-            unit=unit, positions=(session.position,), arose_on=day, **cured(agreements),
+            unit=unit, positions=(session.position,), arose_on=day, **cure_fields(agreements),
         )  # fmt: skip
 
 
@@ -385,7 +396,7 @@ def _not_escalated(
                 code=code, day=day,
             ),
             unit=start.facts.matter.raised_by, positions=(start.position, session.position),
-            arose_on=day, **cured(ends),
+            arose_on=day, **cure_fields(ends),
         )  # fmt: skip
 
 
@@ -408,7 +419,7 @@ def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding
                 code=code,
             ),
             unit=decision.facts.matter.raised_by, positions=(decision.position,),
-            arose_on=decision.on, **cured(notices),
+            arose_on=decision.on, **cure_fields(notices),
         )  # fmt: skip
 
 
@@ -451,7 +462,8 @@ def _flawed_decisions(
                 clause=council_clause or (quorum_clause if "NO_QUORUM" in defects else None),
                 says=phrase(
                     "Quyết định của Hội đồng về ý kiến khác nhau {code}: {flaws}",
-                    code=code, flaws=joined("; ", (flaw_words(flaw, ballot) for flaw in defects)),
+                    code=code,
+                    flaws=join_messages("; ", (flaw_words(flaw, ballot) for flaw in defects)),
                 ),
                 unit=recorded.facts.matter.raised_by, positions=(recorded.position,),
                 arose_on=recorded.on, is_absence={*defects} <= {"NO_BALLOT", "NO_MEETING"},
@@ -480,7 +492,7 @@ def ended_members(dossier: Dossier) -> Iterator[Finding]:
                 unit=unit, day=dissolution.facts.to_day,
             ),
             unit=unit, positions=(dissolution.position,), arose_on=after,
-            **cured(
+            **cure_fields(
                 event for event in dossier.of(MemberLeft, "cluster")
                 if event.facts.unit == unit and event.facts.to_day >= after
             ),
@@ -521,7 +533,7 @@ def without_cluster(dossier: Dossier) -> Iterator[Finding]:
                 unit=unit, day=after, cluster=dossier.cluster.names.last,
             ),
             unit=unit, positions=(dissolution.position,), arose_on=after,
-            **cured(admissions, lambda event: event.facts.from_day),
+            **cure_fields(admissions, lambda event: event.facts.from_day),
         )  # fmt: skip
 
 
@@ -558,7 +570,8 @@ def long_terms(dossier: Dossier) -> Iterator[Finding]:
                 unit=unit, role=phrase(VIET_LEADS[role]), first=term.from_day, last=term.to_day,
                 years=both(f"{years:02d}", str(years)), limit=last,
             ),
-            unit=unit, positions=(assignment.position,), arose_on=assignment.on, **cured(endings),
+            unit=unit, positions=(assignment.position,), arose_on=assignment.on,
+            **cure_fields(endings),
         )  # fmt: skip
 
 
@@ -594,7 +607,7 @@ def days_of_another_year(dossier: Dossier) -> Iterator[Finding]:
                 "đến hết ngày {last}; {counted}",
                 day=last_day, first=dossier.starts_on, last=dossier.ends_on, counted=remark,
             ),
-            positions=(recorded.position,), arose_on=recorded.on, **cured(adoptions[count:]),
+            positions=(recorded.position,), arose_on=recorded.on, **cure_fields(adoptions[count:]),
         )  # fmt: skip
 
 
