@@ -47,13 +47,14 @@ rules: setup ## test the decisions and rules, without a database
 test: setup ## run the tests that need no database, and the main uses on a real PostgreSQL
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 2 --dist worksteal -m "$(QUICK)"
 
-check: setup ## check format, lint, types, direction of imports, dead code and generated docs
+check: setup ## check format, lint, types, direction of imports, dead code, vague names and generated docs
 	.venv/bin/ruff format --check .
 	.venv/bin/ruff check .
 	.venv/bin/mypy $(CODE)
 	.venv/bin/lint-imports
 	$(PYTHON) scripts/api_reads.py
 	$(PYTHON) scripts/dead_code.py
+	$(PYTHON) scripts/plain_names.py
 	$(PYTHON) -m ledger.docs --check
 
 # Many of these wait for a timeout. A file stays with one worker, which sets up its fixtures once.

@@ -20,7 +20,7 @@ OF_A_READER = {
     "below", "chosen", "column", "issued", "reading", "row", "rows", "state", "states", "streams",
 }  # fmt: skip
 """Other things have these names too, so they count only on a ledger or a reckoning."""
-READER = re.compile(r"(ledger|twin|read|(ledger_of|reckoning|rehearsing)\(.*\))$")
+READER = re.compile(r"(ledger|twin|read|reckoning|(ledger_of|reckoning|rehearsing)\(.*\))$")
 
 
 def reads(tree: ast.AST) -> Iterator[ast.Attribute | ast.alias]:

@@ -199,7 +199,7 @@ def rival_claim(seeder: DemoSeeder) -> None:
 
 
 @ago(1)
-def unsettled(seeder: DemoSeeder) -> None:
+def leave_a_disagreement_unsettled(seeder: DemoSeeder) -> None:
     """Agree the two disputed cards but for their lines, so that the council can decide those."""
     seeder.put(
         "cluster.agree-scores",

@@ -72,7 +72,7 @@ def own_unit(seeder: DemoSeeder) -> None:
 
 
 @ago(13)
-def backdated(seeder: DemoSeeder) -> None:
+def backdate_a_change(seeder: DemoSeeder) -> None:
     """Raise a unit over a threshold after the results were announced, with an earlier day."""
     day = seeder.on - timedelta(3)
     report = paper(f"Báo cáo bổ sung mẫu số 27/BC ngày {viet_day(day)}")

@@ -148,7 +148,7 @@ def activity(seeder: DemoSeeder) -> None:
 
 
 @on("2024-05-22")
-def urged(seeder: DemoSeeder) -> None:
+def urge_late_units(seeder: DemoSeeder) -> None:
     """Urge G, by the Head's helper section, to take part (A.II.2.4.b)."""
     seeder.put("year.urge", OF_CLUSTER, HEAD, duty="ATTENDANCE", units=(G,))
 

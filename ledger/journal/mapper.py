@@ -174,7 +174,7 @@ class _Kind(NamedTuple):
     """The details of an event class that are needed to serialise its events."""
 
     envelope: type[AnyRecorded]
-    dumped: Callable[..., dict[str, Any]]
+    dump: Callable[..., dict[str, Any]]
     """The serializer of pydantic; calling it directly is faster than `model_dump`."""
     topic: str
     erasable: tuple[str, ...]

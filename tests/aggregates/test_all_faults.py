@@ -563,7 +563,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
 ALONE = {
     "nothing can be wrong with it": """
         Accounts.link Award.end_nomination Inquiries.volunteer Scorecard.flag_recomputation Scorecard.recompute
-        Scorecard.following
+        Scorecard.group_adjustment
     """,
     "one rule at most": """
         Accounts.unlink CalendarFeed.issue CalendarFeed.revoke Cluster.end_delegation
@@ -578,7 +578,8 @@ ALONE = {
         Complaint.hold_dialogue
         Complaint.send Complaint.withdraw Conduct.advance_prosecution Conduct.complete_remediation
         Conduct.conclude_inspection Conduct.end_prosecution Council.end_standing_body
-        CriteriaSet.carried CriteriaSet.report Body.end_binding Dispute.escalate Dispute.freeze
+        CriteriaSet.carry_over_exemptions
+        CriteriaSet.report Body.end_binding Dispute.escalate Dispute.freeze
         Dispute.notify_decision Dispute.reopen Dispute.reserve Dispute.settle Dispute.state_position
         Dispute.withdraw
         Matters.conclude Meeting.concur Meeting.treat Meeting.withhold PartyOrganisation.end_coverage
@@ -589,7 +590,7 @@ ALONE = {
     "each rule is asked only where the one before it is kept": """
         Body.bind ClusterYear.introduce ClusterYear.remind
         Council.keep_ledger_from Council.name_standing_body Meeting.arrange Scorecard.score Season.adopt
-        Scorecard.reconciled
+        Scorecard.with_group_figures
     """,
     "the same decision as a unit's": "Body.dissolve Body.divide Body.inherit",
 }

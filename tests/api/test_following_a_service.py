@@ -30,14 +30,14 @@ LONG_WAITS_NEVER_END = """
 import os, time
 from api.routes import events
 
-async def reported(*given, moved=events._moved):
+async def reported(*given, moved=events._wait_for_new_head):
     *others, until = given
     if until > time.monotonic() + 1:
         os.write(2, b"a reader waits\\n")
         until += 3600
     return await moved(*others, until)
 
-events._moved = reported
+events._wait_for_new_head = reported
 """
 """Makes the service report each long wait, and keeps a timeout from freeing its slot."""
 

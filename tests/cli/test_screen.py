@@ -87,7 +87,7 @@ def test_many_faults_of_one_check_hide_none_of_another(terminal, capsys):
     faults = [Discrepancy("leaf", f"sự kiện {n}", "đã đổi") for n in range(50)]
     signed = f"sổ đã bị lùi\nso\n30\n\n— so {'A' * 92}\n"
     result = VerificationResult(50, [*faults, Discrepancy("fork", "điểm kiểm", signed)])
-    screen.say_lines(verifying._lines(Request(conninfo="", apps=()), result, whole=False))
+    screen.say_lines(verifying._lines(Request(conninfo="", apps=()), result, show_all=False))
     printed = capsys.readouterr().out
     assert printed.startswith(f"· fork: điểm kiểm: {signed}")
     assert printed.count("· leaf: ") == 2

@@ -11,6 +11,7 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandDocument
 from ledger.aggregates.scorecard import Addressee, LineNote, SelfScored
+from ledger.aggregates.scorecard.review import ChangeOrigin
 from ledger.kernel.events import Chronicle
 from tests.pages.stage import (
     COUNCIL,
@@ -113,7 +114,7 @@ class Story(Stage):
                 Decimal("24.40"),
                 seen=Decimal("244.00"),
                 reason="Gõ nhầm dấu phẩy",
-                conflict="OWN_UNIT",
+                origin=ChangeOrigin(conflict="OWN_UNIT"),
                 documents=(paper(139, date(2024, 12, 4)),),
             )
         )
@@ -144,7 +145,7 @@ class Story(Stage):
                 reason=HOSTILE,
                 explanation=given,
                 with_deputy=True,
-                conflict="OWN_UNIT",
+                origin=ChangeOrigin(conflict="OWN_UNIT"),
                 documents=(paper(140, date(2024, 12, 4), "Kết quả kiểm tra"),),
             )
         )

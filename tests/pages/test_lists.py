@@ -43,7 +43,9 @@ def finding(code: str, cured_on: date | None = None) -> DutyFinding:
 def test_every_finding_that_is_not_about_a_duty_has_a_kind_and_a_title():
     source = "".join(p.read_text("utf-8") for p in Path(findings.__file__).parent.glob("*.py"))
     codes = {*re.findall(r'code="(\w+)"', source), *re.findall(r'yield "(PAPER_\w+)"', source)}
-    counts = re.findall(r'CountFault\(f"{of}(\w+)"', Path(council_size.__file__).read_text("utf-8"))
+    counts = re.findall(
+        r'CountFault\(\s*f"{prefix}(\w+)"', Path(council_size.__file__).read_text("utf-8")
+    )
     codes |= {of + fault for of in ("BALLOT", "COUNCIL") for fault in counts}
     codes |= {*get_args(ConflictCode)}
     assert {*codes, *get_args(ContradictionCode), *(f"PAPER_{v}" for v in FAULTY)} == set(TITLES)
