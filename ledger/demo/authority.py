@@ -1,6 +1,7 @@
-"""Demo: an invented authority (nơi cấp chứng thư) that signs PDFs; tests and the bench use it too.
+"""Demo: an invented certificate authority (nơi cấp chứng thư) for signing PDFs.
 
-Its keys are random and never saved, so nobody can sign under its root once the process has ended.
+Tests and the benchmark use it too. Its keys are random and never saved, so nobody can sign
+under its root once the process has ended.
 """
 
 from concurrent.futures import ThreadPoolExecutor
@@ -49,7 +50,10 @@ def new_key_holder(
     issues: bool = False,
     until: datetime = _ENDS,
 ) -> KeyHolder:
-    """Return a new holder; without `certifier`, a root. `issues`: it may certify others."""
+    """Create a key and a certificate signed by `certifier`, or else a self-signed root.
+
+    With `issues`, it may certify others; a root always may.
+    """
     key = rsa.generate_private_key(65_537, 2_048)
     issues = issues or certifier is None
     subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])

@@ -1,7 +1,8 @@
 """Demo: the award procedure (trình tự khen thưởng), from the guidance to publication.
 
-The first cluster has more flags than its quota, one file is late, and one unit is proposed against
-its ballot. The award register shows each of these, but none prevents an award.
+The first cluster is proposed for more flags (top awards) than its quota, one dossier is late,
+and one unit is proposed although it lost the vote. The award register shows each of these,
+but none prevents an award.
 """
 
 from collections.abc import Iterator

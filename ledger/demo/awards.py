@@ -1,7 +1,7 @@
-"""Demo: meetings, the council's figures and awards of the five clusters (khen thưởng).
+"""Demo: meetings, the council's changes of points, and awards (khen thưởng) of five clusters.
 
-Two clusters of schools stop after the preparatory meeting, so the council has not verified their
-figures.
+A "flag" is an emulation flag, the top award; a "merit" is a certificate, the next one. The
+council does not verify the points of two clusters of schools, so they get no awards.
 """
 
 from decimal import Decimal
@@ -20,6 +20,7 @@ from ledger.kernel.values import DocumentRef
 VERIFIED = CLUSTERS[:3]
 """The clusters whose figures the council has verified when the year ends."""
 FLAG, MERIT = Decimal(900), Decimal(850)
+"""The totals that a unit must exceed to be nominated for each award."""
 
 
 @on("2024-12-20")
@@ -117,7 +118,7 @@ def council_moves_a_figure_after_the_award(seeder: DemoSeeder) -> None:
 
 
 def nominations_of(cluster: DemoCluster) -> dict[str, str]:
-    """Return a cluster's nominations: two flags, three merits, and the three late units."""
+    """Return a cluster's nominations by unit: two flags, three merits, and flags for `LATE`."""
     levels: dict[str, str] = {unit: "CITY_FLAG" for unit in LATE if cluster is CLUSTERS[0]}
     ranking = sorted(cluster.members, key=lambda m: (-m.points, m.code))
     flags = [m for m in ranking if m.points > FLAG and m.rating == "EXCELLENT"][:2]
@@ -144,7 +145,7 @@ def _determine(
     document: DocumentRef,
     seen_points: str | None = None,
 ) -> None:
-    """Let the council change a line by so many points."""
+    """Record a council decision that changes a criterion's points by `delta`."""
     member = next(m for m in CLUSTERS[0].members if m.code == unit)
     before = Decimal(seen_points) if seen_points else self_scored(CLUSTERS[0], member)[criterion]
     seeder.put(

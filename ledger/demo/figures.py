@@ -33,7 +33,7 @@ def stable_random(many: int, *names: str) -> int:
 
 
 def self_scored(cluster: DemoCluster, member: Member, keep: Collection[str] = ()) -> Lines:
-    """Return a unit's lines for its total; those in `keep` have full points."""
+    """Return points by criterion that add up to a unit's total; those in `keep` lose none."""
     lines = {
         leaf.code: NOTHING if leaf.type in {"bonus", "penalty"} else Decimal(leaf.max)
         for leaf in cluster.leaves

@@ -1,4 +1,4 @@
-"""Demo: what the offices typed for their papers, with invented names of those who sign."""
+"""Demo: each office's letterhead settings for generated documents, with invented signers."""
 
 from ledger.demo.persons import DISTRICT, SECRETARY, lead
 from ledger.demo.places import ALL, COUNCIL
@@ -12,7 +12,7 @@ _SIGNERS = (
 
 
 def type_letterheads(ledger: Ledger) -> None:
-    """Type the letterheads of the clusters and bodies; done again, it changes nothing."""
+    """Save the letterheads of the clusters, the council and the district; idempotent."""
     for cluster, signer in zip(ALL, _SIGNERS, strict=True):
         kind = "Cụm" if cluster.kind == "CUM" else "Khối"
         name = cluster.name.partition(", các")[0]

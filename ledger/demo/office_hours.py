@@ -1,4 +1,4 @@
-"""Demo: the times at which its story records the acts (giờ hành chính)."""
+"""Demo: invent recording times within office hours (giờ hành chính) for the demo's commands."""
 
 from datetime import date, datetime, time, timedelta
 
@@ -10,7 +10,7 @@ RECORDED_LATE = {
     date(2024, 9, 10): date(2024, 10, 15),
     date(2025, 1, 20): date(2025, 2, 10),
 }
-"""Days whose acts are recorded late, and when: always before the story's next day."""
+"""From effective date to a later recording date, which precedes the demo's next dated step."""
 
 _MORNING, _LUNCH, _WORK, _EACH = 210 * 60, 120 * 60, 420 * 60, 4 * 60
 """Seconds: from 8:00 to 11:30, the break, a whole day's work, and one act."""

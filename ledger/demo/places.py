@@ -44,7 +44,7 @@ class DemoCriterion(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class DemoCluster:
-    """An invented cluster; `table` is its file of criteria, `kind` the kind of its units."""
+    """An invented cluster; `table` names its file of criteria, and `units` is its units' kind."""
 
     code: str
     kind: str

@@ -13,9 +13,9 @@ from ledger.demo.places import CLUSTERS, SEASON, DemoCluster, Member
 from ledger.demo.steps import DemoSeeder, on, paper
 
 LOWERED = 3
-"""One unit in so many has a line that its Head scores lower than the unit did."""
+"""About one unit in three has a criterion that its Head scores lower than the unit did."""
 ADJUSTED = 4
-"""One unit in so many has a line that is adjusted because of evidence."""
+"""About one unit in four has a criterion that is adjusted because of evidence."""
 
 
 @on("2024-12-09")

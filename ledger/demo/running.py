@@ -1,7 +1,8 @@
-"""Demo: the running season (năm đang diễn ra), from its opening to the self-scores.
+"""Demo: the season still in progress (năm đang diễn ra), from its opening to the self-scores.
 
-A step is a function under `@ago(days)`; none may lie before the first or after the last one. The
-rest is in `ledger.demo.running_end`.
+Each step is a function under `@ago(days)`, dated that many days before the demo is loaded.
+No step may precede `opening` or follow `running_end.session`. The later steps are in
+`ledger.demo.running_end`.
 """
 
 from collections.abc import Sequence
@@ -55,7 +56,7 @@ def _a_year_on(cluster: DemoCluster) -> DemoCluster:
 
 ALL_NOW = tuple(_a_year_on(cluster) for cluster in (*CLUSTERS, STORY))
 AHEAD, OFFICES, *SCHOOLS, DISPUTING = ALL_NOW
-"""The first has nominated, the second is reviewed, the schools are sending, the last disagrees."""
+"""The clusters by progress: nominated, reviewed, still sending self-scores, and in dispute."""
 
 
 def only(cluster: DemoCluster, *units: str) -> DemoCluster:

@@ -1,4 +1,7 @@
-"""Demo: the days and the regulation (quy chế) of the running season, from the day of loading."""
+"""Demo: the dates and regulation (quy chế) of the running season, relative to the load date.
+
+The regulation is a bundled example, rewritten with the demo's names and deadlines.
+"""
 
 import re
 import tomllib

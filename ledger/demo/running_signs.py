@@ -1,6 +1,8 @@
-"""Demo: what an inspector can find in the running season (dấu hiệu), all among the offices.
+"""Demo: irregularities (dấu hiệu) planted in the offices' cluster for an inspector to find.
 
-The file that two of them cite under two names comes with the self-scores, in `running`.
+They are a reprimand deducted unevenly, a head raising its own unit on altered minutes, and a
+backdated raise. One more, a file that two offices cite under different titles, comes with the
+self-scores in `running.py`.
 """
 
 from datetime import timedelta
@@ -56,7 +58,9 @@ def deductions(seeder: DemoSeeder) -> None:
             document=_NUMBER, criterion="P.1", points=-_PRICE, seen=0, with_deputy=True,
         )  # fmt: skip
     reason = "Chậm báo cáo chương trình công tác"
-    _move(seeder, CHARGED_TWICE, "I.1", -_PRICE, reason, _reprimand(seeder), other_matter=True)
+    _adjust_points(
+        seeder, CHARGED_TWICE, "I.1", -_PRICE, reason, _reprimand(seeder), other_matter=True
+    )
 
 
 @ago(17)
@@ -67,8 +71,10 @@ def own_unit(seeder: DemoSeeder) -> None:
     minutes = with_signed_file(
         seeder, minutes, HEAD, OFFICES.name, says.format(3, 1), says.format(8, 6)
     )
-    _move(seeder, OFFICES.head, "I.6", 8, "Đã mở thêm hai lớp hướng dẫn nghiệp vụ", minutes)
-    _move(seeder, OFFICES.head, "I.3", 6, "Tính lại kết quả chỉ tiêu chuyên môn", minutes)
+    _adjust_points(
+        seeder, OFFICES.head, "I.6", 8, "Đã mở thêm hai lớp hướng dẫn nghiệp vụ", minutes
+    )
+    _adjust_points(seeder, OFFICES.head, "I.3", 6, "Tính lại kết quả chỉ tiêu chuyên môn", minutes)
 
 
 @ago(13)
@@ -76,12 +82,12 @@ def backdate_a_change(seeder: DemoSeeder) -> None:
     """Raise a unit over a threshold after the results were announced, with an earlier day."""
     day = seeder.on - timedelta(3)
     report = paper(f"Báo cáo bổ sung mẫu số 27/BC ngày {viet_day(day)}")
-    _move(
+    _adjust_points(
         seeder, RAISED_LATE, "I.3", 6, "Bổ sung minh chứng về chỉ tiêu chuyên môn", report, on=day
     )
 
 
-def _move(
+def _adjust_points(
     seeder: DemoSeeder,
     unit: str,
     line: str,

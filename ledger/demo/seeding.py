@@ -1,16 +1,14 @@
-"""Demo: fill an empty ledger (nạp dữ liệu mẫu) with all its acts.
+"""Demo: fill an empty ledger with the demo data (nạp dữ liệu mẫu), one season after the other.
 
-The finished season comes first, then the running one. Both are recorded at the times of their
-story, as long as that contradicts nothing that was signed.
+Events get backdated recording times ("the story's times"). Otherwise the demo could not show
+what was known on a day, and nearly everything would count as recorded late. But a ledger in
+which anybody can choose the time proves nothing. So only the database owner can give times,
+only this module does, and only in an empty ledger whose signed log has no entries yet. A time
+parameter of `ledger.advance` would be open to the service's role too. No cosignature is
+backdated: the log proves only that the events existed on the day of loading.
 
-Otherwise the demo could not show what was known on a day, and nearly everything would count as
-recorded late. But a ledger in which anybody can choose the time proves nothing. So only the
-database owner can give times, only this module does, and only in an empty ledger whose log has no
-entries yet. A time parameter of `ledger.advance` would be open to the service's role too. No
-cosignature is backdated: the log proves only that the events existed on the day of loading.
-
-The running season counts its days from the day of loading, so it ages: some weeks later its duties
-are overdue. The season 2024 stays open, because programs for earlier releases record into it.
+The running season counts its days from the day of loading, so some weeks later its duties are
+overdue. The season 2024 stays open, because programs for earlier releases record into it.
 """
 
 from collections.abc import Callable
@@ -81,7 +79,8 @@ def seed_state(ledger: Ledger) -> SeedState:
     last = journal.history(story_end.AWARD_OF_B)
     if not any((r.command or "").startswith(LAST) for r in last):
         return "BEGUN"
-    goes_on = _loaded_on(ledger) or _at_story_times(ledger)  # that of an earlier release ends here
+    # A demo loaded by an earlier release has no running season, and is complete at this point.
+    goes_on = _loaded_on(ledger) or _at_story_times(ledger)
     return "BEGUN" if goes_on and not running_end.is_told(ledger) else "TOLD"
 
 
@@ -140,7 +139,7 @@ def seed(
 
 
 def share_loaded(ledger: Ledger, day: date) -> float:
-    """Return which share of the demo's days lies before one."""
+    """Return the fraction of the demo's days that precede `day`, as a measure of progress."""
     days = _days(_loaded_on(ledger) or ledger.latest_day())
     return sum(demo_day < day for demo_day in days) / len(days)
 
@@ -160,7 +159,7 @@ def _loaded_on(ledger: Ledger) -> date | None:
 
 
 def _is_unsigned(ledger: Ledger) -> bool:
-    """Return whether the log has taken nothing yet; of one on another machine that is unknown."""
+    """Return whether the signed log is known to be empty; False for one on another machine."""
     log = ledger.log
     return log is None or not (
         log.policy_text() is None or log.integrated_size() or log.published()

@@ -29,7 +29,10 @@ def with_signed_file(
     says: str,
     altered_text: str = "",
 ) -> DocumentRef:
-    """Return a paper with a file that is signed today; `altered_text` then covers its text."""
+    """Store a signed PDF with the text `says`, and return `paper` with a reference to that file.
+
+    `altered_text` is painted over the page after signing, to simulate tampering.
+    """
     warnings.filterwarnings("ignore", "DSA is deprecated")  # pyHanko imports it
     from ledger.demo import authority  # noqa: PLC0415 — a service that only serves needs no pyHanko
 

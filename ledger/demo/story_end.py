@@ -1,4 +1,4 @@
-"""Demo: the end of the story: the disagreement, the conference, the awards."""
+"""Demo: the end of the seven wards' year (`story.py`): the dispute, the conference, the awards."""
 
 from decimal import Decimal
 

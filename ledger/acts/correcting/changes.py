@@ -79,7 +79,7 @@ def without_files[T](value: T) -> T:
 
 
 def _describe_amount(facts: BaseModel) -> str:
-    """Return the points that a step takes or gives back for a reprimand; empty for other steps."""
+    """Describe in Vietnamese the points deducted or restored for a reprimand; else return ""."""
     if isinstance(facts, ReprimandReversed):
         return f"trả lại {viet_whole(facts.after - facts.before)}"
     if not isinstance(facts, ReprimandApplied) or facts.size is None or facts.size < 0:
@@ -124,7 +124,7 @@ def _field_changes(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[st
 
 
 def _pair_by_code(before: Any, after: Any) -> list[tuple[Any, Any]]:  # noqa: ANN401 — any field
-    """Return the reprimands of two batches in pairs; nothing for other records."""
+    """Pair the old and new reprimands of a batch by code; empty for any other field."""
     if not (
         type(before) is type(after) is tuple and isinstance((*before, *after)[0], ReprimandDocument)
     ):
@@ -134,6 +134,7 @@ def _pair_by_code(before: Any, after: Any) -> list[tuple[Any, Any]]:  # noqa: AN
 
 
 def _row_changes(old: Any, new: Any, label: str) -> Iterator[str]:  # noqa: ANN401 — a record or None
+    """Yield Vietnamese phrases for how a nested record differs; either side may be None."""
     if isinstance(old or new, DocumentRef):
         yield from _document_changes(old, new)
     elif type(old) is not type(new):

@@ -1,4 +1,9 @@
-"""Find the events that hold copies of an erasable text, so that an erasure covers them too."""
+"""Find the events that hold copies of an erasable text, so that an erasure covers them too.
+
+Free text, such as a reason, can be erased by law. One text can be in several events: a
+command writes it to several streams, a correction replays the event, or a later command
+repeats it (an exemption is carried into new criteria, a conduct case to another unit).
+"""
 
 from collections.abc import Iterator, Sequence
 from functools import cache
@@ -14,8 +19,8 @@ from ledger.questions.inspecting.corrected import copies_from
 
 
 def with_copies(ledger: Ledger, positions: Sequence[int]) -> list[AnyRecorded]:
-    """Return some events, those that share a copied text with them, and so on."""
-    steps = [
+    """Return the events at `positions` and, transitively, all that hold copies of their texts."""
+    version_sets = [
         {event.position, *event.corrects.replaced}
         for event in copies_from(ledger, 1)
         if event.corrects
@@ -25,9 +30,11 @@ def with_copies(ledger: Ledger, positions: Sequence[int]) -> list[AnyRecorded]:
     while new:
         events |= {event.position: event for event in new}
         pairs = [*_with_related_events(ledger, new)]
-        for step in steps:
+        for event_versions in version_sets:
             pairs += (
-                (event, ledger.journal.chosen([*step])) for event in new if event.position in step
+                (event, ledger.journal.chosen([*event_versions]))
+                for event in new
+                if event.position in event_versions
             )
         copies = {
             other.position: other
@@ -40,9 +47,11 @@ def with_copies(ledger: Ledger, positions: Sequence[int]) -> list[AnyRecorded]:
 
 
 def missed_copies(ledger: Ledger, going: Sequence[int] = ()) -> Iterator[str]:
-    """Yield in Vietnamese the events that may have a text which was erased without its copies.
+    """Yield Vietnamese warnings about events that may still hold a copy of an erased text.
 
-    That text is gone, so only a reader can tell. `going` are about to be erased.
+    This concerns erasure orders that did not cover copies. The erased text cannot be compared
+    any more, so a person must read the events. Those at `going` are about to be erased, and
+    are left out.
     """
     registers = ledger.journal.below(ErasureRegister.stream_prefix())
     orders = (event.facts for history in registers.values() for event in history)
@@ -62,7 +71,7 @@ def missed_copies(ledger: Ledger, going: Sequence[int] = ()) -> Iterator[str]:
 def _with_related_events(
     ledger: Ledger, events: Sequence[AnyRecorded]
 ) -> Iterator[tuple[AnyRecorded, list[AnyRecorded]]]:
-    """Yield each event with those of its act, and with those in which other acts repeat it."""
+    """Yield each event with the events that may share its text: its entry's, and repetitions."""
     journal = ledger.journal
     acts = {
         act: journal.with_its_act(event)
@@ -93,7 +102,10 @@ def _with_related_events(
 
 
 def _entry_key(event: AnyRecorded) -> object:
-    """Return a key that separates the entries of one transaction: by self-score or replayed act."""
+    """Return a key that splits a transaction into its separately typed entries.
+
+    Each self-score is an entry, and so is each earlier command that a correction replayed.
+    """
     if type(event.facts) is SelfScoreSubmitted:
         return event.stream
     return (
@@ -116,6 +128,7 @@ def _repetition_key(event: AnyRecorded) -> object:
 
 
 def _texts(recorded: AnyRecorded) -> set[object]:
+    """Return the values of an event's erasable fields."""
     values = (getattr(recorded.facts, name) for name in recorded.facts.erasable)
     return {
         text

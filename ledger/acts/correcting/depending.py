@@ -8,11 +8,11 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, standing, viet_str
 
 
 def depending(desk: Desk, target: AnyRecorded, fallout: Falling | None = None) -> tuple[str, ...]:
-    """Describe in Vietnamese, by stream, the events that stay but depend on a voided one.
+    """Describe in Vietnamese, by stream, the events that stay valid but depend on a voided one.
 
-    `fallout` is all that is voided; by default only `target` is. If a council decision set such
-    points, the decision is listed too. A later change of the same criterion is left out: the notice
-    of its remainder says what to do.
+    `fallout` is everything that is voided; by default only `target` is. If a dependent event was
+    recorded by a council decision on a dispute, that decision is listed too. A later change of
+    the same criterion is left out, because a separate notice says what to do about it.
     """
     if isinstance((fallout.meant[0] if fallout else target).facts, EnteredInError):
         return ()

@@ -17,9 +17,9 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
 
 ERASED = "_erased:"
-"""Before a field's name in the saves of a shared form: an erasure emptied that field then."""
+"""The prefix of a field name in `desk.saves` which records that an erasure emptied the field."""
 
-_MARK = """
+_MARK_ERASED_FIELDS = """
     insert into desk.saves (form, n, field, typed, page, person)
     select distinct s.form, (select max(n) + 1 from desk.saves where form = s.form),
            %s::text || s.field, '{}'::text[], '', ''
@@ -31,7 +31,7 @@ _MARK = """
                        or s.field ~ '(^|[.])person$' and one = held.person)
         on conflict do nothing
 """
-_UNTITLE = """
+_CLEAR_MEMBER_TITLES = """
     with cleared as (
         select id, jsonb_agg(
                    case when field ->> 0 like '%%.title' and btrim(field ->> 1) = held.title
@@ -47,7 +47,7 @@ _UNTITLE = """
     update desk.forms set typed = cleared.typed, version = version + 1 from cleared
      where forms.id = cleared.id and forms.typed <> cleared.typed
 """
-_NAMING = """
+_COUNT_AFFECTED = """
     select 'letterhead', office, '', count(*) from desk.letterheads
      where desk.cleared(settings, %(name)s) <> settings group by office
     union all
@@ -73,7 +73,7 @@ _NAMING = """
     select 'table', '', '', count(*) from desk.office_files
     order by 1, 2, 3
 """
-_SAYS = {
+_EFFECT_MESSAGES = {
     "letterhead": "thể thức văn bản của {office}: ô có tên này bị để trống",
     "paper": "{n} văn bản đã lập của {office}: ô có tên này bị để trống",
     "field": "bản nháp «{act}» của {office}: {n} ô nêu người này bị để trống",
@@ -97,29 +97,31 @@ def mail_addresses(ledger: Ledger, person: str) -> list[str]:
 
 
 def names_in(ledger: Ledger, text: str, name: str) -> bool:
-    """Return whether a text has a whole name, in any case and with or without its marks."""
+    """Return whether a text contains a whole name, ignoring case and diacritics."""
     [(has_name,)] = ledger.rows("select desk.names_in(%s, %s)", (text, name))
     return bool(has_name)
 
 
 def marking_fields(council: str, person: str) -> Write:
-    """Return the statement that marks the fields of shared forms which an erasure is to empty.
+    """Return the SQL that marks the fields of shared forms which an erasure is about to empty.
 
-    By the marks, a sheet that is still open in a browser does not save the name again.
+    The marks stop a form that is still open in a browser from saving the name again.
     """
-    return _MARK, (ERASED, council, person)
+    return _MARK_ERASED_FIELDS, (ERASED, council, person)
 
 
 def clearing_titles(council: str, person: str) -> Write:
     """Return the statement that empties a member's title on forms; it runs before the erasure."""
-    return _UNTITLE, (council, person)
+    return _CLEAR_MEMBER_TITLES, (council, person)
 
 
 def erasure_effects(ledger: Ledger, person: str, name: str) -> Iterator[str]:
-    """Yield in Vietnamese what erasing a person's name changes at the desk, without the name."""
-    rows = ledger.rows(_NAMING, {"person": person, "name": name})
+    """Yield in Vietnamese how erasing a name changes the `desk` tables, without quoting it."""
+    rows = ledger.rows(_COUNT_AFFECTED, {"person": person, "name": name})
     offices = names_now(ledger)
     for kind, office, act, count in rows:
         if count:
             says = TABLE[act].says if act in TABLE else act
-            yield _SAYS[kind].format(n=count, office=offices.get(office, office), act=says)
+            yield _EFFECT_MESSAGES[kind].format(
+                n=count, office=offices.get(office, office), act=says
+            )

@@ -22,7 +22,7 @@ from ledger.questions.inspecting.withheld_files import files_cited
 
 APPROVES = (COUNCIL, STANDING_BODY, INSPECTOR)
 """The roles in which a second person may approve an order."""
-_CORRECTING_DRAFTS = """
+_DELETE_CORRECTION_DRAFTS = """
     delete from desk.forms where recorded is null and exists (
         select from jsonb_array_elements(typed) field, ledger.events erased
           join ledger.events of_act using (recorded_at)
@@ -59,7 +59,7 @@ def order_erasure(
     desk.faults.once(map(str, positions), field="positions")
     ledger, on = desk.ledger, desk.mandate.on
     streams = sorted({r.stream for r in with_copies(ledger, positions)})
-    # An act may be copying them, so look again.
+    # A concurrent command may be copying the texts, so search again after reading the versions.
     read_versions = versions(ledger.journal.histories(streams))
     copies = [r for r in with_copies(ledger, positions) if r.position not in positions]
     own_copies = [r.position for r in copies if scope_of(ledger, r, on).council in {None, council}]
@@ -82,7 +82,7 @@ def order_erasure(
         ),
     )
     receipt = desk.record(
-        [order], relies_on=read_versions, beside=[(_CORRECTING_DRAFTS, ([*positions],))]
+        [order], relies_on=read_versions, beside=[(_DELETE_CORRECTION_DRAFTS, ([*positions],))]
     )
     notices = (
         [f"xóa cả ở sự kiện số {', '.join(map(str, own_copies))}, vì có cùng lời đó"]
@@ -121,7 +121,7 @@ def _check_positions(
 
 
 def _must_approve(desk: Desk, approver: Actor) -> None:
-    """Refuse an approver who does not hold the role that day."""
+    """Add a validation error unless the approver holds a role of `APPROVES` on that day."""
     says, on = "Phê duyệt việc xóa theo luật", desk.mandate.on
     try:
         require(desk.ledger, says, None, APPROVES, approver, on, desk.scope)

@@ -1,4 +1,14 @@
-"""The act that declares a fact entered in error (ghi nhầm): void from the start, still visible."""
+"""The command that voids an event by declaring it entered in error (ghi nhầm).
+
+Nothing is deleted: an `EnteredInError` event (a "declaration") makes its target count as if
+it had never happened, though it stays visible. Voiding a declaration restores its target.
+Events that needed the target "fall" with it, that is, are voided too; `falling.py` finds
+them (the "fallout"). This module checks that the author may void each one, and that the
+remaining history is consistent.
+
+A scorecard is "locked" once its points are agreed. From then on only the council and its
+standing body (secretariat), the roles `ABOVE_THE_LOCK`, may void its events.
+"""
 
 from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import replace
@@ -123,7 +133,10 @@ def declare_error(
 
 
 def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -> Receipt:
-    """Check each event, then record all declarations with the lines and flags that follow."""
+    """Check and record all declarations, with the recomputations and award flags they cause.
+
+    `alone` means that only the named event is voided, without its dependents.
+    """
     target, *others = to_void = fallout.declared
     _must_be_declarable(desk, target)
     authors, read_versions = (
@@ -143,7 +156,8 @@ def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -
         )
         for index, (stream, in_stream) in enumerate(positions.items())
     ]
-    if len(positions[target.stream]) > 1:  # only the first has no cause
+    # Split off the target's own declaration, so that it can be the cause of all the others.
+    if len(positions[target.stream]) > 1:
         first, *rest = positions[target.stream]
         rest_act = Act(
             Chronicle, target.stream, _declaring(rest, reason), caused_by=0, by=acts[0].by
@@ -173,10 +187,10 @@ def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -
 def _require_restorable(
     desk: Desk, fallout: Falling, positions: Mapping[str, Sequence[int]]
 ) -> dict[str, int]:
-    """Return the versions that a restoring relies on.
+    """Check that the events to restore fit today's history; return the stream versions read.
 
-    Refused: had the events counted all along, one of them or a later step would now be refused or
-    say something else.
+    Replays them, and the related events recorded since, as if they had never been void. Adds a
+    validation error for each event that would then be refused or have different data.
     """
     if not fallout.restored:
         return {}
@@ -227,7 +241,7 @@ def _versions_read(fallout: Falling) -> dict[str, int]:
 
 
 def _must_be_declarable(desk: Desk, target: AnyRecorded) -> None:
-    """Refuse what the ledger recorded by itself, and what is final."""
+    """Raise Refused if an event is computed or final, or NotAllowed if not the author's to void."""
     if isinstance(target.facts, LineRecomputed | RecomputationFlagged):
         raise Refused(
             f"sự kiện số {target.position} do phần mềm tính từ "
@@ -263,10 +277,14 @@ def _must_be_declarable(desk: Desk, target: AnyRecorded) -> None:
 
 
 def _authors(desk: Desk, fallout: Falling, others: Sequence[AnyRecorded]) -> dict[str, Actor]:
-    """Return by stream in which role the author declares the other events errors.
+    """Return, by stream, the actor and role under which the dependent events are voided.
 
-    Roles are taken back as administrator, as a list of units gives them. NotAllowed: the author may
-    not declare one. Refused: a decision would fall, or what is restored cannot stand.
+    Role grants are voided in the author's administrator role, the role in which an uploaded
+    list of units grants them.
+
+    Raises:
+        NotAllowed: The author may not void one of the events.
+        Refused: A dependent decision would be voided, or an event cannot be restored.
     """
     ledger, actor, on = desk.ledger, desk.mandate.by, desk.mandate.on
     entry_of = entry_keys(fallout.events.values())
@@ -313,7 +331,10 @@ def _voided_author(fallout: Falling, recorded: AnyRecorded) -> object:
 
 
 def _fell_with_own(ledger: Ledger, actor: Actor, fallout: Falling) -> set[int]:
-    """Return the declarations that voided other events only along with the author's own."""
+    """Return the positions of declarations that the author may undo without a rights check.
+
+    They voided other events only as a consequence of voiding the author's own event.
+    """
     first = min(fallout.meant, key=lambda event: event.position)
     if first.causation or not (own_event := taken_away(ledger, first)):
         return set()
@@ -336,7 +357,7 @@ def _describe_event(recorded: AnyRecorded) -> str:
 
 
 class _Cases(NamedTuple):
-    """The events that records of shared cases missed, and their versions."""
+    """Commands that bring the copies of shared conduct cases up to date, and the versions read."""
 
     acts: list[Act[Chronicle]]
     relies_on: dict[str, int]
@@ -345,7 +366,10 @@ class _Cases(NamedTuple):
 def _with_shared_cases(
     desk: Desk, fallout: Falling, positions: dict[str, list[int]], reason: str | None
 ) -> _Cases:
-    """Add to `positions` the copies of the meant events on other units' records."""
+    """Extend `positions` with the copies of the targeted conduct events on other units' records.
+
+    Returns the commands that give a restored record the events that it missed while void.
+    """
     cases = _Cases([], {})
     handled_cases: set[tuple[str, str]] = set()
     for target in (r for r in fallout.meant if Conduct.owns(r.stream)):
@@ -418,9 +442,9 @@ def _declaring(
 
 
 def in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]:
-    """Return the versions of all clusters, if the acts are on any.
+    """Check that no unit would be in two clusters on one day after `acts`; raise Refused if so.
 
-    Refused: after them, a unit would belong to two clusters on one day.
+    Returns the versions of all cluster streams, or nothing if `acts` touch no cluster.
     """
     if not (acts := [command for command in acts if Cluster.owns(command.stream)]):
         return {}
@@ -449,7 +473,7 @@ def in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]
 def _require_not_adopted(
     desk: Desk, code: str, declaration: Act[Chronicle], positions: Container[str]
 ) -> dict[str, int]:
-    """Return the versions of all seasons. Refused: one would be left under a void regulation."""
+    """Raise Refused if a season would be left under a void regulation; return season versions."""
     stream, seasons = declaration.stream, desk.states_below(Season, Season.stream_prefix())
     history = (
         *desk.ledger.journal.histories([stream])[stream],
@@ -466,9 +490,10 @@ def _require_not_adopted(
 
 
 def _require_no_agreement(desk: Desk, target: AnyRecorded) -> dict[str, int]:
-    """Return the versions of the season's cards. NotAllowed: one was agreed at the meeting.
+    """Check that a meeting may be voided, and return the versions of the season's scorecards.
 
-    A cluster may not change what its own lock is based on.
+    Raises NotAllowed if a scorecard was agreed at the meeting, since a cluster may not undo the
+    basis of its own lock. The council and its standing body are exempt.
     """
     if desk.mandate.by.role in ABOVE_THE_LOCK:
         return {}
@@ -497,10 +522,10 @@ def agreed_at(ledger: Ledger, meeting: str) -> tuple[list[str], dict[str, int]]:
 def _require_no_effects_left(
     desk: Desk, target: AnyRecorded, positions: Mapping[str, Sequence[int]]
 ) -> dict[str, int]:
-    """Return the versions of what a decision on a disagreement can have changed.
+    """Check that a council decision on a dispute has no valid effects; return the versions read.
 
-    Refused while one of its parts still applies. That must be declared an error first; otherwise
-    it would depend on a void decision.
+    Raises Refused while an event that carried out the decision is valid. That event must be
+    voided first, or it would depend on a void decision.
     """
     if not isinstance(target.facts, CouncilDecisionIssued):
         return {}
@@ -529,11 +554,11 @@ def _require_no_effects_left(
 
 
 def below_the_lock(desk: Desk, target: AnyRecorded) -> dict[str, int]:
-    """Return the version of the card, on which the act relies.
+    """Check that the author may still void a scorecard's event; return the scorecard's version.
 
-    NotAllowed, except for the council and its standing body: the card is locked, or the event is a
-    self-score whose review has begun. From then on, only the review changes the unit's figures
-    (R-11).
+    Raises NotAllowed if the scorecard is locked, or the event is a self-score whose review has
+    begun: from then on, only the review changes the unit's points (R-11). The council and its
+    standing body are exempt.
     """
     if desk.mandate.by.role in ABOVE_THE_LOCK:
         return {}

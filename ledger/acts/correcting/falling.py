@@ -1,11 +1,13 @@
-"""Find what must be voided with a mistake (mất theo): the events that needed it to be recorded.
+"""Find the events that must be voided with a mistaken one (mất theo), because they needed it.
 
-Such events "fall" with the mistake. For example, voiding a unit's registration voids its scorecard.
+Such events "fall" with it: voiding a unit's registration voids its scorecard. An event
+"gives" keys, such as its position or a code that it registers. A later event either "needs"
+a key, and falls with its giver, or only "leans" on it (mentions it), and stays valid.
 
-This extends the causes of a scenario (`ledger.questions.supposing.causes`) with the steps that must
-come first and with the registers. An event that only used a figure of the mistake stays, and so
-does one that names a mistaken unit among others. So does what somebody did in a role that was a
-mistake, and what is final.
+This extends the dependencies of what-if scenarios (`ledger.questions.supposing.causes`) with
+required earlier steps and with registrations. An event stays if it only used points that the
+mistake set, names a mistaken unit among others, was recorded in a role that was granted by
+mistake, or is in a stream whose events are final.
 """
 
 from collections import defaultdict
@@ -63,8 +65,8 @@ name_codes(
 )
 
 DERIVED = tuple(kind for kind in TOPICS.values() if kind.nature == "DERIVED")
-"""What the ledger records by itself. Lines are computed again and flags stay; only an overruling
-falls, with the last event of its act."""
+"""The event types that the ledger records by itself. They do not fall: points are recomputed and
+flags stay. Only an overruling falls, when the last valid event of its command does."""
 
 
 class Falling(NamedTuple):
@@ -74,24 +76,26 @@ class Falling(NamedTuple):
     """
 
     meant: tuple[AnyRecorded, ...]
-    """The event that was named, or all that its act recorded."""
+    """The targets: the event that the author named, or all events of its command."""
     along: Mapping[int, ExclusionCause]
+    """The dependent events that are voided too, by position, each with its cause."""
     staying: Mapping[int, ExclusionCause]
-    """The events that stay, though they went by something that falls or name it."""
+    """The events that stay valid, although they used or mention a voided one."""
     restored: tuple[AnyRecorded, ...]
-    """The events that count again, if declarations of error are meant."""
+    """The events that become valid again, if the targets are themselves error declarations."""
     events: Mapping[int, AnyRecorded]
 
     @property
     def declared(self) -> list[AnyRecorded]:
-        """Return the events that are declared errors, the meant ones first."""
+        """Return all events to void, the targets first."""
         return [*self.meant, *(self.events[position] for position in sorted(self.along))]
 
 
 def usual_along(target: AnyRecorded) -> Along:
-    """Return what is voided with an event unless the author chooses: what depends on it.
+    """Return the default scope for voiding an event, which is normally "DEPENDENT".
 
-    A voiding or a late document is undone as a whole, so that all that it voided counts again.
+    An error declaration or a late document is undone with its whole command ("ACT"), so that
+    everything it voided becomes valid again.
     """
     is_late = target.inserted_at and not target.corrects
     return "ACT" if is_late or isinstance(target.facts, EnteredInError) else "DEPENDENT"
@@ -136,7 +140,7 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     )
     void = void_before & void_after
     live_events = [event for event in ordinary_events if event.position not in void]
-    # What was recorded before a restoring did not go on from it.
+    # When a declaration is undone, only events recorded after it can depend on it.
     since = position if isinstance(target.facts, EnteredInError) else 0
     fallen, leaning = _find_dependents(
         live_events, void_after - void_before, _membership_test(events, void_before), since
@@ -152,7 +156,8 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     )
     streams = {event.stream for event in live_events if event.position in out}
     affected_histories = {
-        stream: [event for event in histories[stream] if _counts(event, void)] for stream in streams
+        stream: [event for event in histories[stream] if _is_valid_fact(event, void)]
+        for stream in streams
     }
     staying = {**leaning, **resting(affected_histories, out, live_events)}
     return Falling(
@@ -190,12 +195,16 @@ def _overrulings_left(
     return orphans
 
 
-def _counts(recorded: AnyRecorded, void: Collection[int]) -> bool:
+def _is_valid_fact(recorded: AnyRecorded, void: Collection[int]) -> bool:
+    """Return whether an event is valid, and is not itself an error declaration."""
     return recorded.position not in void and not isinstance(recorded.facts, EnteredInError)
 
 
 def obstacles(fallout: Falling) -> dict[int, ExclusionCause]:
-    """Return the events that cannot count again: recorded anew, or resting on a void one."""
+    """Return the events that cannot be restored, by position, each with the reason.
+
+    Such an event needs one that is void, or its subject has been recorded again since.
+    """
     if not (to_restore := {event.position: event for event in fallout.restored}):
         return {}
     events = [
@@ -285,8 +294,9 @@ def _find_dependents(
 ) -> tuple[dict[int, ExclusionCause], dict[int, ExclusionCause]]:
     """Return the events after `since` that need a `void` one, and those that only mention one.
 
-    An entry of a register may have been made again after what needs it, so the events are read
-    until no further one is found. An event needs an admission only if its unit `was_member` then.
+    A code may have been registered again after an event that needs it, so the search repeats
+    until it finds nothing new. An event needs a unit's admission to a cluster only if the unit
+    `was_member` at that event's position.
     """
     entries = _entries(events, void)
     events = sorted(events, key=attrgetter("order"))
@@ -319,15 +329,17 @@ def _find_dependents(
 def _first_void_need(
     prerequisites: Iterator[Need], givers: Mapping[Key, int], out: Collection[int]
 ) -> ExclusionCause | None:
+    """Return the cause for the first prerequisite whose giving event is in `out`, or None."""
     missing = ((givers[key], reason) for key, reason in prerequisites if givers.get(key) in out)
     return next((ExclusionCause(giver, reason.format(giver)) for giver, reason in missing), None)
 
 
 def _entries(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, list[int]]:
-    """Return the events that register each code, and that make a unit a member or head in a season.
+    """Map each registration key to the positions of the events that establish it.
 
+    The keys stand for a registered code, and for a unit's being a member or head in a season.
     If a unit is admitted again, an admission that had ended before the season no longer counts.
-    A `newcomer` joins after the last season, and may still be named in that season's late acts.
+    A `newcomer` joins after the last season, but that season's late events may still name it.
     """
     seasons = {r.stream: r.facts for r in events if isinstance(r.facts, SeasonOpened)}
     entries: dict[Key, list[int]] = defaultdict(list)
@@ -378,7 +390,7 @@ def _membership_test(events: Sequence[AnyRecorded], void: Collection[int]) -> _M
 
 
 def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:
-    """Yield what an event could not have been recorded without."""
+    """Yield an event's prerequisites, each as a key and a Vietnamese template for the reason."""
     facts = recorded.facts
     if facts.nature == "DEED":
         return
@@ -398,7 +410,7 @@ def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:
 
 
 def _leanings(recorded: AnyRecorded, lost_entries: Mapping[Key, int]) -> Iterator[Need]:
-    """Yield what an event names without needing it."""
+    """Yield the keys that an event mentions without needing them, in the form of `_needs`."""
     yield from leanings(recorded)
     yield from rested_on(recorded, is_needed=False, in_scenarios=False)
     for position in positions_named(recorded.facts):
@@ -425,7 +437,7 @@ def _heads_addressed(recorded: AnyRecorded) -> Sequence[str]:
 
 
 def codes_named(recorded: AnyRecorded) -> set[tuple[str, str]]:
-    """Return the codes in an event's facts, each with its series; that of units is `code`."""
+    """Return the (series, code) pairs in an event's data; see `_series`."""
     texts = (field for field in values_in(recorded.facts) if isinstance(field[2], str))
     return {(series, code) for model, name, code in texts if (series := _series(model, name))}
 
@@ -438,7 +450,11 @@ def _codes_of_stream(stream: str) -> list[tuple[str, str]]:
 
 @cache
 def _series(model: type[BaseModel], name: str) -> str:
-    """Return the series of the codes that a field has, by its mark or its name; empty if none."""
+    """Return the series (namespace) of the codes in a model's field; "" if it holds no codes.
+
+    The field's annotation says which, or else its name. Units, bodies, councils and clusters
+    share the series "code".
+    """
     kind = mark.kinds[0] if (mark := names_something(model.model_fields[name])) else name
     is_a_key = any(state.stream_key == (kind,) for state in STREAMS.values())
     return "code" if kind in CODED else kind if is_a_key else ""

@@ -1,15 +1,16 @@
-"""A correction in place (sửa sai): the right act is decided where the wrong one stood (ADR 51).
+"""Correct a wrong entry (sửa sai) by running the right command at its position (ADR 51).
 
-Each later step that it may bear on is then decided again. From the first event that changes, the
-rest of a stream is declared an error and recorded anew, so that whoever folds the stream in its
-stored order gets the right state. All this is one transaction.
+An "entry" is the events that one command recorded; a "step" is one event. Each later event
+that the correction may affect is replayed. From its first changed event on, a stream is
+voided and recorded again, in one transaction, so a fold in stored order gives the right state.
 
-The running total beside a changed criterion is the ledger's own figure, and may change. The points
-before a head's own deduction may not, or the deduction would have another size. On a locked
-scorecard, document and points are corrected one at a time, so that the represented body sees both.
+A replay may change the running total beside a criterion, which the ledger derives, but not
+the points before a head's own deduction, which would change its size. On a locked (agreed)
+scorecard, the cited document and the points are corrected one at a time, so that the
+organisation for which they were entered sees both changes.
 
-Two corrections are incomplete: a list of party ratings is corrected without the organisations that
-it founded, and an upload of units cannot be filled in again, because its file is not kept.
+Two limits: a list of party ratings is corrected without the organisations that it founded,
+and the form for an upload of units cannot be filled in again, because its file is not kept.
 """
 
 from collections import defaultdict
@@ -129,10 +130,10 @@ _COMPUTED = (LineRecomputed, RecomputationFlagged)
 
 
 def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyRecorded]:
-    """Return the valid events that a correction of an event replaces.
+    """Return the valid events that a correction of the event at `position` replaces.
 
-    That is its `whole` entry, or the event and what cannot be recorded without it. Refused: it is
-    void, was replaced, or was typed by nobody.
+    That is its `whole` entry, or else the event and those that cannot be recorded without it.
+    Raises Refused if the event is void, was replaced, or was derived by the ledger.
     """
     journal, target = ledger.journal, ledger.journal.at(position, "corrects")
     if position not in {other.position for other in standing(journal.history(target.stream))}:
@@ -182,7 +183,7 @@ def _purpose(event: AnyRecorded) -> object:
 
 
 def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
-    """Return whether a step is an adjustment whose figure no table, minutes or formula gave."""
+    """Return whether `step` is a lone adjustment, not from a table, minutes or a formula."""
     if not isinstance(facts := step.facts, CriterionAdjusted) or facts.by_meeting or facts.computed:
         return False
     if keeps_stated(facts):
@@ -191,7 +192,7 @@ def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
 
 
 def typed_with(ledger: Ledger, step: AnyRecorded) -> list[AnyRecorded]:
-    """Return what was typed in the entry that first recorded a step."""
+    """Return the non-derived events of the entry that first recorded `step`."""
     first = _first_entry(ledger, step)
     act = (r for r in entered_with(first, ledger.journal.with_its_act(first)) if not r.makes_room)
     return [r for r in act if r.facts.nature != "DERIVED" and acts_that_record([r])]
@@ -244,7 +245,7 @@ def agreements_moved(ledger: Ledger, events: Steps) -> list[str]:
 
 
 def doubts_of_correction(ledger: Ledger, events: Steps) -> list[str]:
-    """Return what the author should accept before a rehearsed correction is recorded."""
+    """Return the warnings to confirm before a correction, given the events of its dry run."""
     positions: list[int] = []
     for event in events:
         has_text = any(getattr(event.facts, name) for name in event.facts.erasable)
@@ -271,10 +272,12 @@ def _first_entry(ledger: Ledger, step: AnyRecorded) -> AnyRecorded:
 def correct(
     desk: Desk, action: Action, corrects: Corrects, decide: Callable[[Desk], Receipt]
 ) -> Receipt:
-    """Record an act in the place of a wrong entry, and what followed as it is decided now.
+    """Record a command in place of a wrong entry, and replay the later events that it affects.
 
-    NotAllowed: another body typed the entry, or its card is locked. Refused: the act or a later
-    step would be refused there, or would change what others recorded or decided.
+    Raises:
+        NotAllowed: Another organisation typed the entry, or its scorecard is locked.
+        Refused: The command or a later event would be refused in the corrected history, or the
+            correction would change a decision or another organisation's entry.
     """
     ledger, actor = desk.ledger, desk.mandate.by
     present, past = Past(ledger), Past(ledger)
@@ -351,7 +354,7 @@ def correct(
 
 
 def _must_keep_the_order(ledger: Ledger, past: Past) -> None:
-    """Refuse a correction after which an older event overrules a later one, unless it did so."""
+    """Raise Refused if the correction newly lets an earlier-dated event override a later one."""
     for stream, history in ledger.journal.histories([*past.rewritten]).items():
         existing = {inversion.older.stands_at for inversion in inversions(standing(history))}
         for inversion in inversions(past.rewritten[stream]):
@@ -364,7 +367,7 @@ def _must_keep_the_order(ledger: Ledger, past: Past) -> None:
 
 
 def _by_meeting(wrong: Steps, *, whole: bool) -> bool | None:
-    """Return whether an entry's figures stay a meeting's; None if the corrected table is to say."""
+    """Return whether the corrected points count as set by a meeting; None lets the table decide."""
     payloads = [r.facts for r in wrong if r.author.role is not Role.MEMBER]
     marking = [event for event in payloads if hasattr(event, "by_meeting")]
     marks = [event.by_meeting for event in marking if event.by_meeting or not event.settles]
@@ -415,7 +418,12 @@ def _date_back_the_role(past: Past, entry: AnyRecorded) -> None:
 
 
 class Rewriting:
-    """The past as it is rewritten step by step. An event keeps its old position until the end."""
+    """Builds the corrected history in memory, collecting events to `void` and `new` ones.
+
+    Call `pair` once, `take` for each event from the wrong one on, `recompute` after each
+    command, and finally `acts`. A replacement keeps the old event's position until `acts`.
+    `present` reads the stored history, and `past` the history being rewritten.
+    """
 
     def __init__(
         self,
@@ -429,11 +437,13 @@ class Rewriting:
         self._desk, self._present, self._past = desk, present, past
         self._keep_size, self._keep_stated = keep_size, keep_stated
         self.notices: list[str] = []
-        """The later steps that get another size."""
+        """Messages for the author, such as that a later change of points now has another size."""
         self._unused = count(LAST_POSITION // 2)
+        """Temporary positions for added events, far above any stored position."""
         self._coming: dict[int, list[AnyRecorded]] = defaultdict(list)
-        """The right events, by the position of the step at which they are put."""
+        """The corrected events, by the position of the stored event at which they are inserted."""
         self.near: set[str] = set()
+        """The streams and codes affected so far. Later events that name one are replayed."""
         self._comparing: set[str] = set()
         """The criteria sets of rewritten cards that score units against each other."""
         self._unchanged: set[int] = set()
@@ -441,7 +451,7 @@ class Rewriting:
         self._mended: list[tuple[AnyRecorded, AnyRecorded]] = []
         """Each wrong event that changes or goes, with the right one."""
         self._rejudged: set[int] = set()
-        """The positions of grants that get the verdict of another day, and so other flags."""
+        """The positions of award decisions whose verdict, and so review flags, are redone."""
         self._is_locked = False
         self.void: list[AnyRecorded] = []
         self.new: list[AnyRecorded] = []
@@ -505,6 +515,7 @@ class Rewriting:
             _must_be_unused(self._desk.ledger, old, wrong)
 
     def _is_unreviewed(self, decision: AnyRecorded) -> bool:
+        """Return whether an event is an award decision with no review closed after it."""
         return type(facts := decision.facts) is AwardDecided and not any(
             type(event.facts) is AwardReviewClosed
             and event.facts.level == facts.level
@@ -513,7 +524,7 @@ class Rewriting:
         )
 
     def take(self, step: AnyRecorded, *, is_wrong: bool) -> None:
-        """Go through one step: drop it, keep it, or record it anew."""
+        """Process the next stored event: void it, keep it, or replace it with its replay."""
         self._past.go_to(step)
         if is_wrong and step.position not in self._unchanged:
             self._drop(step)
@@ -556,7 +567,7 @@ class Rewriting:
         )
 
     def recompute(self) -> None:
-        """Add the lines that the last act now moves on cards that are scored against the leader."""
+        """Recompute the criteria that compare units, after the command just replayed."""
         cause, self._last = self._last, None
         if cause is None:
             return
@@ -574,7 +585,7 @@ class Rewriting:
             )
 
     def flag_new_grants(self) -> None:
-        """Flag an award that the right entry grants or judges anew, if it is to be reviewed."""
+        """Flag for review each award that the correction grants or rejudges, if it needs one."""
         desk, today = self._desk, self._desk.mandate
         for grant in [r for r in self.new if isinstance(r.facts, AwardDecided)]:
             award = Award.folded(grant.stream, self._past.history(grant.stream))
@@ -603,7 +614,10 @@ class Rewriting:
                 self.new.append(grant.model_copy(update=envelope | unset))
 
     def acts(self, reason: str | None) -> list[Act[Any]]:
-        """Return the declarations, then the new events. The first declaration causes the others."""
+        """Return the commands that record the result: error declarations, then new events.
+
+        The first declaration is the cause of the other declarations.
+        """
         desk, acts = self._desk, list[Act[Any]]()
         for stream in filter(Scorecard.owns, self._past.rewritten):
             if (card := Scorecard.folded(stream, self._past.rewritten[stream])).groups:
@@ -623,6 +637,7 @@ class Rewriting:
             )
         offsets = {event.position: n for n, event in enumerate(self.new, len(acts))}
 
+        # Real positions are known only on recording, when `first` is that of the first event.
         def deciding(facts: Event) -> Callable[[Chronicle], Callable[[int], Event]]:
             return lambda _: (
                 lambda first: renumber(facts, {p: first + n for p, n in offsets.items()})
@@ -647,7 +662,7 @@ class Rewriting:
         return acts
 
     def _is_carried(self, old: AnyRecorded) -> bool:
-        """Return whether a void step lives on in a new event."""
+        """Return whether a voided event has a replacement among the new events."""
         return any(r.position == old.position for r in self.new)
 
     def _again(self, step: AnyRecorded) -> Event | None:
@@ -743,12 +758,13 @@ class Rewriting:
             yield from (line for line in lines_due(desk, criteria) if only in {"", line[0].stream})
 
     def _goes_along(self, step: AnyRecorded) -> bool:
-        """Return whether a step must be recorded anew only because another's position changes."""
+        """Return whether an unchanged event must be recorded again because another one moves."""
         if step.facts.nature in {"DERIVED", "DEED"} or STREAMS[kind_of(step.stream)].final:
             return False
         if any(_is_read_after(step, old) for old in (*self.void, *self.new)):
             return True
         void = {r.position: 0 for r in self.void}
+        # Renumbering changes the data only if it refers to a voided position.
         return step.causation in void or bool(renumber(step.facts, void) != step.facts)
 
     def _drop(self, step: AnyRecorded) -> None:
@@ -760,17 +776,19 @@ class Rewriting:
         self.new.append(new)
 
     def _rewrite(self, event: AnyRecorded, *new_events: AnyRecorded) -> None:
+        """Cut an event's stream off at the cursor, append `new_events`, and extend `near`."""
         past, stream = self._past, event.stream
         past.rewritten[stream] = (*past.history(stream), *new_events)
         self.near |= borne_on(self._desk.ledger, event)
         card = Scorecard.folded(stream, past.rewritten[stream]) if Scorecard.owns(stream) else None
         if card and card.compares and card.criteria not in self._comparing:
             self._comparing.add(card.criteria)
-            # All may be void.
+            # If all events of the criteria set are void, fall back on the stored ones.
             criteria_events = past.history(card.criteria) or past.read[card.criteria]
             self.near |= borne_on(self._desk.ledger, criteria_events[0])
 
     def _in_place(self, old: AnyRecorded | None, place: AnyRecorded) -> InPlace:
+        """Return the metadata of an event that replaces `old`, if any, and sorts at `place`."""
         earlier = old.corrects.replaced if old and old.corrects else ()
         act_from = (place.corrects or place).act_from
         return InPlace(
@@ -804,7 +822,7 @@ def _pair_events(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], St
 
 
 def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, Any]:
-    """Return the verdict that an entry went by, if the right one gives the same award or grade."""
+    """Return the wrong event's verdict fields to keep, if the award or grade stays the same."""
     if wrong is None or wrong.subject != right.subject or "contradicts" not in right.facts.as_known:
         return {}
     is_redated = right.on != wrong.on if wrong.dated else right.on < wrong.on
@@ -815,9 +833,9 @@ def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, An
 
 
 def _is_read_after(step: AnyRecorded, other: AnyRecorded) -> bool:
-    """Return whether readers go by the stored order of two events, though their streams differ.
+    """Return whether `step` must stay stored after `other`, although their streams differ.
 
-    A card has the criteria that were stored before it, and a unit its last stored rating.
+    A scorecard uses the criteria stored before it, and a unit has its last stored party rating.
     """
     if isinstance(facts := step.facts, SelfScoreSubmitted):
         return other.subject == (facts.criteria, CriteriaSetIssued.topic, facts.criteria_version)
@@ -827,7 +845,7 @@ def _is_read_after(step: AnyRecorded, other: AnyRecorded) -> bool:
 
 
 def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
-    """Return whether an event is locked: by its season, its card, or a card agreed at it."""
+    """Return whether an event is locked by a closed season or by an agreed scorecard."""
     season = desk.scope.season_state
     if (
         season
@@ -845,7 +863,10 @@ def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
 
 
 def _must_go_by_the_paper(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) -> None:
-    """Refuse a correction after the lock, unless it mends a miscopy of the same body's document."""
+    """Refuse a correction after the lock, unless it fixes a copying error from a source document.
+
+    The entry must remain on behalf of the same organisation.
+    """
     old_papers, new_papers = (event_view(r).documents for r in (wrong, right))
     clause = clause_about("score.agree")
     if desk.mandate.by.role not in ABOVE_THE_LOCK or not (wrong.entered_for or old_papers):

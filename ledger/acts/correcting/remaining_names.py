@@ -1,11 +1,11 @@
-"""Where a person's name remains after its erasure: in the texts of events, and in files.
+"""Report where a person's name remains after its erasure: in event texts, and in files.
 
-Both are searched by their content, so a new kind of event or paper needs nothing here.
+Both are searched by content, so a new kind of event or document needs no code here. The
+search is for the name, its earlier forms and the e-mail addresses of the person's accounts.
 
-The search is for the name, its earlier forms and the e-mail addresses of the person's accounts.
-Files are read for a limited time. Those not reached are counted, and the next check before the
-erasure continues with them. Somebody who has no code gets one with `person.name`, and is then
-erased.
+Files are read for a limited time. Those not reached are counted, and the next check before
+the erasure continues with them. To erase a person who has no code, first give them one with
+the command `person.name`.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -47,11 +47,11 @@ _PLACES = """
 """
 _SECONDS, _MOST_CACHED = 20, 100_000
 _SEARCHED: dict[tuple[str, int], bool | None] = {}
-"""Whether a file has some names, by its SHA-256 and their hash; None: it cannot be told."""
+"""A cache from (file's SHA-256, hash of the names) to whether it has one; None if unreadable."""
 
 
 def remaining(ledger: Ledger, council: str, person: str, names: Sequence[str]) -> Iterator[str]:
-    """Yield in Vietnamese the events and files that keep any of some names, without the names."""
+    """Yield in Vietnamese the events and files that still contain `names`, without quoting them."""
     with ledger.glancing() as connection:
         likely = connection.execute(_IN_EVENTS, (_rough_pattern(names),)).fetchall()
         files = [file for (file,) in connection.execute(_FILES, (person,))]
@@ -88,7 +88,7 @@ def remaining(ledger: Ledger, council: str, person: str, names: Sequence[str]) -
 
 
 def still_to_erase(notices: Iterable[str]) -> list[str]:
-    """Return the positions of the events for which the notices of an erasure offer an order."""
+    """Extract from the notices of `remaining` the positions that an erasure order could clear."""
     offers = (says.partition(";")[0] for says in notices if says.startswith(_ERASABLE))
     return re.findall(r"\d+", " ".join(offers))
 
@@ -98,9 +98,9 @@ def _has_any_name(ledger: Ledger, text: str, names: Sequence[str]) -> bool:
 
 
 def _rough_pattern(names: Sequence[str]) -> str:
-    """Return a pattern that every spelling of the names matches, and little else.
+    """Return a regular expression that matches every spelling of the names, and little else.
 
-    It spares most texts the exact rule, which is slow.
+    It is a prefilter for the exact test, `names_in`, which is slow.
     """
     words = (re.findall("[a-z]+", fold_marks(name)) for name in names)
     return "|".join(_BETWEEN.join(map(_word_pattern, of_name)) for of_name in words)

@@ -1,7 +1,10 @@
 """Reconstruct from some events the request that recorded them, to replay or correct it.
 
-Requests are not stored, since what was typed may have to be erased. Instead, each event's `asked`
-method gives the fields of its request, and its stream id gives the rest.
+Requests are not stored, since what was typed may have to be erased. Instead, each event's
+`asked` method gives the fields of its request, and its stream id gives the rest.
+
+`acts_that_record` finds the command, and `request_of` its values. A "table" is the bulk
+command `cluster.adjust`, which records several scoring steps for a cluster's units at once.
 """
 
 from collections import defaultdict
@@ -36,6 +39,7 @@ from ledger.questions.disagreements.ties import outcome_by_order
 from ledger.questions.organising.directory import directory
 
 Known = dict[str, Any]
+"""The reconstructed values of a request, by field name."""
 _TABLE, _VERIFICATION, _ENTRY = "cluster.adjust", "cluster.verify-scores", "scorecard.enter"
 _SHEETS = {"PREPARATORY": "cluster.hold-preparatory", "YEAREND": "cluster.hold-conference"}
 _IN_TABLE = {
@@ -51,13 +55,13 @@ _IN_TABLE = {
     "dispute.disagreement-raised": "dissents",
     "award.nominated": "nominated",
 }
-"""The steps of a cluster's table, by topic."""
+"""For each event topic that a table can record, the name of that step in the table."""
 _REPEATED = frozenset({"missing", "reprimands", "dissents", "nominated", "present"})
-"""Those that no other act records for several units."""
+"""The steps that only a table can record for several units at once."""
 
 
 def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
-    """Return the acts that record the first of some events, the one that fits all best first."""
+    """Return the commands that can record the first event, ordered by how well they fit all."""
     events = _typed_events(events)
     topics = [r.topic.rpartition(".")[0] for r in events]
     is_sheet = topics[:2] == ["meeting.held", "meeting.attendance-detailed"]
@@ -90,12 +94,15 @@ def _typed_events(events: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
 
 
 def leading(events: Sequence[AnyRecorded]) -> AnyRecorded:
-    """Return an event that has its act's author, day and paper; a self-score may have others."""
+    """Return an event with the command's author, date and document; a self-score's may differ."""
     return next((r for r in events if not isinstance(r.facts, SelfScoreSubmitted)), events[0])
 
 
 def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) -> Known:
-    """Return what an act's path and body had, among other values; rows are dictionaries too."""
+    """Return the path and body values with which `action` recorded `events`.
+
+    The result has surplus keys, which `typed_into` removes. Rows are dictionaries too.
+    """
     events = _typed_events(events)
     first, event_fields = leading(events), [_request_fields(recorded) for recorded in events]
     of_topic = {
@@ -109,7 +116,7 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
     request.setdefault(
         "units", tuple(dict.fromkeys(values["unit"] for values in event_fields if "unit" in values))
     )
-    # An act that named none must not get the one that a form proposes.
+    # If the command named no meeting, say so, or a form would propose its default meeting.
     if "meeting" in event_fields[0]:
         request.setdefault("meeting", None)
     request["continuing"] = tuple(
@@ -161,7 +168,7 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
 
 
 def typed_into(model: type[BaseModel], request: Known) -> Known:
-    """Return the fields of a model that are known; points that are computed were never typed."""
+    """Return the values of `request` that are fields of `model`, without computed points."""
     fields: Known = {**blank_counts(model)}
     for name, field in model.model_fields.items():
         is_computed = name == "points" and request.get("computed") and not field.is_required()
@@ -216,7 +223,7 @@ def _has_derived_outcome(ledger: Ledger, recorded: AnyRecorded) -> bool:
 
 
 def _tie_fields(events: Sequence[AnyRecorded]) -> Known:
-    """Return the order that a decision gave a tie, and no outcome that only follows from it."""
+    """Return a council decision's tie-break `order`, and its `outcome` unless that is implied."""
     match [r.facts for r in events[:2]]:
         case [CouncilDecisionIssued() as e, QuotaTieDecided(units=order)]:
             is_derived = e.outcome == outcome_by_order(e.matter, order)
@@ -286,7 +293,7 @@ def _table_fields(events: Sequence[AnyRecorded]) -> Known:
 
 
 def _meeting_fields(events: Sequence[AnyRecorded], request: Known) -> Known:
-    """Return who wrote to a meeting, what it did for each unit's award, and the ballots' paper."""
+    """Return a meeting's attendance, its ballots and nominations by unit, and their document."""
     award_rows = dict[str, Known]()
     paper = None
     writing = request.get("absent_in_writing", ())
@@ -326,7 +333,7 @@ def _self_score_fields(events: Sequence[AnyRecorded]) -> Known:
 
 
 def _reprimand_fields(events: Sequence[AnyRecorded]) -> Known:
-    """Return what the end of a disagreement said of reprimands; only its cards keep that."""
+    """Return the reprimand fields of a dispute's decision or settlement, from scorecard events."""
     match [r.facts for r in events]:
         case [CouncilDecisionIssued(), *others]:
             cards = [e for e in others if isinstance(e, CouncilScoreDetermined)]
@@ -345,7 +352,7 @@ def _reprimand_fields(events: Sequence[AnyRecorded]) -> Known:
 
 
 def _batch_fields(events: Sequence[AnyRecorded]) -> Known:
-    """Return the one list of reprimands that went into a batch for each month, if it did."""
+    """Merge monthly reprimand batches back into the one list that was split; else return {}."""
     batches = [r.facts for r in events if isinstance(r.facts, ReprimandBatchForwarded)]
     if not batches[1:]:
         return {}
@@ -355,7 +362,7 @@ def _batch_fields(events: Sequence[AnyRecorded]) -> Known:
 
 
 def _season_of_act(ledger: Ledger, recorded: AnyRecorded, coming: str | None) -> str | None:
-    """Return the season of an act whose events name the coming one."""
+    """Return the season in which a command ran whose events are about the `coming` season."""
     meeting = getattr(recorded.facts, "meeting", None) or ""
     named_seasons = [
         named_by_stream(stream).get("season")

@@ -17,7 +17,7 @@ from ledger.rulebook.leaf import NOTHING
 def shift_figures(
     card: Scorecard, criterion: str, before: Decimal, size: Decimal
 ) -> dict[str, Any]:
-    """Return the figures of a step that moves a line by some points, as far as its range allows."""
+    """Return `before` and `after` for a change of `size` points, within the criterion's range."""
     return {"before": before, "after": _clamp(card, criterion, before + size)}
 
 
@@ -29,9 +29,10 @@ def applied_from(
     *,
     keep_size: bool = False,
 ) -> dict[str, Any]:
-    """Return an application's figures from other points; `figure` is the one that a table states.
+    """Return `before`, `after` and `amount` of a reprimand's deduction from new starting points.
 
-    Refused: the line has no points to deduct from, or the figure would raise it.
+    `figure` is the resulting points that a table states. Raises Refused if the criterion has no
+    points to deduct from, or if `figure` would raise them.
     """
     code, size = application.criterion, application.size
     if before is None:

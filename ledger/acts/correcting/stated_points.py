@@ -30,7 +30,7 @@ from ledger.rulebook.unitemised import above, group_named, inner_first
 KEEP_STATED = "corrects.keep_stated"
 """The field of a correction that answers the question."""
 FOLLOW_CHOICE = "chon-doi-tong"
-"""The same question where a file corrects the self-score, asked the other way round."""
+"""The key of the opposite question (should the points follow?), for a correction by file."""
 FOLLOW_ANSWERS = {"khong": "giữ điểm của cụm, khối", "co": "đổi theo điểm tự chấm"}
 
 

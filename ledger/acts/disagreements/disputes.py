@@ -160,19 +160,19 @@ def _with_zero_counts(ballot: object) -> object:
     return dict.fromkeys(blank_counts(Ballot), 0) | ballot if isinstance(ballot, dict) else ballot
 
 
-_NOUGHTS: dict[str, Any] = {
+_ZERO_COUNT_FIELDS: dict[str, Any] = {
     name: (Annotated[field.annotation, field], 0)
     for name, field in Ballot.model_fields.items()
     if name in blank_counts(Ballot)
 }
-_DESCRIBED = create_model(
+_BALLOT_SCHEMA = create_model(
     "BallotSent",
     __base__=Ballot,
     __doc__="The council's ballot in a request. A count that is left out is 0; null is unknown.",
-    **_NOUGHTS,
+    **_ZERO_COUNT_FIELDS,
 )
 GivenBallot = Annotated[
-    CouncilBallot, BeforeValidator(_with_zero_counts, json_schema_input_type=_DESCRIBED)
+    CouncilBallot, BeforeValidator(_with_zero_counts, json_schema_input_type=_BALLOT_SCHEMA)
 ]
 
 
@@ -756,7 +756,7 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
         if meeting_state
         else None
     )
-    figure = _moved_from(desk, season, current, motion) if motion else None
+    figure = _points_replaced_by_motion(desk, season, current, motion) if motion else None
     receipt = desk.decide(
         Dispute,
         current.stream,
@@ -803,7 +803,9 @@ def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Mee
     return meeting
 
 
-def _moved_from(desk: Desk, season: str, dispute: Dispute, motion: Motion) -> Decimal | None:
+def _points_replaced_by_motion(
+    desk: Desk, season: str, dispute: Dispute, motion: Motion
+) -> Decimal | None:
     """Return the current points that a council motion would replace; None if it sets no points.
 
     Adds a validation error unless the motion proposes exactly one of: valid points, an outcome, or

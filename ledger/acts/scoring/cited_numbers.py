@@ -1,4 +1,7 @@
-"""The numbers by which a deduction cites reprimands, also those that are recorded later."""
+"""Read the document numbers, such as 412/UBND-VP, by which a deduction cites reprimands.
+
+A number is only text, so it can cite a reprimand that is recorded later.
+"""
 
 from decimal import Decimal
 from typing import Annotated

@@ -184,10 +184,10 @@ def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
 
 
 def _for_issuer(desk: Desk, document: DocumentRef | None) -> Desk:
-    """Return the context in which a table for all clusters is that of its document's issuer.
+    """Return a context that records a table for all clusters on behalf of its document's issuer.
 
-    If the document names none, that is the office's committee. If it names neither committee nor
-    council, the table stands in the standing body's name.
+    If the document names no issuer, that is the office's committee. If it names neither the
+    committee nor the council, the table is recorded in the standing body's own name.
     """
     ledger, council = desk.ledger, desk.scope.council or ""
     committees = {
@@ -288,7 +288,7 @@ def clone(  # noqa: PLR0913 — each is a field of the body
 def carry_over(
     desk: Desk, stream_key: tuple[str, str, str], source: CriteriaSet, draft: CriteriaDraft
 ) -> Receipt:
-    """Use a table in another season, naming who first issued it and by which paper."""
+    """Issue a criteria table in another season, recording its first issuer and document."""
     _check_scorers(desk, draft.criteria)
     entry = _issues(desk, source.stream)[source.latest]
     while (first := entry.facts).origin and not first.document:
@@ -376,7 +376,7 @@ def _issue(
 
 
 def _bonus_elsewhere(draft: CriteriaDraft, regulation: Regulation) -> Iterator[str]:
-    """Yield a warning if a table has its bonus elsewhere than an issued regulation says."""
+    """Warn if a table and an issued regulation differ on whether the bonus is inside the scale."""
     inside = regulation.scale.bonus_inside
     if regulation.is_shipped or draft.bonus_inside in {None, inside}:
         return

@@ -1,14 +1,15 @@
-"""Recompute (tính lại) the lines of other units that depend on what one unit achieved.
+"""Recompute (tính lại) other units' points when one unit's result on a criterion changes.
 
-Some criteria are scored against the cluster's leader. An act may change what a unit achieved on
-such a criterion: a self-score, a correction, a return, a declaration of error, or leaving the
-cluster. Lines of other cards whose figures change are then recorded in the same transaction, each
-with the event that changed it. Units are compared within one criteria set if they belong to its
-cluster on the season's last day, or on the cluster's last day if it ended before.
+Some criteria are scored against the best result in the cluster. A self-score, a correction,
+a returned scorecard, an error declaration or a unit's departure can change that result. The
+affected "lines" (one criterion on one scorecard) are then recomputed in the same transaction,
+each naming its cause; on a locked scorecard they are only flagged. Units are compared within
+one criteria set if they belong to its cluster on the season's last day, or on the cluster's
+last day if that is earlier.
 
-A recomputation cannot be voided, only its cause can. The lines are then computed again and dated
-like the voided step, or like their own last change if that is later. So queries about past days do
-not show what the voided step caused.
+Only the cause of a recomputation can be voided. The lines are then computed again and dated
+like the voided event, or like their own last change if that is later. So queries about past
+days do not show what the voided event caused.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -67,7 +68,7 @@ class Compared(NamedTuple):
         return by_criterion
 
     def due(self) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
-        """Yield each line that is not as computed, with its card after the lines before it."""
+        """Yield each outdated line, with its scorecard as the earlier yields leave it."""
         achievements = self.achievements()
         for unit in sorted(self.units & self.cards.keys()):
             card = self.cards[unit]
@@ -153,7 +154,7 @@ def _recompute(
     new_events: Sequence[AnyRecorded],
     recomputation: Recomputed,
 ) -> None:
-    """Add how the assumed events change the lines under one criteria set."""
+    """Add to `recomputation` what the pending `new_events` change in one criteria set."""
     histories, reliance = _read_histories(desk, season, criteria, new_events)
     recomputation.reliance.update(reliance)
     year = _season(desk, season)
@@ -186,10 +187,10 @@ def _recompute(
 
 
 def _own_day(desk: ActContext, cause: AnyRecorded, card: Scorecard, criterion: str) -> date | None:
-    """Return the day of a recomputation, unless it is that of its act.
+    """Return the effective date of a recomputation, or None to use the command's date.
 
-    A void step never counted, so the line was due from that step's day. It cannot move before its
-    own last change, though, nor be flagged before its lock.
+    A voided event never counted, so the recomputation is dated like that event. But it cannot
+    precede the criterion's own last change, nor the agreement that locked the scorecard.
     """
     if cause.corrects:
         return None
@@ -206,7 +207,7 @@ def _own_day(desk: ActContext, cause: AnyRecorded, card: Scorecard, criterion: s
 
 
 def lines_due(desk: ActContext, criteria: str) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
-    """Yield each line under a criteria set that is not as computed, with its card before it."""
+    """Yield each outdated line under a criteria set, with its scorecard as it is before."""
     season = criteria.split("/")[1]
     return _comparison_from(
         criteria, _read_histories(desk, season, criteria)[0], _season(desk, season)
@@ -214,7 +215,10 @@ def lines_due(desk: ActContext, criteria: str) -> Iterator[tuple[Scorecard, Reco
 
 
 def decision(card: Scorecard, due: RecomputedFigure, nth: int, moved_by: str | None) -> Decision:
-    """Return the event caused by the act's nth event, whose position is known once recorded."""
+    """Return a function that builds the recomputation event, or a flag if the card is locked.
+
+    It takes the position of the command's first event; the `nth` event after that is the cause.
+    """
     make_event = card.flag_recomputation if card.stage in LOCKED else card.recompute
     return lambda first: make_event(due, because_of=first + nth, moved_by=moved_by)
 
@@ -282,6 +286,7 @@ def comparison_of(
 
 
 def _without(achievements: Mapping[str, Mapping[str, Achieved]], unit: str) -> dict[str, Others]:
+    """Return, by criterion, the results of all units except `unit`."""
     return {
         criterion: tuple(standing for other, standing in by_unit.items() if other != unit)
         for criterion, by_unit in achievements.items()
@@ -289,6 +294,7 @@ def _without(achievements: Mapping[str, Mapping[str, Achieved]], unit: str) -> d
 
 
 def _comparing(histories: Histories) -> list[str]:
+    """Return the criteria sets of those scorecards that have criteria which compare units."""
     cards = (Scorecard.folded(stream, history) for stream, history in histories.items())
     return [card.criteria for card in cards if card.compares]
 
@@ -296,7 +302,7 @@ def _comparing(histories: Histories) -> list[str]:
 def with_events(
     histories: Histories, new_events: Sequence[AnyRecorded]
 ) -> dict[str, Sequence[AnyRecorded]]:
-    """Return histories with the assumed events of their streams."""
+    """Return the histories with the pending `new_events` appended to their streams."""
     after = {stream: tuple(history) for stream, history in histories.items()}
     for recorded in new_events:
         if recorded.stream in after:
@@ -312,7 +318,7 @@ def _season(desk: ActContext, season: str) -> Season:
 
 
 def versions(histories: Histories) -> dict[str, int]:
-    """Return the version of each stream, on which an act relies that was decided from them."""
+    """Return the version of each stream, for an optimistic concurrency check."""
     return {stream: len(history) for stream, history in histories.items()}
 
 

@@ -1,9 +1,12 @@
-"""Asks before a reprimand may cost a unit points a second time (trừ điểm hai lần).
+"""Ask the author before one reprimand may cost a unit points twice (trừ điểm hai lần).
 
-A head cuts 5 points with the reason «phê bình tại 412/UBND-VP». The reprimand's account does not
-count that cut, because a reason can be erased. If somebody then applies 412/UBND-VP, only a person
-can know whether it is the same deduction. So the later of two such cuts is refused until its author
-answers with `other_matter`. Two cuts that both state the reprimand leave nothing to ask.
+A "cut" is a deduction of points. Say a head cuts 5 points with the reason «phê bình tại
+412/UBND-VP». The ledger does not attribute that cut to the reprimand, because a reason can be
+erased. If somebody then applies 412/UBND-VP, only a person can know whether it is the same
+deduction. So the later cut is refused until its author answers with `other_matter`.
+
+A cut "states" a reprimand in a dedicated field, or merely "names" it in its reason or
+documents. Nothing is asked if both cuts state the reprimand.
 """
 
 from collections.abc import Iterable, Sequence
@@ -41,7 +44,7 @@ OtherMatter = Annotated[
     Called("Là việc khác", "Lần trừ điểm này không trùng với lần trừ trước nêu cùng văn bản."),
 ]
 _FIGURE = re.compile(r"(?<![\d/])0*(\d+)(?!\d|[/.-]\d\d?\b)")
-"""A figure that may be a document's number, and is no part of a day."""
+"""Digits that may be a document's number, and are not part of a date."""
 _CALLED_BY_NUMBER = re.compile(
     r"\b(?:van ban|cong van|thong bao|phe binh|nhac nho|cv|vb|tb|letter|document|reprimand"
     r"|reminder)\.? ?(?:so|no|number)?[.:#]? ?0*(\d+)\b(?! ?/|[.,-]\w| (?:diem|lan|point))"
@@ -64,7 +67,7 @@ class PointCut(NamedTuple):
     places: Sequence[Paper] = ()
 
     def lowers(self, card: Scorecard) -> bool:
-        """Return whether it takes points, or keeps some back from a first score."""
+        """Return whether this lowers the points, or is a first score below the default."""
         before, leaf = self.before, card.leaves.get(self.criterion)
         if before is None and leaf:
             before = card.own.get(self.criterion, leaf.full)
@@ -101,7 +104,7 @@ class PointCut(NamedTuple):
         return self.is_stated or bool(_FIGURE.search(" ".join([self.reason or "", *titles])))
 
     def may_be_for(self, place: Paper, reprimand: DocumentRef) -> bool:
-        """Return whether it states a reprimand, or states none and names this one."""
+        """Return whether the cut states this reprimand, or states none but names it."""
         if not self.is_stated:
             return self.names(reprimand)
         return place in self.places or any(
@@ -145,7 +148,7 @@ def question_on_cuts(ledger: Ledger, card: Scorecard, cuts: Iterable[PointCut]) 
     if not (card.moved or card.settled or card.determined):
         return None
     unit = card.code(2)
-    # Without a figure in its grounds, a cut can name only a title, and is spared the reading.
+    # A cut without a number can match only by title, so skip it unless a reprimand was applied.
     new_cuts = [cut for cut in cuts if (cut.has_number or card.reprimands) and cut.lowers(card)]
     batches = ledger.states(ReprimandBatch).values() if new_cuts else ()
     matches: list[tuple[PointCut, Paper, DocumentRef]] = []

@@ -1,6 +1,10 @@
 """Check the amounts that a command states for reprimands against what each has already cost.
 
-Only a stated amount is refused. A request that gives a criterion's points gets a notice instead.
+An "account" tracks the points that one reprimand has cost on a scorecard; `books` are all of
+a scorecard's accounts. An "application" deducts points, and a "reversal" restores them. An
+`included` application deducts nothing: it attributes points that were already lost.
+
+Only a stated amount is refused. A request that gives a criterion's points gets a notice.
 """
 
 from collections.abc import Iterator
@@ -33,7 +37,7 @@ from ledger.rulebook.leaf import NOTHING
 def check_application(
     card: Scorecard, application: ReprimandApplied, others: list[Account]
 ) -> None:
-    """Refuse an amount that the line cannot have included, or that its points contradict."""
+    """Raise Refused if the amount exceeds the unattributed lost points, or contradicts `after`."""
     amount, code = application.amount, application.criterion
     if amount is None:
         return
@@ -69,7 +73,7 @@ def check_reversal(account: Account, reversal: ReprimandReversed, amount: Decima
 
 
 def check_determination(card: Scorecard, decision: CouncilScoreDetermined, books: Accounts) -> None:
-    """Refuse amounts that the lines of a decision do not bear out."""
+    """Refuse a council decision whose amounts for reprimands do not fit its changes of points."""
     faults = Faults(REPRIMANDS)
     withdrawn_accounts = [
         other for ground, other in books.items() if {*ground.withdrawals} & {*decision.relies_on}
@@ -86,6 +90,7 @@ def check_determination(card: Scorecard, decision: CouncilScoreDetermined, books
             for other in books.values()
             if all(other is not cited_account for *_, cited_account in amounts)
         ]
+        # `room` is the lost points that the cited reprimands can still account for.
         room = sum(
             (withdrawn_account.most_of(code) for withdrawn_account in withdrawn_accounts), -gain
         )
@@ -125,7 +130,7 @@ def check_determination(card: Scorecard, decision: CouncilScoreDetermined, books
 def application_notices(
     card: Scorecard, account: Account, books: Accounts, receipt: Receipt
 ) -> Iterator[str]:
-    """Yield what is unusual in an application; the card and accounts are as they were before it."""
+    """Yield warnings about applying a reprimand; the card and accounts are those from before."""
     for recorded in receipt.events:
         if not isinstance(facts := recorded.facts, ReprimandApplied) or facts.included:
             continue

@@ -1,6 +1,8 @@
-"""Find reprimand documents, which may be in several batches (R-28).
+"""Look up reprimand documents ("papers"), each of which may be in several batches (R-28).
 
-A document in two batches (`same_paper`) has one account on a card, and is withdrawn for a unit if
+The office forwards reprimands in monthly batches. A "place" is a batch's stream and a
+document's code in it. An "account" tracks the points that a document has cost on a scorecard.
+A document in two batches (`same_paper`) has one account, and is withdrawn for a unit if
 either batch withdraws it for that unit.
 """
 
@@ -110,7 +112,7 @@ def paper_for(
 def withdrawal_of(
     desk: Desk, position: int, field: str | None = None, unit: str | None = None
 ) -> Withdrawn:
-    """Return the document that an event withdrew. Refused: it is no valid withdrawal for a unit."""
+    """Load the withdrawal at `position`; raise Refused unless it is a valid one covering `unit`."""
     for event in desk.ledger.journal.chosen([position]):
         if not isinstance(facts := event.facts, ReprimandDocumentWithdrawn):
             continue
@@ -161,10 +163,10 @@ def as_accounted(
     withdrawn: Sequence[Withdrawal] = (),
     free: Sequence[Sequence[Paper]] = (),
 ) -> Scorecard:
-    """Return a card that knows what only the accounts do, for a decision on it.
+    """Return a copy of the scorecard whose applied reprimands reflect the accounts, to decide on.
 
-    A `withdrawn` document counts as applied to the lines that are owed, also if a deduction only
-    cites it. The documents at `free` count as not applied.
+    A `withdrawn` document counts as applied to the criteria whose points are to be restored,
+    even if a deduction only cites it. The documents at the places `free` count as not applied.
     """
     free_places = {place for places in free for place in places}
     applications = {

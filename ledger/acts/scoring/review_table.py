@@ -133,10 +133,11 @@ def record_table(  # noqa: C901 — one branch per step of a table
     reason: str | None,
     with_deputy: bool,
 ) -> Receipt:
-    """Record a table's steps, all or none; a stage is tried only if those before it are sound.
+    """Record all steps of a table atomically; a stage runs only if the earlier ones are valid.
 
-    `adjust` records the changed criteria, and with `of_groups` the figures for groups. Those come
-    after the reprimands, so that they hold. `stated_codes` has the codes that it sets, by unit.
+    `adjust` records the changed criteria or, with `of_groups`, the points stated for groups.
+    Those come after the reprimands, so that no deduction changes them. `stated_codes` has the
+    criteria and groups that `adjust` sets, by unit.
     """
     has_met = any(row.agreed or row.at_preparatory or row.at_conference for row in table)
     by_meeting = has_met if desk.by_meeting is None else desk.by_meeting
@@ -225,7 +226,7 @@ def _figure_and_amount(card: Scorecard, line: ReprimandedLine) -> dict[str, Deci
 
 
 def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
-    """Refuse cards that have changed, also on lines that the table leaves as they were."""
+    """Add a validation error for each scorecard whose sum has changed since the table was read."""
     for index, row in (
         (index, row) for index, row in enumerate(table) if row.points_before is not None
     ):
@@ -241,7 +242,10 @@ def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
 def _add_first_points(
     transaction: Combined, desk: Desk, table: Sequence[UnitSteps], paper: DocumentRef | None
 ) -> None:
-    """Add who sent nothing, then the first points. Only the standing body enters a self-score."""
+    """Add the missing self-scores, then the initial points.
+
+    Only the standing body may enter a self-score for a unit.
+    """
     mandate, lines, papers = desk.mandate, list[object](), []
     for index, row in ((index, row) for index, row in enumerate(table) if row.missing):
         says = both(
@@ -328,7 +332,7 @@ def _add_meeting(
     table: Sequence[UnitSteps],
     paper: DocumentRef | None,
 ) -> dict[str, Any]:
-    """Add a meeting that somebody came to, unless the ledger has it; return how acts cite it."""
+    """Add the table's meeting if it has attendees and is new; return the fields that cite it."""
     cluster, on, is_last = desk.scope.cluster, desk.mandate.on, kind is MeetingKind.YEAREND
     came = [row.unit for row in table if (row.at_conference if is_last else row.at_preparatory)]
     codes_by_day = _codes_by_day(desk, kind)
@@ -364,7 +368,7 @@ def _add_meeting(
 
 
 def _attendance(desk: Desk, table: Sequence[UnitSteps], came: Sequence[str]) -> dict[str, Any]:
-    """Return who came to a meeting and who chaired it, and which of the two no paper states."""
+    """Return a meeting's `chair` and `present`, and which of these are only `assumed`."""
     chairs, head = [row.unit for row in table if row.chaired], desk.mandate.by.body
     desk.faults.check(
         not chairs[1:],
@@ -376,5 +380,6 @@ def _attendance(desk: Desk, table: Sequence[UnitSteps], came: Sequence[str]) -> 
     if assumed_units and assumed_units <= {*came} and (cluster := desk.scope.cluster_state):
         came = cluster.roster(desk.mandate.on)
         assumed_fields.append("present")
+    # The stated chair; else the author's unit if it attended; else the first attendee.
     chair = (*chairs, *([head] if head in came else came), head)[0]
     return {"chair": chair, "present": came, "assumed": assumed_fields}

@@ -126,7 +126,7 @@ def report_results(
 
 
 def units_by_cluster(desk: Desk) -> dict[str, list[str]]:
-    """Return the council's clusters that had members in the season, with these."""
+    """Return the units of each of the council's clusters that had members in the season."""
     season = desk.scope.season_state
     if season is None or season.starts_on is None:
         return {}

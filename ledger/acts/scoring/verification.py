@@ -64,7 +64,7 @@ class VerifiedLine(Value):
 
 
 class _Step(NamedTuple):
-    """A line to record, its index in the request, and the groups that its unit's lines state."""
+    """A line to record, its index in the request, and the groups whose points its unit states."""
 
     place: int
     line: VerifiedLine
@@ -199,7 +199,7 @@ def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Sc
 
 
 def _in_order(desk: Desk, season: str, lines: Sequence[VerifiedLine]) -> list[_Step]:
-    """Return the lines in the order of recording; on a card with groups, that is as planned."""
+    """Return the lines in recording order; `_plan_steps` orders those of a card with groups."""
     steps = {n: [_Step(n, line, ())] for n, line in enumerate(lines)}
     for unit in dict.fromkeys(line.unit for line in lines):
         places = [n for n, line in enumerate(lines) if line.unit == unit]
@@ -246,7 +246,7 @@ def _record_line(
     document: DocumentRef | None,
     alongside: Collection[str],
 ) -> None:
-    """Record one line with its own reason, so that a reprimand costs only what it took."""
+    """Record one line as its own event, so that a reprimand is charged only with that line."""
     decision, relies_on = determining(
         desk, line.unit, [line], reprimands=dict(enumerate(line.reprimands)),
         withdrawals=dict(enumerate(line.withdrawals)), document=document, reason=line.reason,

@@ -280,7 +280,7 @@ def submit_scores(
             unit = card.code(2)
             unit_lines = [line for line in lines if line.unit == unit]
             criteria, leaves = criteria_for(desks[unit], season, unit)
-            with _naming(unit):
+            with _naming_unit_in_errors(unit):
                 submission = card.submit(
                     [line.scored for line in unit_lines],
                     leaves,
@@ -309,6 +309,8 @@ def submit_scores(
             for unit in [act.on_behalf_of or ""]
         ]
 
+    # Build the submissions without rivals first, to learn every unit's results; then, for criteria
+    # that compare units, build them again against those results.
     acts = sending(lambda _: {})
     comparing = {s.stream for s in desk.states(CriteriaSet, sorted({*sets.values()})) if s.compares}
     if comparing:
@@ -322,7 +324,7 @@ def submit_scores(
 
 
 @contextmanager
-def _naming(unit: str) -> Iterator[None]:
+def _naming_unit_in_errors(unit: str) -> Iterator[None]:
     """Name the unit in errors that are about its card and not about one of its lines."""
     try:
         yield
@@ -369,7 +371,7 @@ def _record_on_each(
 
 
 def none_waits(cards: Sequence[Scorecard]) -> WrongStage:
-    """Return the refusal of an act for which no card waits; it counts the cards by stage."""
+    """Return the error for when no scorecard is at a command's stage, with a count by stage."""
     names = {CardStage.AGREED: "đã thống nhất điểm"}  # true of any meeting, and of none
     stages = Counter(names.get(card.stage, card.stage.viet) for card in cards)
     summary = "; ".join(f"{n} phiếu ở bước «{stage}»" for stage, n in stages.items())

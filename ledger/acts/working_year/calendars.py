@@ -1,4 +1,4 @@
-"""Acts on a cluster's calendar: the secret addresses at which it is subscribed to."""
+"""Commands that issue and revoke the secret URLs for subscribing to a cluster's calendar."""
 
 from typing import Annotated
 

@@ -371,10 +371,10 @@ def _add_meeting(  # noqa: PLR0913 — each is a fact of the meeting
     content: str | None,
     observer: bool = False,
 ) -> None:
-    """Add the meeting itself: the attendance, the delegates of each unit, and what was treated.
+    """Add the meeting itself: the attendance, the delegates of each unit, and the agenda.
 
-    If the meeting is refused, it is supposed to have been held by all members, so that what it
-    decided is checked too and all errors are reported together.
+    If the meeting is refused, a stand-in attended by all members takes its place, so that its
+    decisions are checked too and all errors are reported together.
     """
     state, day = desk.scope.cluster_state, desk.mandate.on
     members = state.roster(day) if state else ()
@@ -425,7 +425,7 @@ def _add_meeting(  # noqa: PLR0913 — each is a fact of the meeting
 
 
 def _check_attendance(desk: Desk, members: Sequence[str], attendance: Sequence[Attended]) -> None:
-    """Refuse units that are no members on that day, twice there, or both present and absent."""
+    """Add validation errors for non-members, duplicates, and units both present and absent."""
     desk.faults.once((member.unit for member in attendance), field="attendance")
     for index, member in enumerate(attendance):
         desk.faults.check(

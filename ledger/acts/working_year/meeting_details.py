@@ -199,7 +199,7 @@ def record_content(
 
 
 def _authorised_stream(desk: Desk, season: str, meeting: str) -> str:
-    """Return the meeting's stream. NotAllowed: the author may not act on this kind of meeting."""
+    """Return the meeting's stream id; raise NotAllowed if the author may not record its kind."""
     stream = MEETING.format(season=season, meeting=meeting)
     if (kind := desk.state(Meeting, stream).kind) is not None:
         require_recorder(desk, kind)

@@ -60,7 +60,7 @@ def _recorder(kind: MeetingKind, rules: Regulation) -> Role:
 
 
 def is_theirs(meeting: Meeting, _body: str, role: str, rules: Regulation) -> bool:
-    """Return whether a role records a meeting; one that is new may be anybody's."""
+    """Return whether `role` is the one to record a meeting; True if it has no kind yet."""
     return not meeting.kind or (_recorder(meeting.kind, rules) is _STANDING) == (role == _STANDING)
 
 
@@ -227,7 +227,10 @@ def hold(  # noqa: PLR0913 — each is a field of the body
 def _check_persons(
     desk: Desk, kind: MeetingKind, attendance: Attendance, persons: Sequence[NamedMember]
 ) -> None:
-    """Refuse names of those who have no part in a session, and a secretary whom nobody knows."""
+    """Validate the named persons, secretary and workplaces, which only a council session has.
+
+    Persons must be members or the secretary, and the secretary a member or have a known name.
+    """
     members, secretary, places = attendance.members, attendance.secretary, attendance.workplaces
     if kind is not MeetingKind.COUNCIL:
         desk.faults.check(not persons, "chỉ ghi với phiên họp Hội đồng", field="persons")

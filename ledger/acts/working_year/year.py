@@ -1,4 +1,7 @@
-"""Acts in a cluster's working year (năm hoạt động): what it adopts, registers, introduces."""
+"""Commands for what a cluster adopts, registers and introduces in its year (năm hoạt động).
+
+A "model" is an exemplary initiative that a member unit registers and others may take up.
+"""
 
 from typing import Annotated
 
