@@ -1,6 +1,6 @@
 """Parsing of points in time: `as_of` is a position, an instant or a day, `valid_on` a day.
 
-Addresses, request bodies and the command line share this parser and its error messages.
+URLs, request bodies and the command line share this parser and its error messages.
 """
 
 from datetime import date, datetime, time
@@ -37,11 +37,11 @@ _YEARS = range(2000, 2101)
 
 
 def moment(text: str) -> int | datetime:
-    """Return a position, or an instant with its offset; a plus sign may have come as a blank.
+    """Return a position, or an instant with its offset; a space may stand for a URL's "+".
 
     A day, as 20/12/2024 or 2024-12-20, is the end of that day in Vietnam.
 
-    Invalid: it is neither, or the instant lies outside the years of the ledger.
+    Raises Invalid if the text is neither, or the year is outside 2000 to 2100.
 
     >>> moment("125"), moment("2024-12-20T08:00:00Z").isoformat()
     (125, '2024-12-20T08:00:00+00:00')
@@ -79,7 +79,7 @@ def _instant(text: str) -> datetime | None:
 def day_written(text: str) -> date | None:
     """Return the day that a text names, as programs or as people write it; None if it names none.
 
-    ValueError: the calendar has no such day.
+    Raises ValueError if the calendar has no such day.
 
     >>> day_written("2024-12-05"), day_written("5/12/2024") == day_written("05.12.2024")
     (datetime.date(2024, 12, 5), True)

@@ -38,22 +38,25 @@ _REWORDED = re.compile(
 _AS_IF_MORE_WERE_DUE = re.compile(
     r"((?:tặng|đề nghị) Giấy khen[, ][^;]*? điểm, đủ điều kiện), được xét [^,;()]+(?=\))"
 )
-"""Giấy khen is judged as the lowest award that can be requested, whatever the cluster's places."""
+"""Matches a misleading "eligible for <higher award>" after a certificate of merit (Giấy khen).
+
+That certificate is judged as the lowest requestable award, whatever the cluster's slots.
+"""
 _SAID_TWICE = re.compile(
     r"(?:tổ chức đảng|cụm, khối) (?=Tổ chức đảng|Cụm thi đua|Khối thi đua)"
     r"|((?:phê bình|nhắc nhở) [^;:]+?|ngày [\d/]{10}),? (?=\1)"
 )
-"""Words before a name or a document's title that it has itself."""
+"""Matches words that the following name or document title repeats, so that they can be dropped."""
 _OWN_POINTS = re.compile(r"(khác nhau của (\S+) về [^;:]*?) của \2(?![\w-])")
 _UNIT_OR_NAMED = re.compile(
     r"[Đđ]ơn vị (?P<unit>[\w.-]*\w)|(?<![\w.-])(?P<code>[\w.-]++)(?<=\w) \((?P<name>[^()]+)\)"
 )
 _ITEMS = re.compile(r": (?:(?<=gồm: )[\w-]+(?:, [\w-]+)*|(?<=thiếu: )[\w-]+(?:[,;] [\w-]+)*)")
-"""What a file for an award has or lacks, which its events name by the codes of the guidance."""
+"""Matches a list of the item codes that an award dossier contains or lacks."""
 _AFTER_ITS_KIND = re.compile(
     r"([Nn]ăm(?: thi đua)?|[Qq]uy định|tổ chức đảng) ([A-Za-z0-9]+(?:[-_.][A-Za-z0-9]+)+)(?![\w/])"
 )
-"""A season, an issued regulation or a party organisation, by a code that is no word."""
+"""Matches "season", "regulation" or "party organisation", followed by a code such as "a-1"."""
 _WORD = re.compile(r"[\w.-]*\w")
 
 

@@ -1,4 +1,10 @@
-"""Query: the units of a season with their points, their awards under way, and what is allowed."""
+"""Query: the units of a season with their points, awards in progress, and the award to suggest.
+
+Pages use it to prefill award forms and to remind people of the next step. A unit's "place" is
+its rank in the cluster, or the quota slot that the rank earns. The "ladder" is the ordered list
+of awards; "titles" are given beside it. A "verdict" says whether a unit meets an award's
+conditions.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
@@ -60,7 +66,7 @@ class AwardCandidate:
     """The award of a cancelled grant that its rank gives it, if that needs no nomination."""
 
     def question(self, rules: Regulation) -> str | None:
-        """Return what to ask before proposing it, if its rank gives more than is suggested."""
+        """Return a question for the proposer, if the rank earns more than is suggested."""
         level, usual = self.free_place, self.suggested_award(rules)
         if not level or (usual and rules.rank[usual] <= rules.rank[level]):
             return None
@@ -75,7 +81,10 @@ class AwardCandidate:
         )
 
     def suggested_award(self, rules: Regulation) -> str | None:
-        """Return the award to fill in: by its nomination as far as its place gives, or a ballot."""
+        """Return the award to prefill in a form, or None.
+
+        It follows the unit's nomination, limited to what its rank earns, or else a passed ballot.
+        """
         ladder = [award for award in self.awards if not award.beside]
         if self.vacated:
             return self.vacated
@@ -103,7 +112,7 @@ def _on_ladder(awards: Iterable[str], rules: Regulation) -> str | None:
 
 
 def award_by_place(ledger: Ledger, season: str, unit: str) -> str | None:
-    """Return the award that a unit's place gives it, unless the council ended that nomination."""
+    """Return the award that a unit's rank earns, unless the council ended that nomination."""
     rules = rules_at_hand(ledger, season)
     results = eligibilities(ledger, season, [unit]) if has_places(rules) else ()
     place_awards = (
@@ -198,7 +207,7 @@ def placed_awards(
 
 
 def vacated_awards(ledger: Ledger, season: str, cluster: str) -> list[AwardTold]:
-    """Return the places of a cluster's cancelled grants that need no new nomination."""
+    """Return the awards that pass to other units after a cancellation, without a nomination."""
     rules = rules_at_hand(ledger, season)
     return [
         AwardTold(unit=unit, cluster=cluster, level=level, status="", steps=rule.before)

@@ -1,7 +1,7 @@
-"""Awards against the rules, the worst first, and the heading that counts them.
+"""The faults and open tasks of awards, sorted by severity, and a heading that counts them.
 
-An award is «chưa đúng quy định» if it has `AwardTold.faults`, and only then. What somebody must
-still do about it is an open task, and is counted apart.
+An award is called irregular («chưa đúng quy định») if and only if it has `AwardTold.faults`.
+What somebody must still do about it is an open task (a `LooseEnd`), and is counted separately.
 """
 
 from collections import Counter

@@ -1,9 +1,10 @@
 """The basis of an award: the verdict that its last step relied on, today's, and what changed.
 
-A command that changes the basis of a granted award records a review flag (R-27), using the same
-verdict and comparison as here. `Award.reviews` says which flags are open. A mistyped total that was
-corrected in place does not count as a change: the step keeps the total that it relied on, and
-queries report the right one.
+A "step" is a nomination, proposal or decision. Each stores the eligibility verdict and the
+total that it relied on ("went by"). A command that changes the basis of a granted award records
+a review flag (R-27), using the same verdict and comparison as here. `Award.reviews` says which
+flags are open. A mistyped total that was corrected in place does not count as a change: the
+step keeps the total that it relied on, and queries report the right one.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -77,7 +78,7 @@ def corrected_total(
     fix = next(
         (event for event in _giving_the_total(before) if event.corrects or event.inserted_at), None
     )
-    # A late paper shows no slip: the total moved.
+    # A late document is not a typo: the total really changed.
     fix = fix if fix and fix.corrects and not fix.makes_room else None
     if points is None or points == went_by or fix is None or fix.position < stands_at:
         return None
@@ -130,8 +131,8 @@ def verdict_to_record(
 ) -> Verdict:
     """Return the verdict on one award in the form that award events record.
 
-    A unit is lowered from its nomination. If that leaves it less than this level, it is lowered
-    from `higher`: by default, from where it was at the last step.
+    A downgrade starts from the nominated award. If the result is below `level`, it starts from
+    `higher` instead, which defaults to the award from which the last step was judged.
     """
     requested_level, verdict = verdict_for(unit_case, level, award.nominated_for, rules)
     if verdict.headline == "DOWNGRADED" and requested_level == level:
@@ -155,7 +156,7 @@ def verdict_to_record(
 def facts_after(
     histories: Mapping[str, Sequence[AnyRecorded]], unit: str, day: date
 ) -> list[AnyRecorded]:
-    """Return in order the facts behind a unit's verdicts that had not happened by a day."""
+    """Return, in order, the events behind a unit's verdicts that happened after `day`."""
     of_facts = (h for stream, h in histories.items() if STREAMS[kind_of(stream)].review_cause)
     valid = (r for h in of_facts if any(unit in units_of(r) for r in h) for r in standing(h))
     return sorted((r for r in valid if happened_after(r, day)), key=lambda r: r.order)
@@ -186,13 +187,13 @@ class AwardGrounds:
 
     @property
     def then(self) -> Verdict:
-        """The verdict that the step went by."""
+        """The verdict that the step relied on."""
         verdict: Verdict = self.step.facts.verdict
         return verdict
 
     @cached_property
     def now(self) -> Verdict | None:
-        """The verdict that it would go by today; None if the regulation no longer has the award."""
+        """The verdict under today's facts; None if the regulation no longer has the award."""
         member, level = self.member, self.step.facts.level
         if level not in member.rules.rank:
             return None
@@ -208,7 +209,7 @@ class AwardGrounds:
 
     @property
     def flags(self) -> list[AnyRecorded]:
-        """The flags on the step, if it is a grant; also the closed ones."""
+        """The review flags on the step if it is a grant, including closed ones."""
         return [r for r, _ in self.member.award.reviews if r.facts.decided == self.step.position]
 
     @property
@@ -226,7 +227,7 @@ class AwardGrounds:
 
     @cached_property
     def is_unmet(self) -> bool:
-        """Whether today's verdict is against the award; being lowered spoils no nomination."""
+        """Whether today's verdict forbids the award; a downgrade spoils no mere nomination."""
         rules, level = self.member.rules, self.step.facts.level
         if self.now is None or not contradicts(level, self.now, rules):
             return False
@@ -235,10 +236,10 @@ class AwardGrounds:
 
     @property
     def has_lapsed(self) -> bool:
-        """Whether it is unmet and still pursued, and no step says so; a review does not mend that.
+        """Whether the award is still pursued, and its conditions failed only after its steps.
 
-        Nobody pursues it once it is refused or cancelled, or the unit went on to another award of
-        the ladder.
+        A review does not change that. An award is no longer pursued once it is refused or
+        cancelled, or the unit went on to another award that is not a title.
         """
         award, level, titles = self.member.award, self.step.facts.level, self.member.rules.titles
         if not self.is_unmet or award.against_rules(level):
@@ -250,12 +251,12 @@ class AwardGrounds:
 
     @property
     def corrected(self) -> CorrectedTotal | None:
-        """The right total, if the step went by a mistyped one."""
+        """The right total if the step relied on a mistyped one; otherwise None."""
         return corrected_total(self.then.points, self.step.stands_at, self.member.card_events)
 
     @property
     def moved_by(self) -> AwardReason | None:
-        """The correction or else the step that gave the points, if they differ from those then."""
+        """The correction or event that gave today's total; None if the step saw the same."""
         member = self.member
         if member.score.figure == self.then.points:
             return None

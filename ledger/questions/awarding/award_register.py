@@ -1,9 +1,14 @@
 """Query: the award candidates of a season, their progress, and what breaks the rules.
 
-The quotas come first (B.III.2). For each cluster and level they show the quota of the annual
-guidance, how many units are nominated, proposed and granted, by how many the quota is exceeded, and
-whether units are tied for its last place. Each award follows, by unit and level, with its steps and
-contradictions, and the verdict of the rules then and now.
+The quotas come first (B.III.2). For each cluster and award ("level") they show the quota of the
+annual guidance, how many units are nominated, proposed and granted, by how many the quota is
+exceeded, and whether units are tied for its last slot ("place"). Each unit's awards follow,
+with their procedural steps, their breaches ("contradictions"), and the eligibility verdict then
+and now.
+
+The "cut" is the query's point in time, and a `Reckoning` is the journal as read at a cut. A
+step "went by" the points that it relied on. A "placing" is a cluster's allocation of slots by
+rank.
 """
 
 from collections import Counter
@@ -219,13 +224,13 @@ class AwardTold:
 
     @property
     def goes_upward(self) -> bool:
-        """Whether it is proposed, granted from above, and not yet passed on by the office."""
+        """Whether it is proposed to a higher authority, but not yet forwarded by the office."""
         is_above = self.granted_by not in {None, "DISTRICT"}
         return is_above and self.status == "PROPOSED" and "DISTRICT" not in self.proposed_by
 
     @property
     def points_moved(self) -> bool:
-        """Whether the last step went by a total, and the unit has another or none today."""
+        """Whether the unit's total today differs from one that the last step relied on."""
         return self.points_then not in {None, self.points}
 
     @property
@@ -243,17 +248,20 @@ class AwardTold:
 
     @property
     def faults(self) -> tuple[ContradictionTold, ...]:
-        """All that pages hold against the award: `lapsed`, then its contradictions, dated."""
+        """The award's serious faults for display: `lapsed`, then its breaches with dates."""
         serious_faults = (self.with_timing(fault) for fault in self.contradictions if fault.serious)
         return (self.lapsed, *serious_faults) if self.lapsed else (*serious_faults,)
 
     @property
     def unrecorded(self) -> tuple[str, ...]:
-        """The codes of the steps that are only not recorded."""
+        """The codes of missing steps that may have been taken without being recorded."""
         return tuple(fault.code for fault in self.contradictions if not fault.serious)
 
     def with_timing(self, unmet: ContradictionTold) -> ContradictionTold:
-        """Return a contradiction; one about unmet conditions says when, and how they stand now."""
+        """Add to a breach of conditions its date, and whether they are met today.
+
+        Other breaches are returned unchanged.
+        """
         earlier, now = self.verdict_then, self.verdict_now
         if not (unmet.code == "AGAINST_RULES" and earlier and earlier.on and now):
             return unmet
@@ -336,7 +344,7 @@ QuotasAndAwards = tuple[tuple[QuotaTold, ...], tuple[AwardTold, ...]]
 def award_register(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> AwardRegister:
-    """Return the award register. Unknown: there was no such season by then."""
+    """Return the award register. Raises Unknown if the season did not exist at that time."""
     cut, point = ledger.cut(as_of, valid_on)
     return register_in(ledger, ledger.reckoning(cut), point, season)
 
@@ -381,7 +389,7 @@ def quotas_and_awards(reckoning: Reckoning, season: str, regulation: str) -> Quo
 
 @reckoned
 def homes(reckoning: Reckoning, season: str) -> Mapping[str, str]:
-    """Return the cluster under which each unit is listed: where it stays, or which it left last."""
+    """Return the cluster under which each unit is listed: its current one, or else its last."""
     year = reckoning.state(Season, season)
     clusters = reckoning.states(Cluster).items()
     return last_clusters(
@@ -440,7 +448,7 @@ def _cluster_rows(
 
 
 def _lowered_once(reckoning: Reckoning, cluster: str, member: MemberResult) -> MemberResult:
-    """Return a member without the second lowering that its steps may have recorded."""
+    """Return a member with its verdicts repaired, if its steps downgraded it twice."""
     if not (award := member.award).against:
         return member
     home = reckoning.state(Cluster, cluster)
@@ -452,7 +460,7 @@ def _lowered_once(reckoning: Reckoning, cluster: str, member: MemberResult) -> M
 def award_remarks(
     result: ClusterResult, award: Award, level: Level, placing: Placing | None
 ) -> Iterator[str]:
-    """Yield what no paper confirms of an award that is proposed or granted."""
+    """Yield caveats on a proposed or granted award whose slot no document confirms."""
     rules, rule = result.rules, result.rules.award(level)
     if not rule or award.status(level) not in {"PROPOSED", "GRANTED"}:
         return
@@ -484,7 +492,7 @@ def register_row(
 
 
 class _ClusterRegister:
-    """Makes the rows of one cluster; it has a placing where awards may depend on other units."""
+    """Builds one cluster's rows. `placing` is None unless awards may depend on other units."""
 
     def __init__(
         self, reckoning: Reckoning, result: ClusterResult, placing: Placing | None
@@ -508,6 +516,7 @@ class _ClusterRegister:
         }
 
     def _quota(self, level: Level) -> tuple[QuotaTold, frozenset[str]]:
+        """Return an award's quota row, and the units that are certainly within the quota."""
         result, award = self._listed, self._rules.award(level)
         count = Counter(stage for member in result.staying for stage in member.award.stages(level))
         slots = self._placing.awards.get(level) if self._placing else None
@@ -604,7 +613,7 @@ class _ClusterRegister:
         return replace(row, ballots=(*ballots,), contradictions=(*row.contradictions, *faults))
 
     def _void_grounds(self, award: Award, level: Level) -> tuple[int, ...]:
-        """Return which grounds of the steps against the rules are void by now."""
+        """Return the positions of mistaken events on which the rule-breaking steps relied."""
         verdicts = {r.position: r.facts.verdict for r in award.verdict_events(level)}
         grounds = [p for step in award.against_rules(level) for p in verdicts[step].positions]
         streams = sorted({r.stream for r in self._read.chosen(grounds)})

@@ -1,4 +1,7 @@
-"""Facts behind a unit's result that are no obstacle now, but that its reader would ask about."""
+"""Remarks on a unit's result: facts that block no award now, but that a reader would ask about.
+
+Examples are an inspection that once deferred the unit's award, or the rule that won it a tie.
+"""
 
 from collections.abc import Iterator
 from operator import attrgetter
@@ -31,7 +34,7 @@ class Background(NamedTuple):
 def background(
     reckoning: Reckoning, contender: Contender, award: str | None, next_level: str | None
 ) -> Iterator[Background]:
-    """Yield the facts for a unit that has or stands to get an `award`, and misses `next_level`."""
+    """Yield the remarks for a unit that has or expects `award`, and misses `next_level`."""
     yield from _missing_self_score(contender)
     yield from _lifted_deferrals(contender)
     if contender.rules.awards:
@@ -86,7 +89,7 @@ def _deferring_decisions(contender: Contender) -> Iterator[Background]:
 
 
 def _broken_ties(contender: Contender, next_level: str | None) -> Iterator[Background]:
-    """Yield what won the unit a tie, and the paper by which it lost one."""
+    """Yield how the unit won a tie, or the council decision by which it lost one."""
     unit, result = contender.unit, contender.result
     for code, places in contender.placing.awards.items():
         if unit not in places.tied or places.state == "OPEN":
@@ -111,7 +114,7 @@ def _broken_ties(contender: Contender, next_level: str | None) -> Iterator[Backg
 
 
 def _raised_rating(reckoning: Reckoning, contender: Contender, award: str) -> Iterator[Background]:
-    """Yield the last change of the party rating without which an award would be closed."""
+    """Yield the last change of party rating without which the unit would be ineligible."""
     unit, rules, result = contender.unit, contender.rules, contender.result
     grounds = contender.placing.grounds[unit]
     if not (result.cluster and grounds.facts.party_positions and grounds.admits(award)):

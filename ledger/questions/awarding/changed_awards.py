@@ -1,4 +1,8 @@
-"""Query: which awards rest on a figure that has changed since the last act on them, and by what."""
+"""Query: which awards rely on a total that has changed since, and which events changed it.
+
+For example, a unit was proposed with 905 points, and a later deduction left it 899. Below, the
+"act" is the award's last nomination, proposal or decision, and the "figure" is the total.
+"""
 
 from dataclasses import dataclass
 from datetime import date
@@ -31,9 +35,10 @@ class ChangedAwards(Answer):
 def changed_awards(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> ChangedAwards:
-    """Return the awards that rest on a changed figure. Unknown: there was no such season by then.
+    """Return the awards whose unit's total has changed since their last step.
 
-    The last nomination, proposal or decision counts; its own event keeps the points it went by.
+    That step is the last nomination, proposal or decision; its event stores the total it relied
+    on. Raises Unknown if the season did not exist at the requested time.
     """
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
     position = register.as_of.position

@@ -1,10 +1,13 @@
-"""What counts as a change of a unit's outcome, and which documents (papers) caused it.
+"""What counts as a change of a unit's outcome, and which source documents (papers) caused it.
 
-A document is a cause if, without it, the most important changed part of the outcome moves back. For
-example, a unit falls from 905 to 896 points by deductions of 8 and 1: only the 8 is a cause. From
-900 points, neither is a cause alone, and both are named together. `effect` computes each case. The
-same holds for two deductions on one criterion, where leaving out the earlier one also means leaving
-out the points that the later one set.
+A document is a cause if leaving it out moves the most important changed part of the outcome
+back towards the baseline (the earlier outcome that today's is compared with). For example, a
+unit needs 900 points, and falls from 905 to 896 by deductions of 8 and 1: only the 8 is a
+cause. From 900 points, neither is a cause alone, and both are named together. `effect` computes
+each such what-if.
+
+The same holds for two deductions on one criterion ("line"), where leaving out the earlier one
+also means leaving out the points that the later one set. An "act" is one command's events.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -52,7 +55,7 @@ from ledger.questions.awarding.outcomes import (
 from ledger.rulebook.regulation import Regulation
 
 Traits = set[tuple[str, str]]
-"""Fields of an outcome, each with an award or a grade that it has."""
+"""An outcome as pairs of a field name and a code in that field, for set comparisons."""
 _PLACE = "inside", "tied"
 _WEIGHTIEST_FIRST = (
     "left", "open", *_PLACE, "grade", "graded", "granted", "nominated", "outside", "waiting",
@@ -75,12 +78,13 @@ class CauseClaim:
 
 
 class DecidingPaper(NamedTuple):
-    """A paper that is a cause, and the positions of its events that did it: it may fill a table.
+    """A document that caused a change of outcome.
 
-    `without` has the positions to leave out, by paper; several if they only count together. Then
-    the unit has the state `supposed`.
-    `is_correction`: the cause is a correction, and not the paper that it corrected.
-    `later` are the positions in `without` of changes that are no cause, but whose figure has it.
+    It may cover a table of units, so `decisive` has the positions of the events that mattered.
+    `without` has the positions to leave out, one entry per document; a joint cause has several.
+    `supposed` is the unit's state without them. `is_correction` means that the cause is a
+    correction, not the corrected document. `later` are the positions in `without` of later
+    changes that are no cause themselves, but whose points include the cause's amount.
     """
 
     events: ActEvents
@@ -92,7 +96,11 @@ class DecidingPaper(NamedTuple):
 
 
 class _Candidate(NamedTuple):
-    """An act as it was typed, the events that show it today, and the events to leave out for it."""
+    """A command that may be a cause.
+
+    `typed` are its events as first entered, `shown` the current versions to display, and
+    `changes` the events to leave out in order to test it.
+    """
 
     typed: ActEvents
     shown: ActEvents
@@ -165,10 +173,11 @@ def traits_of(outcome: AwardOutcome) -> Traits:
 
 
 def changed_traits(before: AwardOutcome, now: AwardOutcome) -> Traits:
-    """Return what a unit gained or lost.
+    """Return the parts of an outcome that a unit really gained or lost.
 
-    Getting what it stood to get is no change, nor is the place that comes or goes with its right
-    to compete for an award. A place for Giấy khen needs no such right.
+    Expected progress does not count, such as being granted an award for which it had a slot.
+    Nor does a slot that merely comes or goes with eligibility for the award. A slot for the
+    certificate of merit (Giấy khen) does not depend on such eligibility.
     """
     competes = {*before.open} & {*now.open} if before.left == now.left else set()
     ranked_for = {code for o in (before, now) for code in (*o.inside, *o.tied, *o.outside)}
@@ -194,9 +203,13 @@ def changed_traits(before: AwardOutcome, now: AwardOutcome) -> Traits:
 def deciding_acts(
     reckoning: Reckoning, season: str, cluster: str, on: date, since: BaselineKind
 ) -> Mapping[tuple[str, int], Sequence[DecidingPaper]]:
-    """Return by day the causes of each change, by unit and by the position of its baseline."""
+    """Return the causes of each gain or loss in a cluster, since baselines of the kind `since`.
+
+    The keys are pairs of a unit and its baseline's position. The causes are in date order.
+    """
     from ledger.questions.supposing.effect import effect  # noqa: PLC0415 — `explain` seldom needs it
 
+    # `True` is `reviews`: replay from the first score on.
     year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003
     present = successors(chain(*map(standing, year.events.values())))
 
@@ -234,9 +247,10 @@ def deciding_acts(
 def _reaches(
     reckoning: Reckoning, year_state: KnownYear, candidates: Sequence[_Candidate]
 ) -> list[Collection[str]]:
-    """Return for each act the units whose outcome could differ without it.
+    """Return for each candidate the units whose outcome could differ without it.
 
-    Where units do not compete, an act on which nothing depends reaches only the units it names.
+    This saves what-ifs. If units do not compete, a command on which no event depends affects
+    only the units that it names.
     """
     from ledger.questions.supposing.effect import cluster_events  # noqa: PLC0415 — as above
 
@@ -257,20 +271,21 @@ def _reaches(
 
 
 def weightiest_part(before: AwardOutcome, now: AwardOutcome) -> tuple[str, ...]:
-    """Return the fields by which the causes of a change of outcome are judged.
+    """Return the most important outcome field that changed; causes are judged by it alone.
 
-    A place and a tie for it are one part, in which the place is the higher.
+    `inside` and `tied` are returned together, since a slot and a tie for it form one scale.
     """
     part = min((part for part, _ in changed_traits(before, now)), key=_WEIGHTIEST_FIRST.index)
     return _PLACE if part in _PLACE else (part,)
 
 
 def has_gained(before: AwardOutcome, now: AwardOutcome, rules: Sequence[Regulation]) -> bool:
-    """Return whether a change is a gain, judged by the part by which its causes are found."""
+    """Return whether a change of outcome is a gain, judging by `weightiest_part`."""
     part = weightiest_part(before, now)
     if part == ("graded",) and not before.graded:
         before = before._replace(graded=now.grade)
     has_risen = height_of(now, part, rules) > height_of(before, part, rules)
+    # For these three fields, having more is a loss.
     return has_risen != (part[0] in {"left", "outside", "waiting"})
 
 
@@ -288,10 +303,11 @@ def height_of(
 
 
 def _candidates(year: ReplayedYear, present: Mapping[int, AnyRecorded]) -> list[_Candidate]:
-    """Return by day the acts that changed a figure or a fact, each as it reads today.
+    """Return the commands that changed points or a fact, in date order.
 
-    A what-if takes an error declaration of a correction for the whole correction. Without a first
-    party rating there would be no fact at all, not another one, so it is no candidate.
+    A correction is represented by its error declarations, which a what-if reads as the whole
+    correction. A first party rating is no candidate: without it the fact would be missing, not
+    different.
     """
     wrong = set[int]().union(*map(mistaken, year.events.values()))
     ratings = {r.position for r in first_ratings(year.events)}
@@ -331,14 +347,18 @@ def _causes(
     history: OutcomeHistory,
     baseline: Baseline,
 ) -> Iterator[DecidingPaper]:
-    """Yield the causes of one unit's change since a baseline; none if no papers explain it."""
+    """Yield the causes of one unit's change since a baseline; none if no document explains it.
+
+    `without` computes the what-if. It takes the positions to leave out, and the events whose
+    amounts to reverse.
+    """
     unit, part = history.unit, weightiest_part(baseline.outcome, history.outcome)
     rules = (*history.regulations.values(), year.now.units[unit].rules)
     height = partial(height_of, part=part, rules=rules)
     now, was_higher = height(history.outcome), height(baseline.outcome) > height(history.outcome)
 
     def is_back(year_state: KnownYear) -> bool:
-        # Only the direction counts: without a cut, a unit may rise above the place that it had.
+        # Only the direction counts: without a deduction, a unit may rise above its old slot.
         new_height = height(year_state.outcome(unit))
         return new_height > now if was_higher else new_height < now
 
@@ -419,7 +439,7 @@ def _needed_by_size(
 def _amounts_back(
     events: ActEvents, units: Collection[str]
 ) -> tuple[tuple[str, str, Decimal], ...]:
-    """Return the unit, criterion and points that take back each change of these units' points."""
+    """Return the (unit, criterion, points) that reverse the events' changes for these units."""
     return tuple(
         (unit, line.criterion, line.before - line.after)
         for event in events
@@ -429,10 +449,10 @@ def _amounts_back(
 
 
 def _tried_last(history: OutcomeHistory, baseline: Baseline) -> set[int]:
-    """Return the positions of the steps that are causes only if other papers explain nothing.
+    """Return the positions of the steps that are blamed only if nothing else explains a change.
 
-    The first quota paper only shows which places the points had won. A step that brings the unit
-    back to where it had been mends a typo.
+    The first quota document only reveals which slots the points had already won. A step that
+    restores an earlier outcome and total is taken to correct a typo.
     """
     positions, been = set(), set()
     for step in history.since(baseline):
@@ -452,7 +472,11 @@ def _day(event: AnyRecorded) -> date:
 def _narrow_to_one_unit(
     paper: ActEvents, unit: str, suffice: Callable[[ActEvents], bool]
 ) -> ActEvents:
-    """Return the rows of a table that suffice, if they are about one unit; its own come first."""
+    """Narrow a document on several units to one unit's events, if those alone are the cause.
+
+    The events of `unit` are tried first. If no unit's events suffice, return the whole
+    document.
+    """
     streams = dict.fromkeys(r.stream for r in sorted(paper, key=lambda r: not is_about(unit, r)))
     # A correction goes as a whole, and so does an act that moves units between clusters.
     if len(streams) == 1 or any(is_correction(r) or Cluster.owns(r.stream) for r in paper):
@@ -462,12 +486,12 @@ def _narrow_to_one_unit(
 
 
 def is_about(unit: str, recorded: AnyRecorded) -> bool:
-    """Return whether an event stands in a unit's own record, or names it."""
+    """Return whether an event is in one of a unit's streams, or names the unit."""
     return recorded.stream.endswith(f"/{unit}") or unit in recorded.facts.concerns()
 
 
 def is_change(recorded: AnyRecorded) -> bool:
-    """Return whether an event changes a figure or a fact, and does not only move a card on."""
+    """Return whether an event changes points or a fact, rather than only a scorecard's stage."""
     if lines := lines_set(recorded.facts):
         return any(line.before != line.after for line in lines)
     return type(recorded.facts) not in {ReviewOpened, ReviewCompleted, ScoresAgreed, ScoreVerified}

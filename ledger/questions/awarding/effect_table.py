@@ -1,7 +1,8 @@
-"""The only wording of an effect on awards: one table, or the same cells in one line.
+"""Display of how a change affects units' awards: a before-and-after table, or a line per unit.
 
-A cell words one part of one unit's state, before and after. It draws no conclusion from other
-cells, so it cannot confuse meeting the conditions, having a slot and being granted an award.
+All such effects are worded here. A cell describes one part of one unit's `AwardState`, such as
+«hạng: 6 → 5» for its rank. It draws no conclusion from other cells, so it cannot confuse
+meeting the conditions, having a slot and being granted an award.
 """
 
 from collections.abc import Mapping, Sequence

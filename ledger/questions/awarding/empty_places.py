@@ -1,4 +1,9 @@
-"""Query: the places that proposals leave empty while a unit qualifies, and open ties for them."""
+"""Query: award slots (places) that stay unused although a unit's rank earns them.
+
+For example, a grant is cancelled, and the next unit in rank has not been proposed instead. The
+functions differ in why the slot is free. `places.number` is an award's quota, and
+`places.inside` are the units ranked within it.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -19,10 +24,11 @@ from ledger.rulebook.regulation import Regulation
 def empty_places(
     reckoning: Reckoning, season: str, cluster: str, rules: Regulation
 ) -> dict[str, list[str]]:
-    """Return for each award with a free place the units that their rank gives it.
+    """Return, for each award with a free slot, the units whose rank earns it.
 
-    Units are left out once they are proposed or decided for that award or a higher one. Where only
-    the annual guidance has numbers, a place counts if its nominee no longer qualifies.
+    Units are left out once they are proposed or decided for that award or a higher one. If only
+    the annual guidance sets quotas, a slot counts as free only if its nominee no longer
+    qualifies.
     """
     result, empty = cluster_result(reckoning, season, cluster, rules), {}
     on_ladder: set[str] = set()
@@ -45,7 +51,7 @@ def empty_places(
 
 
 def vacated_places(reckoning: Reckoning, season: str, cluster: str) -> list[tuple[str, str]]:
-    """Return the units, each with its award, whose rank gives them the place of a cancelled grant.
+    """Return (unit, award) for each unit whose rank earns the slot of a cancelled grant.
 
     A unit is left out once it is nominated, proposed or decided on for that award.
     """
@@ -74,10 +80,10 @@ def vacated_places(reckoning: Reckoning, season: str, cluster: str) -> list[tupl
 def unclaimed_places(
     reckoning: Reckoning, season: str, cluster: str
 ) -> Iterator[tuple[str, str, str]]:
-    """Yield the unit, the award and in Vietnamese the reason, for places that await a nomination.
+    """Yield (unit, award, reason in Vietnamese) for each slot that awaits a nomination.
 
-    The council's order of a tie gave the place, a returned proposal left it free, or its nominee
-    lost it and was proposed for another award.
+    The unit won the slot when the council resolved a tie, or the slot is free because a
+    proposal was returned, or because its nominee lost it and was proposed for another award.
     """
     full_result = cluster_result(reckoning, season, cluster)
     if not (full_result.has_nominations and full_result.has_places):
@@ -124,10 +130,10 @@ def unclaimed_places(
 def places_left(
     ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView, *, all_clusters: bool
 ) -> Iterator[str]:
-    """Yield in words the empty places and open ties after a rehearsal's proposals.
+    """Yield warnings on the free slots and open ties that previewed proposals would leave.
 
-    They are those of the proposed units' clusters; if `all_clusters`, also of others that have
-    nominated.
+    `events` are not recorded yet. The warnings cover the proposed units' clusters; with
+    `all_clusters`, also the other clusters that have nominated.
     """
     if not (streams := [r.stream for r in events if isinstance(r.facts, AwardProposed)]):
         return

@@ -52,7 +52,7 @@ def cluster_grades(
     valid_on: date | None = None,
     decided_on: date | None = None,
 ) -> dict[str, GradedUnit]:
-    """Return the grades of a cluster by unit, the first first; none under rules without grades.
+    """Return a cluster's grades by unit, in rank order; empty if the regulation has no grades.
 
     With `decided_on`, the rules leave out the facts that happened after that day.
     """

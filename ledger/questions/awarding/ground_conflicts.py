@@ -1,7 +1,12 @@
-"""Query: which grounds of a unit's verdict must somebody look at (căn cứ cần đối chiếu)? ADR 66.
+"""Query: which facts behind a unit's verdict need checking (căn cứ cần đối chiếu)? See ADR 66.
 
-They conflict, are out of order, rest on a recalled document, or belong to another year. The verdict
-stays what the stored events give. Each conflict names the act that ends it.
+Such a fact is a "ground". It is reported if it conflicts with another, was entered out of date
+order, cites a recalled document, or belongs to another year. For example, two different party
+ratings cover one unit. The verdict still follows the stored events. Each conflict names the
+commands ("acts") that resolve it.
+
+A "mark" is a read-model row that points to a stream which may hold a conflict for a unit. An
+"inversion" is an event that overwrote a value set by later-dated events.
 """
 
 from collections import defaultdict
@@ -49,6 +54,7 @@ ConflictCode = Literal[
 ]
 _Read = Callable[[], Reckoning]
 _VOID = "event.declare-error"
+# Remedies, for the `way` of `_conflict`: the advice, then the commands that resolve the conflict.
 _CERTIFY = (
     phrase("Hãy ghi «Xác nhận xếp loại áp dụng cho đơn vị khác»"),
     "party-rating.certify-coverage",
@@ -142,7 +148,7 @@ def conflicts_in(
 
 @reckoned
 def _streams_by_unit(reckoning: Reckoning, season: str) -> Mapping[str, Sequence[str]]:
-    """Return the ratings and party organisations that name a unit, and what bears on all."""
+    """Return by unit the party streams that name it; under `EVERY`, the streams for all units."""
     papers = reckoning.streams(PaperRegister.stream_prefix())
     naming = {EVERY: [Season.stream_id(season), Guidance.stream_id(season), *papers]}
     for prefix in (PartyRating.stream_prefix(season), PartyOrganisation.stream_prefix()):
@@ -163,7 +169,7 @@ def _shared_rows(
 
 
 def _rows(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> dict[str, KnownFacts]:
-    """Return by unit the facts and marks that the read models have of some streams."""
+    """Compute from histories the facts and marks that the read models would hold, by unit."""
     facts = facts_by_unit(histories, season)
     marks = defaultdict[str, list[tuple[str, str]]](list)
     for stream, history in histories.items():
@@ -203,7 +209,7 @@ def _valid_events(reckoning: Reckoning, *streams: str) -> list[AnyRecorded]:
 
 
 def out_of_order(inversion: Inversion) -> GroundConflict:
-    """Return an inversion in words."""
+    """Return the conflict for an event that overwrote the value of a later-dated one."""
     older, later, (day, its_day) = inversion.older, inversion.later[-1], inversion.days
     says = phrase(
         "Việc ngày {day} được ghi sau, nên sổ tính theo {older}, dù đã có việc ngày {later_day}: "
@@ -223,7 +229,7 @@ def out_of_order(inversion: Inversion) -> GroundConflict:
 def on_other_criteria(
     reckoning: Reckoning, card: Sequence[AnyRecorded]
 ) -> Iterator[GroundConflict]:
-    """Yield that a card's self-score is on other criteria than were in force on its stated day."""
+    """Yield a conflict if a self-score used other criteria than those in force on its date."""
     self_score = next(
         (event for event in reversed(card) if type(event.facts) is SelfScoreSubmitted), None
     )
@@ -263,7 +269,10 @@ def on_other_criteria(
 
 
 def _stream_conflicts(reckoning: Reckoning, stream: str, unit: str) -> Iterator[GroundConflict]:
-    """Yield a stream's open inversions, and a certificate that a later rating did not keep."""
+    """Yield a stream's unresolved inversions, and a conflict if a new rating dropped the unit.
+
+    The latter applies if a certificate had extended the earlier rating to that unit.
+    """
     valid = _valid_events(reckoning, stream)
     for inversion in inversions(valid):
         units = {u for r in (inversion.older, *inversion.later) for u in units_of(r)}
@@ -297,7 +306,10 @@ def _rating_conflicts(
     ratings: Sequence[RatingFact],
     covering: Mapping[str, Periods],
 ) -> Iterator[GroundConflict]:
-    """Yield where a unit's ratings differ from each other, or from who covers it and when."""
+    """Yield conflicts among a unit's party ratings, or with its party organisations.
+
+    `covering` has the periods in which each organisation covered the unit.
+    """
     for rating in ratings:
         homes = [o for o, periods in covering.items() for a, b in periods if a <= rating.as_of <= b]
         if homes != [rating.organisation] and (homes or not rating.certificate):
@@ -322,7 +334,7 @@ def _entry(reckoning: Reckoning, rating: RatingFact) -> AnyRecorded:
 def _coverage_conflict(
     reckoning: Reckoning, unit: str, rating: RatingFact, others: Sequence[str]
 ) -> GroundConflict:
-    """Return that a rating counts for a unit which was not in its organisation on its day."""
+    """Return the conflict for a rating whose organisation did not cover the unit on its date."""
     states = [reckoning.state(PartyOrganisation, code) for code in others]
     home = next((state.name for state in states if unit in state.units(rating.as_of)), None)
     says = phrase(
@@ -365,7 +377,7 @@ def _two_ratings(reckoning: Reckoning, unit: str, ratings: Sequence[RatingFact])
 def _left_out(
     reckoning: Reckoning, season: str, organisation: str, unit: str
 ) -> Iterator[GroundConflict]:
-    """Yield that a rating lacks a unit whose coverage was entered after it."""
+    """Yield a conflict if a rating omits a unit whose coverage was entered after the rating."""
     if (rating := reckoning.state(PartyRating, season, organisation).rating) is None:
         return
     home = reckoning.state(PartyOrganisation, organisation)
@@ -412,7 +424,7 @@ def _other_year_conflicts(
 
 
 def _left_open(reckoning: Reckoning, stream: str, season: str) -> Iterator[GroundConflict]:
-    """Yield what is open in an earlier season, unless a season since has its own record of it."""
+    """Yield conflicts for open inspections or cases of an earlier season, if not carried over."""
     kind, earlier_season, unit = stream.split("/")
     years = reckoning.states(Season, undated=True)
     starts = {code: year.starts_on for code, year in years.items() if year.starts_on}
@@ -450,7 +462,10 @@ def _left_open(reckoning: Reckoning, stream: str, season: str) -> Iterator[Groun
 def _recall_conflicts(
     reckoning: Reckoning, season: str, unit: str, organisations: tuple[str, ...]
 ) -> tuple[GroundConflict, ...]:
-    """Return the reprimands and other grounds in force whose document was recalled or replaced."""
+    """Return conflicts for reprimands and facts that still count on a recalled document.
+
+    A replaced document counts as recalled.
+    """
     citing = defaultdict[Noted, list[tuple[object, AnyRecorded]]](list)
     for name, event in _in_force(reckoning, season, unit, organisations):
         documents = [*documents_of(event.facts), *filter(None, [event.source])]
@@ -497,6 +512,7 @@ def _fate(recall: Noted) -> str:
 def _recalled_reprimands(
     reckoning: Reckoning, season: str
 ) -> list[tuple[Noted, ReprimandBatch, str]]:
+    """Return (recall, batch, document code) for the season's recalled reprimands."""
     year = reckoning.state(Season, season, undated=True)
     recalls = []
     for batch in reckoning.states(ReprimandBatch).values():
@@ -516,7 +532,10 @@ def _recalled_reprimands(
 def _in_force(
     reckoning: Reckoning, season: str, unit: str, organisations: Sequence[str]
 ) -> list[tuple[object, AnyRecorded]]:
-    """Return the last event on each thing or case that bears on a unit, with the thing's name."""
+    """Return the events that currently determine a unit's facts: the last on each value or case.
+
+    Each comes with the kind of value, such as "line" for a criterion's points.
+    """
     streams = [kind.stream_id(season, unit) for kind in OF_A_UNIT] + [Guidance.stream_id(season)]
     streams += [PartyRating.stream_id(season, code) for code in organisations]
     last: dict[tuple[object, ...], AnyRecorded] = {}

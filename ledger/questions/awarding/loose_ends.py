@@ -1,7 +1,8 @@
-"""Query: what is still open about units whose result is being settled?
+"""Query: unfinished business that may still change a unit's result.
 
-A debt, a reprimand that was not applied, a disagreement without a result, a party rating that
-an award waits for. They are warnings; none of them refuses an act.
+It is a task that somebody owes (a `Debt`), a reprimand not yet deducted, an unresolved
+disagreement, or a party rating that an award waits for. These are warnings; they block no
+command.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -79,7 +80,7 @@ def _ends(
 
 
 def left_open(ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView) -> Iterator[str]:
-    """Yield in words what a rehearsal's events leave open about the units that they settle."""
+    """Yield warnings on unfinished business, for previewed events that finalise units' results."""
     units_by_season: dict[str, dict[str, None]] = {}
     for event in events:
         if isinstance(event.facts, _SETTLING) and not is_early(event.facts):

@@ -1,9 +1,10 @@
-"""An award is lowered once (hạ một mức, R-20): from the one that the unit's place gives it.
+"""Downgrading ("lowering") of an award by one level, which must happen only once (R-20).
 
-If the unit was nominated, it falls from that award. Proposing or granting the lower award is then
-judged as the nominated one (`verdict.requested`), so that the unit is not lowered twice. Where no
-document gives quotas, a step one level below an award whose conditions the unit meets gets only a
-remark: nothing shows that the higher place did not exist.
+A unit is downgraded from the award that its rank earns, or from its nomination if it has one. A
+proposal or grant of the lower award is then judged as a request for the higher one
+(`verdict.requested`); judged alone, it would be downgraded again. If no document sets quotas, a
+step one level below an award whose conditions the unit meets gets only a remark, since nothing
+shows that there was no slot for the higher award.
 """
 
 from collections.abc import Callable
@@ -27,9 +28,10 @@ from ledger.rulebook.regulation import DEFAULT, Regulation
 
 
 class Lowering(NamedTuple):
-    """The award that a unit falls from, and the one that it falls to.
+    """The award that a unit is downgraded from, and the one that it is downgraded to.
 
-    `is_numbered`: a quota gives it that place. Otherwise it only meets the award's conditions.
+    `is_numbered` means that a quota gives it a slot for the higher award. Otherwise it only
+    meets that award's conditions.
     """
 
     higher: Level
@@ -45,7 +47,7 @@ def lowering(
     rules: Regulation,
     day: date | None = None,
 ) -> Lowering | None:
-    """Return how its cluster's placing lowers a unit, if that leaves it at least this level.
+    """Return a unit's downgrade; None if there is none, or it ends below `level`.
 
     With a `day`, scores and facts that happened later are left out.
     """
@@ -61,9 +63,9 @@ def lowering(
 
 
 def unconfirmed_lowering(result: ClusterResult, unit: str, level: Level) -> Lowering | None:
-    """Return how a unit may have fallen to a level from an award that the placing leaves out.
+    """Return a possible downgrade to `level` from an award that no quota offers, or None.
 
-    Without a quota paper, nobody can say that its cluster had no place for that award.
+    Without a quota document, nobody can say that the cluster had no slot for that award.
     """
     grounds = result.open_placing.grounds.get(unit)
     if result.quotas or level in result.numbered or not grounds:
@@ -84,9 +86,10 @@ def _lowering_in(result: ClusterResult, unit: str, level: Level) -> Lowering | N
 def lost_place(
     award: Award, level: Level, rules: Regulation, home: Callable[[], ClusterResult]
 ) -> str | None:
-    """Return the sentence that a unit was lowered from a place that its quota does not give it.
+    """Return a fault message if a unit was downgraded from an award it had no slot for, or None.
 
-    Its cluster's nomination for the higher award is enough, if the nominees fit into the quota.
+    A nomination for the higher award counts as a slot, if all nominees fit into the quota.
+    `home` loads the result of the unit's cluster.
     """
     higher = award.judged_from(level)
     is_on = level in rules.requestable and award.status(level) in {"PROPOSED", "GRANTED"}

@@ -36,11 +36,12 @@ from ledger.questions.inspecting.corrected import first_acts
 
 
 class CostlyPaper(NamedTuple):
-    """What one paper changed for one unit; `unit` is None for a paper on quotas or ties.
+    """What one document changed for one unit; `unit` is None if it is about quotas or ties.
 
     `points` is its net change of that unit's points, and zero for a change of another fact.
-    `later` are the positions of the later figures on its lines that took only part of it back.
-    `says` words a correction, whose `events` are only its error declarations.
+    `later` are the positions of later events that set the same criteria, and reversed only part
+    of the change. `says` describes a correction, whose `events` are only its error
+    declarations.
     """
 
     unit: str | None
@@ -71,7 +72,8 @@ def costly_papers(
     threshold = next((obstacle.threshold for obstacle in obstacles if obstacle.threshold), None)
 
     def claim(papers: Sequence[CostlyPaper]) -> CauseClaim | None:
-        # A later figure stands in a what-if, so it would hide a paper that it only trimmed.
+        # A what-if keeps points that were set later, which would hide a document that they only
+        # partly reversed. So if need be, try again without those later events too.
         paper_positions = [paper.positions for paper in papers]
         omissions = frozenset(chain(*paper_positions))
         trims = frozenset(chain(*(paper.later for paper in papers))) - omissions
@@ -107,7 +109,10 @@ def costly_papers(
 
 
 def _gets_more(now: Contender, what_if: Contender) -> bool:
-    """Return whether a unit would get a higher rung or be tied for one, and holds none above it."""
+    """Return whether the what-if gives a unit a higher award or grade, or a tie for one.
+
+    Return False if the unit was already granted something higher still.
+    """
     unit, ladder = now.unit, [*now.ladder]
 
     def reach(contender: Contender) -> tuple[int, bool]:

@@ -1,7 +1,8 @@
-"""When a nomination (suy tôn) ends without a proposal; it then uses no place.
+"""Detection of nominations (suy tôn) that have ended without a proposal, and so use no slot.
 
-Mostly no event records that. It follows from the facts, so the nomination is on again if they
-change back.
+For example, the council gave the whole quota to other units. Mostly no event records the end.
+It is derived from the facts, so the nomination becomes active again if they change back. A
+`level` is an award's code, and a `placing` is the cluster's allocation of slots by rank.
 """
 
 from collections.abc import Mapping, Sequence
@@ -71,9 +72,9 @@ def ended_by_event(award: Award, level: Level) -> str | None:
 
 
 def was_nominated(past: Sequence[AnyRecorded], level: Level, rules: Regulation) -> bool:
-    """Return whether an award went on by a nomination that the unit's next nomination replaced.
+    """Return whether a proposal or grant is still backed by a nomination that was replaced.
 
-    A grant keeps that nomination. A proposal keeps it only if the cluster now asks for more.
+    A grant always is. A proposal is only if the new nomination is for a higher award.
     """
     nominated_level, last_step = None, None
     for event in (r.facts for r in past):
@@ -94,11 +95,11 @@ def was_nominated(past: Sequence[AnyRecorded], level: Level, rules: Regulation) 
 def _ending(
     member: MemberResult, level: Level, units: ClusterResult, placing: Placing | None
 ) -> Ending | None:
-    """Return how a mere nomination has ended; None while it is on.
+    """Return why a nomination without a proposal has ended; None while it is active.
 
-    It ends at once if the unit can get nothing. If the unit only fell short of this award or its
-    places, it ends when the council has gone on with the cluster. The office's own award often
-    comes first, so it ends only a nomination that can no longer lead to more.
+    It ends at once if the unit can get nothing. If the unit only misses this award or its
+    slots, it ends once the cluster has later proposals or grants. The organising office's own
+    award often comes first, so it ends only a nomination that can no longer lead to more.
     """
     award, rules = member.award, member.rules
     nomination = [r for r in award.verdict_events(level) if type(r.facts) is AwardNominated][-1]
@@ -129,7 +130,7 @@ def _ending(
 def _is_replaced(
     member: MemberResult, nomination: AnyRecorded, units: ClusterResult, placing: Placing | None
 ) -> bool:
-    """Return whether better nominees fill the quota, one of them since a later day."""
+    """Return whether better nominees fill the quota, one of them nominated on a later day."""
     level = nomination.facts.level
     later = {
         rival.unit
@@ -151,13 +152,14 @@ def _is_hopeless(
 
 
 def _fitting(level: Level, units: ClusterResult, placing: Placing | None) -> set[str]:
-    """Return the fit nominees that the quota has room for, with those in an open tie."""
+    """Return the eligible nominees that fit into the quota, including those in an open tie."""
     unfit = {member.unit for member in units.staying if not _is_fit(member, level)}
     fitting = units.within(level, _number(level, units, placing), without=unfit)
     return {*fitting.inside, *(fitting.tied if fitting.state == "OPEN" else ())}
 
 
 def _is_fit(member: MemberResult, level: Level) -> bool:
+    """Return whether a unit claims a slot for an award, and still qualifies for it."""
     if not member.award.stages_in_quota(level):
         return False
     grounds = AwardGrounds(member, member.award.verdict_events(level)[-1])
@@ -168,7 +170,7 @@ def _is_fit(member: MemberResult, level: Level) -> bool:
 def is_passed_over(
     award: Award, level: Level, units: ClusterResult, placing: Placing | None
 ) -> bool:
-    """Return whether a nominee's places are all taken by units that came further than it did."""
+    """Return whether a mere nominee's award has all its slots taken by units chosen for it."""
     number = _number(level, units, placing)
     if not number or award.status(level) != "NOMINATED" or _is_chosen(award, level):
         return False
@@ -176,9 +178,10 @@ def is_passed_over(
 
 
 def came_too_late(award: Award, level: Level, units: ClusterResult, number: int) -> bool:
-    """Return whether a unit was nominated after others were proposed or granted for all places.
+    """Return whether a unit was nominated after others were proposed or granted for all slots.
 
-    It must also be recorded after them, since its day may be only that on which it was typed.
+    The nomination must also be recorded after them, since its date may be only the day of
+    entry.
     """
     nomination = award.verdict_events(level)[-1]
     awards_in_quota = (
@@ -196,6 +199,7 @@ def came_too_late(award: Award, level: Level, units: ClusterResult, number: int)
 
 
 def _number(level: Level, units: ClusterResult, placing: Placing | None) -> int | None:
+    """Return an award's quota in the cluster; None if it has none."""
     places = placing.awards.get(level) if placing else None
     return places.limit if places else units.quotas.get(level)
 

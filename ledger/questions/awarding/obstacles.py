@@ -1,6 +1,9 @@
-"""What keeps a unit from an award (điều còn vướng): its own unmet conditions, or else its place.
+"""What keeps a unit from an award (điều còn vướng): unmet conditions, or else too low a rank.
 
-No other facts are supposed, so nothing is said of what it would get without them.
+For example, it is 3 points short of the threshold, or 1.5 behind the holder of the last quota
+slot ("place"). The "ladder" is what units compete for, highest first, and a "rung" is one award
+or grade on it. A "placing" is the cluster's allocation of slots. No what-if is computed, so
+nothing is said of what the unit would get without an obstacle.
 """
 
 from collections.abc import Collection, Iterator
@@ -44,13 +47,14 @@ class Obstacle:
 
 
 class Contender:
-    """A unit that stays in its cluster, on the `ladder` of awards; else of titles, else of grades.
+    """A current member of a cluster, seen as competing for the rungs of the `ladder`.
 
-    An award whose number nobody has set yet counts as having room for all.
+    The ladder holds the regulation's awards, or else its titles, or else its grades. An award
+    whose quota is not set yet counts as having room for all.
     """
 
     def __init__(self, result: ClusterResult, unit: str) -> None:
-        """Place the cluster as it is."""
+        """Take the cluster's result and the unit to examine."""
         self.result, self.unit, self.rules = result, unit, result.rules
         self.ladder = result.ladder
         self.unnumbered, self.placing = result.room_for_all, result.open_placing
@@ -73,7 +77,7 @@ class Contender:
         return UnitGrounds(facts._replace(beyond=lost_ties), self.rules).grade().highest
 
     def covers(self, rung: str | None, target: str) -> bool:
-        """Return whether a rung is the wanted one, or a higher."""
+        """Return whether `rung` is `target` or higher."""
         codes = [*self.ladder]
         return rung in codes[: codes.index(target) + 1]
 
@@ -88,13 +92,14 @@ class Contender:
 
     @property
     def _ranked_for(self) -> set[str]:
-        """The awards that nobody requests, but that go by rank because they have a number."""
+        """The awards that nobody requests, but that go by rank because they have a quota."""
         return {a.code for a in self.rules.awards if a.at_discretion} & self.result.numbered
 
     def obstacles(self, target: str) -> list[Obstacle]:
-        """Return the unit's own unmet conditions for a rung; without any, its gap to a place.
+        """Return the unit's unmet conditions for a rung, or else its distance to a slot.
 
-        A unit that is lowered to that rung and beaten there has both the lowering and the gap.
+        A unit that is downgraded to that rung and outranked there gets both the downgrade and the
+        distance.
         """
         fell, grounds = self.placing.lowered.get(self.unit), self.placing.grounds[self.unit]
         is_left = fell and self.covers(grounds.at_best(fell)[1], target) and grounds.admits(target)
@@ -131,7 +136,7 @@ class Contender:
         ]
 
     def unmet(self, target: str, effects: Collection[str] = AGAINST) -> list[Obstacle]:
-        """Return the conditions alone, each by its gravest finding."""
+        """Return the unmet conditions for a rung, ignoring rank; each by its gravest finding."""
         grounds, bars = self.placing.grounds[self.unit], dict[str, Obstacle]()
         findings = (f for f in grounds.against(target) if f.effect in effects)
         for finding in sorted(findings, key=lambda f: AGAINST.index(f.effect)):
@@ -154,11 +159,12 @@ class Contender:
         return [*bars.values()]
 
     def findings(self, rung: str) -> tuple[VerdictFinding, ...]:
-        """Return the grounds of the unit's own case for a rung."""
+        """Return the reasons of the unit's verdict on a rung."""
         grounds = self.placing.grounds[self.unit]
         return (grounds.verdict(rung) if self.rules.awards else grounds.grade()).findings
 
     def _bar(self, fact: str, ground: VerdictFinding) -> Obstacle:
+        """Convert a finding against the unit to an obstacle."""
         consequences = {
             "EXCLUDES": exclusion(self.rules),
             "DEFERS": "chưa được xét",
@@ -230,9 +236,10 @@ class Contender:
         return (rival_points - own_points).quantize(CENT, ROUND_CEILING)
 
     def _behind(self, last: str, target: str, number: int) -> tuple[str, str]:
-        """Return the gap to the last place in a few words, and in full.
+        """Describe the distance to `last`, the holder of the last slot, briefly and in full.
 
-        An open tie for it names all its units. Once the places went to others, so are they named.
+        The text names all units in an open tie for that slot, and the grantees if the slots were
+        granted to others.
         """
         ranks = self.placing.ranks
         places = self.placing.awards.get(target)

@@ -1,4 +1,14 @@
-"""Query: who gained and who lost in a season, and by which acts (ai được, ai mất, do việc nào)."""
+"""Query: which units gained or lost an award or grade in a season, and what caused it.
+
+A unit's outcome (`AwardOutcome`) is what it is eligible for, has a slot for, and was given.
+Today's outcome is compared with each baseline: the outcome at the unit's first score, at a
+notice of its result, or at an agreement on its scores. For example, a rival is given two more
+points after the notice, and this unit loses the last slot for an award. `outcomes` replays the
+season, `deciding_acts` finds the causes, and this module builds the views.
+
+In the models, an "act" is the events of one command, a "card" is a scorecard, an award's
+"number" is its quota, and a unit's "place" is its rank, or the quota slot that the rank earns.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -74,7 +84,7 @@ name_codes(BaselineKind, BASELINES)
 _COLUMNS = (
     ("open", "waiting"), ("inside", "tied"), ("nominated",), ("granted",), ("grade",), ("graded",),
 )  # fmt: skip
-"""The fields of an outcome behind each cell. The first decides whether its change is a gain."""
+"""The outcome fields behind each column of `effect_table`; the first decides gain or loss."""
 _NOW_OUTSIDE = phrase("nay ngoài số suất")
 _OUTSIDE = (_NOW_OUTSIDE, phrase("không còn ngoài số suất"))
 _IN_CONTEST = (_NOW_OUTSIDE, phrase("không còn trong diện xét"))
@@ -97,6 +107,8 @@ _OUT_OF_ORDER = OutcomeDifference(
 )
 
 
+# `open` holds the awards for which the unit is eligible. `inside` and `outside` say whether it
+# ranks within or beyond an award's quota. See `AwardOutcome`.
 class OutcomeView(Value):
     """A unit's total, and what it may get and gets; awards and grades are codes.
 
@@ -135,7 +147,10 @@ class CitedAct(Value):
 
     @property
     def telling(self) -> list[EventTold]:
-        """The events to show. An act may fill a whole table; the unit's own rows tell enough."""
+        """The events to display: those about this unit, or else the first three.
+
+        One command may record a whole table of units. Implied events are skipped if possible.
+        """
         explicit = [event for event in self.events if not event.implied] or self.events
         return [event for event in explicit if event.position in self.own] or [*explicit[:3]]
 
@@ -151,10 +166,13 @@ class DecidingAct(CitedAct):
 
     @property
     def telling(self) -> list[EventTold]:
-        """The decisive events."""
+        """The events to display: those that caused the change."""
         return [event for event in self.events if event.position in self.decisive]
 
 
+# An act is among `causes` if leaving it out would move the most important changed part of the
+# outcome back towards the baseline. If no single act does, `causes` is a set of acts that do so
+# together, and of which each is needed.
 class OutcomeComparison(Value):
     """What was known at a baseline, and how the present differs.
 
@@ -188,13 +206,13 @@ class OutcomeAct(CitedAct):
 
     @property
     def telling(self) -> list[EventTold]:
-        """The unit's own events, and those of rivals that are known to have decided."""
+        """The events to display: the unit's own, and rivals' events that caused a change."""
         positions = {*self.decisive, *(event.position for event in super().telling)}
         return [event for event in self.events if event.position in positions]
 
     @property
     def effect(self) -> str:
-        """What it did to the unit."""
+        """A sentence on how the command changed the unit's outcome and total."""
         says = join_messages("; ", (difference.says for difference in self.differences))
         if self.is_shared and not self.decisive:
             says = phrase("{effect}, tính cả các đơn vị khác được ghi cùng lúc", effect=says)
@@ -211,6 +229,7 @@ class OutcomeAct(CitedAct):
         )
 
 
+# `routine` marks normal progress, such as a nomination, as opposed to a gain or a loss.
 class UnitOutcomeChange(Value):
     """A unit whose outcome differs from an earlier one; `acts` are those since the earliest.
 
@@ -243,7 +262,10 @@ def outcome_changes(
     valid_on: date | None = None,
     cluster: str | None = None,
 ) -> OutcomeChanges:
-    """Return who gained and who lost. Unknown: there is no such season or cluster by then."""
+    """Return the units whose outcome differs from a baseline, with the causes.
+
+    Raises Unknown if the season or the cluster did not exist at the requested time.
+    """
     outcomes = SeasonOutcomes(ledger, season, as_of, valid_on, cluster)
     reckoning, on = outcomes.read, outcomes.on
     histories = (
@@ -275,22 +297,24 @@ def outcome_changes(
 def _as_in_standings(
     reckoning: Reckoning, season: str, cluster: str, on: date
 ) -> Iterator[OutcomeHistory]:
-    """Yield the histories, also with the acts that moved a place only in the standings of the time.
+    """Yield each unit's history, adding the slot changes that the standings showed at the time.
 
-    Places shift when an award that nobody asked for lapses. That is no gain or loss, but is shown.
+    Slots shift when an award goes unused because nobody was nominated for it. That counts as
+    neither gain nor loss, but is displayed.
     """
     standings_steps = moves_in_standings(reckoning, season, cluster, on)
     for unit, history in compared_outcomes(reckoning, season, cluster, on).items():
         moving_steps = (step for step in history.steps if step.moved)
         steps = {
             step.position: step
+            # At the same position the last one wins, so a real change of outcome is preferred.
             for step in (*history.steps, *standings_steps.get(unit, ()), *moving_steps)
         }
         yield replace(history, steps=[steps[position] for position in sorted(steps)])
 
 
 class MovedUnit(NamedTuple):
-    """A unit that has gained or lost since a baseline; the lowest `rank` is shown first."""
+    """A unit that gained or lost since a baseline. `rank` is a sort key; see `_rank`."""
 
     rank: tuple[int, str]
     history: OutcomeHistory
@@ -298,7 +322,10 @@ class MovedUnit(NamedTuple):
 
 
 class OutcomeRow(NamedTuple):
-    """A `MovedUnit` with both states and its causes; `notice` is its first notice's position."""
+    """A unit's gain or loss for display: its states at the baseline and now, and the causes.
+
+    `notice` is the position of the first notice of its result; None if there is none.
+    """
 
     unit: str
     cluster: str
@@ -309,12 +336,15 @@ class OutcomeRow(NamedTuple):
 
 
 class SeasonOutcomes:
-    """The outcomes of a season or of one cluster. Deciding acts are sought only when asked for."""
+    """The outcomes of a season or of one cluster, at one point in time.
+
+    The causes of a change are computed only on demand, since each needs what-if calculations.
+    """
 
     def __init__(
         self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None, cluster: str | None
     ) -> None:
-        """Raise Unknown if there is no such season or cluster by then."""
+        """Fix the point in time. Raises Unknown if the season or cluster did not exist then."""
         cut, point = ledger.cut(as_of, valid_on)
         self.season, self.read, self._ledger = season, ledger.reckoning(cut), ledger
         self.answer = Answer(as_of=cut_view(point), valid_on=valid_on)
@@ -330,12 +360,15 @@ class SeasonOutcomes:
         self.rules = ledger.regulations.of(year, self.day)
 
     def moved_since(self, since: BaselineKind) -> list[MovedUnit]:
-        """Return who gained or lost since their first baseline of a kind; late changes first."""
+        """Return the units that gained or lost since their first baseline of a kind.
+
+        Changes after a notice or an agreement come first.
+        """
         moves = (m for c in self.clusters for m in _moved_units(self.read, self.season, c, self.on))
         return sorted(move for move in moves if move.baseline.kind == since)
 
     def undone(self) -> list[str]:
-        """Return the units whose outcome changed after their notice, and is as it was again."""
+        """Return the units whose outcome changed after their notice, and then changed back."""
         return [
             unit
             for cluster in self.clusters
@@ -361,6 +394,7 @@ class SeasonOutcomes:
 
     def state(self, history: OutcomeHistory) -> AwardState:
         """Return a unit's present award state."""
+        # `True` is `reviews`: replay from the first score on.
         year = replayed_year(self.read, self.season, history.cluster, self.on, True)  # noqa: FBT003
         return year.now.state(history.unit)
 
@@ -371,20 +405,23 @@ class SeasonOutcomes:
         return effect_table([row.states for row in rows], self.rules, *earlier.values())
 
     def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[DecidingPaper]:
-        """Return the latest cause of a unit's gain or loss, or all that only count together."""
+        """Return the latest cause of a unit's gain or loss; of a joint cause, all its documents."""
         causes = self.causes(history, since)
+        # `without` has one entry for each document of a joint cause, and those are adjacent in
+        # `causes`. So the slice is the last cause with its partners, if it has any.
         return causes[-len(causes[-1].without) :] if causes else ()
 
     def causes(self, history: OutcomeHistory, since: Baseline) -> Sequence[DecidingPaper]:
-        """Return by day every cause of a unit's gain or loss."""
+        """Return every cause of a unit's gain or loss since a baseline, in date order."""
         acts = deciding_acts(self.read, self.season, history.cluster, self.on, since.kind)
         return acts.get((history.unit, since.position), ())
 
     def is_due_to_typing_order(self, history: OutcomeHistory, step: OutcomeStep) -> bool:
-        """Return whether a step moved a place only because the papers were typed out of order.
+        """Return whether a step changed a slot only because documents were entered out of order.
 
-        The standings of its day then do not show that move. They cannot tell of a correction, nor
-        of several moves in one day.
+        The test is that the standings by effective date do not show the change on the step's day.
+        That test does not work for a correction or for several changes in one day, which give
+        False.
         """
         day, old, new = step.day, {*step.before.inside}, {*step.after.inside}
         if old == new or step.corrector or type(step.events[0].facts) is EnteredInError:
@@ -392,6 +429,7 @@ class SeasonOutcomes:
         moves = [s for s in history.steps if s.day == day and s.before.inside != s.after.inside]
         histories = cluster_outcomes(self.read, self.season, history.cluster, self.on).values()
         others = (s for other in histories for s in other.steps if s.day != day and not s.corrector)
+        # Give up if slots moved twice that day, or if the step was entered in date order.
         if moves[1:] or all((s.day < day) == (s.position < step.position) for s in others):
             return False
 
@@ -401,10 +439,14 @@ class SeasonOutcomes:
             return {*result.placing.gives(history.unit)} if result.has_places else set()
 
         before, after = places_on(day - timedelta(days=1)), places_on(day)
+        # Check whether the standings by effective date show the same slots gained and lost.
         return not (new - old <= after - before and old - new <= before - after)
 
     def views(self, acts: Iterable[ActEvents]) -> dict[int, EventTold]:
-        """Return the events of acts by position; they are read again, now with their reasons."""
+        """Return the display forms of some commands' events, by position.
+
+        The events are loaded again, this time with their free-text reasons.
+        """
         stream_at = {recorded.position: recorded.stream for act in acts for recorded in act}
         streams = self.read.histories([*{*stream_at.values()}]).values()
         wrong = set[int]().union(*map(mistaken, streams))
@@ -422,6 +464,7 @@ class SeasonOutcomes:
 
 @reckoned
 def _moved_units(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[MovedUnit]:
+    """Return an entry for each unit and kind of baseline since which it gained or lost."""
     return [
         MovedUnit((_rank(history), unit), history, baseline)
         for unit, history in compared_outcomes(reckoning, season, cluster, on).items()
@@ -446,7 +489,7 @@ def _units_changed_back(reckoning: Reckoning, season: str, cluster: str, on: dat
 
 
 def moved_said(count: int, since: BaselineKind) -> str:
-    """Return the heading of a list of so many units."""
+    """Return the heading for a list of `count` units that gained or lost since a baseline."""
     return phrase(
         "{count} đơn vị được hoặc mất so với lúc {baseline}"
         if count
@@ -457,7 +500,7 @@ def moved_said(count: int, since: BaselineKind) -> str:
 
 
 def baseline_named(kind: BaselineKind) -> str:
-    """Return what a sentence calls a baseline."""
+    """Return the name of a kind of baseline, in Vietnamese and English."""
     moments = {
         "FIRST_SCORE": "the first score",
         "NOTICE": "the notice of the result",
@@ -497,12 +540,12 @@ def _describe_cancellations(
 
 
 def _award_name(code: str, rules: Sequence[Regulation]) -> str:
-    """Return what the first of some regulations that has an award calls it."""
+    """Return an award's name under the first of `rules` that defines it."""
     return award_name(next((edition for edition in rules if edition.award(code)), rules[0]), code)
 
 
 def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
-    """Return the view of an event; a corrected one is the act of its corrector, on that day."""
+    """Return an event's display form; a corrected event shows the correction's author and date."""
     if not ((corrects := recorded.corrects) and corrects.changes):
         return event_view(recorded, voided_by)
     day = recorded.recorded_at.astimezone(VIETNAM).date()
@@ -515,7 +558,10 @@ def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
 def differences(
     before: AwardOutcome, after: AwardOutcome, *rules: Regulation
 ) -> Sequence[tuple[bool | None, str]]:
-    """Return the cells that differ, each with whether it is a gain; None: it is neither."""
+    """Describe how two outcomes differ, as pairs of a direction and a text.
+
+    The direction is True for a gain, False for a loss, and None for neither.
+    """
     entries: list[tuple[bool | None, str]] = []
     for fields in _COLUMNS:
         partly_new = before._replace(**{field: getattr(after, field) for field in fields})
@@ -533,7 +579,8 @@ def differences(
             else both("vào lại cụm, khối", "rejoined a cluster")
         )
         entries.append((before.left, move))
-    return entries or [  # only a number was set or lifted, or Giấy khen was opened or closed
+    # If no column differs, report the quotas that the unit now misses, or no longer misses.
+    return entries or [  # a quota was set or lifted, or eligibility for Giấy khen changed
         (
             code in before.outside,
             join_messages(" ", (_OUTSIDE[code in before.outside], _award_name(code, rules))),
@@ -548,7 +595,7 @@ def differences(
 
 
 def _as_state(outcome: AwardOutcome, rules: Sequence[Regulation]) -> AwardState:
-    """Return the parts of an award state that an outcome has."""
+    """Convert an outcome to a partial `AwardState`, so that `changed_cells` can describe it."""
     titles = tuple(
         code for code in outcome.open if any(code in edition.titles for edition in rules)
     )
@@ -561,10 +608,11 @@ def _as_state(outcome: AwardOutcome, rules: Sequence[Regulation]) -> AwardState:
 
 
 def _differing_baselines(history: OutcomeHistory) -> list[Baseline]:
-    """Return the baselines that the present differs from.
+    """Return the baselines worth reporting, mainly those from which today's outcome differs.
 
-    A change undone after a notice or an agreement counts too: the undoing may be dishonest. So does
-    a difference from what was known then, which a compared baseline may hide.
+    A change that was undone after a notice or an agreement counts too, since the undoing may be
+    dishonest. So does a difference from the outcome as it was really known then, which the
+    adjusted baseline of `compared_outcomes` may hide.
     """
 
     def differs(baseline: Baseline) -> bool:
@@ -578,13 +626,16 @@ def _differing_baselines(history: OutcomeHistory) -> list[Baseline]:
 
 
 def _rank(history: OutcomeHistory) -> int:
-    """Return 0 for a change after a notice or an agreement, 1 for one before, 2 for routine."""
+    """Return a sort key: 0 for a change after a notice or agreement, 1 before, 2 for routine."""
     kinds = {b.kind for b in history.baselines if not _follows(b.outcome, history.outcome)}
     return 0 if kinds - {"FIRST_SCORE"} else 1 if kinds else 2
 
 
 def _follows(before: AwardOutcome, now: AwardOutcome) -> bool:
-    """Return whether the unit's chances are the same, and nothing was taken back."""
+    """Return whether `now` is only routine progress from `before`, such as a new nomination.
+
+    Eligibility, slots and the computed grade are the same, and nothing was taken back.
+    """
     return (
         (before.open, before.inside, before.tied, before.grade, before.outside, before.left)
         == (now.open, now.inside, now.tied, now.grade, now.outside, now.left)
@@ -600,8 +651,9 @@ def _outcome_view(side: Baseline | OutcomeHistory) -> OutcomeView:
 
 
 def _cite_act(unit: str, act: ActEvents, events: Mapping[int, EventTold]) -> CitedAct:
+    """Return a command's events for display, marking which concern `unit` and which a rival."""
     own_positions = tuple(r.position for r in act if is_about(unit, r))
-    # A cluster's events begin with their unit's name.
+    # The sentence of a cluster event already starts with the unit's name, so it needs no label.
     others = (r for r in act if not (r.position in own_positions or Cluster.owns(r.stream)))
     rivals = tuple((r.position, units[0]) for r in others if len(units := units_of(r)) == 1)
     return CitedAct(events=tuple(events[r.position] for r in act), own=own_positions, rivals=rivals)
@@ -613,13 +665,14 @@ def _deciding_act_view(
     events: Mapping[int, EventTold],
     outcomes: SeasonOutcomes,
 ) -> DecidingAct:
+    """Return a cause for display, with a statement of what the unit would have without it."""
     states = StatePair(history.unit, outcomes.state(history), cause.supposed)
     rules = (outcomes.rules, *history.regulations.values())
     claim = cause_claim(cause.without, states, *rules, later=cause.later)
     if not cause.is_correction and (
         corrected_at := [r.position for r in cause.events if r.corrects]
     ):
-        # The paper is its author's, though a correction recorded its present version.
+        # The cause is the document, not its correction, so show the original author.
         events = {
             **events,
             **{r.position: event_view(r, None) for r in outcomes.read.chosen(corrected_at)},
@@ -631,6 +684,11 @@ def _deciding_act_view(
 def _unit_change_view(
     history: OutcomeHistory, name: str, events: Mapping[int, EventTold], outcomes: SeasonOutcomes
 ) -> UnitOutcomeChange:
+    """Build a unit's result: a comparison with each differing baseline, and the steps since.
+
+    `history` has the adjusted baselines of `compared_outcomes`; `raw_history` has them as they
+    were known at the time.
+    """
     rules = (outcomes.rules, *history.regulations.values())
 
     def between(before: AwardOutcome, after: AwardOutcome) -> Iterator[OutcomeDifference]:
@@ -645,7 +703,7 @@ def _unit_change_view(
     }
 
     def differences_since(since: Baseline) -> Iterator[OutcomeDifference]:
-        # What only a first rating or an early typo changed is told, but is no gain or loss.
+        # A change due only to a first party rating or an early typo is shown as neutral.
         filled_in = differences(
             raw_baselines[since.kind, since.position].outcome, history.outcome, *rules
         )

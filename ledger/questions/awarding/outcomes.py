@@ -1,11 +1,14 @@
-"""What each unit of a season may get and gets (its outcome), and how each act changed that.
+"""Replay of a season, to find how each command changed what each unit may get (its outcome).
 
-The season is replayed in the order of the journal, so each outcome is the one that was known then:
-a later declaration of error is an act like any other. After each act, of whatever kind, the
-cluster's result is asked again. A correction in place is one act of its maker, with its net effect.
-Only a quota paper that is older than the first score counts from the start, whenever it was typed.
-While a layer of a card is incomplete, its provisional total counts, as in the standings.
-All moments have today's ceilings: else the first nomination would take everybody's place.
+Events are replayed in journal order, and the cluster's result is recomputed after each "act"
+(the events of one command). So each outcome is the one that was known then. An error
+declaration is an act like any other; a correction is one act of the corrector, with its net
+effect. Only a quota document dated before the first score counts from the start, whenever it
+was entered. An incomplete scorecard counts with its provisional total, as in the standings.
+
+A "baseline" is a moment that later outcomes are compared with. "Ceilings" close the slots of
+awards that nobody requested. Today's apply throughout: otherwise the first nomination would
+seem to take every other unit's slot.
 """
 
 from collections import defaultdict
@@ -60,13 +63,16 @@ _FIGURES = itemgetter("whole_sum", "scale", "zero")
 
 
 class AwardOutcome(NamedTuple):
-    """What a unit may get and what it gets; awards are codes, the highest first.
+    """What a unit may get and what it was given; awards are codes, the highest first.
 
-    `open` are the awards that its own case allows if missing facts turn out well, `waiting` those
-    of them that need such a fact. `inside` are the awards with a number that its place gives it,
-    `tied` those for which it is in an open tie. `grade` is the rules', `graded` the decided one.
-    `outside` are the open awards whose number it misses. `left`: no cluster has it any more.
-    Nobody requests Giấy khen, so only lowering makes it `open`; all units compete for its number.
+    `open` are the awards for which it is eligible if missing facts turn out well; `waiting` are
+    those of them that depend on such a fact. `inside` are the awards with a quota for which its
+    rank earns a slot, `tied` those for which it is in an unresolved tie, and `outside` those
+    for which it is eligible but ranks too low. `grade` is computed by the rules, `graded` is
+    the decided grade. `left` means that it is no longer in any cluster.
+
+    Nobody requests the certificate of merit (Giấy khen), so it is `open` only after a
+    downgrade; yet all units compete for its quota.
     """
 
     open: tuple[str, ...] = ()
@@ -82,7 +88,10 @@ class AwardOutcome(NamedTuple):
 
 
 class Baseline(NamedTuple):
-    """A unit's outcome and total as they were known after the act that ends at a position."""
+    """A unit's outcome and total as known at its first score, a notice or an agreement.
+
+    `position` is that of the command's last event.
+    """
 
     kind: BaselineKind
     position: int
@@ -92,10 +101,11 @@ class Baseline(NamedTuple):
 
 
 class OutcomeStep(NamedTuple):
-    """An act that changed a unit's outcome, its total or a line of its card, or returned the card.
+    """A command that changed a unit's outcome or points, or sent its scorecard back.
 
-    `events` may be about another unit. `lines` has the points that this unit gained, by criterion.
-    `late`: it came after the unit's first notice, even if that was declared an error.
+    `events` may be about another unit. `lines` has the points that this unit gained, by
+    criterion. `late` means that it came after the unit's first notice, even if that notice was
+    voided.
     """
 
     events: tuple[AnyRecorded, ...]
@@ -114,12 +124,12 @@ class OutcomeStep(NamedTuple):
 
     @property
     def day(self) -> date:
-        """The day of its paper."""
+        """The latest effective date of its events."""
         return max(event.on for event in self.events)
 
     @property
     def author(self) -> Actor:
-        """The body and role whose act it is."""
+        """The actor responsible: the corrector, or else the author of the first event."""
         return self.corrector or self.events[0].author
 
     @property
@@ -130,13 +140,14 @@ class OutcomeStep(NamedTuple):
 
 @dataclass
 class OutcomeHistory:
-    """A unit's present outcome and total, and the steps to them from its first score.
+    """A unit's present outcome and total, and the steps that led there from its first score.
 
     `regulations` are all that were applied on the way, by id; they name its awards and grades.
-    `counted` are the first positions of the acts whose first scores its own first baseline counts.
-    `moments` has what was known at each baseline, by its position. `retyped` is what was known
-    after the last correction of its self-score before any review. `compared` has what each
-    baseline is computed from; only `compared_outcomes` fills it.
+    `counted` has the first position of each command whose first scores, such as a rival's, are
+    already included in this unit's first baseline. `moments` has the replay's state at each
+    baseline, by position. `retyped` is the state after the last correction of the self-score
+    before any review. `compared` has the state behind each adjusted baseline; only
+    `compared_outcomes` fills it.
     """
 
     unit: str
@@ -166,10 +177,11 @@ class OutcomeHistory:
 
 @dataclass(frozen=True)
 class KnownYear:
-    """The results of a cluster, and of those that shared a member with it, by some events.
+    """A snapshot of the replay: the cluster results that the events seen so far give.
 
-    `streams` are, by unit, those that bear on its own case. `ceilings` are by cluster; with
-    None, each result has those that its own events give it.
+    It covers one cluster and those that ever shared a member with it. `streams` has, by unit,
+    the streams on which its eligibility depends. `ceilings` are fixed, by cluster; with None,
+    each result derives them from the requests made so far.
     """
 
     season: str
@@ -227,7 +239,7 @@ class KnownYear:
         return replace(self, histories=histories, units=units, results=results)
 
     def changed_since(self, earlier: KnownYear) -> Collection[str]:
-        """Return the units whose outcome or cluster may be another than in an earlier state."""
+        """Return the units whose outcome or cluster may differ from an earlier snapshot."""
         rosters = ([(r.cluster, r.members) for r in side.results] for side in (self, earlier))
         if ne(*rosters):
             return self.units
@@ -238,7 +250,7 @@ class KnownYear:
         return units
 
     def home(self, unit: str) -> ClusterResult | None:
-        """Return the result of the cluster in which a unit stays, or else which it left last."""
+        """Return the result of a unit's current cluster, or else of the one it left last."""
         homes = (result for result in self.results if unit in result.units)
         return max(homes, key=lambda r: (r.left_on[unit] or date.max, r.cluster), default=None)
 
@@ -290,10 +302,11 @@ class KnownYear:
 
 @dataclass(frozen=True)
 class ReplayedYear:
-    """The histories of a cluster's units, the events and acts behind them, and where those led.
+    """The result of replaying a cluster's season: each unit's history, and the final state.
 
-    `start` are the events that count as known before the first of the `acts`. `had_slots`: at some
-    moment, a unit's awards could depend on other units.
+    `events` are all events by stream, and `acts` the replayed ones grouped by command. `start`
+    are those that count as known before the first of the `acts`. `had_slots` means that at some
+    moment a unit's awards could depend on other units.
     """
 
     histories: Mapping[str, OutcomeHistory]
@@ -388,11 +401,11 @@ def replayed_year(
 def compared_outcomes(
     reckoning: Reckoning, season: str, cluster: str, on: date
 ) -> Mapping[str, OutcomeHistory]:
-    """Return the histories with the baselines against which gains and losses are counted.
+    """Return the histories with baselines adjusted, so that mere data entry is no gain or loss.
 
-    A first party rating only fills in a missing fact, so each baseline counts it, whenever it was
-    typed. A self-score that was corrected before any review counts as corrected, unless the unit
-    had a place with either figure.
+    A first party rating only fills in a missing fact, so each baseline includes it, whenever it
+    was entered. If a self-score was corrected before any review, the first baseline uses the
+    corrected one, unless the unit had a slot, or was tied for one, with either total.
     """
     year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003 — with reviews
     ratings = first_ratings(year.events)
@@ -439,9 +452,10 @@ def first_ratings(events: Histories) -> list[AnyRecorded]:
 
 
 def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, first_score_on: date) -> set[int]:
-    """Return the positions, from `begins` on, of the quota papers dated before the first score.
+    """Return the positions, from `begins` on, of quota documents dated before the first score.
 
-    A replacement, correction or declaration of error stays an act of its own, as does all after it.
+    The search stops at the first replacement, correction or error declaration. That and all
+    later events are replayed in their turn.
     """
 
     def is_older(event: AnyRecorded) -> bool:
@@ -457,10 +471,11 @@ def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, first_score_on
 def moves_in_standings(
     reckoning: Reckoning, season: str, cluster: str, on: date
 ) -> Mapping[str, Sequence[OutcomeStep]]:
-    """Return by unit the steps that changed its outcome under the ceilings of their own moment.
+    """Return by unit the steps that changed its outcome in the standings as shown at the time.
 
-    Nothing is returned without slots, or before an award is asked for: the histories then have
-    every such step.
+    This replays the season with each moment's own ceilings rather than today's. The result is
+    empty if there are no slots or no award events, since the normal histories then have every
+    such step.
     """
     year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003 — with reviews
     if not (year.had_slots and any(past for s, past in year.events.items() if Award.owns(s))):
@@ -473,7 +488,7 @@ def moves_in_standings(
 
 @reckoned
 def _neighbours(reckoning: Reckoning, cluster: str) -> tuple[tuple[str, list[str]], ...]:
-    """Return a cluster and those in which its units had rivals too, each with its units."""
+    """Return a cluster and all that ever shared a unit with it, each with its units."""
     units_by_cluster = _ever_named(reckoning)
     own_units = units_by_cluster.get(cluster, set())
     return tuple(
@@ -483,6 +498,7 @@ def _neighbours(reckoning: Reckoning, cluster: str) -> tuple[tuple[str, list[str
 
 @reckoned
 def _ever_named(reckoning: Reckoning) -> Mapping[str, set[str]]:
+    """Return by cluster every unit that its events have ever mentioned."""
     return {
         Cluster.part(stream, "cluster"): {unit for r in history for unit in r.facts.concerns()}
         for stream, history in reckoning.below(Cluster.stream_prefix()).items()
@@ -490,7 +506,7 @@ def _ever_named(reckoning: Reckoning) -> Mapping[str, set[str]]:
 
 
 def _end_of_reviews(of_cards: Iterable[AnyRecorded]) -> float:
-    """Return the position of the first notice, agreement or replaced card."""
+    """Return the position of the first notice, agreement or replaced scorecard, else infinity."""
     first_sent_at: dict[str, int] = {}
     for event in of_cards:
         kind = type(event.facts)
@@ -509,7 +525,10 @@ def _end_of_reviews(of_cards: Iterable[AnyRecorded]) -> float:
 
 
 def telling_events(act: ActEvents) -> ActEvents:
-    """Return an act's own events; of a correction, those that it changed, or else its first."""
+    """Return the events that best represent a command, without copies replayed for a late one.
+
+    For a correction, these are the events whose content changed, or else its first event.
+    """
     act = tuple(r for r in act if not r.makes_room) or act
     if not any(r.corrects for r in act):
         return act
@@ -517,7 +536,7 @@ def telling_events(act: ActEvents) -> ActEvents:
 
 
 class _Replay:
-    """The histories of some units after the acts taken so far."""
+    """The mutable state of a replay: feed commands to `take`, then read `histories`."""
 
     def __init__(self, year_state: KnownYear) -> None:
         self.known = year_state
@@ -532,7 +551,7 @@ class _Replay:
         self.had_slots = False
 
     def take(self, act: ActEvents) -> None:
-        """Note what an act changed for whom."""
+        """Apply one command's events, and add the resulting steps and baselines."""
         updates: dict[str, ActEvents] = {}
         lines: dict[str, dict[str, Decimal]] = {}
         by_stream = attrgetter("stream")
@@ -563,7 +582,7 @@ class _Replay:
         }
         new_units = {unit for unit in scored_units if not self.histories[unit].baselines}
         first = bool(new_units) and lines.keys().isdisjoint(scored_units - new_units)
-        # A place means nothing while the first scores come in, so the history of a unit to which
+        # A rank means nothing while the first scores come in, so the history of a unit to which
         # nothing else has happened begins anew.
         anew = self.untouched - {unit for unit in lines if lines[unit]} if first else set()
         noted_units = {*returned_units, *lines, *self.known.changed_since(earlier)}
@@ -594,7 +613,10 @@ class _Replay:
     def _fold_card(
         self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
     ) -> bool:
-        """Note the points that a card gained; return whether that may change the result."""
+        """Apply a scorecard's new events; return whether the cluster's result may change.
+
+        The points gained by criterion are written to `lines`, under the unit's code.
+        """
         old_points, before = self.figures.get(stream, ({}, None))
         card = self.cards.get(stream) or CardDraft(stream)
         card = cast("CardDraft", carry_on(card, self.seen[stream], new))
@@ -676,7 +698,7 @@ def _is_untouched(history: OutcomeHistory) -> bool:
 def _outside(
     unit: str, awards: Iterable[str], placing: Placing, titles: Collection[str]
 ) -> tuple[str, ...]:
-    """Return those of some awards whose number a unit misses; a higher award makes up for it."""
+    """Return those of `awards` whose quota a unit misses, unless it has a slot for a higher one."""
     missed_awards, has_higher = [], False
     for award in awards:
         slots, is_title = placing.awards[award], award in titles
@@ -689,7 +711,7 @@ def _outside(
 
 @lru_cache(maxsize=256)
 def _chances(facts: Facts, rules: Regulation) -> AwardOutcome:
-    """Return the awards that are open to a unit, and its grades; without points there are none."""
+    """Return the awards for which a unit is eligible, and its grades; no awards without points."""
     if facts.points is None:
         return AwardOutcome(graded=facts.grade)
     grounds = UnitGrounds(facts, rules)
@@ -706,13 +728,15 @@ def _chances(facts: Facts, rules: Regulation) -> AwardOutcome:
 
 
 def _by_group(groups: Groups, gains: Mapping[str, Decimal]) -> dict[str, Decimal]:
-    """Return gains with each difference under its group's code.
+    """Return point changes by criterion or group, netting out shifts within a group.
 
-    A change below a figure that stands only shifts points within that figure, so both are dropped.
+    If a group's stated points stay the same while a criterion in it changes, the group's
+    remainder changes by the opposite amount. The two cancel, so both are dropped.
     """
     left = {line.removesuffix(REST_SUFFIX): points for line, points in gains.items()}
     for group in sorted(left.keys() & groups.keys(), key=lambda code: inner_first(groups, code)):
         for code in sorted(codes_below(groups, group) & left.keys()):
+            # The median is the amount that cancels: zero unless the two have opposite signs.
             _, shift, _ = sorted((Decimal(0), left[code], -left[group]))
             left[code], left[group] = left[code] - shift, left[group] + shift
     return {code: points for code, points in left.items() if points}

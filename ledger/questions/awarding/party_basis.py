@@ -28,7 +28,10 @@ class PartyBases:
         self._ledger, self._season, self.cut = ledger, season, cut
 
     def of(self, unit: str, rules: Regulation | None = None) -> str:
-        """Return which organisations covered a unit in the season, none with a rating for it."""
+        """Explain why a unit has no party rating, and what would be accepted instead.
+
+        The message lists the party organisations that covered the unit in the season, if any.
+        """
         year, organisations = self._season_and_organisations
         rules = rules or regulation()
         clause = rules.cite(PARTY_CONDITION)

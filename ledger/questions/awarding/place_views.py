@@ -1,4 +1,10 @@
-"""Views of a cluster's placing: who gets each award's slots, and what each unit's rank earns."""
+"""Views of a cluster's placing: who gets each award's slots, and what each unit's rank earns.
+
+A "placing" is the allocation of awards and grades by rank. An award's "places" are its slots,
+its `number` is its quota, `inside` are the units within it, and `contending` those in an open
+tie for it. `unasked` slots stay unused because no unit was put forward. Most functions build
+Vietnamese sentences, such as «Đứng thứ 2, được xét Cờ» (ranks second, considered for the flag).
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -107,7 +113,7 @@ def grade_of_unit(
 
 
 def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward, ...]:
-    """Return who gets each award, the highest first; not one that is neither offered nor given."""
+    """Return who gets each award, highest first, omitting those neither offered nor given."""
     if not placing.has_places:
         return ()
     return tuple(
@@ -129,7 +135,11 @@ def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward
 
 
 def _clause(award: AwardRule, places: AwardPlaces, rules: Regulation) -> str:
-    """Return the clause of an award's places; that of Giấy khen itself is only about lowering."""
+    """Return the clause to cite for an award's slots.
+
+    The certificate of merit (Giấy khen) cites the quota clause, as its own is only about
+    downgrades.
+    """
     is_guided = award.lowered_only and places.number is not None and not award.is_limited
     return (is_guided and rules.cite(clause_about("award.quota"))) or award.clause
 
@@ -141,7 +151,7 @@ def _is_offered(award: AwardRule, places: AwardPlaces) -> bool:
 def places_of_units(
     placing: Placing, rules: Regulation, units: Sequence[str] | None = None
 ) -> dict[str, PlaceOfUnit]:
-    """Return what its place gives each unit; nothing where no award goes by place or number."""
+    """Return what each unit's rank earns; empty if no award depends on rank or a quota."""
     if not placing.has_places:
         return {}
     provisional = placing.is_provisional
@@ -159,9 +169,10 @@ def places_of_units(
 
 
 def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) -> str | None:
-    """Return why a unit's place does not give it an award; None if it does, or is not known.
+    """Return why a unit ranks too low for an award; None if it does not, or that is unknown.
 
-    Its place also gives it any award below its own. Conditions of its own case are not told here.
+    A slot for a higher award also counts. The unit's own unmet conditions are not reported
+    here.
     """
     award = rules.award(code)
     if award is None or unit not in placing.ranks:
@@ -190,7 +201,7 @@ def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) ->
 
 
 def why_outside(placing: Placing, unit: str, code: str) -> str:
-    """Return what leaves a unit outside the number of an award: its rank, or a tie that it lost."""
+    """Explain why a unit is outside an award's quota: its rank, or a tie that it lost."""
     places = placing.awards[code]
     number = f"Có {places.number} suất, xét theo thứ hạng"
     number += f", {used_places(places)}" if places.used_by else ""
@@ -214,7 +225,7 @@ def used_places(places: AwardPlaces) -> str:
 
 
 def excess(placing: Placing, code: str) -> str:
-    """Return an award's number and how many were granted, if those are more; otherwise nothing."""
+    """Return a message if an award was granted more often than its quota allows; otherwise ""."""
     places, grant_count = placing.awards[code], len(placing.granted(code))
     if places.limit is None or grant_count <= (quota := places.limit + places.unasked):
         return ""
@@ -222,6 +233,7 @@ def excess(placing: Placing, code: str) -> str:
 
 
 def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
+    """Yield the phrases that describe an award's quota and who fills it."""
     places = placing.awards[award.code]
     if places.unnumbered:
         yield "xét theo thứ hạng, nhưng hướng dẫn hằng năm chưa giao số lượng"
@@ -258,7 +270,7 @@ def _tie(places: AwardPlaces) -> Iterator[str]:
 
 
 def _moved_up(placing: Placing, code: str, units: Sequence[str]) -> Iterator[str]:
-    """Yield for whom these units stand in, if they do."""
+    """Yield a phrase naming the better-ranked units whose slots passed to `units`, if any."""
     moved_up = placing.awards[code].moved_up
     if out := dict.fromkeys(other for unit in units for other in moved_up.get(unit, ())):
         reasons = ", ".join(f"{other} {_why_out(placing, other, code)}" for other in out)
@@ -293,7 +305,7 @@ def _about_unit(placing: Placing, rules: Regulation, unit: str, *, brief: bool =
 def _chances(  # noqa: C901, PLR0912 — one branch for each wording
     placing: Placing, rules: Regulation, unit: str, *, brief: bool
 ) -> Iterator[str]:
-    """Yield what a unit gets or may get; if that is no award, for which it only lacks a place."""
+    """Yield phrases on what a unit gets or may get, or else on the quotas that it misses."""
     tied_names = [a.name for a in rules.awards if unit in placing.awards[a.code].contending]
     if is_overtaken := tied_names and placing.ties_are_overtaken:
         yield "ngang nhau ở suất cuối; đã tặng hết suất mà sổ chưa ghi thứ tự phân định"

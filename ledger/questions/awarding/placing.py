@@ -18,7 +18,10 @@ def placing_of(
     cut: Cut | None = None,
     without: Sequence[AnyRecorded] = (),
 ) -> Placing:
-    """Return a cluster's placing, by default now; that of another council's has no units."""
+    """Return a cluster's ranks, grades and awards at `cut` (default: now), `without` some events.
+
+    The result has no units if the cluster belongs to another council than the season does.
+    """
     reckoning = ledger.reckoning(cut).supposing(without=without)
     result = cluster_result(reckoning, season, cluster)
     takes_part = cluster in rosters(reckoning, season, reckoning.valid_on)

@@ -21,10 +21,10 @@ def subject(recorded: AnyRecorded) -> str:
 
 
 class Proceedings:
-    """The events of a season that stand at a cut, each list in the order of recording.
+    """A season's valid award, grade, dispute and meeting events, in the order of recording.
 
-    A `last_…` method returns what one document says: the last such event, and the earlier ones that
-    cite the same document.
+    Each `last_…` method that returns events gives the contents of one document: the last such
+    event, and the earlier ones that cite the same document.
     """
 
     def __init__(self, reckoning: Reckoning, season: str) -> None:
@@ -47,7 +47,7 @@ class Proceedings:
     def of[E: Event](
         self, kind: type[E], predicate: Callable[[E], object] = lambda _: True
     ) -> list[Recorded[E]]:
-        """Return the events of a kind, or those of them that are chosen."""
+        """Return the events of a type whose payload satisfies `predicate`."""
         return [r for r in self._events if isinstance(r.facts, kind) and predicate(r.facts)]
 
     def sessions(self) -> dict[str, MeetingHeld]:
@@ -68,7 +68,7 @@ class Proceedings:
         return [fault.says for fault in faults_of_count(self._read, ballot)]
 
     def notes(self, ballots: Iterable[AnyRecorded], name: Callable[[str], str]) -> list[str]:
-        """Return what a paper must say beside ballots on awards, with the units' names."""
+        """Return the notes that a document must print beside ballots, with the units' names."""
         units: dict[str, list[str]] = {}
         for ballot in ballots:
             for note in ballot_notes(self._read, ballot):
@@ -76,7 +76,7 @@ class Proceedings:
         return [f"{note} ({'; '.join(names)})." for note, names in units.items()]
 
     def last_acts(self) -> dict[str, int]:
-        """Return by body the position of its last event, whoever entered that."""
+        """Return by organisation the position of its last event, whoever entered it."""
         return {r.whose: r.position for r in self._events if r.whose}
 
     def last_ballot(self, level: str) -> list[Recorded[AwardBallotRecorded]]:
@@ -89,7 +89,7 @@ class Proceedings:
         return _last_cited(self.of(AwardDecided, lambda e: e.authority == "DISTRICT"))
 
     def last_proposals(self, levels: Collection[str]) -> list[Recorded[AwardProposed]]:
-        """Return that body's last proposals of some awards."""
+        """Return the last proposals of some awards by the body that the council works for."""
         return _last_cited(
             self.of(AwardProposed, lambda e: e.proposed_by == "DISTRICT" and e.level in levels)
         )

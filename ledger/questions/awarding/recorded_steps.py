@@ -1,4 +1,8 @@
-"""Which steps towards awards the ledger has for a cluster: «not recorded» is not «not done»."""
+"""Which steps of the award procedure a cluster records in the ledger at all.
+
+"Not recorded" does not mean "not done". If no unit of a cluster has a ballot, for example, it
+may just not have been entered, so its absence is not held against any award.
+"""
 
 from collections.abc import Iterable, Sequence
 
@@ -36,10 +40,10 @@ def steps_in(events: Iterable[AnyRecorded]) -> frozenset[str]:
 def unrecorded_step_codes(
     of_cluster: frozenset[str], history: Sequence[AnyRecorded], level: str
 ) -> set[str]:
-    """Return the steps of one award that the ledger knows nothing of, so blames nobody for.
+    """Return the codes of an award's steps whose absence proves nothing, so is no fault.
 
-    `history` is the unit's stored one. It knows of a step that was voided, unless a correction
-    replaced that.
+    `of_cluster` are the steps that some unit of the cluster has. `history` is the unit's stored
+    award stream. A step that was voided there counts as known, unless a correction replaced it.
     """
     replaced_at = {
         event.facts.position

@@ -1,4 +1,9 @@
-"""The steps that led to a unit's result (các bước dẫn đến kết quả)."""
+"""The timeline that explains a unit's result (các bước dẫn đến kết quả).
+
+It merges the unit's point changes, the facts that block an award ("obstacles"), rivals' events
+that affected it, and the decisions. The "statement" is the scorecard's list of point changes,
+like a bank statement, and a "posting" is one row of it. A "paper" is a source document.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -124,6 +129,7 @@ def result_steps(
         event = step.event
         entered_on = event.first_recorded_at.astimezone(VIETNAM).date()
         before = (recorded for recorded in decisions if recorded.order < event.order)
+        # Point out a step that was entered after a decision, although it is not dated after it.
         if unaware := [
             recorded
             for recorded in before
@@ -228,7 +234,10 @@ def _costly(placing: Placing, unit: str) -> Iterator[int]:
 
 
 def _barred_above(placing: Placing, unit: str) -> dict[int, str]:
-    """Return by position the facts that keep out the nearest units whose place this one has."""
+    """Return the facts that disqualify the two nearest units whose slot passed to `unit`.
+
+    The result maps each fact's position to the disqualified unit.
+    """
     units_by_position = {}
     for code, places in placing.awards.items():
         for other in places.moved_up.get(unit, ())[-2:]:

@@ -1,11 +1,12 @@
 """Query: what a unit gets in a season, and why no more (kết quả của đơn vị, vì sao).
 
-A verdict, a place and a decision each tell only part of that, and mislead when read alone. Pages,
-the API, the terminal and printed reports all use this one query. It gives what the unit has, then
-its unmet conditions for the next award, or else the last holder of a place and the gap in points.
-
-Ties and awaited facts are open questions, not obstacles. `stopped_at` names the step that the unit
-has not passed: nomination, ballot, proposal or decision. A body is blamed only for a recorded step.
+Its eligibility, its quota slot ("place") and the decisions each tell only part of that, and
+mislead when read alone. So pages, the API, the terminal and printed reports all use this query.
+It gives what the unit has, then its unmet conditions for the next award, or else the holder of
+the last slot and the gap in points. Ties and awaited facts are open questions, not obstacles.
+`stopped_at` names the step that the unit has not passed: nomination, ballot, proposal or
+decision. An organisation is blamed only for a recorded step. The "ladder" is the awards,
+highest first.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -124,7 +125,10 @@ class UnitResult(Answer):
 def unit_result(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> UnitResult:
-    """Return what a unit gets, and all that keeps it from more. Unknown: nothing is recorded."""
+    """Return what a unit gets, and everything that keeps it from a higher award.
+
+    Raises Unknown if nothing is recorded about the unit in that season.
+    """
     try:
         card = explanation(ledger, season, unit, as_of=as_of, valid_on=valid_on)
     except Unknown:
@@ -160,7 +164,7 @@ def _unit_debts(ledger: Ledger, reckoning: Reckoning, season: str, unit: str) ->
 
 @reckoned
 def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
-    """Return the fields of the answer, but for its steps and its point in time."""
+    """Return the fields of `UnitResult`, except for the steps, debts and point in time."""
     year = reckoning.state(Season, season, undated=True)
     rules = reckoning.regulations.of(year, reckoning.valid_on or date.max)
     home = result_around(reckoning, season, unit, rules)
@@ -213,12 +217,18 @@ def _gists(obstacles: Sequence[Obstacle]) -> str:
 
 
 def _no_award_text(negation: str) -> str:
-    """Return that a unit has no award of the year; the ledger knows of no campaign's."""
+    """Return the phrase "not awarded"; it says "annual", as campaign awards are not recorded."""
     return f"{negation} được khen thưởng{' tổng kết năm' if negation == 'không' else ''}"
 
 
 class _Standing:
-    """What the rules give a unit beside what was decided, and the words for both."""
+    """Compares what the rules give a unit with what was decided, and describes both.
+
+    `by_rules` is the award that its rank earns, `granted` the one decided, and `wanted` the one
+    whose absence must be explained. `denial` says why it was refused `by_rules`. `undue` says
+    why the rules do not support its grant. `barred` are the obstacles to even the lowest award.
+    `is_due` means that the rules give it `wanted`; `instead` then says what people chose.
+    """
 
     def __init__(self, contender: Contender, upheld: Sequence[Overruled]) -> None:
         self.overruled = {ruling.level: ruling.says for ruling in upheld if ruling.is_grant}
@@ -283,6 +293,7 @@ class _Standing:
         return next(reversed(above or levels), None)
 
     def _number(self, code: str) -> int | None:
+        """Return an award's quota; None if it has none, or none is set yet."""
         is_set = code in self.places and code not in self.among.unnumbered
         return self.places[code].number if is_set else None
 
@@ -322,9 +333,9 @@ class _Standing:
         return "không đủ phiếu ở cụm, khối" if is_lost else ""
 
     def stop(self, code: str | None) -> tuple[AwardStop | None, str]:
-        """Return the step towards an award that the unit has not passed, and what happened there.
+        """Return the first step towards an award that the unit has not passed, and a reason.
 
-        There are no words for a step that the ledger has for no member.
+        The reason is empty if the ledger records that step for no member of the cluster.
         """
         award, result = self.member.award, self.among.result
         if not (code and (rule := self.rules.award(code))) or award.granted(code):
@@ -378,7 +389,7 @@ class _Standing:
         return f"loại «{self.among.ladder[code].name}»"
 
     def _as_granted(self, code: str) -> str:
-        """Return that the unit was granted an award; all its holders are told of an excess."""
+        """Return the phrase "was granted …", noting if the cluster exceeded the quota."""
         if not self.rules.awards:
             return f"được xếp {self._name(code)}"
         over = code in self.places and excess(self.among.placing, code)
@@ -543,7 +554,7 @@ class _Standing:
                 yield f"Các suất {self._name(self.wanted)} còn có thể đổi khi đủ thông tin"
 
     def remarks(self) -> Iterator[str]:
-        """Yield where steps differ from the rules, and what no paper confirms."""
+        """Yield remarks on steps that differ from the rules, or that no document confirms."""
         contender, award = self.among, self.member.award
         if self.granted:
             yield from award_remarks(contender.result, award, self.granted, contender.placing)
@@ -578,13 +589,13 @@ class _Standing:
 
     @property
     def _contested_awards(self) -> list[str]:
-        """The awards with a number that the unit misses, the highest first."""
+        """The wanted award as a list of one, if it has a quota and is above the unit's own."""
         missed_levels = (self.wanted,) if self.is_scored else ()
         higher = (c for c in self.among.ladder if not self.among.covers(self.award, c))
         return [code for code in higher if code in missed_levels and self._number(code)]
 
     def rivals(self) -> Iterator[Rival]:
-        """Yield by rank the units that were granted those awards, or have a place for them."""
+        """Yield, by rank, the units that hold the wanted award or have a slot for it."""
         contender, levels = self.among, self._contested_awards
         for unit in dict.fromkeys([*contender.placing.ranks, *self.grants]) if levels else ():
             grant_level, rank_level = self.grants[unit], contender.gets(contender.placing, unit)

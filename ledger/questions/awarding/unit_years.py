@@ -28,7 +28,7 @@ from ledger.questions.scoring.standings import standings
 from ledger.rulebook.regulation import PARTY_LEVELS
 
 _LEEWAY = timedelta(days=183)
-"""A season may begin so much before the year that it stands for."""
+"""How long before the year that it stands for a season may begin."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -101,7 +101,7 @@ class OwnSeason(NamedTuple):
 def unit_years(
     ledger: Ledger, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> YearsOfUnit:
-    """Return a unit's results year by year. Unknown: there was no such unit by then."""
+    """Return a unit's results year by year. Raises Unknown if it did not exist at that time."""
     cut, point = ledger.cut(as_of, valid_on)
     lineage = unit_lineage(ledger, unit, as_of=point.position, valid_on=valid_on)
     organisation, seasons = lineage.organisations[0], seasons_of_units(ledger, cut)

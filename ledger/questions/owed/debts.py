@@ -1,12 +1,14 @@
-"""Query: the one list of what is owed in a season. It is derived; no event records a debt.
+"""Query: all outstanding tasks ("debts") of a season. They are derived; no event records one.
 
-A debt is a task that arises when a decision overrules a fact that only another body can change. It
-names the debtor, and the existing commands that would end it. Work lists, hearings, the award
-register and a unit's page only word this list.
+A debt arises when a decision overrules a fact that only another organisation can change. For
+example, a complaint is upheld, so the grantor must cancel an award. A debt names the debtor,
+and the commands that would end it. Work lists, hearings, the award register and unit pages all
+display this list.
 
-A body that answers a referral and keeps its fact owes nothing more. A first-instance ruling on a
-complaint stays owed while the second is pending. A scorecard that was closed unfinished owes
-nothing for a remainder or a withdrawn reprimand, because nobody can set its points.
+An organisation that answers a referral and keeps its fact owes nothing more. A first-instance
+ruling on a complaint stays owed while the second is pending. A scorecard that was closed
+unfinished owes nothing for leftover points or a withdrawn reprimand, as nobody can set its
+points.
 """
 
 from collections.abc import Iterable
@@ -88,7 +90,7 @@ def _cluster_debts(
 
 
 def _payable(leaders: Leaders, debt: Debt) -> Debt:
-    """Return a debt with its next step: no act can name a unit whose registration is void."""
+    """Redirect a debt to re-registering its unit, if a void registration blocks its command."""
     unit = leaders.read.state(Unit, debt.unit, undated=True)
     if unit.from_day or not unit.version or debt.unit not in debt.ways[0].asked.values():
         return debt

@@ -1,4 +1,8 @@
-"""Debts on awards: a basis that moved, a place that is lost or tied, an overruled decision."""
+"""Outstanding tasks (debts) on awards.
+
+They arise when a complaint overrules a decision, the basis of a grant changes, a unit loses its
+quota slot ("place"), or units are tied for one. `Leaders` looks up who owes each task.
+"""
 
 from collections.abc import Container, Iterator
 from dataclasses import replace
@@ -41,7 +45,10 @@ class Overruled(NamedTuple):
 
 
 def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
-    """Return what a complaint's last ruling overruled among a unit's decisions, until it is met."""
+    """Return the award decision that a complaint's last ruling overruled.
+
+    Return None if there is none, or the ruling has been carried out.
+    """
     ruling = next((r for r in complaint.past[::-1] if type(r.facts) is ComplaintDecided), None)
     if not (
         ruling and isinstance(ruling_facts := ruling.facts, ComplaintDecided) and complaint.matter
@@ -165,10 +172,10 @@ def place_debts(leaders: Leaders, season: str, cluster: str) -> Iterator[Debt]:
 def tie_debts(
     leaders: Leaders, season: str, cluster: str, under_review: Container[str | None]
 ) -> Iterator[Debt]:
-    """Yield the highest open tie that decides an award, once the cluster's points are settled.
+    """Yield the task to resolve the highest open tie, once the cluster's points are final.
 
-    Proposing or granting tied units for all the places left is an answer too, unless that award is
-    among the `under_review` ones, whose holder lost its place to the tie.
+    Proposing or granting tied units for all remaining slots resolves it too, unless the award
+    is `under_review` because its holder lost its slot to the tie.
     """
     result = cluster_result(leaders.read, season, cluster)
     scores = [member.score for member in result.staying if member.score.figure is not None]
@@ -222,7 +229,7 @@ def _by_rank(leaders: Leaders, result: ClusterResult, loss: LostPlace) -> tuple[
 
 
 def _ending(leaders: Leaders, loss: LostPlace, award: Award) -> tuple[str, list[OwedAct]]:
-    """Return in Vietnamese how a step ends, and the act of the body above that ends it."""
+    """Return how to undo a step that lost its slot: advice in Vietnamese, and any command."""
     prefill, status = {"unit": loss.unit, "level": loss.level}, award.status(loss.level)
     if status == "GRANTED":
         grantor, stead = grantor_of(leaders, loss.step)

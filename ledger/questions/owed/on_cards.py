@@ -1,4 +1,9 @@
-"""Debts on scorecards: points that have lost their basis, until their criterion is set again."""
+"""Outstanding tasks (debts) on scorecards: points that have lost their basis.
+
+The points come from a voided event but live on in a later event's value (a "remainder"), from a
+withdrawn reprimand, or from a formula whose inputs changed after locking. The task ends when
+somebody sets that criterion ("line") again.
+"""
 
 from collections.abc import Collection, Iterator, Sequence
 from decimal import Decimal
@@ -35,7 +40,10 @@ def setting(
     points: Decimal,
     withdrawal: int | None = None,
 ) -> tuple[OwedTold, OwedAct] | None:
-    """Return who can set a line now, and how; None if the card is unsent, or closed unfinished."""
+    """Return who can set a criterion to `points` now, and the prefilled command to do so.
+
+    Return None if the scorecard was never submitted, or was closed unfinished.
+    """
     unit = {"unit": card.code(2)}
     prefill: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}
     is_councils = line_of(card, criterion) in card.determined
@@ -92,7 +100,11 @@ def card_debts(
 
 
 def _remainders(history: Sequence[AnyRecorded]) -> Iterator[tuple[str, Decimal, int, AnyRecorded]]:
-    """Yield each line's remainder: its size, its act, and the voiding or restoring that left it."""
+    """Yield (criterion, amount, position, cause) for each criterion with a remainder.
+
+    `position` is that of the last event that carries it. `cause` is the voiding or restoring
+    event that left it behind.
+    """
     left: dict[str, list[Posting]] = {}
     for row in statement(history):
         if row.criterion is None:

@@ -1,4 +1,4 @@
-"""Debts on disagreements: what was agreed or decided, but has not yet taken effect."""
+"""Outstanding tasks (debts) on disagreements: results agreed or decided, but not yet applied."""
 
 from collections.abc import Iterator
 from functools import partial

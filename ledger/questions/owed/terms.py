@@ -1,4 +1,8 @@
-"""A debt (việc còn phải làm): a fact that is overruled, and who must act on it."""
+"""The types of a "debt": an outstanding task (việc còn phải làm) on a fact that was overruled.
+
+A debt says who must act, and offers the commands ("acts") that would end it, with prefilled
+form values. See `debts` for how they are derived.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,8 +1,10 @@
-"""What later events need from an event, and what the event itself needs from earlier ones.
+"""Dependencies between events: what each event provides to later ones, and needs from earlier.
 
-Both are read from what its class `rests_on` (`ledger.kernel.dependence`). Nothing is inferred from
-times or from equal figures. A decision does not need the figures that it was based on; `resting`
-finds those decisions.
+A what-if uses them to find the events that must be left out along with another. Both sides are
+expressed as keys, so an event depends on an earlier one if a key from `needs` matches one from
+`gives`. They are derived from the `rests_on` declarations of event classes
+(`ledger.kernel.dependence`), never from times or equal points. A decision does not need the
+points that it was based on; `resting` finds those decisions.
 """
 
 from collections.abc import Container, Iterator, Sequence
@@ -16,14 +18,14 @@ from ledger.kernel.events import TOPICS, AnyRecorded, Event
 from ledger.kernel.fields import Link, marks_of
 
 Key = tuple[object, ...]
-"""Something an event gives to later ones: its place, a meeting, a decision, a ground."""
+"""Something an event provides to later ones: its position, a meeting, a decision or a reason."""
 
 Need = tuple[Key, str]
-"""What an event needs, and why in Vietnamese, with a place for the number of what gave it."""
+"""A needed key, and the reason in Vietnamese with `{}` for the position of the providing event."""
 
 
 def gives(recorded: AnyRecorded) -> Iterator[Key]:
-    """Yield what later events may need from this one, also in place of one that it corrects."""
+    """Yield the keys that an event provides, including the positions of versions it replaces."""
     yield ("event", recorded.position)
     if recorded.corrects:
         yield from (("event", position) for position in recorded.corrects.replaced)
@@ -35,7 +37,11 @@ def gives(recorded: AnyRecorded) -> Iterator[Key]:
 
 
 def given_before(events: Sequence[AnyRecorded]) -> dict[Key, int]:
-    """Return what late papers need from other streams than cards, though they stand before it."""
+    """Map the keys that late-entered events need to the positions of their providers.
+
+    A late event sorts before events that were recorded earlier, so a pass in order would meet
+    those providers too late. Scorecard events are not considered as providers.
+    """
     positions = {}
     for late in events:
         if not late.inserted_at:
@@ -69,7 +75,7 @@ def needs(recorded: AnyRecorded, available: Container[Key]) -> Iterator[Need]:
 
 
 def leanings(recorded: AnyRecorded) -> Iterator[Need]:
-    """Yield what an event names but does not need."""
+    """Yield the keys that an event cites, but without which it would still exist."""
     return rested_on(recorded, is_needed=False, in_scenarios=True)
 
 
@@ -88,7 +94,7 @@ def rested_on(recorded: AnyRecorded, *, is_needed: bool, in_scenarios: bool) -> 
 
 
 def act_of(recorded: AnyRecorded) -> Key:
-    """Return what identifies the act of an event."""
+    """Return the key of the command that recorded an event."""
     return recorded.act
 
 
@@ -122,7 +128,7 @@ def _dependences(kind: type[Event]) -> list[tuple[Dependence, SameFields]]:
 
 @cache
 def _asked_of(topic: str) -> set[tuple[tuple[str, ...], tuple[str, ...]]]:
-    """Return under which topics and fields other classes ask for an event of a topic."""
+    """Return the (topics, field names) by which other event classes depend on this topic."""
     return {
         (on.topics, tuple(its_field for _, its_field in same_fields))
         for kind in TOPICS.values()

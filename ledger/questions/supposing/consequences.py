@@ -24,11 +24,14 @@ Paper = tuple[str, str]
 
 WITHDRAWN = phrase("văn bản phê bình, nhắc nhở được giả định là không có hiệu lực")
 _ACT = 3
-"""How many events of one attribution may stand up to the one left out: read from its first."""
+"""How many positions to look back, to include the first event of a conduct attribution."""
 
 
 class ExclusionCause(NamedTuple):
-    """Why an event drops out: the event it depends on, None for a supposed decision, and words."""
+    """Why an event is affected: the position that it depends on, and an explanation.
+
+    `because_of` is None if the cause is a hypothetical decision.
+    """
 
     because_of: int | None
     why: str
@@ -48,7 +51,7 @@ def read_from(events: Sequence[AnyRecorded]) -> int:
 
 
 def independent_positions(events: Sequence[AnyRecorded]) -> set[int]:
-    """Return the positions of the events that can be left out, in any number, with no other one."""
+    """Return the positions of the events whose omission makes no other event drop out."""
     needed_keys = set[Key]()
     for event in events:
         grounds = rested_on(event, is_needed=False, in_scenarios=False)
@@ -195,10 +198,10 @@ def _groundless(
 def _attributed_again(
     events: Sequence[AnyRecorded], omissions: Collection[int], left: Mapping[int, ExclusionCause]
 ) -> dict[int, ExclusionCause]:
-    """Return the copies of a case that a later attribution, which stays, would have brought.
+    """Return the copied conduct events that stay, because a later attribution needs them too.
 
-    The case was copied to the unit's record by the first attribution to it, so later ones did not
-    copy it again; without the first, the next one would have.
+    The first attribution of a case to a unit copies the case to that unit's stream, and later
+    ones do not. Without the first, the next one would have made the copy.
     """
     last_attribution: dict[tuple[str, str], int] = {}
     for recorded in events:

@@ -1,4 +1,8 @@
-"""Queries: what follows from events that are not recorded yet, so that people can check them."""
+"""Previews: the totals and awards that would follow from events that are not recorded yet.
+
+People see them before confirming a command. A `Reckoning` is a view of the journal at one point
+in time, optionally with hypothetical events.
+"""
 
 from collections.abc import Sequence
 from datetime import date
@@ -143,6 +147,6 @@ def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMo
 
 
 def declared_errors(ledger: Ledger, events: Sequence[AnyRecorded]) -> dict[int, AnyRecorded]:
-    """Return the events that others declare errors, by position."""
+    """Return, by position, the events that the error declarations among `events` void."""
     positions = [e.facts.position for e in events if isinstance(e.facts, EnteredInError)]
     return {r.position: r for r in ledger.journal.chosen(positions)} if positions else {}

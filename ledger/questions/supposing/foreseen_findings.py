@@ -1,7 +1,8 @@
-"""Query: which findings and award breaches would events cause that are not recorded yet?
+"""Preview: which audit findings and award breaches would a command's events cause?
 
-It has no rules of its own. It asks for the findings and the award register twice, of the journal as
-it is and of the journal with those events, and returns what is new.
+A finding is a detected breach of procedure; it is "cured" once the omission is made good. This
+module has no rules of its own. It computes the findings and the award register twice, with and
+without the unrecorded events (a "rehearsal"), and returns what is new.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -31,11 +32,11 @@ from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings import Finding, findings
 
 _OF_ANY_SEASON = (Cluster.stream_prefix(), Unit.stream_prefix(), ReprimandBatch.stream_prefix())
-"""Begins the streams whose events may cause findings in every season."""
+"""Prefixes of the streams whose events may cause findings in every season."""
 _OF_AWARDS = (Award.stream_prefix(), Guidance.stream_prefix(), Cluster.stream_prefix())
-"""Begins the streams on which the breaches in the award register depend."""
+"""Prefixes of the streams on which the breaches in the award register depend."""
 _NOT_RECORDED = {"NO_STANDARDS", "NO_BALLOT", "NOT_PUBLISHED", "NO_FILE"}
-"""What only says that a step is not recorded yet; it is listed after the rest."""
+"""Codes of the findings that only say that a step is not recorded yet; they are listed last."""
 
 
 class ForeseenFinding(NamedTuple):
@@ -230,7 +231,7 @@ def _cluster_findings(
         all_findings = findings(cluster_dossier(reckoning, season, cluster, today))
     except Unknown:
         return ()  # the act itself begins the season or the cluster
-    # It makes none a new one.
+    # Drop `detail`, so that a finding does not count as new when only its detail changes.
     return [replace(finding, detail="") if finding.detail else finding for finding in all_findings]
 
 

@@ -65,7 +65,8 @@ class LeftOut(NamedTuple):
 def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     """Return the events that do not count under a scenario.
 
-    Refused: an event to leave out is not there, or was not known yet. Unknown: nor is a document.
+    Raises Refused if an event to leave out does not exist, or was recorded after `cut`. Raises
+    Unknown if a document to withdraw does not exist.
     """
     scenario_events = journal.chosen(scenario.without)
     positions = {r.position for r in scenario_events}
@@ -164,6 +165,7 @@ def _citing(journal: Journal, season: str, papers: Mapping[Paper, int], cut: Cut
 
 
 def _brings(recorded: AnyRecorded, code: str) -> bool:
+    """Return whether an event forwards a batch that contains the reprimand document `code`."""
     facts = recorded.facts
     return isinstance(facts, ReprimandBatchForwarded) and any(
         paper.code == code for paper in facts.documents

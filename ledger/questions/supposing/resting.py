@@ -27,7 +27,10 @@ History = Sequence[AnyRecorded]
 
 
 class _Path(NamedTuple):
-    """The states of a card after each effective event."""
+    """A scorecard's successive states, for looking up its points just before any event.
+
+    `order` has the sort keys of its valid events. `states[i]` is the state before the i-th.
+    """
 
     order: Sequence[tuple[int, int]]
     states: Sequence[Scorecard]
@@ -112,9 +115,10 @@ def _differing(
     lines: Iterable[tuple[str, Layer]],
     left: History,
 ) -> dict[int, ExclusionCause]:
-    """Return the lines of a decision whose points differ in the scenario, as one cause.
+    """Map a decision's position to a cause, if its criteria's points differ in the scenario.
 
-    The event named with them is the last one left out that changed the first such line.
+    The cause names the last omitted event that changed the first such criterion. `left` are the
+    omitted events before the decision.
     """
     position = recorded.position
     reasons, because_of, groups = [], None, actual.states[-1].groups
@@ -141,9 +145,10 @@ def _differing(
 def _summing(
     recorded: AnyRecorded, actual: _Path, what_if: _Path, left: History, out: Collection[int]
 ) -> dict[int, ExclusionCause]:
-    """Return an event whose total differs in the scenario, with the last change left out.
+    """Map an event's position to a cause, if the total it relied on differs in the scenario.
 
-    A notice is one of them unless the very event it told of is out, which is said anyway.
+    A notice is skipped if the very event that it reported is omitted, since that is shown
+    anyway.
     """
     position, facts = recorded.position, recorded.facts
     layer = Layer(facts.goes_by_total) if facts.goes_by_total else None
@@ -166,7 +171,7 @@ def _summing(
 def _lost_coverage(
     recorded: AnyRecorded, organisation: str, history: History, out: Collection[int]
 ) -> dict[int, ExclusionCause]:
-    """Return a rating that covers a unit which its organisation does not in the scenario."""
+    """Map a rating's position to a cause, if the scenario takes a rated unit out of its scope."""
     facts, earlier = recorded.facts, [r for r in as_corrected(history) if r.order < recorded.order]
     actual, what_if = (
         PartyOrganisation.folded(organisation, earlier, without).units(facts.as_of)

@@ -1,7 +1,7 @@
-"""The comparison of two placings of a cluster: what each unit has before and after.
+"""Comparison of two placings (allocations of ranks, awards and grades) of one cluster.
 
-What-if, hearings, the stakes of signals and the check before recording all go by it. It compares
-no words, and not whether places are provisional.
+What-ifs, hearings, the stakes of audit signals and the preview before recording all use it. It
+ignores wording, and whether slots are provisional.
 """
 
 from dataclasses import dataclass

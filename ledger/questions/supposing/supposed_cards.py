@@ -1,11 +1,13 @@
-"""What a scorecard would hold if some of its events had not happened, or with other amounts.
+"""The points that a scorecard would have without some of its events, or with other amounts.
 
 Dropping an event is not enough, because each later event on its criterion stores the resulting
-points. So the later events are read by what their authors meant: a new figure stands, a reprimand
-keeps its amount, and an event that only confirmed the points does nothing.
+points. So later events are read by their authors' intent: newly set points stay, a reprimand
+keeps its amount, and an event that only confirmed the points does nothing. For example, after
+10 → 8 and a reprimand's 8 → 7, leaving out the first change gives 9.
 
-The same holds for a figure that is stated for a group of criteria or for the total. Its difference
-to the criteria is derived again from the points that they would have had at that time.
+The same holds for points (a "figure") stated for a group of criteria or for the total. A
+group's "difference" is its stated points minus the sum of its parts. It is derived again from
+the points that the criteria would have had at that time.
 """
 
 from collections import defaultdict
@@ -84,10 +86,11 @@ def points_without(
 def _differences(  # noqa: C901 — one case for each meaning of a figure
     what_if: Scorecard, recorded: Scorecard, table_rows: Container[int], entry_of: EntryKey
 ) -> dict[str, Decimal]:
-    """Return the differences of groups that the authors of a scorecard's events meant.
+    """Return each group's difference (stated points minus its parts), by the authors' intent.
 
-    `recorded` is the scorecard with all its events. After an itemising change, each group above it
-    that has a difference keeps its earlier figure. Without any, the change counts as a new one.
+    `recorded` is the scorecard with all its events. An itemising change assigns part of a
+    group's points to a criterion, so each enclosing group that has a difference keeps its
+    earlier points. If none has one, the change counts as a new one.
     """
     card = Scorecard(stream=what_if.stream)
     leaf_points: dict[str, Decimal] = {}
@@ -147,10 +150,10 @@ def _moves_by_amount(event: AnyRecorded, table_rows: Container[int]) -> bool:
 def _carried_points(
     events: Sequence[AnyRecorded], table_rows: Container[int]
 ) -> dict[str, Decimal]:
-    """Return by criterion the points that come from absent events, and that no later author chose.
+    """Return by criterion the points that absent events left behind in later events' values.
 
-    A table of reprimands that loses a row keeps only the amounts of its other rows. `table_rows`
-    has their positions.
+    They are cleared when a later author sets new points. If a table of reprimands loses a row,
+    its other rows, at the positions `table_rows`, count only by their amounts.
     """
     carry_over = defaultdict[str, Decimal](Decimal)
     for (_, code), (*rows,) in groupby(
@@ -281,7 +284,7 @@ def _group_settings(
 
 
 def _setting(card: Scorecard, code: str, before: Decimal, points: Decimal) -> Event:
-    """Return an event that sets a criterion in the layer that has it, and leaves the stage."""
+    """Return an event that sets a criterion in its current layer, without changing the stage."""
     if code in card.determined:
         return supposed_decision(card, [Figure(criterion=code, before=before, after=points)])
     if card.stage is CardStage.SUBMITTED:  # only the self-score counts yet
@@ -297,7 +300,7 @@ def _setting(card: Scorecard, code: str, before: Decimal, points: Decimal) -> Ev
 
 
 def supposed_decision(card: Scorecard, lines: Sequence[Figure]) -> CouncilScoreDetermined:
-    """Return a decision of the council on some lines, which leaves an open card open."""
+    """Return a hypothetical council decision on some criteria; it does not lock the scorecard."""
     early = not card.is_locked or None
     return CouncilScoreDetermined(lines=tuple(lines), document=SUPPOSED_PAPER, early=early)
 

@@ -156,7 +156,7 @@ class Supposition(Answer):
 
 
 class _Case(NamedTuple):
-    """A unit on one side. `own` is what is said of it whatever its rivals have."""
+    """A unit's actual or hypothetical result; `own` is the part compared apart from its slot."""
 
     outcome: Case
     allotment: Allotment
@@ -173,9 +173,9 @@ class _Outcomes(NamedTuple):
 def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     """Return score, eligibility and standings before and after a scenario.
 
-    Unknown: it names a season, unit, disagreement or document that is not there. Refused: nothing
-    is supposed, an event left out is not there, a figure would leave its range, or a formula
-    against the cluster's leader would give other points.
+    Raises Unknown if it names a season, unit, disagreement or document that does not exist.
+    Raises Refused if it supposes nothing, an event to leave out does not exist, points would
+    leave their range, or a formula relative to the cluster's leader would give other points.
     """
     cut, point = ledger.cut(scenario.as_of, scenario.valid_on)
     if not (scenario.without or scenario.decisions or scenario.regulation):
@@ -236,10 +236,9 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
 def _rosters(
     reckonings: Sequence[Reckoning], units: Sequence[str], season: Season, on: date
 ) -> list[dict[str, list[MemberPlace]]]:
-    """Return the places in the units' clusters, as they are and as they would be without events.
+    """Return the members of the units' clusters: first the actual ones, then the hypothetical.
 
-    A unit's clusters are those that the memberships known at the cut say, with the events or
-    without them.
+    A cluster is included if one of the units belongs to it on either side.
     """
     actual, forecast = (reckoning.states(Cluster, undated=True) for reckoning in reckonings)
     of_units = {
@@ -318,7 +317,7 @@ def _dispute(reckoning: Reckoning, season: str, code: str) -> Dispute:
 def _reckoning_under(
     reckoning: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
 ) -> Reckoning:
-    """Return the remaining events, followed by the supposed decisions."""
+    """Return a view of the journal without the omitted events, plus the hypothetical ones."""
     coming: list[AnyRecorded] = []
     omissions = {r.position for r in without}
     points_by_card, groups = _points(reckoning, scenario, without)
