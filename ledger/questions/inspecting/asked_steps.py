@@ -1,14 +1,17 @@
-"""Steps that the procedure itself asks for, which override nothing.
+"""Recognise events that the procedure required, so inspectors do not see them as overrides.
 
-Only what was valid when a step was recorded counts, and a cause asks for each step once.
+An event (a "step") is "asked for" if an earlier cause, valid when the event was recorded,
+called for it. Each cause excuses each step only once. Such steps are:
 
-Such steps are: another motion while none has carried; the steps of a disagreement that was sent
-back or reopened; what a council's decision leaves to another command; a cancellation or new
-decision after an upheld complaint or an open flag; points set anew after a withdrawn reprimand,
-voided points or a flagged recomputation, as far as that explains them; the council's first
-deduction for a forwarded reprimand, up to the tariff or else a hundredth of the scale; a void
-registration entered again unchanged; a document that the council asked for; a further notice whose
-figures or addressees are new; points that repeat the council's; and a task that was listed as owed.
+- another motion while none has carried; the steps of a sent-back or reopened disagreement;
+- what a council's decision leaves to another command; a document that the council asked for;
+- an award's cancellation or new decision after an upheld complaint or an open review flag;
+- points set anew after a withdrawn reprimand, voided points or a flagged recomputation, as
+  far as that explains them; points that repeat the council's;
+- the council's first deduction for a forwarded reprimand, up to the tariff (the
+  regulation's standard deduction) or else a hundredth of the scale;
+- a voided registration entered again unchanged; a further notice with new points or
+  addressees; and a task that was on somebody's list of outstanding work ("owed").
 """
 
 from collections import defaultdict
@@ -34,6 +37,7 @@ from ledger.questions.owed.debts import debts_around
 from ledger.questions.scoring.reprimand_states import accounts_on, listed_papers
 
 _WITH_CAUSES = ("dispute", "complaint", "reprimand")
+"""The kinds of stream, besides an event's own, that are searched for its cause."""
 _REVIEWED = {award.AwardDecided, award.AwardReviewClosed}
 _ENDING = {award.AwardCancelled, award.ProposalReturned, award.AwardReviewClosed}
 _RESETTING = {
@@ -56,7 +60,7 @@ _TASK_COMMANDS: dict[type, str] = {
 
 
 def is_asked_for(reckoning: Reckoning, cluster: str, step: AnyRecorded) -> bool:
-    """Return whether an event does what a vote, decision, flag or withdrawal left to do."""
+    """Return whether the procedure required an event. A correction or replayed copy never is."""
     if isinstance(step.facts, scorecard.ResultNotified) and not step.corrects:
         card = reckoning.histories([step.stream])[step.stream]
         return _notifies_anything_new(
@@ -66,11 +70,12 @@ def is_asked_for(reckoning: Reckoning, cluster: str, step: AnyRecorded) -> bool:
 
 
 def is_requested_by(history: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
-    """Return whether the council asked for a document in one disagreement, whose events are given.
+    """Return whether the council asked for the document that `step` records.
 
-    Its decision asks the body to which it refers the matter. Sending the matter back asks for
-    whatever other bodies say about the unit from that day on. Such a document may bear a day before
-    the decision, and still be typed after it.
+    `history` holds the events of one disagreement. A decision requests a document from the
+    organisation to which it refers the case. Sending the case back requests whatever other
+    organisations say about the unit from that day on. A requested document may be dated
+    before the decision, and still be entered after it.
     """
     for event in history:
         facts = event.facts
@@ -86,6 +91,7 @@ def is_requested_by(history: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
 
 @reckoned
 def _is_asked_for(reckoning: Reckoning, cluster: str, stream_id: str, position: int) -> bool:
+    """Return whether the event at `position` was required, judging only by earlier events."""
     step = next(
         (
             event
@@ -253,9 +259,10 @@ def _follows_slot_change(
 
 
 def _deducts_first(reckoning: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
-    """Return whether the council only deducts for forwarded reprimands, at an ordinary price.
+    """Return whether the council only makes ordinary deductions for forwarded reprimands.
 
-    That is the higher of their tariffs; without one, at most a hundredth of the scale.
+    Each reprimand may cost up to the regulation's highest tariff for reprimands and reminders
+    or, if it has none, a hundredth of the scorecard's scale.
     """
     facts = step.facts
     if not isinstance(facts, scorecard.CouncilScoreDetermined) or not (facts.reprimands and card):
@@ -272,7 +279,12 @@ def _deducts_first(reckoning: Reckoning, step: AnyRecorded, card: Sequence[AnyRe
 def _points_due(
     step: AnyRecorded, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]
 ) -> Iterator[tuple[str | None, Decimal, Decimal]]:
-    """Yield the criteria whose points must be set again, each with its least and most points."""
+    """Yield (criterion, lowest, highest) for each range of points that `step` is expected to set.
+
+    Points are due after a voiding, a withdrawn reprimand, a flagged recomputation or the
+    outcome of a disagreement. `card` is the scorecard's history before `step`; `past` also has
+    the valid events of the related disagreements, complaints and reprimands.
+    """
     unit = scorecard.Scorecard.part(step.stream, "unit")
     causes = [
         event for event in past if type(event.facts) in _RESETTING and unit in units_of(event)
@@ -285,12 +297,14 @@ def _points_due(
     }
 
     def waits(line: str | None, cause: AnyRecorded) -> bool:
+        """Return whether no change to the criterion `line` has responded to `cause` yet."""
         later = [
             posting
             for posting in postings
             if posting.criterion == line and posting.event.order >= cause.order
         ]
-        if cause.position in withdrawals:  # a cut is no answer, nor is the answer to another one
+        # A deduction is no response to a withdrawal, nor is the response to another withdrawal.
+        if cause.position in withdrawals:
             others = withdrawals - {cause.position}
             return all(
                 cause.position not in _positions_relied_on(posting.event)
@@ -305,6 +319,7 @@ def _points_due(
         for posting in remainders
         if any(waits(posting.criterion, event) for event in voidings)
     ]
+    # The withdrawals that the step cites, or all of them if it cites none.
     relevant_causes = [
         event
         for event in causes
@@ -339,7 +354,7 @@ def _points_due(
 
 
 def _accounts(stream: str, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]) -> Accounts:
-    """Return the accounts of the reprimands that the batches among some events bring on a card."""
+    """Return the scorecard's account of deductions for each reprimand recorded in `past`."""
     state = scorecard.Scorecard.folded(stream, card)
     batches = defaultdict(list)
     for event in past:

@@ -1,13 +1,14 @@
 """Attribution: who typed an event, and whether it is corrected, void or contested.
 
-An objection is in another stream than its event, so queries do not read it. It is added where an
-answer leaves the ledger: as a page, as JSON, on paper or in a workbook.
+An organisation may object to an event that was entered on its behalf; the event is then
+"contested". The objection is in another stream, so queries do not read it: each would need
+a second read, and a new query could forget it. Objections are instead added where a result
+leaves the ledger (page, JSON, printout, workbook). A program that calls a query in Python
+must pass the result to `with_objections` itself.
 
-Otherwise every query would need a second read, and the next query would forget it. The cost is
-that a program which calls a query in Python must pass the result to `with_objections` itself.
-An objection covers all events of its command, except those entered for other organisations, and
-the copies that corrections made. A hearing file seals the attributions of its time; later
-objections stand beside it.
+An objection covers all events of the same command, except those entered for other
+organisations, and also their corrected or replayed copies. A hearing file freezes the
+attributions of its time; later objections are shown beside it.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -27,7 +28,7 @@ from ledger.questions.inspecting.corrected import copies_from
 
 CONTESTED = "bị phản đối"
 _CITING = "position", "positions", "_at", "_by", "because_of", "rests_on", "forwarded", "withdrawal"
-"""How the names of fields end whose numbers are events."""
+"""An integer in a query result is an event position if its field's name has such an ending."""
 
 
 class Attribution(NamedTuple):
@@ -109,7 +110,7 @@ def _read_objections(ledger: Ledger) -> tuple[list[AnyRecorded], dict[int, Objec
 
 
 def _short_name(ledger: Ledger, entry: AnyRecorded) -> str:
-    """Return what an event is called; a declaration of error by what it voids or restores."""
+    """Return an event's short name; an error declaration is named after its target."""
     verb = ""
     while isinstance(entry.facts, EnteredInError):
         entry = ledger.journal.at(entry.facts.position)
@@ -120,7 +121,11 @@ def _short_name(ledger: Ledger, entry: AnyRecorded) -> str:
 def respelt_since(
     ledger: Ledger, unit: str, position: int, as_of: Moment, valid_on: date | None
 ) -> tuple[str, int] | None:
-    """Return a unit's name when an event was recorded and its last respelling, if they differ."""
+    """Return the old spelling of a unit's name, if it was corrected after the event at `position`.
+
+    The result is the name as it was when that event was recorded, and the position of the last
+    correction. It is None if the spelling is unchanged.
+    """
 
     def ask() -> dict[str, Sequence[AnyRecorded]]:
         units = ledger.journal.below(Unit.stream_prefix()).items()

@@ -1,4 +1,9 @@
-"""Queries on corrections in place (sửa sai, ADR 51): where they are, and which acts they copy."""
+"""Queries on corrections in place (sửa sai, ADR 51): where they are and what they replaced.
+
+A correction in place voids a wrong event and appends a new version that sorts at the old
+position (`stands_at`). Later events that depend on it are replayed as copies in the same
+way. A "mended" stream has such versions; an "act" is the events of one command.
+"""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
@@ -21,7 +26,7 @@ def copies_from(ledger: Ledger, position: int) -> list[AnyRecorded]:
 
 
 def mended_streams(ledger: Ledger, season: str, cut: Cut) -> Mapping[str, Sequence[AnyRecorded]]:
-    """Return the histories of a season's streams, and of registers, that have corrections."""
+    """Return the histories of streams that have corrections and belong to `season` or to none."""
     query = "select distinct stream from reading.event where stands_at is not null"
     query += " and season in (%s, '')"
     streams = ledger.column(query, (season,))
@@ -87,7 +92,10 @@ def first_acts(events: Iterable[AnyRecorded]) -> EntryKey:
 
 
 def reasoned_acts(events: Iterable[AnyRecorded]) -> set[object]:
-    """Return the commands and acts whose author gave a reason on the check page."""
+    """Return keys of the commands whose author gave a reason on the check page.
+
+    The keys are for `is_reasoned`: command ids, and first positions or else recording times.
+    """
     reasons = (r for r in events if type(r.facts) is ReasonVolunteered)
     return {key for r in reasons for key in (r.command, r.act_from or r.recorded_at) if key}
 

@@ -1,4 +1,9 @@
-"""Query: where is a document named: by which events, written how, and was it replaced later?"""
+"""Query: which events cite a source document, how do they write it, and was it replaced?
+
+A document ("paper") is looked up by its `code`, a key from `papers_of` that the full-text
+index holds as `#code`. Attached files are indexed likewise. A document's "fates" are its
+later replacements, corrections and recalls.
+"""
 
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
@@ -71,10 +76,12 @@ class DocumentView(Answer):
 def document(
     ledger: Ledger, code: str, *, season: str | None = None, as_of: Moment = None
 ) -> DocumentView:
-    """Return what rests on a document. Unknown: no event up to the point in time names it.
+    """Return a document and the events that cite it.
 
-    Titles and numbers recur every year. If several seasons have a document with this code, it is
-    that of `season`, or else the one that was named last.
+    Titles and numbers recur every year. If several seasons have a document with this code, it
+    is that of `season`, or else the one that was cited last.
+
+    Raises Unknown if no event up to `as_of` cites it.
     """
     cut, moment = ledger.cut(as_of)
     if not code.isalnum():
@@ -155,7 +162,10 @@ def file_citations(ledger: Ledger, files: Collection[str], upto: int) -> tuple[F
 
 
 def units_citing(ledger: Ledger, season: str, events: Iterable[AnyRecorded], most: int) -> set[str]:
-    """Return the units whose self-scores cite a file of these self-scores; `most` for each file."""
+    """Return the units whose self-scores cite a file that a self-score among `events` cites.
+
+    At most `most` units are returned for each file.
+    """
     marks = {
         f"'#{paper.document.file}'"
         for event in events

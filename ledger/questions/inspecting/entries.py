@@ -1,4 +1,9 @@
-"""Query: what did the standing body enter for a body (việc ghi thay), and who has objected?"""
+"""Query: what did the secretariat enter on behalf of others (việc ghi thay), and who objects?
+
+The council's secretariat (the "standing body") may record a command for another
+organisation (a "body"). The events of such a command (an "act") are an "entry", and the
+organisation may object to it.
+"""
 
 from typing import NamedTuple
 
@@ -67,7 +72,10 @@ def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
 
 
 def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
-    """Return the position by which an objection names an event's entry; a correction is one too."""
+    """Return the position that an objection to this event must cite: the first of its entry.
+
+    If the event was corrected, the correction counts as the entry.
+    """
     act = journal.with_its_act(FactVersions((), journal).last_typed_version(recorded))
     return next(
         event.position
@@ -84,7 +92,7 @@ def contested_entries(ledger: Ledger) -> list[AnyRecorded]:
     if not positions:
         return []
     entries = ledger.journal.chosen(positions)
-    # Perhaps on another card.
+    # A correction may have moved an entry to another scorecard.
     entries += copies_from(ledger, min(event.stands_at for event in entries))
     streams = sorted({event.stream for event in entries if {*_versions(event)} & {*positions}})
     events = [event for history in ledger.journal.histories(streams).values() for event in history]

@@ -30,9 +30,10 @@ _STEPS: Mapping[type[Event], type[Event]] = {
     AwardProposed: AwardNominated,
     AwardDecided: AwardProposed,
 }
-"""The step before, on the way to an award."""
+"""Maps each stage of the award procedure to the stage before it."""
 _AT = PLAIN + "where notification_id = %s"
 _KINDS = frozenset({"award", "criteria", "dispute", "meeting", "reprimand"})
+"""The kinds of stream whose links with other streams are followed."""
 
 
 class Related(Value):
@@ -67,7 +68,7 @@ class StoredEvent(Value):
 def entry(
     ledger: Ledger, position: int, *, as_of: Moment = None, valid_on: date | None = None
 ) -> StoredEvent:
-    """Return the stored event at a position. Unknown: there is none."""
+    """Return a stored event with its related events. Raises Unknown if there is none."""
     cut, _ = ledger.cut(as_of, valid_on)
     recorded = ledger.journal.at(position)
     row = ledger.row(
@@ -79,7 +80,7 @@ def entry(
     if row is None:
         raise Unknown(both(f"không có sự kiện số {position}", f"There is no event {position}."))
     stored_text, first, last = row
-    if first is None and recorded.act_from:  # an act without a key
+    if first is None and recorded.act_from:  # the command has no row in ledger.commands
         first, last = recorded.act_from, ledger.journal.with_its_act(recorded)[-1].position
     histories = ledger.journal.histories(_streams_near(recorded))
     prerequisites = _prerequisites(histories[recorded.stream])
@@ -205,10 +206,10 @@ def _prerequisites(history: Sequence[AnyRecorded]) -> Mapping[int, frozenset[int
 
 
 def _possible_followers(ledger: Ledger, recorded: AnyRecorded) -> Sequence[AnyRecorded]:
-    """Return later events, of any stream, that may go on from an event.
+    """Return later events, of any stream, that may depend on an event; `_refers_to` decides.
 
-    These are what it caused at the same instant, and events about the same units whose bytes have
-    the digits of its position or the id of its stream.
+    This is a cheap search of the stored bytes. It finds events that it caused at the same
+    instant, and events about the same units that contain its position or its stream's id.
     """
     positions = ledger.column(
         "select notification_id from ledger.events"
@@ -259,5 +260,5 @@ def _related_views(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> t
 
 
 def is_in_effect(ledger: Ledger, position: int, day: date) -> bool:
-    """Return whether the ledger as of a day has an event. Unknown: there is no such event."""
+    """Return whether an event is in effect by `day`. Raises Unknown if there is none."""
     return Cut(position, day).keeps(ledger.journal.at(position))

@@ -1,4 +1,9 @@
-"""Which events a reader of the journal gets: those it asks for, and what amends them (ADR 47)."""
+"""Filter the journal by stream and topic for programs that follow it (ADR 47).
+
+A subscriber gets the events that match, and also those that void, restore, respell or erase
+a matching event; otherwise its copy would go stale. `candidates` reads a superset from the
+database, and `among` narrows it down.
+"""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -21,7 +26,7 @@ class EventFilter(NamedTuple):
     topic: Sequence[str] = ()
 
     def check(self) -> None:
-        """Refuse what no event can ever match, because its reader would wait for ever."""
+        """Refuse a filter that no event can ever match: its subscriber would wait for ever."""
         faults = Faults()
         kinds = tuple(kind.stream_prefix() for kind in STREAMS.values())
         for topic in self.topic:

@@ -1,7 +1,11 @@
 """Query: the events of a season, filtered and sorted as an inspector asks for them.
 
-The read model `event` finds and sorts them; the events of one page are read from the journal. An
-event without a season of its own, such as a new role, belongs to the season on whose days it falls.
+The read model `event` finds and sorts them; the events of one page are read from the journal.
+An event without a season, such as a new role, belongs to the season on whose days it falls.
+
+A "mended" stream has corrections in place: new versions of events, which sort at the
+position ("place") of the original. SQL cannot evaluate every filter on such streams, so
+Python computes lists of positions (`lookups`) and passes them to the query.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -201,7 +205,7 @@ def event_list(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> EventList:
-    """Return a page of the events of a season. Unknown: there was no such season by then."""
+    """Return a page of a season's events. Raises Unknown if the season did not exist at `as_of`."""
     cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     mended_histories = mended_streams(ledger, season, cut)
@@ -229,7 +233,7 @@ def event_list(
             size=size,
         )
         total, positions = find_page(offset=(page - 1) * size)
-        pages = max(-(-total // size), 1)
+        pages = max(-(-total // size), 1)  # rounded up
         if page > pages:
             page = pages
             _, positions = find_page(offset=(page - 1) * size)
@@ -253,7 +257,7 @@ def whole_list(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> EventList:
-    """Return all events that were asked for, on one page. Invalid: they are too many for a file."""
+    """Return all matching events on one page. Raises Invalid if there are over `ALL_AT_ONCE`."""
     listing = event_list(
         ledger, season, filters, sorting, size=ALL_AT_ONCE, as_of=as_of, valid_on=valid_on
     )
@@ -340,7 +344,10 @@ _OF_CHANGE: dict[Change, str] = {"ANY": _CHANGED, "DOWN": "e.lowered > 0", "UP":
 def _since_notice(
     ledger: Ledger, mended_histories: Mapping[str, Sequence[AnyRecorded]], cut: Cut
 ) -> list[int]:
-    """Return what changed points after the notice in those streams; SQL finds it in the others."""
+    """Return the positions of events that changed points after the result was notified.
+
+    This covers only streams with corrections; SQL finds such events in the others.
+    """
     full_histories = (
         ledger.journal.histories([*mended_histories], Cut(cut.position))
         if cut.valid_on
@@ -388,7 +395,8 @@ def _find_page(
         clauses.append("e.at_position <> all(%(hidden)s::int8[])")
     if cut.valid_on:
         clauses.append("e.on_day <= %(valid_on)s")
-    # What excludes little is quicker counted apart: one page of it is found by the key alone.
+    # If the filters exclude little, it is quicker not to materialise the matches: they are then
+    # counted separately, and one page is found by the key alone.
     selective_filters = active_filters.keys() - {"late", "without_setup", "since", "until"}
     place = "coalesce(e.stands_at, e.at_position)" if lookups["mended"] else "e.at_position"
     query = _FOUND.format(
@@ -437,7 +445,7 @@ def _listed_events(
         _view(events[position], versions, names, corrected_totals.get(position))
         for position in positions
     )
-    if clock_steps(ledger):  # a doubtful time makes nobody late
+    if clock_steps(ledger):  # do not report a delay if the clock was unreliable
         for view in views:
             if doubted_by(ledger, view.corrects.act_from if view.corrects else view.position):
                 view.days_late, view.has_doubtful_time = 0, True

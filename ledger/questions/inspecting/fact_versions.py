@@ -1,4 +1,9 @@
-"""Query: what does one event do to a fact? For projections that follow the journal."""
+"""Query: is an event a new fact, or a correction, copy, voiding or restoration of an old one?
+
+A "fact" is one business event, which corrections and replays may record in several versions.
+Projections that follow the journal use this to count each fact once. A "declaration" is an
+`EnteredInError` event, which voids another event.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -34,7 +39,10 @@ def version_of(ledger: Ledger, event: AnyRecorded) -> FactVersion:
 
 
 def version_among(versions: FactVersions, event: AnyRecorded) -> FactVersion:
-    """Do as `version_of`, given all error declarations in the event's stream up to it."""
+    """Classify an event like `version_of`, but with the error declarations already loaded.
+
+    `versions` must hold all declarations in the event's stream up to the event.
+    """
     if type(event.facts) is not EnteredInError:
         if not (event.corrects and event.corrects.replaced):
             return FactVersion("NEW", event, event.position, 1)
@@ -52,6 +60,6 @@ def version_among(versions: FactVersions, event: AnyRecorded) -> FactVersion:
 
 
 def act_views(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[EventTold]:
-    """Return the views of recorded or rehearsed events, each worded as a version of its fact."""
+    """Return views of recorded or dry-run events, each described as a version of its fact."""
     versions = FactVersions(events, ledger.journal)
     return [replace(event_view(event), says=versions.says(event)) for event in events]

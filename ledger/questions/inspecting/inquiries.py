@@ -1,4 +1,8 @@
-"""Query: what inspectors asked in a season, what was answered, and what a unit still owes."""
+"""Query: what inspectors asked units in a season, what was answered, and what is still open.
+
+A "signal" is a suspicious pattern that the ledger points out to inspectors. An author whose
+command would raise one is warned on a check page, and may "volunteer" a reason in advance.
+"""
 
 from dataclasses import dataclass
 from datetime import date
@@ -61,7 +65,7 @@ def inquiries(
 ) -> InquiryList:
     """Return the questions of a season with their answers; there may be none.
 
-    Unknown: there was no such season by then.
+    Raises Unknown if the season did not exist at `as_of`.
     """
     streams = ledger.journal.streams(Inquiries.stream_prefix(season))
     histories, _, moment = ledger.histories(streams, as_of, valid_on, whole=True)

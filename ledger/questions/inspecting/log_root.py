@@ -1,4 +1,8 @@
-"""Query: the root of the transparency log over all events up to a position."""
+"""Query: the root hash of the transparency log over all events up to a position.
+
+The log is a Merkle tree of the events. Generated documents print the start of its root as a
+check code, which identifies the state of the ledger that they were made from.
+"""
 
 from contextlib import suppress
 from datetime import date, datetime
@@ -12,7 +16,7 @@ from ledger.proofs.merkle.tree import Frontier
 from ledger.rulebook.regulation import Regulation
 
 ROOT_DIGITS = 16
-"""So many hexadecimal digits of the root stand on a paper."""
+"""How many hexadecimal digits of the root are printed on a generated document."""
 
 _LEAVES = "select leaf from ledger.entries where position <= %s order by position"
 

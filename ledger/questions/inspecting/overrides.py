@@ -1,18 +1,22 @@
-"""Overrides (ghi đè): acts that go over what another body did, or over what was settled.
+"""Find overrides (ghi đè): commands that overrule another organisation or a settled result.
 
-An override is a relation between events, whichever act recorded them. Any other change to a
-recorded fact is a plain correction. What either changed is asked by the signals of overrides.
+For example, points are changed after the unit was notified of them. An override is defined as
+a relation between events, because a check for each known scheme would miss the next one. Any
+other change to a recorded fact is a "plain" correction. Nothing is stored, so older ledgers
+show their overrides too. The signals (warnings to inspectors) work out what each one changed.
 
-A signal for each known scheme would miss the next scheme, hence this general definition. Nothing
-is stored, so older ledgers show their overrides too. An event's class says whether it `settles`
-something. A notice relies on its scorecard, criteria and reprimands; a vote or decision on an award
-also relies on the rivals, the guidance and the council. Each relies on itself, so a second ballot
-on the same motion is an override. The meeting and the council have their own layers of a
-scorecard, and their first points for a criterion override nothing. A council's decision before
-the lock settles only its own criteria.
+Terms: an act is one command's events; a body is an organisation; a paper is a source
+document; a slip is a typo, and to mend is to correct it; a register is a stream outside all
+seasons. A notice, vote or decision "settles" something, and "rests on" what it relied on.
 
-An organisation's own document, entered for it under the document's date, is an override only if
-the organisation objects, if it repeats a vote or decision, or if it changes what a notice, vote or
+A notice relies on its scorecard, criteria and reprimands; a vote or decision on an award also
+on the rival units, the guidance and the council. Each relies on itself, so a second ballot on
+a motion is an override. The meeting and the council have their own layers of a scorecard, and
+their first points for a criterion override nothing. A council's decision before the lock
+settles only its own criteria.
+
+A body's own document, entered for it under the document's date, is an override only if the
+body objects, if it repeats a vote or decision, or if it changes what a notice, vote or
 decision of a later day relied on. The same day counts as later once 14 days have passed.
 """
 
@@ -94,21 +98,28 @@ _GROUNDS: Mapping[str, tuple[Sequence[str], Sequence[str]]] = {
     "dispute": (("council",), ()),
     **dict.fromkeys(("award", "grade", "guidance"), (_OF_AWARDS, _OF_RIVALS)),
 }
-"""What a notice, vote or decision in a kind of stream goes by, besides that stream and its meeting:
-kinds of streams as far as they are about its unit or about none, and those about any member."""
+"""What a notice, vote or decision relies on besides its own stream and meeting, by kind of stream.
+
+The first list has the kinds of stream that count if they are about the same unit or about none.
+The second has those that count whichever member of the cluster they are about.
+"""
 _EXCHANGES = ("dispute", "complaint", "inquiry", "scorecard.explanation")
-"""Begin the topics of events by which bodies answer each other."""
+"""Topic prefixes of the events by which organisations reply to each other."""
 _STEPS = {
     ReviewOpened, ReviewCompleted, ChangesConfirmed, ResultNotified, ScoresAgreed,
     DisagreementRaised, PositionStated,
 }  # fmt: skip
-"""What only tells how the procedure went."""
+"""Events that only record the progress of the procedure."""
 _AWARD_STEPS = {AwardNominated, AwardProposed, AwardDecided}
 _BY_POSITION = attrgetter("position")
 
 
 class OverrideLink(NamedTuple):
-    """An event, the `earlier` one that it goes over, and what had `rested` on the matter."""
+    """One overriding `event`, with what it overrides.
+
+    `earlier` is the event that it voids, replaces or restates. `rested` is a notice, vote,
+    decision or reply that had relied on what it changes.
+    """
 
     kind: OverrideKind
     event: AnyRecorded
@@ -117,24 +128,28 @@ class OverrideLink(NamedTuple):
 
 
 class ClusterSpan(NamedTuple):
-    """The positions before and after an act, and around it together with the slips in typing it."""
+    """Pairs of positions (before, after) at which to compare a cluster, to measure an override.
+
+    `own` encloses the command alone. `mended` also encloses the commands that it corrects, or
+    that correct typos in it.
+    """
 
     cluster: str
     own: tuple[int, int]
     mended: tuple[int, int]
     retyped: tuple[int, int] | None = None
-    """Around a voiding and the act that enters the same again, if it is one of the two."""
+    """Encloses a voiding and the re-entry of the same fact, if the command is one of the two."""
 
 
 @dataclass(frozen=True)
 class Override:
-    """An override or a plain correction, as far as a season is concerned. Events may lack texts.
+    """One command's override or plain correction in a season. Its events may lack erasable texts.
 
-    `is_clerical`: it is a first entry from a paper, or it mends the typist's own slip before
-    anything rested on that; both within `GRACE`. Or a body restores its own event.
-    `undoes` is the correction that it takes back, or puts in force again.
-    `is_after_awards`: one of its clusters had a nomination, proposal or decision on an award.
-    `entry` and `undone_entry` are the keys (`entry_keys`) of itself and of what it `undoes`.
+    `is_clerical`: it is the first entry of a source document, or fixes the typist's own typo
+    before anything relied on it, both within `GRACE`; or a body restores its own event.
+    `undoes`: the correction that it reverts, or puts in force again.
+    `is_after_awards`: one of its clusters already had an award nomination, proposal or decision.
+    `entry`, `undone_entry`: the keys (`entry_keys`) of this command and of the one it `undoes`.
     """
 
     season: str
@@ -150,19 +165,19 @@ class Override:
 
     @property
     def is_plain(self) -> bool:
-        """Whether a body only changed its own entry, on which nothing had rested."""
+        """Whether a body only changed its own entry, on which nothing had relied."""
         return self.kinds == ("OWN",) and not self.objections
 
     @property
     def losing(self) -> set[str]:
-        """The units that a correction takes an entry from."""
+        """The units from which a correction moves an event away."""
         return {
             unit for old, new in self._replacements for unit in {*units_of(old)} - {*units_of(new)}
         }
 
     @property
     def gaining(self) -> set[str]:
-        """The units that it gives one."""
+        """The units to which a correction moves an event."""
         return {
             unit for old, new in self._replacements for unit in {*units_of(new)} - {*units_of(old)}
         }
@@ -192,7 +207,7 @@ class Override:
 
     @property
     def over(self) -> tuple[str, ...]:
-        """The other bodies whose acts it goes over. The council's votes are its own, always."""
+        """The other bodies that it overrides. A council's vote always counts as the council's."""
         events = (link.earlier or link.rested or link.event for link in self.links)
         authors = (
             self.council if self.council and head_count(event) else event.whose for event in events
@@ -219,7 +234,7 @@ def replaces(link: OverrideLink) -> bool:
 
 
 def is_statement(event: AnyRecorded) -> bool:
-    """Return whether an event has a body's words to others, who may answer or decide on them."""
+    """Return whether an event holds text addressed to others, who may reply or decide on it."""
     model: type[Event] = type(event.facts)
     is_addressed = event.topic.startswith(_EXCHANGES) or model is EntryObjected
     return is_addressed and bool(fields_with(model, STATED))
@@ -245,6 +260,7 @@ def changes_in(
     ]
     changes += _text_changes(reckoning, season)
     merged_changes, council = [], reckoning.state(Season, season).council
+    # A command that affects several clusters was found once in each; merge those parts.
     for entry, (*parts,) in groupby(
         sorted(changes, key=lambda change: change.event.position), attrgetter("entry")
     ):
@@ -281,7 +297,10 @@ def overrides_in(
 
 
 def changes_by(reckoning: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
-    """Return what an act overrides or corrects, recorded or supposed: one for each such season."""
+    """Return the overrides and plain corrections of one command, one for each season affected.
+
+    The command's events may be recorded or come from a dry run.
+    """
     streams = {r.stream for r in act if r.facts.nature not in {"DERIVED", "DEED"}}
     season_codes, positions = {*map(season_of, streams)}, {*map(_BY_POSITION, act)}
     seasons = (code for code in reckoning.states(Season) if season_codes & {code, None})
@@ -300,7 +319,7 @@ def clerical_acts(reckoning: Reckoning, season: str, cluster: str) -> set[object
 
 @reckoned
 def _objections(reckoning: Reckoning) -> Mapping[object, tuple[AnyRecorded, ...]]:
-    """Return the valid objections by the act that they are to."""
+    """Return the valid objections, grouped by the command that they contest."""
     objections = [r for state in reckoning.states(Objections).values() for r in state.past]
     acts = {r.position: r.act for r in reckoning.chosen({r.facts.entry for r in objections})}
     return {
@@ -317,7 +336,10 @@ def _openings(reckoning: Reckoning) -> tuple[tuple[int, str], ...]:
 
 
 def _latest_season(reckoning: Reckoning, change: AnyRecorded) -> str | None:
-    """Return the season that lists a change outside all seasons: the last opened, or the first."""
+    """Return the season under which to list a change that belongs to no season.
+
+    It is the last one opened before the change, or else the first one.
+    """
     openings = _openings(reckoning)
     before = [code for position, code in openings if position < change.position]
     return before[-1] if before else next((code for _, code in openings), None)
@@ -398,6 +420,7 @@ def _cluster_changes(reckoning: Reckoning, season: str, cluster: str) -> list[Ov
     first_award = next(steps, LAST_POSITION)
     entry_of, transaction = entry_keys(versions.events.values()), None
     for entry, (*act,) in groupby(versions.events.values(), entry_of):
+        # A bulk load has many entries in one transaction; each then starts at its own position.
         is_within_load = entry != act[0].act or transaction == act[0].act
         begins = act[0].position if is_within_load else act[0].act_from or act[0].position
         transaction = act[0].act
@@ -454,7 +477,11 @@ def _merge_with_mended(
     until: int,
     excused_entries: Collection[object],
 ) -> list[Override]:
-    """Weigh an act as one with the overrides that it mends; it is clerical only if they all are."""
+    """Return `changes` with the entries `acts`, which correct each other, joined in one chain.
+
+    The chain shares one `mended` span that ends at `until`. Its members count as clerical only
+    before the first one that is neither clerical nor in `excused_entries`.
+    """
     starts = {change.spans[0].mended[0] for change in changes if change.entry in acts}
     chain_by_index = {
         index: change for index, change in enumerate(changes) if change.spans[0].mended[0] in starts
@@ -473,9 +500,10 @@ def _merge_with_mended(
 
 
 def _keeps_to_the_paper(link: OverrideLink, act: Sequence[AnyRecorded]) -> bool:
-    """Return whether another body's act still stands, from the same paper.
+    """Return whether a change to another body's event keeps it, with the same source document.
 
-    A void one does not, unless the same command enters it again.
+    Voiding the event does not, unless the same command enters it again. Links that override no
+    other body always pass.
     """
     if link.kind != "OTHERS" or not (earlier := link.earlier):
         return True
@@ -500,7 +528,7 @@ def _from_one_paper(event: AnyRecorded, other: AnyRecorded) -> bool:
 
 
 def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> bool:
-    """Return whether an act only brings a paper in, soon after the decision was entered."""
+    """Return whether a command only enters a document, soon after the decision was entered."""
     return any(map(_has_paper, act)) and all(
         link.rested and not link.earlier and is_soon(link.event, link.rested) for link in links
     )
@@ -510,8 +538,8 @@ def _has_paper(event: AnyRecorded) -> bool:
     return bool(event.source or documents_of(event.facts) or vars(event.facts).get("meeting"))
 
 
-def _is_no_ground(event: AnyRecorded) -> bool:
-    """Return whether an event leaves all points, facts and places as they were."""
+def _changes_no_results(event: AnyRecorded) -> bool:
+    """Return whether an event leaves all points, facts and award slots as they were."""
     if type(event.facts) is CriterionAdjusted:
         return event.facts.before == event.facts.after
     return Meeting.owns(event.stream) or type(event.facts) in _STEPS
@@ -520,7 +548,16 @@ def _is_no_ground(event: AnyRecorded) -> bool:
 class _OverrideTracker:
     """Finds overrides in a cluster's commands, which must be given to it in recorded order.
 
-    It remembers the notices, votes and decisions so far, and which streams each depends on.
+    Call `links` to judge a command, then `take` to remember it. The state is:
+
+    - `at`: all events by position.
+    - `resting`: the notices, votes and decisions so far, under each key from `_grounds`.
+    - `exchanges`: the statements and replies so far, by stream.
+    - `decided_on`: the latest effective date of any decision so far.
+    - `overriding`: the positions of events that changed something settled or another's.
+    - `mending`: the corrections, replayed copies and error declarations so far.
+    - `dropped`: bodies' voidings of their own events, not yet re-entered, by the voided topic.
+    - `retyping`: the commands that re-entered such events.
     """
 
     def __init__(
@@ -566,7 +603,11 @@ class _OverrideTracker:
                     self.decided_on = max(self.decided_on, event.on)
 
     def retypes(self, act: Sequence[AnyRecorded]) -> dict[object, AnyRecorded]:
-        """Return what its typist voided and enters again before it was missed, by voiding act."""
+        """Return the events that a command re-enters soon after the same body voided them.
+
+        They are keyed by the voiding command. An event is left out if a notice, vote or decision
+        relied on its absence meanwhile.
+        """
         acts: dict[object, AnyRecorded] = {}
         for event in act:
             for declaration in [*self.dropped.get(event.topic, ())]:
@@ -582,7 +623,7 @@ class _OverrideTracker:
         return acts
 
     def links(self, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
-        """Return how the events of the next act override; failing that, what they correct."""
+        """Return the next command's overriding links or, if none, its plain corrections."""
         links, plain = [], []
         for event in self.versions.done_in(act):
             if keeps_stated(event.facts):
@@ -612,7 +653,7 @@ class _OverrideTracker:
         return links or plain
 
     def unsettled_by(self, act: Sequence[AnyRecorded]) -> dict[str, AnyRecorded]:
-        """Return by card the notice, lock or decision whose points a late paper moves."""
+        """Map scorecards to the notice, lock or decision whose points a late document alters."""
         by_card = {}
         for stream, late_event in {
             late_event.stream: late_event for late_event in act if is_inserted(late_event)
@@ -642,11 +683,12 @@ class _OverrideTracker:
         return by_card
 
     def _late_links(self, event: AnyRecorded, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
-        """Return how a late paper changes what was settled, or the size of a later step.
+        """Return a link if a late document changes settled points or a later change's amount.
 
-        A self-score replaces the claims and the evidence of the last, even if no points move.
+        A late document is inserted before events that are already recorded. A self-score replaces
+        the previous one's claims and evidence, even if no points change.
         """
-        if _is_no_ground(event):
+        if _changes_no_results(event):
             return []
         if type(event.facts) is SelfScoreSubmitted and (anew := self._restatement_link(event)):
             return [anew]
@@ -662,12 +704,15 @@ class _OverrideTracker:
     def _replayed_pairs(
         self, stream: str, act: Sequence[AnyRecorded]
     ) -> Iterator[tuple[AnyRecorded, AnyRecorded]]:
-        """Yield each step of a stream that an act records anew, with its copy."""
+        """Yield (original, copy) for each event of a stream that a command replays."""
         copies = (r for r in act if r.stream == stream and r.facts.nature != "DERIVED")
         return ((old, r) for r in copies if carried_from(r) and (old := self.versions.target_of(r)))
 
     def bears(self, event: AnyRecorded) -> bool:
-        """Return whether an event is of the season, or of a register before the season's end."""
+        """Return whether an event can affect the season.
+
+        It can if it is in a season's or a council's stream, or takes effect by the season's end.
+        """
         event = self.versions.fact(event)
         return (
             bool(season_of(event.stream))
@@ -704,6 +749,7 @@ class _OverrideTracker:
         return len(voids) == len(links) and links[0].event.by.body in authors
 
     def _link(self, event: AnyRecorded, earlier: AnyRecorded | None) -> OverrideLink | None:
+        """Return how an event overrides, or None; `earlier` is what it voids or replaces."""
         link = self._replacement_link(event, earlier) if earlier else None
         if (
             event.facts.nature == "DEED"
@@ -722,14 +768,15 @@ class _OverrideTracker:
             self.overriding.add(event.position)
             return None
         if other and ((is_asked := self.is_asked(event)) or self._is_only_entered(other)):
-            self.overriding.add(event.position)  # whoever changes it again goes over the same
+            self.overriding.add(event.position)  # so changing it again is an override
             return self._backdating_link(event, event.on) if is_asked else None
         return other._replace(earlier=earlier) if other and earlier else other or link
 
     def _is_only_entered(self, link: OverrideLink) -> bool:
-        """Return whether a body's paper is entered with its day, and changes no later day's ground.
+        """Return whether a link is merely a body's document, entered for it under its date.
 
-        A vote, notice or decision that is made again goes over the first, whoever enters it.
+        It must change nothing that a later day's notice, vote or decision relied on. A repeated
+        vote, notice or decision overrides the first, whoever enters it.
         """
         kind, event, earlier, _ = link
         if (
@@ -748,12 +795,13 @@ class _OverrideTracker:
             for step in dependents
             if step.on > day or (step.on == day and not is_soon(event, step))
         ]
-        # Long afterwards, it could cover a grant without one.
+        # A nomination entered long afterwards could cover up an award granted without one.
         if type(event.facts) is AwardNominated:
             return all(is_soon(event, step) for step in later)
-        return not later or _is_no_ground(event)
+        return not later or _changes_no_results(event)
 
     def _replacement_link(self, event: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
+        """Return a link if the voided or replaced event was another body's, or was relied on."""
         dependent = _weightiest(self._dependents_and_replies(event, earlier, self._since(earlier)))
         if earlier.whose != typist(event).body:
             return OverrideLink("OTHERS", event, earlier, dependent)
@@ -763,7 +811,10 @@ class _OverrideTracker:
     def _dependents_and_replies(
         self, event: AnyRecorded, earlier: AnyRecorded, since: int
     ) -> list[AnyRecorded]:
-        """Return what went by a version, or by the place that it is moved to; and who answered."""
+        """Return the events that relied on `earlier`, and other bodies' replies to it.
+
+        If the correction `event` moves it elsewhere, events that relied on the destination count.
+        """
         sides = [earlier, event] if event.corrects and is_moved(earlier, event) else [earlier]
         dependents = [
             step
@@ -779,10 +830,11 @@ class _OverrideTracker:
         ]
 
     def _restatement_link(self, event: AnyRecorded) -> OverrideLink | None:
+        """Return a link if an event sets again a value that was relied on or another body set."""
         for earlier in self.versions.previous_setters_of(event) or self._voided_step(event):
-            # A register only says something anew for the days that it covers.
+            # An event outside seasons changes a value only from its effective date on.
             first_day = date.min if season_of(event.stream) else _day(event)
-            # It is news, unless it claims to have come before.
+            # An event about a reprimand is new information, unless dated before what was settled.
             if "reprimand" in event.facts.identity:
                 first_day = event.on + timedelta(days=1)
             dependents = (
@@ -824,7 +876,7 @@ class _OverrideTracker:
         return bool(versions - mistaken(self.mending))
 
     def _council_size_link(self, event: AnyRecorded) -> OverrideLink | None:
-        """Return how a roll call gives the council another size for days on which it has voted."""
+        """Return a link if a roll call changes the council's size for days when it has voted."""
         roll = head_count(event)
         if not (
             roll and (votes := [vote for vote in self._dependents(event, 0) if vote.on >= roll.on])
@@ -861,7 +913,7 @@ class _OverrideTracker:
         return not event.corrects and _has_paper(event) and is_requested_by(history, event)
 
     def _since(self, event: AnyRecorded) -> int:
-        """Return from where on something can have rested on what an event is about."""
+        """Return the first position at which anything can have relied on an event's subject."""
         return (
             0
             if event.stands_at in self.overriding or event.facts.nature == "DERIVED"
@@ -895,6 +947,7 @@ def _is_left_open(event: AnyRecorded, decision: AnyRecorded) -> bool:
 
 
 def _sizes(event: AnyRecorded) -> list[object]:
+    """Return the amount by which an event changes each criterion that it sets."""
     return [line.after - (line.before or 0) for line in lines_set(event.facts)]
 
 
@@ -911,14 +964,14 @@ def _grounds(event: AnyRecorded) -> Iterator[object]:
     """Yield the keys of what a notice, vote or decision depends on; see `_GROUNDS`."""
     unit_kinds, member_kinds = _GROUNDS.get(kind_of(event.stream), ((), ()))
     yield from (event.stream, vars(event.facts).get("meeting"), *member_kinds)
-    # Rivals are put forward for the same places.
+    # Units compete for the same award slots, so a decision relies on the other units' too.
     if member_kinds and event.facts.nature == "DECISION":
         yield kind_of(event.stream)
     yield from ((kind, unit) for unit in (None, *units_of(event)) for kind in unit_kinds)
 
 
 def _is_open_to_change(event: AnyRecorded) -> bool:
-    """Return whether somebody can change an event; what the ledger derived only goes along."""
+    """Return whether a person can change an event; derived events only follow their causes."""
     return event.facts.nature != "DERIVED" or type(event.facts) is AwardReviewFlagged
 
 

@@ -28,7 +28,7 @@ def document_changes(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
 
 @reckoned
 def noted_in(reckoning: Reckoning) -> tuple[Noted, ...]:
-    """Return a reckoning's replacements, corrections and recalls of documents, in order."""
+    """Return all replacements, corrections and recalls of documents in a snapshot, in order."""
     notes = [note for state in reckoning.states(PaperRegister).values() for note in state.noted]
     return tuple(sorted(notes, key=lambda note: note.position))
 

@@ -1,4 +1,10 @@
-"""How far the transparency log proves the events shown, in words for people."""
+"""Report how far the transparency log proves an event, as data and as sentences for people.
+
+The log is a Merkle tree of all events. An event is first RECORDED in the journal, then
+INTEGRATED into the tree, then WITNESSED: covered by a published checkpoint (a signed tree
+root), which witnesses cosign. A witness on the ledger's own machine proves nothing against
+that machine's administrator. The sentences also mention recording times that are in doubt.
+"""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -74,7 +80,7 @@ class LogTold(Value):
 
 
 def log_state_view(ledger: Ledger) -> LogTold:
-    """Return the state of the transparency log. Unknown: the ledger has none."""
+    """Return the state of the transparency log. Raises Unknown if the ledger has none."""
     head, log = ledger.journal.head()[0], published_log(ledger)
     try:
         latest, read_error = log.published(), None
@@ -105,20 +111,20 @@ def _describe_predecessor(ledger: Ledger) -> str:
 
 
 def published_log(ledger: Ledger) -> LogView:
-    """Return the log of a ledger. Unknown: it keeps none."""
+    """Return the ledger's transparency log. Raises Unknown if it has none."""
     if ledger.log is None:
         raise Unknown(phrase("sổ cái này không mở nhật ký minh bạch"))
     return ledger.log
 
 
 def proof(ledger: Ledger, position: int) -> TlogProof:
-    """Return the proof of an event under the newest published checkpoint.
+    """Return the inclusion proof of an event under the newest published checkpoint.
 
-    Unknown: there is no such event, or no published checkpoint over it yet. MerkleError: the log's
-    files are not what they were.
+    Raises Unknown if there is no such event or no checkpoint covers it yet, and MerkleError if
+    the log's files have been altered.
     """
     log = published_log(ledger)
-    ledger.journal.at(position)
+    ledger.journal.at(position)  # raises Unknown if there is no such event
     event_proof = log.proof(position)
     if event_proof is None:
         raise Unknown(
@@ -131,9 +137,10 @@ def proof(ledger: Ledger, position: int) -> TlogProof:
 
 
 def consistency(ledger: Ledger, old: int, new: int) -> list[bytes]:
-    """Return the proof that the tree of `new` entries goes on from the one of `old`.
+    """Return the proof that the tree of `new` entries extends the tree of `old` entries.
 
-    Invalid: the sizes are not in order or not published. MerkleError as by `proof`.
+    Raises Invalid if the sizes are out of order or not published, and MerkleError if the log's
+    files have been altered.
     """
     log = published_log(ledger)
     size = log.size()
@@ -194,7 +201,7 @@ def _view(ledger: Ledger, state: ProofState) -> ProofTold:
 
 
 def proof_words(ledger: Ledger, position: int) -> str:
-    """Return `ProofTold.says` with its English, which a model's field drops."""
+    """Return the text of `ProofTold.says` with its English translation, which pydantic drops."""
     return _describe_proof(ledger, _state(ledger, position))
 
 
@@ -227,9 +234,10 @@ def _describe_proof(ledger: Ledger, state: ProofState) -> str:
 
 
 def _signed_much_later(ledger: Ledger, state: ProofState) -> datetime | None:
-    """Return when the log's first checkpoint was cosigned, if that was days after the event.
+    """Return when the log's first checkpoint was cosigned, if a day or more after the event.
 
-    Nothing bounds the times of the events under it from below; those of the demo are a story's.
+    No earlier checkpoint bounds the recording times of the events under the first one, so they
+    could be invented, as the demo's are. Returns None for events under later checkpoints.
     """
     if not state.witnesses or ledger.log is None or ledger.log.sizes()[:1] != [state.size]:
         return None
@@ -238,13 +246,13 @@ def _signed_much_later(ledger: Ledger, state: ProofState) -> datetime | None:
 
 
 def _late_entry_time(ledger: Ledger, position: int) -> datetime | None:
-    """Return when an older event got its log entry; None: when it was recorded."""
+    """Return when an event that predates the log was added to it; None for any other event."""
     starts = (r for r in _log_events(ledger) if isinstance(r.facts, EntriesBegun))
     return next((r.recorded_at for r in starts if position <= r.facts.last), None)
 
 
 def clock_steps(ledger: Ledger) -> list[AnyRecorded]:
-    """Return the confirmations of the clock that say something of other events' times."""
+    """Return the `ClockConfirmed` events that affect other events' recording times."""
     steps = (r for r in _log_events(ledger) if isinstance(r.facts, ClockConfirmed))
     return [r for r in steps if r.facts.consequences]
 
@@ -255,7 +263,10 @@ def doubted_by(ledger: Ledger, position: int) -> int | None:
 
 
 def set_back_by(ledger: Ledger, position: int, recorded_at: datetime) -> int | None:
-    """Return the position of the step that let an event be earlier than one before it."""
+    """Return the position of the clock reset that explains why an event's time runs backwards.
+
+    Returns None unless the event's time is earlier than that of the last event before a reset.
+    """
     steps = (r.position for r in clock_steps(ledger) if r.facts.set_back_from)
     return next(
         (

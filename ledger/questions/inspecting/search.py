@@ -1,12 +1,13 @@
-"""Query: what has these words in its name or number, whatever kind of thing it is?
+"""Query: search units, clusters, persons, documents and more by words of their name or number.
 
-People type half a name or a document's number, often without diacritics. Whole words are tried
-first, and beginnings of words only if nothing matches; otherwise «mẫu b» would find every «ban». At
-a past point in time, only what an event had named by then is found.
+People type half a name or a document's number, often without diacritics. Whole words are
+tried first, and prefixes only if nothing matches; otherwise «mẫu b» would find every «ban».
+At a past point in time, only what an event had named by then is found.
 
-The search uses PostgreSQL's text search, because the embedded server has no `pg_trgm`. So it finds
-neither a misspelt word nor the middle of a word. Documents are found through the read model of
-events: nearly every event cites one, and a second row for each would slow down rebuilds.
+The search uses PostgreSQL's text search, because the embedded server has no `pg_trgm`. So it
+finds neither a misspelt word nor the middle of a word. Documents ("papers") are found through
+the read model of events: nearly every event cites one, and a second row for each would slow
+down rebuilds.
 """
 
 from collections.abc import Iterable, Sequence
@@ -34,12 +35,12 @@ from ledger.questions.organising.persons import NOBODY, Seer
 KINDS = ("unit", "cluster", "leader", "body", "council", "person", "dispute", "paper", "criterion")
 """What can be found by its words, in the order of the answer."""
 REASON = "reason"
-"""The last kind: an event whose reason has the number of a paper that no event names otherwise."""
+"""An extra kind of hit, if no document matches: an event whose reason cites that number."""
 SHOWN = 12
-"""How many things of a kind an answer holds; with more, the words should say more."""
+"""The most hits of one kind in a result; to see others, the user must refine the search."""
 _LOOKED_AT = 1_000
 _COMPARED = 100
-"""How many rows of a kind are read, and how many things of them are compared with the words.
+"""For each kind, the most matching rows that are read, and the most distinct hits that are ranked.
 
 A word as common as «ủy ban» is in nearly all documents.
 """
@@ -81,6 +82,7 @@ _IN_TEXTS = f"""
 """Reasons can be erased, so no read model has their words."""
 _NUMBER = re.compile(r"[0-9]+[a-z]?")
 _AFTER_NUMBER = frozenset({"ngay", "cua", "ve", "nam"})
+"""Words that end a document's number and symbol in a search: "dated", "of", "about", "year"."""
 _OF_BODIES = frozenset({"person", "leader", "dispute"})
 _SEASONS = """
     select code, array_agg(season order by starts_on desc) from (
@@ -195,7 +197,7 @@ def _find_hits(
 
 
 def _rightly_spelt(ledger: Ledger, hits: list[Hit], as_of: Moment) -> list[Hit]:
-    """Return hits without the misspelt names of things that were also found by a name they bear."""
+    """Drop each hit on a misspelt name if the same thing was also found by a correct name."""
     if len({hit.code for hit in hits}) == len(hits):
         return hits
     names = names_over_time(ledger, as_of, None)
@@ -257,7 +259,7 @@ def _in_reasons(
 
 
 def _persons_named(connection: Connection[Any], words: Sequence[str], viewer: Seer) -> list[Hit]:
-    """Return the persons with these words in their names, of the councils whose names are seen."""
+    """Return the persons with these words in their names, among those the viewer may see."""
     if viewer == NOBODY:
         return []
     councils = None if viewer.all_councils else sorted(viewer.councils)
@@ -268,15 +270,17 @@ def _persons_named(connection: Connection[Any], words: Sequence[str], viewer: Se
 
 
 def _closest(kind: str, rows: Iterable[Hit], query: str) -> Hits:
-    """Return the first things of a kind: those with the words as they were typed, short ones first.
+    """Return the best `SHOWN` hits of a kind, ranked by `_distance`.
 
-    A document that is written in several ways is there once, and so is a unit with several names.
-    «Cụm trưởng» means heads, not the deputies from a school, whose name has the word «trường».
+    A document written in several ways appears once, and so does a unit with several names.
+    Leaders that match every word hide the others: without diacritics, «cụm trưởng» (head) would
+    also find deputies from a school («trường»).
     """
     words = words_of(query)
     ranking = sorted(((_distance(hit, words), hit) for hit in rows), key=itemgetter(0))
     if kind == "leader" and ranking and ranking[0][0][0] == 0:
         ranking = [(distance, hit) for distance, hit in ranking if distance[0] == 0]
+    # Going from worst to best lets each thing's best hit overwrite its others.
     unique_hits = list(
         {(hit.code, hit.season, hit.of): hit for _, hit in reversed(ranking)}.values()
     )[::-1]
@@ -284,7 +288,7 @@ def _closest(kind: str, rows: Iterable[Hit], query: str) -> Hits:
 
 
 def _distance(hit: Hit, query_words: Sequence[str]) -> tuple[int, bool, int, int]:
-    """Return how far a thing is from the words: missing ones, another order, length, age."""
+    """Return a hit's sort key: missing words, words out of order, length of its text, age."""
     words = words_of(f"{hit.code} {hit.says}")
     missing = sum(word not in words for word in query_words)
     return (

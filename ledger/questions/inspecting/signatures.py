@@ -1,4 +1,9 @@
-"""Queries on the signatures of stored files, by today's certificates whatever the point in time."""
+"""Queries on the digital signatures of stored PDF files, and on the events that cite them.
+
+A "verdict" is the result of verifying a file's signatures. It always uses today's
+certificates, whatever point in time is asked for. If the ledger generated the document for
+signing, the signed copy is also compared with that draft (`AsIssued`).
+"""
 
 from collections.abc import Collection, Iterable
 from datetime import date
@@ -69,7 +74,10 @@ class CitedPdf(NamedTuple):
 
 
 def file_signatures(ledger: Ledger, file: str) -> SignaturesView:
-    """Return the verdict on a stored file; only a PDF can be read. Unknown: there is none."""
+    """Return the signature verdict on a stored file; only a PDF can be verified.
+
+    Raises Unknown if there is no such file.
+    """
     if not ledger.unkept([file]) and (answer := _verdicts(ledger, [file]).get(file)):
         return answer
     media_type, body = ledger.file(file)
@@ -80,7 +88,7 @@ def file_signatures(ledger: Ledger, file: str) -> SignaturesView:
 
 
 def signatures_of(ledger: Ledger, files: Iterable[str | None]) -> dict[str, SignaturesView]:
-    """Return the verdicts on those of some files that are PDFs; of a withheld one, no signer."""
+    """Return the verdicts on the PDFs among `files`, omitting the signers of withheld files."""
     verdicts = _verdicts(ledger, files)
     if signed_files := {file for file, verdict in verdicts.items() if verdict.signatures}:
         for file in signed_files & withheld_files(ledger):
@@ -110,7 +118,10 @@ def _verdicts(ledger: Ledger, files: Iterable[str | None]) -> dict[str, Signatur
 
 
 def _compare_pages(signed_copy: PdfReport, draft: PdfReport) -> AsIssued:
-    """Compare pages. Those that another program wrote differ even if they look the same."""
+    """Return whether a signed copy has the same pages as the draft that the ledger generated.
+
+    Pages rewritten by another program are not comparable: they differ even if they look alike.
+    """
     if signed_copy.pages and signed_copy.pages == draft.pages:
         return "NOT_COMPARABLE" if signed_copy.covered_pages else "SAME"
     return (
@@ -161,7 +172,7 @@ def _read_cited_pdfs(
         if cut.keeps(event)
     ]
     void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
-    # A flag has the paper of its cause, and outlives a correction of that.
+    # Skip derived events: a flag copies its cause's document, and survives that one's correction.
     acts = (
         event for event in events if event.position not in void and event.facts.nature != "DERIVED"
     )

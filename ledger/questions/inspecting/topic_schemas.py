@@ -46,7 +46,10 @@ def topic_list() -> TopicList:
 
 
 def topic_schema(topic: str) -> dict[str, Any]:
-    """Return the JSON Schema of a topic's facts as answers give them. Unknown: no such topic."""
+    """Return the JSON Schema of a topic's payload in query results.
+
+    Raises Unknown if there is no such topic, or it is an old version that is upcast.
+    """
     if topic not in TOPICS or topic in UPCASTERS:
         raise Unknown(f"không có loại sự kiện {topic}; xem /v1/topics")
     schema = in_english(TOPICS[topic].model_json_schema(mode="serialization"))
@@ -54,7 +57,7 @@ def topic_schema(topic: str) -> dict[str, Any]:
 
 
 def _as_answered(schema: dict[str, Any]) -> dict[str, Any]:
-    """Let each record lack its null fields, and have those that a later release adds."""
+    """Loosen a schema in place: nullable fields may be absent, and new fields may appear."""
     for record in (schema, *schema.get("$defs", {}).values()):
         if fields := record.get("properties"):
             record.pop("additionalProperties", None)

@@ -1,7 +1,9 @@
-"""Resume tokens (mã đọc tiếp): where a reader of rows or events stands, and in which history.
+"""Resume tokens (mã đọc tiếp): how far a client has read a feed or the journal.
 
-A token has the hash of the last entry that the ledger had when it answered, not that of the last
-row: a later event may have moved a row out of the part that was read.
+A token also holds a "mark", the hash of a journal entry, to detect that the history has been
+replaced since, for example by restoring a backup. It is the hash of the ledger's last entry at
+the time of the answer, not that of the last row: a later event may have moved a row out of
+the part that was read.
 """
 
 import json
@@ -47,10 +49,10 @@ class ResumeToken(NamedTuple):
     def parse_and_check(
         cls, ledger: Ledger, connection: Connection[Any], text: str, subject: str, mask: int = 0
     ) -> Self:
-        """Return the token that a reader sent.
+        """Parse a client's token and check that it is still valid.
 
-        Refused: it is none, or one of another subject. Conflict: it is of another history,
-        or was made with another `mask`.
+        Raises Refused if it is malformed or for another feed or filter (`subject`), and Conflict
+        if it is from another history or was made with another `mask` (see `apply_mask`).
         """
         parts = _WRITTEN.fullmatch(text)
         if not parts or not int(parts[3]) <= int(parts[4]) <= LAST_POSITION:
@@ -80,7 +82,7 @@ class ResumeToken(NamedTuple):
 
 
 def apply_mask(mark: bytes, mask: int) -> bytes:
-    """Return a mark that is valid only with this mask; masking it again gives the mark back."""
+    """XOR a mark with `mask`, so tokens expire when the mask changes; twice restores it."""
     return (int.from_bytes(mark) ^ mask).to_bytes(len(mark)) if mark else mark
 
 
@@ -92,7 +94,7 @@ def subject_of(name: str, season: str | None, cluster: str | None, *filters: obj
 def mark_of_position(
     ledger: Ledger, connection: Connection[Any], position: int, field: str
 ) -> bytes:
-    """Return the mark of a position that a reader has read up to. Conflict: beyond the head."""
+    """Return the hash of the entry at a position. Raises Conflict if it is beyond the journal."""
     mark = mark_at(connection, max(position, 0))
     if mark is None:
         ledger.checked.expect_present(connection, [position])

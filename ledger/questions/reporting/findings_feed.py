@@ -1,7 +1,7 @@
-"""Query: the feed `findings`, a whole snapshot for a day.
+"""Query: the feed `findings` (breaches of the regulation), as a full snapshot for one day.
 
-A finding may arise because a day passes, without any event, so there is no position after which to
-ask. As everywhere in feeds, no name of a person is looked up.
+It cannot be incremental: a finding may arise because a deadline passes, without any event.
+As in all feeds, no name of a person is looked up.
 """
 
 from collections.abc import Iterator, Mapping
@@ -85,7 +85,7 @@ def finding_rows(
 ) -> Iterator[FeedRow]:
     """Yield the findings that the pages show, the earliest season first.
 
-    Unknown: there is no such season, or no season has such a cluster.
+    Raises Unknown if there is no such season, or no season has such a cluster.
     """
     seasons = directory(ledger).seasons
     if season is not None and all(year.season != season for year in seasons):
@@ -149,7 +149,10 @@ def _rows(ledger: Ledger, season: SeasonListed, answer: Findings) -> Iterator[Fe
 def _duties(
     ledger: Ledger, answer: Findings, names: Mapping[str, str]
 ) -> Iterator[tuple[object, FeedRow]]:
-    """Yield the columns of each missed duty by its finding, with and without its cluster."""
+    """Yield (finding key, duty columns) for each finding about a duty.
+
+    Each comes twice: keyed with its cluster, and with None for findings that clusters share.
+    """
     reckoning = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
     for dossier in dossiers_in(ledger, reckoning, answer.season, answer.on):
         cluster = dossier.cluster.code(1)

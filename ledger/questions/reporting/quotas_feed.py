@@ -1,4 +1,4 @@
-"""Query: the feed `quotas`, a whole snapshot of the award register's numbers for each cluster."""
+"""Query: the feed `quotas`, a full snapshot of each cluster's award quotas and grants."""
 
 from collections.abc import Iterator
 from datetime import date
@@ -36,7 +36,7 @@ QUOTAS = declare(
 def quota_rows(
     ledger: Ledger, as_of: Moment, valid_on: date | None, season: str | None, cluster: str | None
 ) -> Iterator[FeedRow]:
-    """Yield the quotas of the rows of the feed `clusters`. Unknown: no such season or cluster."""
+    """Yield a row for each cluster and award. Raises Unknown for an unknown season or cluster."""
     with whole_feed(ledger, "clusters", as_of=as_of, season=season, cluster=cluster) as snapshot:
         clusters = {(str(r["season"]), r["cluster"]): r for r in snapshot.rows}
     reckoning = ledger.reckoning(ledger.cut(snapshot.at.position, valid_on)[0])

@@ -54,7 +54,7 @@ RESULTS = declare(
 def result_rows(
     ledger: Ledger, as_of: Moment, valid_on: date | None, season: str | None, cluster: str | None
 ) -> Iterator[FeedRow]:
-    """Yield a row for each row of the feed `units`. Unknown: no such season or cluster."""
+    """Yield a row for each unit and season. Raises Unknown for an unknown season or cluster."""
     with whole_feed(ledger, "units", as_of=as_of, season=season, cluster=cluster) as snapshot:
         units = {(str(r["season"]), str(r["unit"])): r for r in snapshot.rows}
     reckoning = ledger.reckoning(ledger.cut(snapshot.at.position, valid_on)[0])

@@ -1,7 +1,8 @@
-"""Query: the board (việc cần làm) of one role: what it still owes in a season, and who owes what.
+"""Query: a role's to-do board (việc cần làm): its duties, and others' that are overdue.
 
-Everything comes from the clusters' calendars. Nothing here is a status that
-somebody has to set.
+A duty is something that the regulation requires, such as a self-score by a certain day; the
+role that must do it "owes" it. An "act" is the name of the command that fulfils it.
+Everything is computed from the clusters' calendars, so nobody has to set a status.
 """
 
 from collections import defaultdict
@@ -44,7 +45,7 @@ ACTS: Mapping[str, str] = {
     "VERIFICATION": "cluster.verify-scores",
     "YEAREND": "cluster.hold-conference",
 }
-"""The act that meets a duty, by its code or the first part of that."""
+"""The command that fulfils a duty, keyed by the duty's code or by its part before the first `_`."""
 _PASSED = frozenset({"MISSING", "BEFORE_LEDGER"})
 LEADS: Mapping[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
 _OVERSEE = frozenset({*LEADS, Role.STANDING_BODY})
@@ -101,7 +102,7 @@ class Board(Answer):
 def board(
     ledger: Ledger, season: str, actor: Actor, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Board:
-    """Return the board of a role in a season. Unknown: there was no such season by then."""
+    """Return a role's board. Raises Unknown if the season did not exist at `as_of`."""
     return boards(ledger, season, [actor], as_of=as_of, valid_on=valid_on)[0]
 
 
@@ -114,9 +115,9 @@ def boards(
     valid_on: date | None = None,
     before_ledger: bool = False,
 ) -> tuple[Board, ...]:
-    """Return the board of each role, with the season read once. Unknown: like `board`.
+    """Return the board of each role, reading the season once. Raises Unknown like `board`.
 
-    `before_ledger`: also what was due before the office began to keep the ledger.
+    With `before_ledger`, include duties that were due before the ledger came into use.
     """
     on = ledger.day_asked(as_of, valid_on)
     upto, moment = ledger.cut(as_of)
@@ -160,9 +161,9 @@ def _work(
     on: date,
     before_ledger: bool,  # noqa: FBT001
 ) -> tuple[tuple[WorkView, ...], tuple[WorkView, ...]]:
-    """Return what a role owes in its clusters, and what others owe it.
+    """Return a role's own pending duties, and the overdue duties of those it oversees.
 
-    The Deputy shares what the Head owes.
+    The deputy shares the cluster head's duties.
     """
     own_duties, others = [], []
     for cluster in clusters:
@@ -189,9 +190,10 @@ def _is_near(duty: Duty, on: date) -> bool:
 
 
 def _is_owed_by(duty: Duty, actor: Actor) -> bool:
-    """Return whether a duty is a role's; the standing body works for the council that is named.
+    """Return whether `actor` must do a duty.
 
-    A party committee's organisation board works for the committee.
+    The secretariat does the duties assigned to its council, and a party committee's
+    organisation board does the committee's.
     """
     if (duty.owed.role, actor.role) == (Role.PARTY_COMMITTEE, Role.PARTY_ORG_COMMITTEE):
         return True

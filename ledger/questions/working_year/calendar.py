@@ -1,6 +1,12 @@
-"""Queries: the duties of a cluster's working year, and the findings on what was not done properly.
+"""Queries: the duties of a cluster's working year, and the findings on what was done wrong.
 
-The rules are in `duties` and `findings`. Findings can be asked for a cluster, a unit or a season.
+A duty is something that the regulation requires, usually by a deadline. A finding is a
+breach of the regulation; a later event may "cure" it. Both are computed, by the rules in
+`duties` and `findings`, from a dossier: the events of one cluster in one season.
+Findings can be asked for a cluster, a unit or a season.
+
+A duty is "before the ledger" if it was due before the ledger came into use and nothing is
+recorded of it, so it may well have been done.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -180,7 +186,7 @@ def borne_out(all_findings: Iterable[DutyFinding]) -> list[DutyFinding]:
 
 
 def unrecorded_duties_said(count: int) -> str:
-    """Return the sentence on so many duties from before the ledger; empty if there are none."""
+    """Return a sentence that `count` duties predate the ledger; empty if there are none."""
     says = phrase(
         "{count} việc có hạn trước khi dùng sổ: {state}", count=in_figures(count), state=NOT_KNOWN
     )
@@ -210,10 +216,10 @@ def _duties_before_ledger(
 def calendar(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Calendar:
-    """Return the duties of a cluster's year. Unknown: no such season or cluster by then.
+    """Return the duties of a cluster's year, with their states on `valid_on` (default: today).
 
-    `valid_on` is the day the states are worked out for, and up to which facts count: today, if none
-    is given.
+    Only events in effect by that day count. Raises Unknown if the season or the cluster did not
+    exist at that point in time.
     """
     cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, cut)
@@ -232,9 +238,9 @@ def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyTo
 
 
 def subscription_calendar(ledger: Ledger, season: str, cluster: str) -> Calendar:
-    """Return today's duties as of the last event that they rest on.
+    """Return today's calendar, stamped with the last event that it was computed from.
 
-    What is recorded elsewhere in the ledger leaves the answer as it is, to the byte. Unknown: there
+    Unrelated events therefore leave the result byte for byte the same. Raises Unknown if there
     is no such season or cluster.
     """
     cut, _ = ledger.cut(None, None)
@@ -244,7 +250,7 @@ def subscription_calendar(ledger: Ledger, season: str, cluster: str) -> Calendar
 
 
 class _Noting:
-    """Reads for a dossier, and keeps which event of all those read was recorded last."""
+    """Wraps a dossier's event source, and remembers in `last` the newest event that was read."""
 
     last: AnyRecorded
 
@@ -281,7 +287,7 @@ def _calendar(moment: AsOf, dossier: Dossier, valid_on: date | None) -> Calendar
 def findings_of_cluster(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Findings:
-    """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
+    """Return a cluster's findings. Raises Unknown if it or the season did not exist by then."""
     cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, cut)
     reckoning = ledger.reckoning(cut)
@@ -304,7 +310,7 @@ def findings_of_unit(
 ) -> Findings:
     """Return the findings about a unit in every cluster it was in during the season.
 
-    Unknown: it was in none by then.
+    Raises Unknown if it was in no cluster at that point in time.
     """
     cut, moment = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
@@ -329,7 +335,7 @@ def findings_of_unit(
 def findings_of_season(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Findings:
-    """Return the findings of every cluster of a season. Unknown: there is no such season."""
+    """Return the findings of all clusters. Raises Unknown if there is no such season."""
     cut, moment = ledger.cut(as_of, valid_on)
     of_season = season_at(ledger, season, cut)
     reckoning = ledger.reckoning(cut)
@@ -384,6 +390,7 @@ def _missed_duty_findings(
 
 @reckoned
 def _faults(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
+    """Return a cluster's findings other than those on duties and on signed documents."""
     year = cluster_dossier(reckoning, season, cluster, on)
     faults = (*findings(year, ()), *impossible_streams(year), *conflicting_grounds(reckoning, year))
     return tuple(
@@ -394,10 +401,10 @@ def _faults(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[
 def _without_duplicates(
     reckoning: Reckoning, season: str, views: Iterable[DutyFinding]
 ) -> list[DutyFinding]:
-    """Return one finding in the place of equal ones of several clusters.
+    """Merge equal findings that several clusters report.
 
-    One about a unit that changed its cluster is told where the unit was on that day. One about no
-    unit names no cluster.
+    A finding about a unit that changed cluster stays with the cluster that the unit was in on
+    that day. A merged finding about no unit names no cluster.
     """
     year = reckoning.state(Season, season)
 
@@ -408,7 +415,7 @@ def _without_duplicates(
 
     by_key: dict[tuple[object, ...], DutyFinding] = {}
     for finding in views:
-        # What rests on no event is the same thing only where it is no cluster's own.
+        # Findings that cite no event stay per cluster, except on the reprimand batch they share.
         own_cluster = (
             None
             if finding.positions or finding.finding == "MISSING_REPRIMANDS"
@@ -442,7 +449,7 @@ def _order(finding: DutyFinding) -> tuple[date, str, str, str, tuple[int, ...]]:
 def dossiers_in(
     ledger: Ledger, reckoning: Reckoning, season: str, on: date, unit: str | None = None
 ) -> list[Dossier]:
-    """Return the year of each cluster of the season, or of those a unit was in, as of a day."""
+    """Return the dossiers of the season's clusters, or of those a unit was in, as of a day."""
     years = []
     for cluster in clusters_of(ledger, season, unit):
         with suppress(Unknown):  # it was recorded after the point in time

@@ -1,7 +1,8 @@
-"""Query: a meeting of a cluster, as its head prepares and records it.
+"""Query: what a cluster's head needs in order to prepare and record a meeting.
 
-Who is invited, what each unit's card has come to, which disagreements are open, and for which award
-each unit may be nominated. For a meeting that was held: who came, what was agreed, what stays open.
+That is who is invited, each unit's scorecard ("card") and total, the open disagreements, and
+the award for which each unit may be nominated, given its rank ("place"). For a meeting that
+was held, it is who came, what was agreed and what stays open.
 """
 
 from collections.abc import Sequence
@@ -94,7 +95,7 @@ class ClusterMeeting(Answer):
 
 
 def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind) -> ClusterMeeting:
-    """Return what is known for the next meeting of a kind. Unknown: there is no such cluster."""
+    """Return the data for the next meeting of a kind. Raises Unknown for an unknown cluster."""
     cut, moment = ledger.cut(None)
     today = ledger.today()
     cluster_stream = Cluster.stream_id(cluster)

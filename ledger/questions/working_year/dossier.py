@@ -1,9 +1,12 @@
-"""The recorded events of a cluster's year, from which its calendar and findings are computed.
+"""Dossier: the events of one cluster in one season, the input to its calendar and findings.
 
-These are the streams of the season, of the cluster, of its members in the season, and of what
-concerned the cluster in the season. Batches of reprimands of later seasons are included, because
-they may bring documents of this one (R-28). Events declared entered in error are left out, and
-so are the awards of a unit that went on to another cluster.
+It has the streams of the season, the cluster, its members, and whatever concerned the cluster
+in the season. Batches of reprimands of later seasons are included, because they may contain
+documents of this one (R-28). Voided events are left out, and so are the awards of a unit that
+moved to another cluster.
+
+A "sitting" is one meeting, and a "cut" is a point in time. References such as A.I.3 are
+clauses of the regulation; R-28 is one of the project's rule cards, which interpret them.
 """
 
 from collections import defaultdict
@@ -144,9 +147,9 @@ class Dossier:
     streams: Mapping[str, Sequence[AnyRecorded]]
     elsewhere: Sequence[AnyRecorded] = ()
     void: frozenset[int] = frozenset()
-    """The positions of events that were entered in error, and not merely carried."""
+    """The positions of events that were voided as wrong, not merely replaced by a replayed copy."""
     by_class: ByClass = field(default_factory=dict)
-    """The events of each stream that was asked for, by their class."""
+    """A cache for `of`: the events of each stream, by their class."""
     by_id: Callable[[str], Regulation] = regulation
     """Finds the regulations that the season adopted."""
     successors: Mapping[str, Regulation] = field(default_factory=dict)
@@ -158,7 +161,7 @@ class Dossier:
     with_errors: Mapping[str, Sequence[AnyRecorded]] = field(default_factory=dict)
     """The whole histories of the streams that have void events."""
     count_faults: Sequence[CountFault] = ()
-    """Those of the council in the whole season; only `cluster_dossier` has them."""
+    """The council's wrong head counts in the whole season; only `cluster_dossier` sets this."""
 
     @property
     def starts_on(self) -> date:
@@ -172,7 +175,7 @@ class Dossier:
 
     @property
     def knows_from(self) -> date:
-        """Return the first day of which «not recorded» means «not done»."""
+        """Return the day from which a missing record means that something was not done."""
         return self.kept_from or self.opened_on
 
     @cached_property
@@ -188,11 +191,11 @@ class Dossier:
 
     @cached_property
     def result(self) -> ClusterResult:
-        """Return what the rules give the members by these events."""
+        """Return the members' ranking and awards, as the regulation gives them."""
         return result_of(self.code, self.cluster.code(1), self.members, self.rules, self.streams)
 
     def asked(self, *topics: str) -> str | None:
-        """Return the clause that names the first of these topics; None: no clause names any."""
+        """Return the clause that requires the first required one of `topics`, or None."""
         for topic in topics:
             if self.rules.asks_for(topic):
                 return self.rules.cite(clause_about(topic))
@@ -230,7 +233,10 @@ class Dossier:
     def of[E: Event](
         self, kind: type[E] | tuple[type[E], ...], *streams: str
     ) -> Iterator[Recorded[E]]:
-        """Yield the events of some classes, in streams of these kinds or ids, by default in all."""
+        """Yield the events whose payload has the class `kind`.
+
+        Each of `streams` is a stream id or a kind of stream, such as "award". The default is all.
+        """
         for stream, history in self._histories_of(streams):
             by_class = self.by_class.get(stream)
             if by_class is None:
@@ -285,7 +291,7 @@ class Dossier:
     def sitting(self, kind: MeetingKind) -> Sitting | None:
         """Return the first meeting of a kind that was held, or else the one mentioned last.
 
-        One that had no quorum (A.I.3) gives way to the next that is spoken of, and to one that had.
+        A meeting without a quorum (A.I.3) is passed over if another had one, or was planned since.
         """
         of_kind = [sitting for sitting in self.sittings if sitting.kind is kind]
         if quorate := [sitting for sitting in of_kind if sitting.valid]:
@@ -483,13 +489,13 @@ def cluster_dossier(reckoning: Reckoning, season: str, cluster: str, on: date) -
 
 @reckoned
 def meeting_days(reckoning: Reckoning, season: str, cluster: str, on: date) -> Dossier:
-    """Return a dossier that can only be asked for its meetings and due days."""
+    """Return a cheaper, partial dossier that is valid only for meetings and due dates."""
     sources = _Narrowed(reckoning, cluster, _OF_DAYS)
     return dossier(sources, season, cluster, on, regulations=reckoning.regulations)
 
 
 class _Narrowed(NamedTuple):
-    """The streams that bear on one cluster, and begin with one of some prefixes."""
+    """A dossier source limited to one cluster's streams that have a prefix in `only`."""
 
     read: Reckoning
     cluster: str
@@ -520,6 +526,7 @@ def _leading(of_kind: Sequence[Sitting]) -> Sitting | None:
 
 
 def _moved_on(sources: DossierSources, year: Season, cluster: str) -> frozenset[str]:
+    """Return the units that left `cluster` for another cluster during the season."""
     histories = sources.histories(sources.streams(Cluster.stream_prefix()))
     clusters = (Cluster.folded(stream, history) for stream, history in histories.items())
     members = {c.code(1): places(c, year) for c in clusters if c.council == year.council}

@@ -1,4 +1,7 @@
-"""The kinds of findings, the most harmful first, and what each code rests on and is called."""
+"""The catalogue of findings (breaches of the regulation), by kind, the most harmful first.
+
+Each code has a short title and a basis: a recorded FACT, or the ABSENCE of a record.
+"""
 
 from collections.abc import Mapping
 from typing import Final, Literal, NamedTuple
@@ -114,7 +117,10 @@ def kind_by_code(code: str) -> FindingKind:
 
 
 def basis_of(code: str) -> Basis:
-    """Return what the findings with a code rest on; a duty that was done has a recorded day."""
+    """Return whether a code's findings are based on a recorded fact or on a missing record.
+
+    For duties, it is ABSENCE if the duty is missing or its entry was voided.
+    """
     if code in _KIND:
         return _KIND[code].findings[code][0]
     return ABSENCE if code.startswith(("MISSING_", "VOIDED_")) else FACT

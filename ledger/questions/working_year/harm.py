@@ -1,4 +1,7 @@
-"""Findings by the harm they do: the order in which to look at them."""
+"""Sort, group and summarise findings (breaches of the regulation), the most harmful first.
+
+The order is that of `finding_kinds.KINDS`. A finding is "mended" once an event has cured it.
+"""
 
 from collections.abc import Iterable, Sequence
 
@@ -51,7 +54,7 @@ def topic_name(code: str) -> str | None:
 
 
 def first_to_see(findings: Iterable[DutyFinding]) -> dict[str, list[DutyFinding]]:
-    """Return by topic what is serious; failing that what is not mended; failing that the rest."""
+    """Group by topic the open serious findings; if none, all open ones; if none, all findings."""
     all_findings = list(findings)
     candidates = [f for f in all_findings if f.cured_on is None] or all_findings
     topics: dict[str, list[DutyFinding]] = {}

@@ -51,7 +51,7 @@ class ReminderLetter:
 
 
 def reminder_letter(ledger: Ledger, season: str, cluster: str) -> ReminderLetter:
-    """Return what a cluster lacks today. Unknown: there is no such season or cluster."""
+    """Return a cluster's overdue duties. Raises Unknown for an unknown season or cluster."""
     answer = calendar(ledger, season, cluster)
     late = [duty for duty in answer.duties if duty.state == "MISSING"]
     of_units: dict[str, list[Overdue]] = defaultdict(list)

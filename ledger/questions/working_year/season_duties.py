@@ -83,10 +83,12 @@ def season_duties(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> SeasonDuties:
-    """Return what was late or missing in all clusters. Unknown: there was no such season by then.
+    """Return the duties of all clusters that were done late or are overdue.
 
-    With `before`, return only what is not done and due by then, also what is not late yet, the last
-    due day first. For a day that has passed, the answer is what was missing on that day.
+    With `before`, return only those not done and due by that day, even if not yet late, the last
+    due first. For a past day, the result is what was missing on that day.
+
+    Raises Unknown if the season did not exist at `as_of`.
     """
     today = ledger.day_asked(as_of, None)
     on = valid_on or min(before or today, today)

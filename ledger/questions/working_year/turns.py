@@ -1,10 +1,15 @@
-"""Query: what waits for a role (đến lượt), though the guidance names no day by which it is due.
+"""Query: the tasks that wait for a role (đến lượt) but are not on the calendar of duties.
 
-These are a cluster's first criteria, the self-score and the meetings where a regulation sets no day
-for them, explanations that a unit was asked for, its points that others
-changed, reviews, changes that the deputy confirms, criteria that the role scores, meetings that it
-has to agree to, disagreements and complaints in which it has a step, the guidance, and awards
-to decide; and all that it owes after a decision.
+A "turn" is one such task, usually with the command (`act`) that does it and the values that
+prefill its form (`asked`). `turns` collects them from one generator for each kind:
+
+- first criteria, the self-score and meetings, where the regulation sets no day for them;
+- explanations that a unit was asked for, and its points that others changed;
+- reviews, changes for the deputy to confirm, criteria to score, and meetings to approve;
+- disagreements, complaints, the annual guidance, grades and awards;
+- "debts": the follow-up work that a decision or a change has left to somebody.
+
+The "standing body" is the council's secretariat, and a "place" is a slot of an award's quota.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -63,7 +68,7 @@ from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import rest_of
 
 UPWARD = "upward"
-"""Asks the sheet of proposals for the awards that the office passes on."""
+"""The parameter that makes the proposal form list the awards to pass to a higher authority."""
 _OF_UNITS = frozenset({Role.HEAD, Role.DEPUTY, Role.MEMBER})
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 _SCORERS = frozenset(
@@ -118,7 +123,7 @@ def turns(ledger: Ledger, season: str, actor: Actor) -> tuple[Turn, ...]:
 
 def _criteria(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield a head's clusters without criteria."""
-    if actor.role is not Role.HEAD or _has_day(ledger, season, "CRITERIA"):
+    if actor.role is not Role.HEAD or _is_on_calendar(ledger, season, "CRITERIA"):
         return
     for cluster in _clusters_of_role(ledger, reckoning, season, actor):
         if not _has_criteria(ledger, season, cluster):
@@ -132,8 +137,12 @@ def _has_criteria(ledger: Ledger, season: str, cluster: str) -> bool:
     )
 
 
-def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
-    """Return whether the calendar shows a duty; an office's ledger may have begun after its day."""
+def _is_on_calendar(ledger: Ledger, season: str, duty: str) -> bool:
+    """Return whether the calendar already shows a duty, so that it needs no turn.
+
+    It does if the regulation sets a day for it. In a ledger that an office set up in the web
+    pages the answer is always no, because that ledger may have begun after the day.
+    """
     rules = rules_at_hand(ledger, season)
     dated_duties = {*(day.code for day in rules.deadlines), *(lead.code for lead in rules.leads)}
     return (rules.is_shipped or duty in dated_duties) and not started_by_page(ledger)
@@ -141,7 +150,7 @@ def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
 
 def _self_score(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield a unit's self-score, from the day that there are criteria until it is sent."""
-    if actor.role is not Role.MEMBER or _has_day(ledger, season, "SELF_SCORE"):
+    if actor.role is not Role.MEMBER or _is_on_calendar(ledger, season, "SELF_SCORE"):
         return
     stage = ledger.state(Scorecard, season, actor.body).stage
     if rules_at_hand(ledger, season).scoring.self and stage in _UNSENT:
@@ -165,7 +174,7 @@ def _closing(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) ->
     rules = rules_at_hand(ledger, season)
     if actor.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
         return
-    if all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
+    if all(_is_on_calendar(ledger, season, kind) for kind, *_ in _CLOSING):
         return
     ready, meetings = before_agreement(rules), [*reckoning.states(Meeting, season).values()]
     for cluster in _clusters_of_role(ledger, reckoning, season, actor):
@@ -182,7 +191,7 @@ def _closing(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) ->
             yield Turn(says="Thống nhất điểm", cluster=cluster, act="cluster.agree-scores")
         ahead = [row for row in _CLOSING if has_meeting(rules, row[0]) and row[0] not in held_kinds]
         for kind, says, act in ahead[:1] if "YEAREND" not in held_kinds else ():
-            if not _has_day(ledger, season, kind):
+            if not _is_on_calendar(ledger, season, kind):
                 yield Turn(says=says, cluster=cluster, act=act)
 
 
@@ -224,7 +233,7 @@ def _card_in_review(ledger: Ledger, season: str, actor: Actor) -> Scorecard | No
 
 
 def _meetings(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
-    """Yield the meetings that wait for the council's word, or that their head must report again."""
+    """Yield the meetings that await the council's approval, or must be proposed again."""
     is_required = rules_at_hand(ledger, season).asks_for("meeting.concurrence")
     if actor.role not in {Role.STANDING_BODY, Role.HEAD} or not is_required:
         return
@@ -255,7 +264,7 @@ _WORDS_ON_MEETINGS: Mapping[Role, tuple[type[Event], str, str]] = {
         ConcurrenceWithheld, "Báo cáo lại nội dung, thời gian {}", "meeting.propose",
     ),
 }  # fmt: skip
-"""The last word on a meeting after which a role has to act, what that is, and by which act."""
+"""By role: the meeting's last event that makes it the role's turn, the task's text, its command."""
 
 
 def _reviews(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
@@ -294,13 +303,13 @@ def _changes(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) ->
         waiting = {member.unit: head_alone(member.card.past).waiting for member in members}
         if changes := [_describe_change(r.facts) for events in waiting.values() for r in events]:
             units = tuple(unit for unit, events in waiting.items() if events)
-            details = f": {'; '.join(changes)}" if len(changes) <= _NAMED else ""
+            details = f": {'; '.join(changes)}" if len(changes) <= _MOST_CHANGES_LISTED else ""
             says = f"Xác nhận {len(changes)} thay đổi điểm của cụm, khối trưởng{details}"
             yield Turn(says=says, cluster=cluster, units=units, act="cluster.confirm-changes")
 
 
-_NAMED = 3
-"""Up to so many changes are told one by one."""
+_MOST_CHANGES_LISTED = 3
+"""The most changes that a turn's text lists individually."""
 
 
 def _describe_change(change: Event) -> str:
@@ -312,7 +321,7 @@ def _describe_change(change: Event) -> str:
 
 
 def _guidance(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
-    """Yield the annual guidance on awards, until it is issued, if the numbers are left to it."""
+    """Yield the task to issue the annual guidance, if the award quotas are left to it."""
     if actor.role is not Role.DISTRICT:
         return
     rules = rules_at_hand(ledger, season)
@@ -348,9 +357,9 @@ def _disputes(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
 
 
 def _unowed_notice(ledger: Ledger, season: str, row: DisputeRow, actor: Actor) -> str | None:
-    """Return the head's step after a decision where no clause makes the notice a duty.
+    """Return the head's task to notify a decision, where no clause makes that a duty.
 
-    The members still have to learn of it, so it is listed while the season is at work.
+    The members still have to learn of it, so it is listed while the season is active.
     """
     if actor.role is not Role.HEAD or row.turn or row.stage != DisputeStage.DECIDED:
         return None
@@ -383,7 +392,11 @@ def _step_of(row: DisputeRow, actor: Actor) -> str | None:
 
 
 def _debts(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
-    """Yield what a role owes; those above also see what nobody can do, or what they prepare."""
+    """Yield a role's follow-up tasks.
+
+    The council and its secretariat also get those that nobody is assigned to, and the
+    secretariat gets those that it prepares for the council.
+    """
     clusters = (
         _clusters_of_role(ledger, reckoning, season, actor) if actor.role in _OF_UNITS else None
     )
@@ -413,9 +426,10 @@ def _debts(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> I
 
 
 def _complaints(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
-    """Yield the complaints whose next step the law asks for, each with its last day.
+    """Yield the complaints whose next step the law requires, each with its deadline.
 
-    The standing body has all; an authority those on its decisions, and the City the second ones.
+    The secretariat gets all. An authority gets first-instance complaints about its own
+    decisions, and the City gets the second-instance ones.
     """
     if actor.role not in {Role.STANDING_BODY, *_AUTHORITIES}:
         return
@@ -474,7 +488,7 @@ def _cards(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> I
 def _open_cards(
     reckoning: Reckoning, season: str, cluster: str, regulation: str
 ) -> tuple[tuple[str, ...], list[Scorecard], set[str]]:
-    """Return the units that wait for the council, the cards that take points, and their scorers."""
+    """Return the units that await verification, the scorecards still open, and their scorers."""
     rules = reckoning.regulations.by_id(regulation)
     stages = stages_in(reckoning, season, cluster)
     result = cluster_result(reckoning, season, cluster)
@@ -537,7 +551,7 @@ _TO_GRADE = frozenset({CardStage.VERIFIED, CardStage.MISSING})
 
 
 def _nominations(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
-    """Yield the nominations for the places of cancelled grants, returned proposals and ties."""
+    """Yield nominations to make for slots freed by cancellations, returned proposals and ties."""
     rules = rules_at_hand(ledger, season)
     if actor.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
         return
@@ -576,7 +590,9 @@ def _awards(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
         register = award_register(ledger, season)
         nominations = before_council(ledger, season, register)
         if actor.role is Role.STANDING_BODY:
-            yield from _on_the_way(nominations, rules, files=asks_for_files(register, rules))
+            yield from _steps_before_proposal(
+                nominations, rules, files=asks_for_files(register, rules)
+            )
         if units := tuple(dict.fromkeys(a.unit for a in nominations if a.ballot_met is not False)):
             council = ledger.state(Season, season).council
             may_be_own = actor.role is Role.COUNCIL or not rules.is_shipped
@@ -602,9 +618,9 @@ def before_council(
 ) -> list[AwardTold]:
     """Return the awards that wait for the council's proposal.
 
-    They are the nominations that can still lead to an award, what passed a ballot without one, and
-    the awards that need none: in each cluster whose sent cards the council has verified, and in
-    the place of a cancelled grant.
+    They are the nominations that can still lead to an award, the awards that passed a ballot
+    without a nomination, and those that need no nomination. The last kind is listed once the
+    council has verified all of a cluster's submitted scorecards, or to replace a cancelled grant.
     """
     rules = rules_at_hand(ledger, season)
     reckoning = ledger.reckoning()
@@ -676,10 +692,10 @@ def _undecided_nominations(awards: Sequence[AwardTold], rules: Regulation) -> li
     return [award for award in waiting if award.status == "NOMINATED" and not is_settled(award)]
 
 
-def _on_the_way(
+def _steps_before_proposal(
     nominations: Sequence[AwardTold], rules: Regulation, *, files: bool
 ) -> Iterator[Turn]:
-    """Yield what the standing body still records of nominated units, and the council's ballots."""
+    """Yield the secretariat's remaining `_STEPS` for nominated units, and the ballots to hold."""
     for cluster in sorted({award.cluster for award in nominations if award.cluster}):
         cluster_awards = [award for award in nominations if award.cluster == cluster]
         for act, says, step, is_done in _STEPS:

@@ -136,7 +136,7 @@ LISTS: Mapping[str, str] = {
 def year(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> YearTold:
-    """Return a cluster's year. Unknown: there was no such season or cluster by then."""
+    """Return a cluster's year. Raises Unknown if it or the season did not exist by then."""
     cut, moment = ledger.cut(as_of, valid_on)
     streams = [
         Season.stream_id(season),

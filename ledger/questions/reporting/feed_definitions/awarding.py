@@ -1,4 +1,10 @@
-"""The award feeds: `eligibility` (who qualifies for what) and `awards` (each award's progress)."""
+"""The award feeds: `eligibility` (who qualifies for what) and `awards` (each award's progress).
+
+A feed is a table that other systems copy incrementally. Its SQL selects each row's key and
+`position`, the last event that may have changed the row (`moved` in subqueries; see
+`surroundings`). Its `fill` function computes the remaining columns from events. A verdict's
+"headline" is its conclusion, and its "grounds" are the reasons for it.
+"""
 
 # ruff: noqa: S608 — our own text
 

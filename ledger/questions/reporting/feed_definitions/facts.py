@@ -63,7 +63,7 @@ _KINDS = {
 }  # fmt: skip
 """The name of each kind, and its topics. A topic begins with the kind of its stream."""
 KIND_OF = {f"{topic}.v1": kind for kind, (_, topics) in _KINDS.items() for topic in topics.split()}
-"""Other topics have no rows. A test lists those, so that somebody must classify a new one."""
+"""Maps a topic to its kind. Other topics have no rows; a test makes somebody classify new ones."""
 _KIND = " ".join(
     f"when topic = '{topic}' and starts_with(stream, '{topic.partition('.')[0]}/') then '{kind}'"
     for topic, kind in KIND_OF.items()
@@ -141,7 +141,7 @@ FACTS = declare(
     flag("cites_document", "Có dẫn văn bản, kể cả văn bản không có số"),
     DELETED,
     present="kind",
-    # Events before `begun` are looked at only if something around them has moved.
+    # Events before `begun` are read only if a name, membership or voiding has changed since.
     select=f"""{sql.PLACED}, since as materialized (
         select case when %(begun)s <= greatest((select max(moved) from placed),
           (select max(moved) from named), (select max(moved) from errors)

@@ -116,8 +116,8 @@ DISAGREEMENTS = declare(
     ),
     DELETED,
     present="stage",
-    # One that was declared an error no longer says whose it was, so every cluster hears of it.
-    # Nor does it say on which line it was, so all rows about lines move.
+    # A voided disagreement's row has lost its unit, so it is sent whatever the cluster filter.
+    # It has lost its criterion too, so all of the season's rows about criteria are sent again.
     select=f"""{sql.CARDS}, {sql.OBJECTED}, lines as materialized (
         select season, code, max(position) over line as moved,
           array_agg('dispute/' || season || '/' || code) over line as on_line
@@ -150,7 +150,7 @@ DISAGREEMENTS = declare(
 def _add_costs(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
 ) -> None:
-    """Add each document's state and points."""
+    """Add each reprimand's state, and the points that it cost the unit, to its row."""
     live = {(r["season"], r["batch"], r["code"], r["unit"]): r for r in rows if r["kind"]}
     for season in {season for season, *_ in live}:
         reckoning = reckoning_on(ledger, connection, source)

@@ -40,6 +40,7 @@ from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 
 _STANDS = "coalesce(l.council, l.agreed, l.review, l.self)"
+"""SQL for a criterion's current points: those of the last layer that has any."""
 _APPLIES = "strpos(p.full_marks, ' ' || l.criterion || ' ') = 0"
 
 SCORES = declare(
@@ -124,6 +125,7 @@ _RANKED = f"""
     order by c.season, m.cluster, c.unit, s.unit nulls last, m.from_day desc
   ) ranked"""
 
+"""SQL that ranks each cluster's units. No ranks are given if a member's scorecard is damaged."""
 _BEFORE = """
   select n.season, o.season as previous_season, o.name as previous_season_name,
     greatest(

@@ -1,7 +1,8 @@
-"""The journal on a feed's own connection, so that a feed can ask what the pages ask.
+"""Read the journal on a feed's own connection, so that feeds can reuse the pages' queries.
 
-A feed holds one connection while it reads. If it took a second, many readers could empty the pool
-and wait for each other.
+Those queries take a `Reckoning`: the events up to a point in time, with cached results. A
+feed holds one connection while it reads. If its reckoning took a second, many readers could
+empty the pool and wait for each other.
 """
 
 from collections.abc import Sequence

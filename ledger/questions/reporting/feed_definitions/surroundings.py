@@ -1,9 +1,10 @@
-"""What stands beside the codes of a row: names, cluster, council and criteria set, in SQL.
+"""SQL fragments that give feed rows their context: names, cluster, council and criteria set.
 
-Each is a clause of `with` and has a column `moved`: the last event that changed anything it was
-made from. A feed's position is the greatest of its own and these, so a rename or a move to another
-cluster reaches a reader as a change. `moved` never goes back: where a declaration of error takes a
-row of a read model away, the position of that declaration stands in.
+They are common table expressions, each extending the one before: `SEASONS`, `MEMBERS`,
+`PLACED`, `CARDS`. Each has a column `moved`, the position of the last event that changed any
+of its inputs. A feed row's position is the greatest of its own and these, so a rename or a
+move to another cluster reaches the client as a change. `moved` never decreases: if a voiding
+removes a read-model row, the position of the voiding is used instead.
 
 Parameters: `only_season` and `only_cluster` (null without a filter), and the point in time:
 `head` and `valid_on` (null without a day).
@@ -31,7 +32,7 @@ def events_of(kind: str) -> str:
 
 
 WANTED = "(%(only_cluster)s::text is null or p.wanted)"
-"""The filter by cluster on `placed` or `cards` as `p`: the unit is there, or may have been."""
+"""The cluster filter, on `placed` or `cards` as `p`: the unit is a member, or may have been."""
 
 SEASONS = f"""
 with errors as materialized (
@@ -58,7 +59,7 @@ with errors as materialized (
   left join errors e on e.stream = 'season/' || n.season
   where {in_season("n")}
 )"""
-"""`errors` by stream, `named` by code, and `seasons`."""
+"""Defines `errors` (each stream's last voiding), `named` (each code's name) and `seasons`."""
 
 MEMBERS = f"""{SEASONS}, members as materialized (
   select * from (
@@ -68,7 +69,7 @@ MEMBERS = f"""{SEASONS}, members as materialized (
     from seasons n cross join {{at}}member m
   ) m where during or changed
 )"""
-"""And `members`: the memberships that lie in a season, or that a reader may have seen there."""
+"""Adds `members`: the memberships during a season, and those a client may once have seen in it."""
 
 PLACED = f"""{MEMBERS}, placed as materialized (
   select p.*, m.cluster, c.name as cluster_name, m.wanted,
@@ -83,7 +84,7 @@ PLACED = f"""{MEMBERS}, placed as materialized (
     from members group by season, unit
   ) m using (season, unit) left join named c on c.code = m.cluster
 )"""
-"""And `placed`: every unit in every season, with the last cluster that it was in during it."""
+"""Adds `placed`: every unit in every season, with its last cluster during that season."""
 
 CARDS = f"""{PLACED}, criteria as not materialized (
   select * from {{at}}criterion c where {in_season("c")}
@@ -100,7 +101,7 @@ CARDS = f"""{PLACED}, criteria as not materialized (
     select season, criteria_set, version, max(position) as moved from criteria group by 1, 2, 3
   ) v on (v.season, v.criteria_set, v.version) = (k.season, k.criteria_set, k.version)
 )"""
-"""And `cards`: the same, with the version of the criteria set on which the unit was scored."""
+"""Adds `cards`: the rows of `placed`, with the criteria set and version of the unit's scorecard."""
 
 _STORED = "convert_from(state, 'UTF8')::jsonb"
 OBJECTED = f"""objected as materialized (
@@ -129,11 +130,14 @@ OBJECTED = f"""objected as materialized (
     offset 0
   ) e
 )"""
-"""`objected`: the steps of each contested act; `body` is null if it took its objection back."""
+"""Defines `objected`: the events of each command to which an organisation (`body`) objected.
+
+`body` is null if the objection is void. `chain` follows its voidings and restorations.
+"""
 
 
 def objectors(key: str) -> str:
-    """Return who objects, as `o`, by some columns of `objected`."""
+    """Return a subquery `o` of the objectors in `objected`, grouped by the columns `key`."""
     return (
         f"(select {key}, max(moved) as moved, string_agg(distinct body, '; ' order by body)"
         f" as objected_by from objected group by {key}) o"
@@ -145,7 +149,7 @@ OF_UNIT = f"{OF_SEASON}, p.unit_name, p.cluster, p.cluster_name"
 
 
 def of_set(table: str) -> str:
-    """Return the columns on the criteria set of a row of `cards`."""
+    """Return the SQL columns that describe the criteria set; `table` is an alias of `cards`."""
     return (
         f"{table}.criteria_set, {table}.criteria_version, {table}.criteria_cluster_name"
         f" || ', nhóm ' || split_part({table}.criteria_set, '/', 2) as criteria_set_name"

@@ -1,4 +1,9 @@
-"""Duty (nghĩa vụ): what the guidance requires by a due date, and whether it was done."""
+"""Duty (nghĩa vụ): what the regulation requires by a due date, and whether it was done.
+
+`duty` compares a due date with a `Fulfilment`, the events that met the duty, to get its
+state. An event's day is "assumed" if no source document states it. The "boundary" is the
+last day on which doing the duty is not yet late.
+"""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -165,7 +170,11 @@ def _day_removed(dossier: Dossier, step: AnyRecorded) -> date | None:
 
 
 def is_undated(batch: AnyRecorded) -> bool:
-    """Return whether a batch was not forwarded, or has no day but that of one of its documents."""
+    """Return whether the day on which a batch of reprimands was forwarded is unknown.
+
+    It is if the batch was never forwarded, or was entered on the sender's behalf, without a
+    source document, under the date of one of its reprimands.
+    """
     facts = batch.facts
     days = {paper.document.date for paper in facts.documents}
     is_bare = bool(batch.on_behalf_of) and batch.source is None
@@ -177,6 +186,7 @@ def is_undated(batch: AnyRecorded) -> bool:
 def _state(
     on: date, when: Due | None, fulfilment: Fulfilment | None, *, cutoff: bool
 ) -> tuple[State, int]:
+    """Return a duty's state on the day `on`, and by how many days it is early or late."""
     if when is None:
         return ("DONE" if fulfilment else "OPEN"), 0
     if fulfilment is not None:
@@ -190,7 +200,10 @@ def _state(
 def done_by(
     events: Iterable[AnyRecorded], day: Callable[[Any], date] | None = None
 ) -> Fulfilment | None:
-    """Return the fulfilment by the earliest of these events, on its date or the date it names."""
+    """Return the fulfilment by the earliest of `events`, or None if there are none.
+
+    `day` extracts the date from an event's payload; the default is its effective date.
+    """
     dated_events = [(day(e.facts) if day else e.on, e) for e in events]
     if not dated_events:
         return None

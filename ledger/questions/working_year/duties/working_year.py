@@ -1,11 +1,14 @@
-"""The duties of the working year: who has them, and how each was met as of a day.
+"""The duties of a cluster's working year: who has them, and how each was met as of a day.
 
-Duties are computed, never stored: the due date from the regulation, the fulfilment from the events.
-So a due date moves with the date of the conference, and a duty is overdue until the ledger has the
-event that meets it. Duties without a date in the guidance are listed without one. A cluster has no
-duties that fell due before it was established or after it was dissolved, unless they were done. A
-duty never prevents an act. There is a duty only where the regulation sets a day for it or has a
-clause on its topic.
+Each function in `PARTS` yields the duties of one area from a dossier (the cluster's events in
+the season). There is a duty only where the regulation sets a day for it or has a clause on
+its topic; one without a day is listed without a due date. A duty never blocks a command.
+
+Duties are computed, never stored. So a due date moves with the date of the conference, and a
+duty is overdue until an event meets it. A cluster has no duties that fell due before it was
+established or after it was dissolved, unless they were done.
+
+The Head is the unit that leads the cluster. "Shipped" regulations are the built-in ones.
 """
 
 from collections import defaultdict
@@ -88,7 +91,7 @@ _SHIPPED_NAMES = (
     phrase("Họp trừ bị thống nhất kết quả chấm điểm"),
     phrase("Chuyển văn bản phê bình, nhắc nhở hằng tháng"),
 )
-"""What the shipped regulations call their deadlines, so that the catalogue has these names."""
+"""The shipped regulations' deadline names, listed so that the translation catalogue has them."""
 
 
 def duties(dossier: Dossier) -> tuple[Duty, ...]:
@@ -135,8 +138,10 @@ def must_be_named(name_given: str, all_duties: Sequence[Duty], *, under: str) ->
 
 
 UNDATED = frozenset({"ATTENDANCE"})
-"""What may be urged though the calendar has no day for it: to come, and in the right composition
-(A.II.2.3.d)."""
+"""Duties that a reminder may name although they are not in the calendar.
+
+ATTENDANCE is to attend meetings, with the required delegates (A.II.2.3.d).
+"""
 
 # Who has a duty
 
@@ -160,7 +165,10 @@ def _with_english(name: str) -> str:
 def _name_and_clause(
     dossier: Dossier, code: DutyCode, name: str, topic: str
 ) -> tuple[str, str | None]:
-    """Return a duty's name and clause, those of its deadline if it has one; no clause: no duty."""
+    """Return a duty's name and clause: its deadline's, or else `name` and the clause on `topic`.
+
+    The clause is None if the regulation has no such duty.
+    """
     deadline = dossier.deadline(code)
     return (
         (_with_english(deadline.name), deadline.clause)
@@ -173,9 +181,10 @@ def _name_and_clause(
 
 
 def leadership(dossier: Dossier) -> Iterator[Duty]:
-    """Head and Deputy at the season's start (A.I.2), or the cluster's, if that came later.
+    """Yield the duties to appoint a Head and a Deputy (A.I.2).
 
-    That day and the Deputy are the shipped regulations'. Others can only ask for a Head.
+    They are due when the season starts, or the cluster if that is later. Only the shipped
+    regulations have that due date and require a Deputy.
     """
     term, is_shipped = dossier.rules.leadership, dossier.rules.is_shipped
     clause = term.clause if term else dossier.asked("cluster.leadership")
@@ -204,9 +213,9 @@ def _is_in_season(term: LeadershipAssigned, dossier: Dossier) -> bool:
 
 
 def conferences(dossier: Dossier) -> Iterator[Duty]:
-    """The three conferences of a year (A.II.3), and what is agreed with the council before two.
+    """Yield the duties to hold the year's three conferences, each with a quorum (A.II.3, A.I.3).
 
-    One without quorum is none (A.I.3).
+    The first two also need the council's prior agreement.
     """
     for code, kind in CONFERENCES.items():
         when = dossier.due(code)
@@ -245,6 +254,7 @@ def _met(sitting: Sitting | None) -> bool:
 def _concurrence(
     dossier: Dossier, code: DutyCode, kind: MeetingKind, sitting: Sitting | None
 ) -> Iterator[Duty]:
+    """Yield the duty to agree a conference's content and date with the council beforehand."""
     day = sitting.day if sitting else None
     last = dossier.day_of(code, sitting)
     clause = dossier.asked("meeting.concurrence")
@@ -356,7 +366,10 @@ def party_ratings(dossier: Dossier) -> Iterator[Duty]:
 
 
 def papers(dossier: Dossier) -> Iterator[Duty]:
-    """What the signing conference adopts and signs (A.II.3.1.b), within its own time."""
+    """Yield the duties to adopt documents and sign the pledge at the signing conference.
+
+    See A.II.3.1.b. Those with a due date share that of the conference.
+    """
     at_signing = dossier.asked("meeting.signing-content")
     when = dossier.due("SIGNING")
     first = when.last if when else dossier.starts_on
@@ -383,9 +396,9 @@ def papers(dossier: Dossier) -> Iterator[Duty]:
 
 
 def models(dossier: Dossier) -> Iterator[Duty]:
-    """Each member's models and topics (A.II.2.3.a).
+    """Yield each member's duty to register its emulation models and topics (A.II.2.3.a).
 
-    The shipped regulations have them registered with both the council and the Head.
+    The shipped regulations require registering them with both the council and the Head.
     """
     name, clause = _name_and_clause(
         dossier, "MODELS", phrase("Đăng ký mô hình, chuyên đề thi đua"), "model.register"
@@ -516,7 +529,7 @@ def results(dossier: Dossier) -> Iterator[Duty]:
         )  # fmt: skip
     if not (has_meeting(dossier.rules, "PREPARATORY") and (clause := dossier.agreement_clause)):
         return
-    if dossier.skipped_preparatory:  # a finding; neither it nor its report can be made up for
+    if dossier.skipped_preparatory:  # a finding instead: it is too late to meet or report
         return
     lead = dossier.rules.lead("PREPARATORY")
     name = _with_english(lead.name) if lead else phrase("Họp thống nhất điểm")
@@ -584,7 +597,7 @@ def next_year(dossier: Dossier) -> Iterator[Duty]:
 
 
 def verification(dossier: Dossier) -> Iterator[Duty]:
-    """The council's own look at each card (B.II.3)."""
+    """Yield the duty to verify each member's scorecard for the council (B.II.3)."""
     name, clause = _name_and_clause(
         dossier, "REVIEW", phrase("Tổng hợp, thẩm định điểm"), "score.council"
     )

@@ -1,7 +1,8 @@
-"""Not recorded is not not done: the findings on a step of which a whole cluster has no record.
+"""Distinguish findings that a step was skipped from those that it just was not recorded.
 
-An office may take a step without entering it. A gap says something about a unit only where the
-ledger has that step elsewhere in its cluster.
+An office may carry out a step of the procedure without entering it. If no unit of a cluster
+has, say, an agreement of its scores on record, the gap says nothing about any one unit. Such
+findings are marked `only_unrecorded`.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -42,7 +43,7 @@ class LackingStep(NamedTuple):
 
 
 def _own_facts(dossier: Dossier, kind: str, *classes: type[Event]) -> Iterator[Event]:
-    """Yield some facts, without those of other clusters' meetings and disagreements."""
+    """Yield the payloads of some classes, except from other clusters' meetings and disputes."""
     for recorded in dossier.of(classes, kind):
         first = dossier.streams[recorded.stream][0]
         if isinstance(first.facts, DisagreementRaised) and not dossier.is_ours(first):
@@ -114,7 +115,7 @@ def rests_on_absence(finding: Finding) -> bool:
 
 
 def shared_marked(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Finding]:
-    """Yield findings; an open one on a step that the cluster has nowhere is `only_unrecorded`."""
+    """Yield the findings, marking open ones `only_unrecorded` if the cluster never has the step."""
     is_recorded = cache(lambda step: step.is_recorded(dossier))
     for finding in findings:
         is_open = not (finding.cured_on or finding.before_ledger)

@@ -1,7 +1,11 @@
-"""Findings on awards: against the rules, based on changed facts, with missing steps, over quota.
+"""Findings on awards: against the rules, based on changed facts, missing steps, over quota.
 
-For steps and quotas the events of each award are checked in order. A finding begins with the event
-that breaks a rule, and is cured by the event after which the rule is met again (R-25, R-26).
+For steps and quotas the events of each award are checked in order. A finding begins with the
+event that breaks a rule, and is cured by the event after which the rule is met (R-25, R-26).
+
+A "verdict" is the computed eligibility stored with a nomination, proposal or decision. A
+"flag" marks a granted award for review. A "place" is one slot of an award's quota, given by
+rank. To "lower" a unit is to allow it only a lower award than its points would earn.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -43,20 +47,20 @@ from ledger.rulebook.awarding import AwardCase, Contradiction, contradictions, v
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 
-_TOLD_APART = frozenset({"AGAINST_RULES", "OVER_QUOTA"})
-"""What has findings of its own."""
+_REPORTED_SEPARATELY = frozenset({"AGAINST_RULES", "OVER_QUOTA"})
+"""Faults that `steps_left_out` skips, because other functions report them."""
 _STAGES = {
     "GRANTED": phrase("được tặng"),
     "PROPOSED": phrase("được đề nghị"),
     "NOMINATED": phrase("được suy tôn"),
 }
-"""The steps that take a place, the furthest first."""
+"""The stages at which a unit uses up a slot of the quota, the most advanced first."""
 _Gap = tuple[AnyRecorded, AwardCase, str]
 """The event with which a contradiction arose, the award's case then, and the code."""
 
 
 def awards(dossier: Dossier) -> Iterator[Finding]:
-    """Awards against what the rules say, and granted ones whose ground has moved (R-26, R-27)."""
+    """Yield findings on awards against the rules, and on grants flagged for review (R-26, R-27)."""
     steps: list[AnyRecorded] = [
         *dossier.of(AwardNominated, "award"),
         *dossier.of(AwardProposed, "award"),
@@ -105,10 +109,11 @@ def _to_review(flag: AwardReviewFlagged) -> str:
 
 
 def by_their_days(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Finding]:
-    """Yield findings, but no step is against the rules for facts that happened after its day.
+    """Yield the findings, rejudging AGAINST_RULES ones by the facts of the event's own day.
 
-    Older releases recorded such verdicts. A grant then has to be reviewed instead. Nor is a step
-    against the rules only because it lowered the unit twice.
+    Older releases stored verdicts that counted later facts. If only those speak against an
+    event, its finding is dropped or, for a decision, becomes MOVED_AFTER_AWARD (to be reviewed).
+    A finding is also dropped if its only cause is that the unit was lowered twice.
     """
     for finding in findings:
         if finding.code != "AGAINST_RULES" or not finding.unit:
@@ -213,7 +218,7 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
             firsts.setdefault(step, event)
 
     def to_finding(gap: _Gap, cure: AnyRecorded | None) -> Finding:
-        """Word it by the steps that the cluster has now, or had before the cure."""
+        """Build a gap's finding, given the steps that the cluster had recorded before the cure."""
         since, case, code = gap
         unit = Award.part(since.stream, "unit")
         known_steps = frozenset(
@@ -253,7 +258,7 @@ def _gaps_after(
     gaps: dict[tuple[Level, str], _Gap] = {}
     for case in cases:
         for fault in contradictions(case, rules):
-            if fault.code in _TOLD_APART:
+            if fault.code in _REPORTED_SEPARATELY:
                 continue
             if fault.code != "NOT_NOMINATED" or not was_nominated(history, case.level, rules):
                 gaps[case.level, fault.code] = history[-1], case, fault.code
@@ -261,7 +266,7 @@ def _gaps_after(
 
 
 def over_quota(dossier: Dossier) -> Iterator[Finding]:
-    """More units up for an award than guidance or regulation give, and units outside the places."""
+    """Yield findings on awards with too many units, and on units that have no slot by rank."""
     cluster = dossier.cluster.code(1)
     guided_quotas = {lv: n for (c, lv), n in guidance_of(dossier).quotas.items() if c == cluster}
     quotas = {level: n for level, n in guided_quotas.items() if level in dossier.rules.rank}
@@ -304,7 +309,7 @@ def _is_one_nomination(first: AnyRecorded, last: AnyRecorded) -> bool:
 
 
 def _excess(dossier: Dossier, states: Mapping[str, Award], level: Level, quota: int) -> str:
-    """Return who is at the furthest step that has too many units; empty if no step has."""
+    """Describe the units at the most advanced stage that exceeds the quota; empty if none does."""
     taking = {unit: state.stages_in_quota(level) for unit, state in states.items()}
     for stage, verb in _STAGES.items():
         if len(units := [unit for unit in taking if stage in taking[unit]]) <= quota:
@@ -323,7 +328,7 @@ def _excess(dossier: Dossier, states: Mapping[str, Award], level: Level, quota: 
 def _outside(
     dossier: Dossier, placing: Placing | None, dropped_awards: Dropped
 ) -> Iterator[Finding]:
-    """Yield the awards that a unit is up for although its present place does not give them."""
+    """Yield findings on awards that a unit is up for, though its rank now gives it no slot."""
     histories = _awards(dossier)
     states = {
         unit: _lowered_once(dossier, Award.stream_id(dossier.code, unit)) for unit in histories

@@ -1,8 +1,12 @@
-"""Charges (điểm trừ theo mức): the points that the regulation's tariffs propose, against a card.
+"""Compare a scorecard's deductions with those that the regulation prescribes (điểm trừ theo mức).
 
-A reprimand or a discipline is matched with the deduction that applies or cites its document. Late
-reports have no such link, so all charges together are also held against what the card has lost. A
-card may lose more, for other reasons. Nothing here changes a card: a person applies the points.
+A "tariff" is the regulation's standard deduction for a reprimand, a disciplinary measure or a
+late report. A "charge" is one such incident with its tariff. A "line" is a criterion.
+
+A reprimand or a discipline is matched with the deduction that applies or cites its document.
+Late reports have no such link, so the sum of all charges is also compared with what the
+scorecard has lost. It may lose more, for other reasons. Nothing here changes a scorecard: a
+person applies the points.
 """
 
 from collections import defaultdict
@@ -69,7 +73,7 @@ class Charge:
 
     @property
     def due(self) -> Decimal:
-        """Return what the card must lose for it: the tariff, or the less that the council left."""
+        """Return the points to deduct: the tariff, or less if the council returned some."""
         left = sum((line.least for line in self.lines), _NOTHING)
         return min(self.points, left) if self.relieved else self.points
 
@@ -121,7 +125,7 @@ def off_tariff(dossier: Dossier) -> Iterator[Finding]:
 
 
 def charged_cards(dossier: Dossier) -> Iterator[ChargedCard]:
-    """Yield the members against which a tariff has anything."""
+    """Yield the comparison of charges and deductions for each member that has any charge."""
     if not dossier.rules.tariffs:
         return
     streams = {
@@ -220,8 +224,11 @@ def _late_reports(dossier: Dossier) -> Iterator[tuple[str, Charge]]:
 def _compare_with_card(
     dossier: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge]
 ) -> ChargedCard:
-    """Return charges against a card. Too little is a difference only once its review is over."""
-    # A reprimand's account knows no discipline, so one cut for both is whole in each of the two.
+    """Compare a unit's charges with its deductions.
+
+    A shortfall in the total counts as a difference only once the review is over.
+    """
+    # One deduction for both a reprimand and a discipline shows in full in each; count it once.
     deductions = [
         (charge.application.position, bool(charge.paper), charge)
         for charge in charges

@@ -1,4 +1,7 @@
-"""Findings on complaints that a lower body decided. No hearing file freezes them."""
+"""Findings on complaints decided by an authority below the one that decided the award.
+
+These findings are not frozen into hearing files.
+"""
 
 from collections.abc import Iterator
 
@@ -36,7 +39,10 @@ def beyond_authority(source: Reckoning | Ledger, decider: str, award: AnyRecorde
 
 
 def decided_below(reckoning: Reckoning, dossier: Dossier) -> Iterator[Finding]:
-    """Yield such decisions on the members' awards; one of a body that is high enough cures them."""
+    """Yield findings on complaints about the members' awards that were decided too low.
+
+    A later decision by an authority that is high enough cures the finding.
+    """
     streams = [
         *filter(Complaint.owns, streams_of(reckoning, dossier.code, dossier.cluster.code(1)))
     ]

@@ -1,6 +1,7 @@
-"""Findings on grounds that conflict (ADR 66). No hearing file freezes them.
+"""Findings on conflicts among the facts that a unit's awards are based on (ADR 66).
 
-One such conflict is an inversion: an event overwrote a value that later-dated events had set.
+An example is two party ratings that disagree. Another is an "inversion": an event overwrote a
+value that later-dated events had set. These findings are not frozen into hearing files.
 """
 
 from collections.abc import Iterator
@@ -48,7 +49,7 @@ def conflicting_grounds(reckoning: Reckoning, dossier: Dossier) -> Iterator[Find
         conflict = replace(conflict, says=phrase("{unit}: {says}", unit=unit, says=conflict.says))
         yield finding(conflict, None, cure_fields(filter(None, [inversion.ended_by])))
     for valid in dossier.streams.values():
-        # Of two events that share several lines, one that is still open is told.
+        # Two events may conflict on several criteria; put open inversions first, so they are shown.
         for inversion in sorted(inversions(valid), key=lambda inversion: bool(inversion.ended_by)):
             units = {unit for r in (inversion.older, *inversion.later) for unit in units_of(r)}
             conflict = out_of_order(inversion)

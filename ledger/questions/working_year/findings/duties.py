@@ -50,9 +50,10 @@ def findings_on_duties(all_duties: Iterable[Duty]) -> Iterator[Finding]:
 
 
 def voided_before_ledger(dossier: Dossier, all_duties: Iterable[Duty]) -> Iterator[Finding]:
-    """Yield the duties from before the ledger that only void entries meet. Never sealed.
+    """Yield findings on duties due before the ledger began, whose only entries were voided.
 
-    Without this, declaring a late entry an error would leave no finding at all.
+    Without this, voiding a late entry would leave no finding at all. These findings are not
+    frozen into hearing files.
     """
     excused_duties = {duty.key: duty for duty in all_duties if duty.state == "BEFORE_LEDGER"}
     if not (excused_duties and dossier.void):

@@ -1,4 +1,9 @@
-"""Finding (phát hiện): what was not done as the guidance asks, since when, and if it is mended."""
+"""Finding (phát hiện): a breach of the regulation, when it arose, and whether it was cured.
+
+A finding is "cured" or "mended" when a later event puts it right. A hearing file "seals"
+(freezes) the findings of its time, so their `says` text must stay reproducible. A "rule card",
+such as R-26, is the project's interpretation of a built-in ("shipped") regulation.
+"""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass

@@ -46,7 +46,7 @@ def _against_rules(decision: GradeDecided) -> str:
 def _are_too_many(
     dossier: Dossier, tie: AnyRecorded, decisions: Sequence[AnyRecorded], upto: AnyRecorded
 ) -> bool:
-    """Return whether more units had a tied unit's grade than may, once an act was recorded."""
+    """Return whether, just after `upto` was recorded, too many units had the grade of `tie`."""
     grade, units = tie.facts.grade, dossier.result.placing.grounds.values()
     earlier = sorted(
         (r for r in decisions if r.first_recorded_at <= upto.first_recorded_at),

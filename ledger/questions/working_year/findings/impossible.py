@@ -1,7 +1,8 @@
-"""Findings on streams that error declarations left in a state no commands could produce.
+"""Findings on streams that voided events left in a state no commands could produce.
 
-An event whose past has changed is put to its aggregate's decision again: in the state that it was
-recorded in, and in the one that it follows now. No hearing file freezes these findings.
+If an event's past has changed, its aggregate's decision method is run again twice: on the
+state in which the event was recorded, and on the state that precedes it now. An event that was
+accepted then but is refused now is a finding. These are not frozen into hearing files.
 """
 
 import inspect
@@ -61,7 +62,11 @@ def impossible_streams(dossier: Dossier) -> Iterator[Finding]:
 def _refusal(
     step: AnyRecorded, former_past: History, current_past: History, rules: Regulation
 ) -> str:
-    """Return why an aggregate would refuse a step only now, or lock a card at another total."""
+    """Return why an event no longer fits its past; empty if it still does.
+
+    The version that it corrected is valid again, or the aggregate would now refuse it, or would
+    lock the scorecard at another total.
+    """
     if step.corrects and any(r.position in step.corrects.replaced for r in current_past):
         return phrase("lần ghi nhầm mà việc này thay thế đã có hiệu lực trở lại")
     kind = STREAMS[kind_of(step.stream)]
@@ -77,7 +82,11 @@ def _refusal(
 
 
 def _decide_again(state: State, step: AnyRecorded, rules: Regulation) -> Event | LedgerError | None:
-    """Return what a state decides on a step's facts; None if the decision needs more than those."""
+    """Rerun the decision that produced an event, and return the new event or the refusal.
+
+    The arguments are rebuilt from the payload. Returns None if there is no decision method, or
+    it needs arguments that the payload lacks.
+    """
     facts = step.facts
     if (decision := _decision(state.stream_kind, step.topic)) is None:
         return None
@@ -89,7 +98,7 @@ def _decide_again(state: State, step: AnyRecorded, rules: Regulation) -> Event |
         | {"rules": rules, "quorate": True}
     )
     arguments |= {"on": step.on, "seen": fields.get("before")}
-    # Not the matter's role.
+    # An escalation is decided with the role that escalated, not the role in the disputed matter.
     arguments["role"] = fields.get("escalated_by_role", arguments.get("role"))
     if isinstance(state, Scorecard):
         state = state.knowing(fields.get("criterion", ""), fields.get("covers"))
@@ -113,14 +122,14 @@ def _decide_again(state: State, step: AnyRecorded, rules: Regulation) -> Event |
 
 @cache
 def _decision(kind: str, topic: str) -> Callable[..., Event] | None:
-    """Return the method of a kind of stream that decides on the events of a topic."""
+    """Return the aggregate's public method whose return annotation is the topic's event class."""
     state, event = STREAMS[kind], TOPICS[topic]
     methods = (m for name, m in inspect.getmembers(state, inspect.isfunction) if name[0] != "_")
     return next((m for m in methods if m.__annotations__.get("return") is event), None)
 
 
 def _void_prerequisite(step: AnyRecorded, former_past: History, valid: History) -> str:
-    """Return which void event of its stream a step needs, unless another has taken its place."""
+    """Return a message if an event needs a voided event that nothing has replaced; else empty."""
     providers = {key: r.position for r in former_past for key in gives(r)}
     lost_keys = providers.keys() - {key for r in valid for key in gives(r)}
     loose = [("event", getattr(step.facts, name)) for name in step.facts.as_known]

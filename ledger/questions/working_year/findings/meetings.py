@@ -158,7 +158,7 @@ def contents(dossier: Dossier) -> Iterator[Finding]:
 
 
 def without_session(dossier: Dossier) -> Iterator[Finding]:
-    """What came out of a meeting that, by what was declared since, was never held (A.I.3)."""
+    """Yield findings on events that cite a meeting no longer recorded as held (A.I.3)."""
     held_streams = {r.stream for r in dossier.of(MeetingHeld, "meeting")}
     prefix = Meeting.stream_prefix(dossier.code)
     for recorded in (r for s in _OUTCOMES for r in dossier.of(Event, s)):

@@ -1,8 +1,12 @@
-"""Findings about reprimands: documents that cost nothing or twice, withdrawals without answer.
+"""Findings on reprimands: not deducted, deducted twice, or withdrawn but not refunded.
 
-They follow C.3-2 (R-28). There is no finding if a document was dealt with before the unit was
-notified of its result. A finding belongs to the season of the document's date, whatever batch
-brought it, or to the batch's season if there is no such season.
+A reprimand (a "paper") is a document that names units and costs them points. Reprimands are
+forwarded in batches. An "application" is the event that deducts the points, and an "answer"
+is the event that responds to a withdrawal.
+
+The rules are C.3-2 (R-28). There is no finding if a document was dealt with before the unit
+was notified of its result. A finding belongs to the season of the document's date, whatever
+batch brought it, or to the batch's season if there is no such season.
 """
 
 from collections.abc import Iterator
@@ -64,10 +68,11 @@ def reprimands(dossier: Dossier) -> Iterator[Finding]:
 
 
 def resized_applications(dossier: Dossier) -> Iterator[Finding]:
-    """Applications that got another size when an earlier step was corrected. Never sealed.
+    """Yield findings on reprimand deductions whose amount changed when they were replayed.
 
-    Only stored ledgers have them. Correcting the application ends the finding; it is cured once
-    the council decides the line, or the document costs nothing any more.
+    The replay follows a correction of an earlier event; only older ledgers have such cases.
+    Correcting the deduction removes the finding. It is cured once the council decides the
+    criterion, or the reprimand no longer costs anything. Hearing files do not freeze it.
     """
     for unit in (member.unit for member in dossier.members):
         stream = Scorecard.stream_id(dossier.code, unit)
@@ -78,6 +83,7 @@ def resized_applications(dossier: Dossier) -> Iterator[Finding]:
             ).facts
             if facts.keeps_figure or typed_facts.size in {None, facts.size}:
                 continue
+            # The last replayed copy that changed the amount to the present one.
             *_, copy = (new for old, new in pairwise(versions) if old.facts.size != facts.size)
             end_positions = {
                 paper.ended
@@ -190,6 +196,7 @@ def _withdrawal_findings(paper: ReprimandTold, events: dict[int, AnyRecorded]) -
 
 
 def _turn(paper: ReprimandTold) -> str:
+    """Return a clause that says who must act next on a reprimand; empty if nobody."""
     if not paper.turn:
         return ""
     party = "council" if paper.turn == "COUNCIL" else "head unit"

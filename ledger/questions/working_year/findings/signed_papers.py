@@ -1,6 +1,7 @@
-"""Findings on the files that acts cite: faulty signatures, and a number or day typed otherwise.
+"""Findings on cited PDF files: faulty signatures, and a number or date that was mistyped.
 
-They depend on certificates, which lie outside the journal. So no hearing file freezes them.
+They depend on certificates, which lie outside the journal, so hearing files do not freeze
+them.
 """
 
 from collections import defaultdict

@@ -1,8 +1,12 @@
-"""All findings of a cluster's year: what was not done as the guidance requires, as of a day.
+"""Compute all findings (breaches of the regulation) of a cluster's year, as of a day.
 
-Findings are computed from the events, like duties. Each begins on a day, names its events and its
-clause, and may be cured by a later event. A finding never prevents an act. There is one only
-where the regulation has the rule, or where the records contradict each other.
+Each function in `PARTS` yields one kind of finding from a dossier, the cluster's events in the
+season. A finding begins on a day, names its events and its clause, and may be cured by a later
+event. It never blocks a command. There is one only where the regulation has the rule, or where
+the records contradict each other.
+
+A hearing file "seals" (freezes) the result of `findings_to_seal`. `findings` adjusts that
+result and adds the findings that are never sealed.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -94,7 +98,11 @@ or other texts. Findings that a hearing file froze under an earlier version are 
 
 
 def findings(dossier: Dossier, known_duties: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
-    """Return the findings, without the flags that bring a verdict back or have no decision."""
+    """Return a cluster's findings for display, by the day they arose.
+
+    Review flags on awards are left out if they only restore an earlier verdict, or if the award
+    has no decision. `known_duties` saves computing the duties; pass () to skip their findings.
+    """
     decided_levels = {(r.stream, r.facts.level) for r in dossier.of(AwardDecided, "award")}
     flags = dossier.of(AwardReviewFlagged, "award")
     idle = {r.position for r in flags if (r.stream, r.facts.level) not in decided_levels}
@@ -122,7 +130,7 @@ def findings(dossier: Dossier, known_duties: Sequence[Duty] | None = None) -> tu
 def findings_to_seal(
     dossier: Dossier, known_duties: Sequence[Duty] | None = None
 ) -> tuple[Finding, ...]:
-    """Return the findings of a cluster's year on the dossier's day, by the day they arose."""
+    """Return the findings that a hearing file freezes, by the day they arose."""
     all_duties = duties(dossier) if known_duties is None else known_duties
     return as_of_its_day(
         dossier,
@@ -278,7 +286,7 @@ def moved_after_notice(dossier: Dossier) -> Iterator[Finding]:
 
 
 def corrected_notices(dossier: Dossier) -> Iterator[Finding]:
-    """Notified totals that a correction in place made others, without a new notice."""
+    """Yield findings on notified totals that a correction changed, without a new notice."""
     for unit in dossier.members if dossier.notice_clause else ():
         stream = Scorecard.stream_id(dossier.code, unit.unit)
         card, notices = dossier.with_errors.get(stream, ()), [*dossier.of(ResultNotified, stream)]
@@ -339,7 +347,7 @@ def not_agreed(dossier: Dossier) -> Iterator[Finding]:
 
 
 def no_preparatory(dossier: Dossier) -> Iterator[Finding]:
-    """Scores that the conference agreed, where a preparatory meeting was to (B.II.4, R-14)."""
+    """Yield a finding if scores were agreed without a preparatory meeting (B.II.4, R-14)."""
     if has_meeting(dossier.rules, "PREPARATORY") and dossier.skipped_preparatory:
         day = min(r.on for r in dossier.agreed_at_conference)
         yield Finding(
@@ -471,9 +479,9 @@ def _flawed_decisions(
 
 
 def ended_members(dossier: Dossier) -> Iterator[Finding]:
-    """Units that ended and are members still, so that every quorum counts them (A.I.1, R-01).
+    """Yield findings on dissolved units that still count as members in quorums (A.I.1, R-01).
 
-    Cured when the City lets them leave; from the first day on where that is their last day.
+    Recording that the unit left cures the finding. If it left by its last day, there is none.
     """
     for dissolution in dossier.of(UnitDissolved, "unit"):
         unit, after = dissolution.stream.split("/")[1], dissolution.facts.to_day + ONE_DAY
@@ -500,7 +508,7 @@ def ended_members(dossier: Dossier) -> Iterator[Finding]:
 
 
 def without_cluster(dossier: Dossier) -> Iterator[Finding]:
-    """Members of a cluster that ended, which go on and were put into no other (A.I.1, R-01)."""
+    """Yield findings on units left without a cluster when theirs was dissolved (A.I.1, R-01)."""
     last = dossier.cluster.to_day
     if last is None or not dossier.asked("cluster.members"):
         return
@@ -634,11 +642,11 @@ def rotation(dossier: Dossier) -> Iterator[Finding]:
 
 
 def sessions(dossier: Dossier) -> Iterator[Finding]:
-    """Fewer sessions in the year than the guidance asks for (A.II.3), each with its quorum (A.I.3).
+    """Yield a finding if the year had too few conferences with a quorum (A.II.3, A.I.3).
 
-    Not asked for is one that was due when there was no cluster, or before the ledger began and with
-    nothing recorded. Thematic conferences count where the regulation asks for more sessions than it
-    sets days for; they are due by the year's end.
+    A conference is not required if it was due when the cluster did not exist, or before the
+    ledger began and nothing is recorded of it. Thematic conferences count where the regulation
+    requires more than it sets dates for; they are due by the year's end.
     """
     rule = dossier.rules.sessions
     if rule is None:
@@ -647,6 +655,7 @@ def sessions(dossier: Dossier) -> Iterator[Finding]:
     recorded = {s.kind for s in dossier.sittings if s.held}
 
     def asked_from(day: date) -> int:
+        """Return how many conferences are required if the ledger began on `day`."""
         in_all = rule.per_year if day <= dossier.ends_on else min(rule.per_year, len(due))
         return in_all - sum(
             when is None
