@@ -1,4 +1,4 @@
-"""The application: every route, behind the guard, under one contract."""
+"""Build the FastAPI application: all routes, the middleware, and the OpenAPI description."""
 
 import warnings
 from copy import copy
@@ -129,9 +129,9 @@ def create_app(  # noqa: PLR0913 — all but two are optional
 
 
 def _check_and_queue(route: Route) -> None:
-    """Make a route refuse unknown parameters, and then wait for its turn.
+    """Wrap a route so that it rejects unknown parameters, and queues if its work is heavy.
 
-    All applications of a process share their routes, and several threads may come here at once.
+    All applications of a process share their routes, and several threads may call this at once.
     """
     original = copy(route)
     if not isinstance(original.app, _CheckedAndQueued):

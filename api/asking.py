@@ -1,4 +1,9 @@
-"""What every route needs of a request: the ledger, the caller, and the point in time."""
+"""FastAPI dependencies that routes share: the ledger, the caller, and the point in time.
+
+`Asked` injects the ledger, `By` the authenticated caller, `Acting` the caller in the role
+named by `Acting-As`, and `AskedFor` the «cut»: `as_of` (recorded until) and `valid_on`
+(effective until). A `body` is an organisation, and a «pass» is an API key.
+"""
 
 from contextvars import ContextVar
 from datetime import date, datetime
@@ -72,7 +77,7 @@ def caller_of(request: Request) -> Caller:
     return caller
 
 
-# What waits for nothing is asynchronous: FastAPI gives every other dependency to a thread.
+# Dependencies that never block are `async`, because FastAPI runs all others in a thread.
 
 
 async def _ledger(request: Request) -> Ledger:
@@ -133,7 +138,10 @@ async def _acting(
 
 
 def acting(caller: Caller, acting_as: str) -> Actor:
-    """Return the person who acts, with their body and role. NotAllowed: not their pass's role."""
+    """Return the caller as an actor in the role `BODY:ROLE`.
+
+    Raises NotAllowed if the caller uses an API key that was issued for another role.
+    """
     body, _, role = acting_as.partition(":")
     actor = Actor(person=caller.person, body=body, role=Role(role))
     if caller.acting_pass and actor != (holder := caller.acting_pass.actor):
@@ -165,7 +173,7 @@ def _unquote_key(key: object) -> object:
 
 
 def _versions(given: object) -> object:
-    """Return the versions that If-Match names. Invalid: it is no list of entity tags."""
+    """Parse If-Match into stream versions. Raises a validation error if it is malformed."""
     if not isinstance(given, str):
         return given
     try:
@@ -179,11 +187,11 @@ def _versions(given: object) -> object:
 
 
 _KEY = r"[!#-\[\]-~]{1,128}"
-"""Any visible ASCII but what a quoted string would have to escape."""
+"""An idempotency key: visible ASCII, except what a quoted string would have to escape."""
 _TAG = r'(W/)?"[!#-~]*"'
 _KeyWritten = Annotated[str, Field(pattern=rf'^({_KEY}|"{_KEY}")$')]
 _TagsWritten = Annotated[str, Field(pattern=rf"^(\*|{_TAG}( *, *{_TAG})*)$")]
-"""What a header may hold, for the description of the interface."""
+"""The syntax of these headers, for the OpenAPI description."""
 
 IfMatch = Annotated[
     Any,
@@ -205,7 +213,7 @@ IdempotencyKey = Annotated[
 
 
 def with_position_header[A: Answer](response: Response, answer: A) -> A:
-    """Return the answer with the objections to its events; a header names its position."""
+    """Set the Ledger-Position header, and return the result with any objections to its events."""
     response.headers["Ledger-Position"] = str(answer.as_of.position)
     return with_objections(ledger, answer) if (ledger := _READ.get()) else answer
 
@@ -216,9 +224,10 @@ def link_next(response: Response, path: str, **query: object) -> None:
 
 
 def etag(version: int, content: str | None = None) -> str:
-    """Return a stream's version as an entity tag, for one text of it where that is given.
+    """Return a stream's version as an entity tag, with a digest of `content` if that is given.
 
-    A strong tag is of these very bytes (RFC 9110, 8.8.1), and an answer also tells its cut.
+    A strong tag identifies exact bytes (RFC 9110, 8.8.1), and responses for one version differ
+    by the point in time that they state.
 
     >>> etag(7), etag(7, "{}")
     ('"7"', '"7.44136fa355b3678a"')

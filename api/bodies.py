@@ -94,7 +94,7 @@ class _CheckedRequest(Request):
 async def limited_form(request: Request, limit: int, **limits: int) -> AsyncIterator[FormData]:
     """Read a form, and close its files after the block. `limits` are those of `Request.form`.
 
-    NotServed: it has more than `limit` bytes (413), or characters that no text has (422).
+    Raises NotServed if it exceeds `limit` bytes (413) or has unstorable characters (422).
     """
     async with Request(request.scope, limited_receive(request, limit)).form(**limits) as form:
         _check_texts(form)
@@ -114,7 +114,7 @@ def _check_texts(form: FormData) -> None:
 
 
 async def _read(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 — any JSON value
-    """Return a JSON body's value; a large one is read where it keeps nobody else waiting."""
+    """Parse a JSON body strictly; a large one in a queued thread, to keep the event loop free."""
     if len(body) <= _LIGHT_BYTES:
         return strict_json(model, body)
     async with LARGE_BODIES.turn():
@@ -122,7 +122,7 @@ async def _read(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 —
 
 
 def expect_type(request: Request, media_types: set[str] | frozenset[str]) -> str:
-    """Return the body's media type. NotServed: another one, or compressed (415)."""
+    """Return the body's media type. Raises NotServed (415) if it is unexpected or compressed."""
     media_type, _, parameters = request.headers.get("content-type", "").lower().partition(";")
     media_type = media_type.strip()
     charset = next(iter(_CHARSET.findall(parameters)), "utf-8")
@@ -146,7 +146,7 @@ def expect_type(request: Request, media_types: set[str] | frozenset[str]) -> str
 
 
 def limited_receive(request: Request, limit: int) -> Callable[[], Coroutine[Any, Any, Message]]:
-    """Return the request's channel, which stops (413) when more than `limit` bytes come."""
+    """Return an ASGI `receive` that raises NotServed (413) beyond `limit` bytes."""
     content_length = request.headers.get("content-length", "0")
     bytes_read = 0
 
@@ -166,14 +166,15 @@ def limited_receive(request: Request, limit: int) -> Callable[[], Coroutine[Any,
 
 
 async def content(request: Request, limit: int) -> bytes:
-    """Return a body's bytes. NotServed: there are more than `limit` (413)."""
+    """Return a body's bytes. Raises NotServed (413) if there are more than `limit`."""
     return await Request(request.scope, limited_receive(request, limit)).body()
 
 
 def strict_json(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 — any JSON value
-    """Return a JSON body's value. RequestValidationError tells every fault of one that is not.
+    """Parse a JSON body and check it against `model`; return the plain JSON value.
 
-    PartlyReadError: it is sound JSON all the same.
+    Raises RequestValidationError for malformed JSON, or its subclass PartlyReadError, listing
+    every fault, for valid JSON that does not fit the model.
     """
     value = _parse_body(body)
     if faults := faults_of_form(model, value, body.decode()):

@@ -1,7 +1,8 @@
-"""Characters that no text has and the database cannot store: NUL, and halves of a UTF-16 pair.
+"""Reject characters that the database cannot store: NUL, and unpaired UTF-16 surrogates.
 
-They are refused where a request enters: in its address here, in forms and names of files by
-`api.bodies`, in JSON by the types of `ledger.kernel.values`. HTTP itself allows no NUL in a header.
+They are refused where a request enters: in its URL here, in forms and file names by
+`api.bodies`, in JSON by the types of `ledger.kernel.values`. HTTP itself allows no NUL in a
+header.
 """
 
 from starlette.concurrency import run_in_threadpool
@@ -47,6 +48,6 @@ class TextOnly:
                     must_be_text("query", name, value)
             except NotServed as refused:
                 refusal = problem(refused.status_code, refused.detail, errors=refused.errors)
-                # A page asks the ledger.
+                # In a thread, because rendering an error page queries the ledger.
                 answer = await run_in_threadpool(respond, request, refusal)
         await answer(scope, receive, send)

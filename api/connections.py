@@ -27,16 +27,17 @@ SPARE_FILES = 100
 """Files that stay free: the database's connections, the log's files, uploads, new connections."""
 FEWEST = 16
 MOST = 10_000
+"""The bounds of a process's connection limit."""
 OPEN_FILES = 65_536
 """How many files the process allows itself to open where its hard limit is higher."""
 
 SECONDS_FOR_EACH = 0.0001
-"""A process that took a connection leaves the next ones to the others for so long, times the number
-of connections that it has. So the process with fewer connections takes more."""
+"""The pause after accepting a connection, per connection that the process holds. So the process
+with fewer connections accepts more."""
 SECONDS_MOST = 0.002
 """The longest such pause: new clients must not wait either."""
 AT_ONCE = 4
-"""How many connections a process takes at most when work has kept it beyond its pause."""
+"""The most connections accepted at once, to catch up after a busy loop prolonged a pause."""
 SECONDS_WITHOUT_FILES = 1.0
 """How long it waits where no more files can be opened."""
 QUEUE = 1024

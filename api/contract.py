@@ -44,7 +44,7 @@ def headers(**says: str) -> dict[str, Any]:
 
 
 NEXT = 'trang sau, với rel="next"; không có ở trang cuối'
-"""What the header Link of a page says."""
+"""The description of the Link header of a paginated response."""
 
 READ = errors(403, 404, 422)
 """The error responses that a query may give."""
@@ -134,7 +134,7 @@ def _compute_description(app: FastAPI) -> dict[str, Any]:
 
 
 def _without_two_bodies(path: str, operations: dict[str, Any]) -> tuple[str, dict[str, Any]]:
-    """Call `{body}` of an act's path `{body_code}`: generated clients call the request `body`."""
+    """Rename the path parameter `body` to `body_code`; generated clients use `body` already."""
     for parameter in operations.get("post", {}).get("parameters", ()):
         if (parameter["in"], parameter["name"]) == ("path", "body"):
             parameter["name"], path = "body_code", path.replace("{body}", "{body_code}")

@@ -36,10 +36,11 @@ def entity_tags(header: str) -> frozenset[str] | None:
 
 
 def versions(header: str) -> Container[int]:
-    """Return the versions of a stream that If-Match names; a weak tag never matches (13.1.1).
+    """Return the stream versions that If-Match names; a weak tag never matches (13.1.1).
 
-    `*` names every version that there can be. The tag of a card goes on after its version, because
-    the same version is also told with a later cut. ValueError: it names nothing.
+    `*` matches every version. A scorecard's tag has a digest after its version, because
+    responses for one version differ by their point in time. Raises ValueError if the header is
+    malformed.
 
     >>> versions('"7", W/"8", "x"'), versions('"7.0123456789abcdef"')
     (frozenset({7}), frozenset({7}))
@@ -63,7 +64,7 @@ def has_already(headers: Headers, tag: str | None) -> bool:
 
 
 def not_since(headers: Headers, last_modified: str | None) -> bool:
-    """Return whether a client's content is current by date; a tag, if sent, decides alone."""
+    """Return whether If-Modified-Since is satisfied; it is ignored if If-None-Match is sent."""
     if last_modified is None or "if-none-match" in headers or "if-modified-since" not in headers:
         return False
     try:

@@ -1,11 +1,13 @@
-"""Heavy work (việc nặng): it waits in a bounded queue, and never takes every thread of a process.
+"""Admission control: heavy requests wait in bounded queues, and never take all threads.
 
-A request that waits for its turn holds no thread. When its queue is full, or it has waited too
-long, it gets status 503 and nothing was done. Each process has its own queues.
+A «turn» is a queue's permit to run. A request that waits for one holds no thread. When its
+queue is full, or it has waited too long, it gets status 503 and nothing was done. Each
+process has its own queues.
 
-Where a process serves many ledgers, each gets only a share of every queue, and light work has a
-queue too. A turn that lasts too long stops counting for the process, but not for its ledger; so a
-ledger that hangs or is flooded holds up only itself.
+Where a process serves many ledgers, each gets only a share of every queue, and light work
+has a queue too (a request's turn there is its «seat»). A turn that lasts too long stops
+counting for the process, but not for its ledger; so a ledger that hangs or is flooded holds
+up only itself.
 """
 
 import math
@@ -48,13 +50,16 @@ class WorkQueue:
 
     @asynccontextmanager
     async def turn(self) -> AsyncIterator[None]:
-        """Wait for a turn, and keep it within the block. NotServed: there is none (503)."""
+        """Hold a turn within the block. Raises NotServed (503) if none can be had."""
         seat = _SEAT.get()
         with await self.take(seat.share if seat else None):
             yield
 
     async def take(self, share: LedgerShare | None, *, patient: bool = False) -> ExitStack:
-        """Wait for a turn; return what ends it. NotServed: there is none, unless `patient`."""
+        """Wait for a turn, and return an ExitStack whose closing releases it.
+
+        Raises NotServed (503) if the queue is full or the wait too long, unless `patient`.
+        """
         if (turns := self._turns.get(None)) is None:
             self._turns.set(turns := Semaphore(self.at_once, fast_acquire=True))
         with ExitStack() as stack, move_on_after(math.inf if patient else WAIT_SECONDS):
@@ -80,7 +85,7 @@ def _busy() -> NotServed:
 
 
 class LedgerShare:
-    """What one of many ledgers may take: of each queue all turns but one, and some waiters."""
+    """One ledger's quota: all but one of each queue's turns, and some waiting requests."""
 
     def __init__(self) -> None:
         """Begin with nothing taken."""
@@ -117,7 +122,7 @@ _SEAT: ContextVar[_Seat | None] = ContextVar("seat", default=None)
 async def within_share(
     share: LedgerShare, app: ASGIApp, scope: Scope, receive: Receive, send: Send
 ) -> None:
-    """Serve a request of one ledger among many. NotServed: it got no turn, and nothing was done."""
+    """Serve a request within its ledger's quota. Raises NotServed if it gets no first turn."""
     seat = _Seat(share)
 
     async def receive_in_turn() -> Message:
@@ -152,13 +157,13 @@ OPENING = WorkQueue(at_once=2, waiting=400, lapses=3.0)
 FILES = WorkQueue(at_once=2, waiting=20)
 """Making papers, workbooks and bundles; reading files that people send; corrections."""
 PASSWORDS = WorkQueue(at_once=2, waiting=100)
-"""Hashing passwords. Anybody can ask for it, so it has a queue of its own; the next likewise."""
+"""Hashing passwords. Like `LARGE_BODIES`, anybody can trigger it, so it has its own queue."""
 LARGE_BODIES = WorkQueue(at_once=1, waiting=50)
-"""Checking the form of large JSON bodies, and giving back a form that came without a session."""
+"""Validating large JSON bodies, and redisplaying a form that was sent without a session."""
 WATCHING = WorkQueue(at_once=1, waiting=400, lapses=1.0)
 """The page of a season; see `api.pages.watching`."""
 FOLLOWING = WorkQueue(at_once=1, waiting=400, lapses=1.0)
-"""Readers of the journal that may wait. One act wakes them all, and they answer one by one."""
+"""Long polls of the event journal. One command wakes them all, and they respond one by one."""
 
 _QUEUES = {
     r"GET /seasons/\{season\}": WATCHING,
@@ -189,10 +194,10 @@ def queue_of(method: str, path: str) -> WorkQueue | None:
 
 
 async def in_turn(route: Route, scope: Scope, receive: Receive, send: Send) -> None:
-    """Serve a request by its route, a heavy one in its turn.
+    """Serve a request by its route; if the route is heavy, wait for a turn in its queue.
 
-    The turn lasts from the end of the request's body to the beginning of the answer, so a slow line
-    keeps nobody waiting.
+    The turn lasts from the end of the request's body to the start of the response, so a slow
+    client keeps nobody waiting.
     """
     queue = queue_of(scope["method"], route.path)
     IDLE_THREAD.set(only_waiting)  # each request has its own context
@@ -230,7 +235,7 @@ async def in_turn(route: Route, scope: Scope, receive: Receive, send: Send) -> N
 
 @contextmanager
 def _turn_in_thread() -> Iterator[None]:
-    """Let a light request read a file in its turn. NotServed: there is none (503)."""
+    """Hold a `FILES` turn from a light request's thread. Raises NotServed (503) if busy."""
     seat = _SEAT.get()
     with only_waiting() as may_wait:
         if not may_wait:
@@ -250,7 +255,7 @@ STOPPING = Event()
 
 @contextmanager
 def only_waiting() -> Iterator[bool]:
-    """Let a request's thread wait without counting as at work; yield False if too many wait."""
+    """Let a thread block without counting against the thread limit; yield False if too many do."""
     seat = _SEAT.get()
     with ExitStack() as stack:
         if not _try_admit(stack, seat.share.waiters if seat else None, _WAITERS):
@@ -267,7 +272,8 @@ def only_waiting() -> Iterator[bool]:
 def following() -> Iterator[bool]:
     """Let a request wait for events in the event loop; yield False if too many wait.
 
-    These are counted apart, so that they take no place from an act that waits for the witnesses.
+    These are counted separately, so that they cannot crowd out a command that waits for the
+    transparency log's witnesses.
     """
     if seat := _SEAT.get():
         seat.leave()

@@ -32,7 +32,7 @@ LAST_REMINDER_SECONDS = 3600.0
 QUIET_SECONDS = 5.0
 """How long no request may have failed before a part is reported as working again."""
 FORGOTTEN_SECONDS = 300.0
-"""After how long without another failure a cause that cannot be looked at is taken for over."""
+"""How long a cause without a health check must stay quiet before it is considered over."""
 IDS_SHOWN = 5
 KINDS_MAX = 100
 """How many different causes are tracked at a time."""
@@ -58,7 +58,7 @@ class _Incident:
     words: str | None = None
     """What was reported of the cause; None: nothing yet."""
     named: bool = False
-    """Whether a request was named that failed of it; it may be known before anybody asks."""
+    """Whether a failed request's id was reported; a health check may find the cause earlier."""
     remind_at: float = 0.0
     interval: float = FIRST_REMINDER_SECONDS
 
@@ -72,7 +72,7 @@ class Incidents:
         *,
         clean: Callable[[str], str] = str,
     ) -> None:
-        """Take what looks at the parts and returns the causes by name, and what masks secrets."""
+        """Take the health check, which returns causes by part, and a masker of secrets."""
         self._faults, self._clean = faults, clean
         self._known: dict[str, _Incident] = {}
         self._lock = threading.Lock()
@@ -85,7 +85,7 @@ class Incidents:
     ) -> None:
         """Record a failure, and the request that failed because of it; returns at once.
 
-        `seen`: the parts that are looked at show whether it lasts.
+        `seen` means that the periodic health check covers this cause, and so detects its end.
         """
         if self._thread.is_alive():
             self._note(name, cause, request, is_checkable=seen, failures=1)
@@ -108,7 +108,7 @@ class Incidents:
                     self._news.set()
 
     def unwell(self) -> frozenset[str]:
-        """Return the names of the parts that were not well when last looked at, or asked for."""
+        """Return the names of the parts that a health check or a request found failing."""
         with self._lock:
             return frozenset(name for name, incident in self._known.items() if incident.seen)
 
@@ -180,7 +180,7 @@ class Incidents:
         _write(f"vẫn còn, {_headline(name, incident)}{_summary(incident)}")
 
     def _end(self, name: str, incident: _Incident, times: int) -> None:
-        """Report that it is over, if it failed at most this often."""
+        """Report that an incident is over, unless its failure count is no longer `times`."""
         with self._lock:
             if incident.times != times:
                 return  # another request has just failed of it

@@ -66,13 +66,13 @@ GRACE_SECONDS = 10
 """How long open requests may take to finish after a stop signal."""
 
 ENDED_SECONDS = 45
-"""So long after a stop signal the process ends, whatever is still running in it."""
+"""The time after a stop signal at which the process exits, whatever is still running."""
 
 WORKERS_MOST = 8
 """More processes than this must be asked for by THIDUA_WORKERS."""
 
 COLLECTING = (200_000, 20, 50)
-"""How seldom Python looks for unused objects that refer to each other; an act makes hardly any."""
+"""Garbage collector thresholds, set high because a command creates hardly any cycles."""
 
 _SIGNALS = (signal.SIGINT, signal.SIGTERM)
 
@@ -149,7 +149,7 @@ _TICKS_A_SECOND = 10
 
 
 def listening(host: str, port: int) -> socket.socket:
-    """Return a socket bound to an address. CannotServe: the port is in use or not permitted."""
+    """Return a bound socket. Raises CannotServe if the port is in use or not permitted."""
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     # asyncio switches Nagle's algorithm off only where the protocol is named; with it on, the body
     # of every answer waits some forty milliseconds for the client to acknowledge the head.
@@ -230,10 +230,10 @@ def run(
 
 @contextlib.contextmanager
 def _ending_in_time() -> Iterator[Callable[[], None]]:
-    """Yield what is called at a stop signal: the process then ends within `ENDED_SECONDS`.
+    """Yield a function to call at a stop signal; the process then exits within `ENDED_SECONDS`.
 
-    Python cannot interrupt a thread, and waits for all of them before it exits. Nothing is lost by
-    leaving without them: an act is answered only after it is stored.
+    Python cannot interrupt a thread, and waits for all of them before it exits. Nothing is lost
+    by exiting without them: a command is answered only after it is stored.
     """
 
     def leave(status: int) -> None:
@@ -265,17 +265,17 @@ def serve(
 ) -> int:
     """Serve the configured ledger until a signal stops it; return the exit status.
 
-    Nothing is served before `fill` was called and the last events were verified, nor
-    without the application's key, nor over an address that can rewrite the journal, nor where the
-    ledger is behind what was signed or witnessed of it; a regulation shipped with another text than
-    a season adopted is told and served all the same. Told to stop while it starts, it stops as
-    cleanly. The transparency log runs along.
+    Serving starts after `fill` was called and the latest events were verified. It does not
+    start without the application's key, with a database login that can rewrite the journal, or
+    if the ledger lacks events that were signed or witnessed. If a shipped regulation differs
+    from the text that a season adopted, that is only reported. A signal during startup also
+    stops it cleanly. The transparency log runs alongside.
 
-    `greet` says what follows the first line; `demo_only` tells a ledger that holds the demo season
-    and no other. `worker` is the command of a further process, which calls `work`; without it there
-    is one process only, whatever the settings say.
+    `greet` returns the text printed after the first line. `demo_only` returns whether a ledger
+    holds only the demo season. `worker` is the command line of a worker process, which calls
+    `work`; without it there is one process only, whatever the settings say.
 
-    With THIDUA_LEDGERS all ledgers of that register are served, each checked when it is opened.
+    With THIDUA_LEDGERS, all ledgers of that register are served, each checked when opened.
     """
     stop_requested = threading.Event()
 
@@ -389,7 +389,7 @@ def _serve_many(settings: Settings, worker: Sequence[str], is_stopped: Callable[
 
 
 class _First(NamedTuple):
-    """The first process of a service, which speaks for all and stops the others."""
+    """The service's main process, which reports for all workers and stops them."""
 
     settings: Settings
     made: socket.socket
@@ -455,7 +455,7 @@ def cores() -> int:
 
 
 def _lagging(people: Identity) -> dict[str, str]:
-    """Return the error that an issuer's new keys are unavailable; its older ones still work."""
+    """Return an incident if an identity provider's keys cannot be refreshed; old ones work."""
     cause = next((cause for issuer in people.issuers if (cause := issuer.lagging())), None)
     return {NEW_KEYS: f"{OLD_KEYS}: {cause}"} if cause else {}
 
@@ -463,7 +463,7 @@ def _lagging(people: Identity) -> dict[str, str]:
 def _reports(
     settings: Settings, addresses: Addresses, ledger: Ledger, health: ServiceHealth
 ) -> ReportKeeper | None:
-    """Return what keeps schema `reports` here, if anything does; `health` tells of its trouble."""
+    """Return the updater of the `reports` schema, or None; `health` is told of its failures."""
     keeper, says = None, None
     try:
         keeper = report_keeper(settings, addresses, ledger) if settings.reports else None
@@ -505,7 +505,7 @@ DEMO_ONLY = both(
 
 
 def demo_token(settings: Settings, person: str) -> str:
-    """Return a token of the demo's issuer for a person. CannotServe: it would not be believed."""
+    """Return a demo access token for a person. Raises CannotServe if it would not be trusted."""
     if believed(settings).demo is None:
         raise CannotServe(
             f"{DEMO_ONLY}. Nếu có nơi cấp danh tính (THIDUA_ISSUER), thẻ của nơi đó cũng dùng được"

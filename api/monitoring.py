@@ -81,11 +81,11 @@ def is_operator(request: Request) -> bool:
 
 
 def may_see_parts(request: Request) -> bool:
-    """Return whether a request may learn which part is not well.
+    """Return whether a request may learn which part of the service is failing.
 
-    A stranger learns only that the service is not ready. Who asks on the machine itself, and not
-    through the proxy on it, could read the service's own lines; an administrator can be recognised
-    only while the database is there.
+    A stranger learns only that the service is not ready. A local caller that does not come
+    through the proxy may know, since it could read the service's log anyway. So may an
+    administrator, who can only be recognised while the database is up.
     """
     if is_operator(request):
         return True

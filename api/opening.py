@@ -60,7 +60,7 @@ FAULT = 70
 """Exit status after a fault of the program, as EX_SOFTWARE of sysexits.h."""
 
 UNSENT = "gửi thư"
-"""The incident of letters that could not be sent."""
+"""The name of the incident for emails that could not be sent."""
 
 Fill = Callable[[Addresses, Ledger], None]
 
@@ -99,10 +99,11 @@ class ServedLedger:
         self.health.checks[ServicePart.ISSUER] = _issuers(people, settings)
 
     def check(self, addresses: Addresses, fill: Fill) -> RunningLog | None:
-        """Refuse a ledger that must not be served; return its log, unless that runs elsewhere.
+        """Run the startup checks; return the transparency log, or None if it runs elsewhere.
 
-        `fill` is called once the ledger may record, and before its last events are verified.
-        Tampering does not stop the service: it goes into the verdict, and reads refuse it.
+        Raises if the ledger must not be served. `fill` is called once the ledger may record, and
+        before its latest events are verified. Tampering does not stop the service: it is noted in
+        the verification verdict, and reads of the affected data are refused.
         """
         settings, ledger, keys = self.settings, self.ledger, self._keys
         refuse_lost(addresses.owner, keys, settings)
@@ -184,7 +185,7 @@ _NO_LOG = both(
 
 
 def believed(settings: Settings) -> Identity:
-    """Return the trusted issuers and sessions. CannotServe: there would be none."""
+    """Return the trusted identity providers and sessions. Raises CannotServe if there are none."""
     try:
         return identity(settings)
     except ValueError as error:
@@ -192,7 +193,7 @@ def believed(settings: Settings) -> Identity:
 
 
 def mail_of(settings: Settings) -> Mail | None:
-    """Return what letters need; None: there are none. CannotServe: the settings are wrong."""
+    """Return the email settings, or None if email is off. Raises CannotServe if they are wrong."""
     try:
         return Mail.by(settings)
     except MailUnusable as unusable:
@@ -205,7 +206,7 @@ def why_unsent(error: Exception) -> str:
 
 
 def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
-    """Return the exit status for an error of opening, and its words without secrets."""
+    """Return the exit status for a startup error, and its message with secrets masked."""
     if isinstance(error, _TO_MEND):
         return MEND_FIRST, _mask_secrets(message_of(error), settings)
     if isinstance(error, Damaged):

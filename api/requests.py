@@ -38,7 +38,7 @@ _GIVEN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{7,63}")
 _LETTERS = "23456789abcdefghjkmnpqrstuvwxyz"
 """Letters and digits that sound different when read out."""
 GONE = 499
-"""The status under which a request is counted whose sender left, as nginx has it."""
+"""The status counted for a request whose client disconnected, as in nginx."""
 
 
 def new_id() -> str:
@@ -53,7 +53,7 @@ def _format_second(timestamp: int) -> str:
 
 
 def _verdict_code(scope: Scope) -> str | None:
-    """Return the ledger's verdict as the guard has read it; the event loop must not read files."""
+    """Return the cached verification verdict of the ledger; the event loop must not read files."""
     ledger: Ledger = scope["app"].state.ledger
     return ledger.checked.verdicts.last.code
 
@@ -145,7 +145,7 @@ class Observed:
 
 
 def remember_errors(app: Starlette) -> None:
-    """Keep with a request the error that its answer hides, so that `Observed` can report it."""
+    """Make exception handlers store the error on the request, so that `Observed` can report it."""
     for kind, handler in list(app.exception_handlers.items()):
         app.exception_handlers[kind] = _remembering(handler)
 

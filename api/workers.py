@@ -30,12 +30,13 @@ STOP_SECONDS = 15
 HUNG_SECONDS = 30
 """A worker that gives no sign of life for so long is killed and replaced."""
 _STARTING_SECONDS = 120
-"""The same before its first sign of life."""
+"""How long a new worker may take to give its first sign of life."""
 _AGAIN_SECONDS = (1.0, 2.0, 5.0, 15.0, 60.0)
 """Delays before a worker is restarted; they grow while it keeps exiting soon after its start."""
 _LASTED_SECONDS = 60.0
+"""A worker that ran for longer than this resets the restart delay."""
 _CAUSE_SECONDS = 30.0
-"""For so long a cause that was found is not looked for again."""
+"""How long the diagnosed cause of an incident is cached."""
 
 
 class Workers:
@@ -115,6 +116,7 @@ class Workers:
                 self._running.discard(worker)
 
     def _served_by(self, worker: subprocess.Popen[bytes]) -> int:
+        """Send a worker its settings, relay its incidents until it ends, and return its status."""
         if worker.stdin is None or worker.stdout is None:
             raise RuntimeError("a worker was started without pipes")
         with contextlib.suppress(BrokenPipeError):
@@ -154,7 +156,7 @@ class Reported(Incidents):
     """The incidents of a worker, which are reported to the service."""
 
     def __init__(self, unwell: Callable[[], frozenset[str]]) -> None:
-        """Take what names the parts that are not well."""
+        """Take a function that returns the names of the failing parts."""
         super().__init__()
         self._unwell = unwell
         self._waiting: queue.SimpleQueue[tuple[str, Cause, str | None, bool] | None] = (

@@ -51,12 +51,12 @@ from ledger.tables.noted import with_notes
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 CHECK = "summary.check"
-"""Stands for the act of a file that is only checked."""
+"""The pseudo-command of a file that is only checked, and never recorded."""
 _PATHS = {UNITS: "/unit-list", "season.load": "/season-files", CHECK: "/summary-check"}
 
 
 def upload_address(hat: Hat, act: str, suffix: str = "") -> str:
-    """Return the address of the page that takes files of a kind, or of one below it."""
+    """Return the URL of the upload page for a command's files, with `suffix` appended."""
     return hat.link(_PATHS.get(act, f"/loads/{act}")) + suffix
 
 
@@ -75,7 +75,7 @@ def attachment_response(name: str, content: bytes, media_type: str = XLSX) -> Re
 def asking_page(
     request: Request, ledger: Ledger, hat: Hat, act: str, title: str, fault: str, **context: object
 ) -> Response:
-    """Return the page that takes files, with the reason why the last ones were not taken."""
+    """Return the upload page; `fault` says why the previous upload was rejected."""
     return render(
         request, "desk/load.html", Page(title), status=422 if fault else 200, hat=hat,
         names=names_now(ledger), goes_to=upload_address(hat, act), fault=fault,
@@ -89,16 +89,16 @@ class FileFlow(ABC):
     template: ClassVar[str]
     """Extends `desk/previewed.html`."""
     goes_on: ClassVar[str] = "record"
-    """The value of the button that takes the file: `record`, or `fill` if a check page follows."""
+    """The value of the button that accepts the file: `record`; `fill` or `keep` lead to a form."""
     cited_by: ClassVar[str] = ""
-    """The act in whose form the signed paper waits; by default the file's own."""
+    """The command whose draft form holds the signed document; by default the file's own."""
     faults: Sequence[FileFault]
     remarks: Sequence[FileFault] = ()
-    """What is shown at its row, and is no error."""
+    """Notes that are shown beside their rows, but are not errors."""
     state: object
     """What would be recorded."""
     lines: Sequence[str] = ()
-    """The same in Vietnamese, to say what has changed since the preview."""
+    """`state` as Vietnamese sentences, used to show what has changed since the preview."""
 
     def __init__(self, ledger: Ledger, hat: Hat, file: OfficeFile) -> None:
         """Read the file, and those that were dropped with it and share its preview."""
@@ -110,7 +110,7 @@ class FileFlow(ABC):
         shared_keys = {
             key: name for key, name in self._names_asked() if name in answers and key not in answers
         }
-        # Answered for another waiting file; taken once, so that it can be taken back.
+        # Move answers given for another upload to this file's own keys, so they can be undone.
         if shared_keys:
             answers |= {key: answers[name] for key, name in shared_keys.items()}
             answers = {
@@ -120,7 +120,7 @@ class FileFlow(ABC):
             self._read(replace(file, answers=answers))
 
     def _names_asked(self) -> list[tuple[str, str]]:
-        """Return the key of each question about a near name, and its key in other files."""
+        """Return (key, cross-file key) for each question about an inexactly matched name."""
         questions = (f.asked for f in (*self.faults, *self.preview.answered.values()) if f.asked)
         return [
             (question.key, f"_name {name}")
@@ -130,7 +130,7 @@ class FileFlow(ABC):
 
     @classmethod
     def of(cls, ledger: Ledger, hat: Hat, act: str, id_: str) -> Self:
-        """Return a file of this role. Unknown: there is no such file."""
+        """Load an upload of this role. Raises Unknown if there is no such file."""
         file = office_file(ledger, id_, hat.actor)
         if file is None or file.act != act:
             reasons = f"đã ghi vào sổ, là tệp của người khác, hoặc đã quá {KEPT_DAYS} ngày"
@@ -156,7 +156,7 @@ class FileFlow(ABC):
 
     @abstractmethod
     def follow(self, request: Request, submission: Sent) -> Response:
-        """Take the file as it was shown. Conflict: the ledger has changed meanwhile."""
+        """Accept the file as previewed. Raises Conflict if the ledger has changed since."""
 
     @property
     def plan_noted(self) -> Mapping[str, str]:
@@ -195,9 +195,10 @@ class FileFlow(ABC):
         seen: str | None = None,
         opened: str = "",
     ) -> Response:
-        """Return the preview; `refused` is by field, and `seen` the mark of an outdated one.
+        """Return the preview page, with the errors in `refused` at their fields.
 
-        `opened` is the ledger's position when that one was shown.
+        If an earlier preview is outdated, `seen` is its `mark` and `opened` is the ledger's
+        position when it was shown. The page then lists what has changed.
         """
         since = position_written(opened or request.query_params.get("outdated", ""))
         window = request.query_params.get("rows", "")
@@ -227,7 +228,7 @@ class FileFlow(ABC):
         answers = said_about(file.answers, submission)
         fields = self.asked()
         mark = self.mark
-        # Preset ticks.
+        # Confirmations are ticked by default, so a tick that was left alone is not an edit.
         shown_answers = dict.fromkeys(self.preview.confirmations, YES) | dict(file.answers)
         changes = (
             dict.fromkeys(self.preview.confirmations, YES) | answers

@@ -20,7 +20,7 @@ def _hat(
     caller: By,
     hat: Annotated[str, Path(pattern=ROLE_OF_BODY)],
 ) -> Hat:
-    """Return the caller's hat. NotAllowed: they do not hold that role today."""
+    """Return the role named in the URL. Raises NotAllowed unless the caller holds it today."""
     worn = Hat(acting(caller, hat))
     if not holds_role(ledger, worn.actor, ledger.today()):
         role, body = worn.actor.role.viet, worn.actor.body

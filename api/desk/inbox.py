@@ -1,4 +1,9 @@
-"""The clerk's one place for files: dropping them, opening one, and saying what it is."""
+"""The clerk's inbox: upload any file, then open it to reach the right preview or form.
+
+Each file's type is guessed on upload (its `glance`), and the clerk can override the guess.
+A table goes to the preview of the command («act») that it feeds. Any other document
+(«paper») opens that command's form, prefilled from its text and with the file attached.
+"""
 
 from collections.abc import Mapping
 
@@ -127,7 +132,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
 
 
 def _manual_form_url(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> str:
-    """Return the form of an act with a paper attached, and with what its words suggest."""
+    """Return the URL of a command's form, with the file attached and values from its text."""
     if act == REGULATION:
         return hat.link("/regulations")
     head, names = file.glance.head, names_now(ledger)
@@ -155,7 +160,7 @@ def _manual_form_url(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> s
 
 
 def _acts_with_paper(hat: Hat) -> dict[str, str]:
-    """Return the names of the acts on whose slip a role can cite any file, in their order."""
+    """Return the labels of the commands whose form lets this role cite a file, by command."""
     labels = {}
     for act, action in sorted(ACTIONS.items(), key=lambda pair: pair[1].says):
         can_cite = (hat.may(act) or hat.enters(act)) and paper_of(hat, act)
@@ -167,7 +172,7 @@ def _acts_with_paper(hat: Hat) -> dict[str, str]:
 def _requested_form_url(
     ledger: Ledger, hat: Hat, file: DroppedFile, query: Mapping[str, str]
 ) -> str:
-    """Return the form with a file that an address asks for: of a ruling, a ballot or any act."""
+    """Return the URL of the form that `?dispute=`, `?ballot=` or `?act=` asks for; else ""."""
     if dispute := query.get("dispute"):
         return _ruling_form_url(ledger, hat, file, dispute)
     if level := query.get("ballot"):
@@ -178,7 +183,10 @@ def _requested_form_url(
 
 
 def _ruling_form_url(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
-    """Return the form of the council's decision by its minutes, or of the report before it."""
+    """Return the URL of a dispute's decision form, prefilled from the council's minutes.
+
+    If the dispute cannot be decided yet, return that of the form which escalates it.
+    """
     if not (
         author := next((raiser for row, raiser in file.undecided if row.dispute == dispute), "")
     ):

@@ -36,14 +36,14 @@ ENVIRONMENT.globals["filled_from_files"] = KINDS
 router = page_router("/desk/{hat}")
 
 _AROUND = MEGABYTE
-"""What a browser sends with a file: its other fields, and the marks between them."""
+"""The size allowed for a request's other fields and multipart boundaries, beyond its files."""
 _TOO_LARGE = 413
 _MOST_FILES = 100
 """Each unit may send its self-score as a file of its own."""
 
 
 class SentTable(NamedTuple):
-    """A spreadsheet as a browser sent it, and what the act concerns; or why it was not read."""
+    """An uploaded spreadsheet with the command's path parameters, or why it was rejected."""
 
     place: Mapping[str, str]
     name: str = ""
@@ -62,7 +62,7 @@ class SentTable(NamedTuple):
         return RedirectResponse(upload_address(hat, act, f"/{id_}"), 303)
 
     def unreadable(self) -> str:
-        """Return why nothing can be read; empty if it can."""
+        """Return why the upload cannot be read as one spreadsheet, or "" if it can."""
         if self.files[1:]:
             return "Trang này nhận mỗi lần một tệp."
         sheets = self.fault or sheets_or_fault(self.name, self.content)

@@ -1,4 +1,10 @@
-"""The preview of any uploaded table: its grid, what was read, and fields that overrule it."""
+"""The preview of an uploaded table: a grid of its cells, with how each row was interpreted.
+
+The user can answer the parser's questions and correct cells in the grid. The file itself
+never changes: answers and corrections («rulings») are stored beside it, and applied
+whenever it is parsed again. Here a `place` is a cell address such as `D9`, and a row's
+`role` is what the parser took it for, such as a heading.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -25,7 +31,7 @@ _ROWS, _COLUMNS, _CELLS = 300, 150, 8_000
 _FIGURE = re.compile(r"[-+]?\d[\d.,]*\S?|[xX]")
 """A number, perhaps with a note mark, or a cross."""
 _WAS = "_was."
-"""Begins the name of the hidden field that has a cell's text in the file."""
+"""The name prefix of the hidden field that holds a cell's original text."""
 
 
 def said_about(before: Mapping[str, str], submission: Sent) -> dict[str, str]:
@@ -69,7 +75,7 @@ class ShownQuestion(NamedTuple):
     answer: str = ""
 
     def respelt(self, name: str) -> str:
-        """Return a unit's name as the file spells it, if they differ only in their marks."""
+        """Return a unit's name as the file spells it; "" unless only diacritics differ."""
         match = re.fullmatch("«(.+)» là đơn vị nào.", self.question.asks)
         file_words = match[1].split()[-len(name.split()) :] if match else []
         if [*map(plain, file_words)] != [*map(plain, name.split())]:
@@ -167,7 +173,7 @@ class ShownPreview:
             if sheet.rows and not sheet.hidden
         ]
         self.elsewhere = [question for questions in self._asked.values() for question in questions]
-        """The questions that stand at no row of this page."""
+        """The questions that belong to none of the rows shown on this page."""
 
     def cell_named(self, fault: FileFault) -> str:
         """Return a question's cell by its row and column in the file's own words.
@@ -234,7 +240,7 @@ class ShownPreview:
 
 
 def _cells(sheet: Sheet, row: SheetRow, width: int, wrong: set[str]) -> Iterator[GridCell]:
-    """Yield a row's cells. In titles and signatures a text runs on over blank cells."""
+    """Yield a row's cells. In titles and signatures, a text spans the blank cells after it."""
     grid, number = sheet.grid, row.number
     texts = [
         sheet.marks.noted.get((number, column)) or words(cell_at(row, column))
@@ -267,7 +273,7 @@ def _by_row[T](pairs: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int
 
 
 def back_to(submission: Sent, *, is_edited: bool = False) -> str:
-    """Return the query that shows the rows which a preview asked for, or else showed."""
+    """Return the query string that reopens a preview at the requested or last shown rows."""
     window = submission.own.get("_rows") or submission.own.get("_window")
     query = ({"rows": window} if window else {}) | ({"edited": "1"} if is_edited else {})
     return f"?{urlencode(query)}" if query else ""

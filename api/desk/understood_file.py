@@ -1,4 +1,11 @@
-"""The preview of an uploaded table as it was parsed, and filling a command's form from it."""
+"""The preview of an uploaded table as it was parsed, and filling a command's form from it.
+
+A table may need other commands («acts») to be recorded first. These form its `plan`, and
+the user is led through their check pages one by one before the table's own form is filled.
+That form may be a draft shared with colleagues, so the rows that a file changed are
+remembered, and undone when the file is read again or replaced. A «paper» is a cited
+document.
+"""
 
 import json
 from collections import Counter
@@ -72,7 +79,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
 
     @property
     def _draft_holds_one_file(self) -> bool:
-        """Return whether its draft records one paper; a sheet of scores gathers several tables."""
+        """Return whether the draft is for a single document; score sheets gather several."""
         if self.file.act == reviews.ACT:
             return self.choices.only_enters and not self.is_typed
         if self.file.act in {self_scores.ONE, self_scores.MANY}:
@@ -100,7 +107,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         return [*filter(_IN_ROW.match, changes)]
 
     def _left_in_draft(self, form: FilledForm) -> list[str]:
-        """Return a doubt that names the rows which somebody has typed into the shared draft."""
+        """Return a warning naming the units that somebody typed into the shared draft, if any."""
         inputs = dict(form.typed)
         names = names_now(self.ledger)
         rows = self._typed_rows
@@ -124,7 +131,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         super().drop()
 
     def missed_day(self) -> date | None:
-        """Return the first due day of the act that has passed."""
+        """Return the command's first deadline that has passed, or None."""
         return overdue(self.ledger, self.before)
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
@@ -238,9 +245,9 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
 
     def _attach(self, form: Form, side_fields: Sequence[FormField], *, keeps: bool) -> None:
-        """Give each paper of a form the file that it was read from, unless it has a signed copy.
+        """Attach the uploaded file to each document the form cites, unless it has a signed copy.
 
-        Where the act demands a signed copy, only its author can say that this file is one.
+        Where the command demands a signed copy, only the author can declare this file to be one.
         """
         ledger, inputs = self.ledger, dict(form.typed)
         papers = self.papers(inputs, side_fields)
@@ -257,7 +264,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
                 uploads.keep(ledger, form, paper.field, paper.name, paper.kind, paper.body)
 
     def meanings(self) -> dict[str, str]:
-        """Return what the office's headings mean, with those that its author has just explained."""
+        """Map the office's column headings to column names, including those just explained."""
         names = {c.called: c.name for c in self.kind.columns}
         usual = {plain(h): c.name for c in self.kind.columns for h in (c.name, *c.headings)}
         meanings = dict(self.file.meanings)
@@ -309,7 +316,7 @@ def _store_form(ledger: Ledger, upload: UnderstoodFile, file_inputs: Typed) -> F
 
 
 def file_kind(act: str) -> FileKind:
-    """Return the kind of file that fills an act's form. Unknown: no file does."""
+    """Return the kind of file that fills a command's form. Raises Unknown if there is none."""
     if act not in KINDS:
         says = action_of(act).says
         raise Unknown(f"việc «{says}» không nạp từ bảng tính được; hãy điền phiếu")

@@ -1,4 +1,9 @@
-"""The administrator's page on accounts: who can sign in with a password, and new invitations."""
+"""The administrator's page on accounts: who can sign in with a password, and new invitations.
+
+An invitation is a link at which a person sets a password. Until the first one, users sign
+in by picking a name from a list, so administrators must invite themselves first. `hat` is
+the role in which the user acts, taken from the URL.
+"""
 
 from datetime import date
 from typing import Annotated, NamedTuple

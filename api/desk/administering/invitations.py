@@ -26,20 +26,23 @@ _ONESELF_FIRST = (
 
 
 class InvitationWays(NamedTuple):
-    """The ways in which new people can be invited, the usual one first, and what to know before."""
+    """The available invitation methods, the default first, and a warning to show with them."""
 
     address: str
     choices: dict[str, str]
     warning: str
 
     def inviting_for(self, way: str) -> Inviting | None:
-        """Return how to invite; what is not offered counts as the usual way."""
+        """Return the settings for a method, or None to invite nobody.
+
+        A method that is not offered is treated as the default.
+        """
         way = way if way in self.choices else next(iter(self.choices))
         return None if way == _NONE else Inviting(self.address, way == _MAIL)
 
 
 class InvitationSlip(NamedTuple):
-    """What one person is handed."""
+    """A printable invitation for one person: their roles, the link, and its QR code."""
 
     to: Enrolled
     roles: Sequence[str]
@@ -48,7 +51,7 @@ class InvitationSlip(NamedTuple):
 
 
 def invitation_ways(request: Request, ledger: Ledger) -> InvitationWays:
-    """Return the ways that are open; no letter is sent with a link that its reader cannot open."""
+    """Return the available invitation methods. Email is left out if the link is unreachable."""
     identity: Identity = request.app.state.identity
     address = service_address(request)
     if not identity.no_choice(request, ledger):
@@ -72,9 +75,9 @@ def invited_page(
     says: Sequence[str] = (),
     first: int | None = None,
 ) -> Response:
-    """Return what was recorded, with a slip for each invitation that no letter carries.
+    """Return the confirmation page, with a printable slip for each invitation not emailed.
 
-    `first` is the first event of an upload, which can be taken back as a whole.
+    `first` is the position of an upload's first event, by which the whole upload can be undone.
     """
     ledger.kept.look()
     service = service_address(request)

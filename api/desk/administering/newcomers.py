@@ -116,6 +116,7 @@ def _form(
     *,
     alike: Mapping[int, Mapping[str, str]] | None = None,
 ) -> Response:
+    """Return the page for adding people; `alike` has, by row, known people with similar names."""
     return render(
         request,
         "desk/newcomers.html",

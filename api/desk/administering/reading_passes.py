@@ -1,4 +1,9 @@
-"""Pages for passes (API secrets): the administrator's list, and each person's acting passes."""
+"""Pages for issuing, listing and revoking passes, which are API keys.
+
+A reading pass lets a program read data, and is managed by the administrator. An acting pass
+lets a program submit commands as one person in one role, and is managed by that person. The
+two pages share their helpers, where `hat` (the current role) is None for acting passes.
+"""
 
 from collections.abc import Callable
 from functools import partial

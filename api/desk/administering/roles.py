@@ -1,4 +1,4 @@
-"""The administrator's pages on people and roles: who has which, and what a role opens."""
+"""The administrator's pages on people and roles: who holds which, and what each permits."""
 
 from datetime import date
 from typing import NamedTuple
@@ -27,14 +27,17 @@ _ONLY_READ = frozenset({Role.FEED_CONSUMER, Role.INSPECTOR})
 
 
 class RoleHolder(NamedTuple):
-    """A person with a role of a body, and until when."""
+    """A person, and their term in a role at an organisation."""
 
     person: str
     role: RoleListed
 
 
 def people_by_name(ledger: Ledger) -> list[PersonListed]:
-    """Return all who ever had a role by given name, the last word; first those without a name."""
+    """Return everyone who ever had a role, sorted by given name (the last word of the name).
+
+    People without a stored name come first.
+    """
     words = {
         code: plain(official.name).split() for code, official in official_names(ledger).items()
     }

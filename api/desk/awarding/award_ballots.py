@@ -15,14 +15,17 @@ AWARD_BALLOT = "award.record-ballot"
 
 
 class BallotAhead(NamedTuple):
-    """The award, the votes that it needs, and the units on the form; None where not filled in."""
+    """What the ballot form shows: the award, the votes needed, and the listed units.
+
+    A field is None while the input that it depends on is empty.
+    """
 
     level: str | None
     members: int | None
     needed: int | None
     candidates: Mapping[str, AwardCandidate]
     breaches: Mapping[str, list[str]]
-    """The units, by what is against the rules in their nomination for this award."""
+    """Maps each message about a rule violation to the units whose nomination has it."""
 
 
 def ballot_ahead(ledger: Ledger, season: str, rules: Regulation, form_data: Filled) -> BallotAhead:

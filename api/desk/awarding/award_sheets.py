@@ -1,8 +1,12 @@
 """Award sheets (bảng khen thưởng): tables that record one award step for many units at once.
 
-Files, standards and publication are recorded per cluster; proposals and decisions per season,
-because one document covers all clusters. Each row shows the unit's progress and any breach of the
-rules. A breach is only shown: it never prevents a step.
+An award passes through up to five steps (`STEPS`), each with its own command («act»).
+Files, standards and publication are recorded per cluster; proposals and decisions per
+season, because one document covers all clusters. Each row shows the unit's progress and any
+breach of the rules. A breach is only shown: it never prevents a step. A `level` is an
+award's code. A title is an honour that a unit can get `beside` its main award, and has a
+row of its own. An award goes «upward» when it is passed on to a higher authority. `place`
+holds a command's path parameters, but `by_place` means «earned by rank».
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -54,7 +58,7 @@ _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 
 
 class AwardSheetStep(NamedTuple):
-    """A step towards an award: its act, and what its sheet says."""
+    """One stage of the award procedure: its command, and the texts of its sheet."""
 
     act: str
     name: str
@@ -65,7 +69,7 @@ class AwardSheetStep(NamedTuple):
     chooses_level: bool = True
     """Whether somebody chooses the award of each unit; otherwise a row is about a proposed one."""
     step: Step | None = None
-    """Its name in a regulation, if only some awards need it."""
+    """The step's name in the regulation, if only some awards require this step."""
     awaited: str = ""
     """What units wait for before the step, in Vietnamese."""
 
@@ -122,7 +126,7 @@ STEPS = (
         awaited="quyết định",
     ),
 )
-"""In the order in which people take them."""
+"""The steps of the award procedure, in the order in which they are carried out."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -130,7 +134,7 @@ class AwardRow:
     """One row of a sheet: a unit, how far its awards are, and the fields of the act."""
 
     name: str
-    """Begins the names of its fields."""
+    """The prefix of the row's field names, such as `lines.3.`."""
     candidate: AwardCandidate
     award: AwardTold | None
     """The award that the row is about; None if somebody chooses it there, or it has no events."""
@@ -139,7 +143,7 @@ class AwardRow:
     fields: Mapping[str, FormField]
     faults: tuple[str, ...]
     question: str | None = None
-    """Why its award is not filled in, though the unit may be proposed."""
+    """Why no award is prefilled, although the unit may be proposed."""
 
 
 def page(
@@ -238,7 +242,7 @@ def draw(
 
 
 def _is_awaited(step: AwardSheetStep, row: AwardRow, choices: Choices, form_data: Filled) -> bool:
-    """Return whether a row waits for the step: a new sheet has its award filled in."""
+    """Return whether a row still needs this step: a new sheet would prefill or query it."""
     new = _prefill_row(form_data, row.name, step, row.candidate, row.about, choices)
     return not step.chooses_level or bool(row.question or new.value(f"{row.name}level"))
 
@@ -295,9 +299,10 @@ def _rows(
 def _row_awards(
     step: AwardSheetStep, hat: Hat, candidate: AwardCandidate, rules: Regulation
 ) -> dict[str, AwardTold | None]:
-    """Return the awards for which a unit gets a row, by code; "" is the row with a choice of award.
+    """Return the awards for which a unit gets a row, by award code.
 
-    The others await the step: titles beside the chosen award, or proposals that the role grants.
+    The key "" is the row in which the user chooses the main award. The other keys are awards
+    that still need this step: additional titles, or proposals that the role can grant.
     """
     if step.chooses_level:
         awards_by_level = {award.level: award for award in candidate.awards}
@@ -337,7 +342,7 @@ def _prefill_row(
     title: str,
     choices: Choices,
 ) -> Filled:
-    """Return a new row, filled in for the award or the title that a unit may be proposed for."""
+    """Return a new row's initial values: the award or title that the unit may be proposed for."""
     if not step.chooses_level:
         return form_data
     if form_data.value(UPWARD):
@@ -388,7 +393,7 @@ def _count_prefilled(rows: Sequence[AwardRow]) -> int:
 def _grant_buttons(
     step: AwardSheetStep, rows: Sequence[AwardRow], rules: Regulation
 ) -> Iterator[tuple[str, str]]:
-    """Yield a button for each authority that decides on the sheet: its words, and its value."""
+    """Yield (label, value) of a button per deciding authority, to fill empty rows as granted."""
     by_grantor: dict[Grantor, list[AwardRow]] = {}
     for row in () if step.chooses_level else rows:
         by_grantor.setdefault(rules.grantor(row.about), []).append(row)
@@ -443,7 +448,7 @@ def _faults(
     form_data: Filled,
     names: Mapping[str, str],
 ) -> Iterator[tuple[str, str]]:
-    """Yield everything that is wrong, with its field."""
+    """Yield (field id, message) for every validation error; the id is empty for a general one."""
     for field in every(fields):
         yield from ((field.name, f"{field.label}: {says}") for says in field.faults)
     reported_faults: set[str] = set()
@@ -460,7 +465,7 @@ def _faults(
 
 
 def _line_model(act: str) -> type[BaseModel]:
-    """Return the model of a line of an act."""
+    """Return the model of one item in the `lines` of a command's request body."""
     lines = plain(ACTIONS[act].body.model_fields["lines"].annotation)
     item: type[BaseModel] = plain(get_args(lines)[0])
     return item
@@ -475,7 +480,7 @@ def _link(hat: Hat, step: AwardSheetStep, place: Mapping[str, str]) -> str:
 
 
 def _serve(step: AwardSheetStep) -> None:
-    """Add the page of a step, and its sheet."""
+    """Register the route of a step, and its sheet as the form of the step's command."""
 
     def of_season(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
         return page(step, request, ledger, hat, {"season": season})

@@ -33,7 +33,7 @@ _PATH = "/seasons/{season}/clusters/{cluster}/grades"
 
 
 class GradeRow(NamedTuple):
-    """A unit's row: how the names of its fields begin, what is known, and the fields."""
+    """A unit's row: the prefix of its field names, its grading data, its fields and errors."""
 
     name: str
     known: GradedUnit
@@ -50,7 +50,7 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
 
 
 def begin(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
-    """Fill in the grade of the rules for each unit that has none yet, where they give one."""
+    """Return a new sheet's values: the grade that the rules give each unit still undecided."""
     grades = cluster_grades(ledger, place["season"], place["cluster"])
     names = LineNames({}, sorted(grades))
     inputs: list[tuple[str, str]] = []

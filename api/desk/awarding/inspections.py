@@ -20,7 +20,7 @@ _NEXT = {
     "OPEN": ("conduct.conclude-inspection", "Ghi kết luận"),
     "REMEDIATION_PENDING": ("conduct.complete-remediation", "Ghi đã khắc phục xong"),
 }
-"""The act that an inspection waits for, and what its link says."""
+"""Maps an inspection's status to the next command and the label of the link to its form."""
 
 
 @router.get("/inspections")

@@ -1,4 +1,10 @@
-"""The form of a correction (phiếu sửa sai): the original form, with its original choices."""
+"""The form of a correction (phiếu sửa sai): the original form, with its original choices.
+
+To correct a wrong entry (the events that one form recorded), its author edits that form
+again. The choices are computed from the ledger as it was just before the entry, so that
+what was valid then can still be selected. A «slip» is a web form, `place` holds a command's
+path parameters, and `hat` is the role in which the user acts.
+"""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -42,17 +48,17 @@ from ledger.questions.scoring.reprimands import forwarded_at
 from ledger.questions.supposing.foreseen import unit_of
 
 _MOVABLE = frozenset({"unit", "organisation", "cluster", "dispute"})
-"""The parts of a place that a correction lets its author choose again."""
+"""The path parameters that a correction may change, for example to pick another unit."""
 _OFTEN_WRONG = frozenset({"unit", "units", "organisation", "level", "kind"})
-"""The choices that are shown as open lists."""
+"""Fields that are often mistaken, so their options are shown as an open list."""
 
 
 def correcting_slip(
     request: Request, ledger: Ledger, hat: Hat, stored_form: Form, form_data: Filled
 ) -> Response:
-    """Return the page of a correction as far as it is filled in, with what is wrong.
+    """Return the correction form with its current values and validation errors.
 
-    Refused: its entry was voided.
+    Raises Refused if the entry to correct has been voided.
     """
     form = stored_form
     if is_entry_replaced(ledger, stored_form):
@@ -165,7 +171,7 @@ def _preserve_values(field: FormField, names: Mapping[str, str]) -> FormField:
     """Return a field that submits its current value, even one that a new form would not offer."""
     is_chosen, groups = field.kind in {"select", "radio", "checks", "ordered"}, field.groups
     selection = [*filter(None, (field.value, *field.values))] if is_chosen else []
-    # Boxes are sent in page order.
+    # Checkboxes are submitted in page order, so list the selected ones first, in their order.
     if selection != [code for code in field.choices if code in selection]:
         selected_names = {
             code: field.choices.get(code) or called(code, names) for code in selection

@@ -1,4 +1,11 @@
-"""The pages «Sửa sai»: reopen an entry's form to correct it, or void an entry made in error."""
+"""The pages «Sửa sai»: reopen an entry's form to correct it, or void an entry made in error.
+
+Events are never deleted. An error declaration (`EnteredInError`) voids an event, and
+voiding that declaration restores the event. A misspelt name can be corrected separately
+(«respelling»). Each page first rehearses the command (a dry run) to show its effects. An
+«act» is the events of one command, an «entry» those that one form corrects, and `along`
+chooses which related events are voided together with the named one.
+"""
 
 from collections.abc import Mapping, Sequence
 from hashlib import sha256
@@ -138,9 +145,9 @@ def show(
 
 
 def _with_presets(inputs: Typed, query: Mapping[str, str], entry: AnyRecorded) -> Typed:
-    """Return a form with `reason` and each `points.<criterion>` of its address filled in.
+    """Return form values with `reason` and each `points.<criterion>` taken from the URL query.
 
-    `paper` takes the place of the entry's own document, and leaves its day.
+    The query parameter `paper` replaces the entry's document, but keeps the entry's date.
     """
     if "paper" in query:
         inputs = [
@@ -162,7 +169,10 @@ def _with_presets(inputs: Typed, query: Mapping[str, str], entry: AnyRecorded) -
 
 
 def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form | None:
-    """Return the form that corrects an entry; None if another typed it, or no form did."""
+    """Return the prefilled form that corrects an entry.
+
+    None if another role recorded the entry, or if this role has no form that can correct it.
+    """
     if (named.by.body, named.by.role) != (hat.actor.body, hat.actor.role):
         return None
     try:
@@ -265,7 +275,7 @@ _CHANGED = "Sổ vừa thay đổi. Dưới đây là nội dung mới; anh/ch�
 def _try_act(
     ledger: Ledger, hat: Hat, act: str, position: int, body: BaseModel
 ) -> tuple[Rehearsal | None, dict[str, list[str]]]:
-    """Return what an act on an event would record, or what is in its way, by field."""
+    """Dry-run a command on an event; return (rehearsal, {}) or (None, errors by field)."""
     try:
         return rehearse(ledger, act, {"position": position}, body, by=hat.actor), {}
     except LedgerError as answer:
@@ -280,20 +290,20 @@ def _try_act(
 def _respelling_overrides(
     ledger: Ledger, hat: Hat, entry: AnyRecorded, name: str
 ) -> Sequence[OverrideView]:
-    """Return what another spelling of a name would override."""
+    """Return the override warnings that correcting an entry's name to `name` would cause."""
     body, _ = read_as(ACTIONS[RESPELL].body, Filled([("name", name), ("reason", "xem trước")]))
     rehearsal = _try_act(ledger, hat, RESPELL, entry.position, body)[0] if body else None
     return overrides_foreseen(ledger, rehearsal.events if rehearsal else ())
 
 
 def _digest_of_targets(rehearsal: Rehearsal) -> str:
-    """Return what identifies the events that a correction takes back, whatever its reason."""
+    """Return a digest of the positions that a correction voids, to detect a stale preview."""
     positions = [e.facts.position for e in rehearsal.events if isinstance(e.facts, EnteredInError)]
     return sha256(repr(positions).encode()).hexdigest()
 
 
 class _Preview(NamedTuple):
-    """The events that go, that come back and that stay, as `described` gives them."""
+    """Descriptions of the events that are voided, restored, and kept (each with the reason)."""
 
     going: Sequence[object]
     restored: Sequence[object]
@@ -377,7 +387,8 @@ def _preview(
 def _effects(
     ledger: Ledger, events: Sequence[AnyRecorded]
 ) -> tuple[list[AnyRecorded], list[AnyRecorded]]:
-    """Return the facts that some declarations void, and those that they restore."""
+    """Return the events that some error declarations void, and the events that they restore."""
+    # A declaration may void another declaration, so the levels alternate: voided, restored, …
     effects, depth = (list[AnyRecorded](), list[AnyRecorded]()), 0
     while events := [*declared_errors(ledger, events).values()]:
         effects[depth % 2].extend(r for r in events if not isinstance(r.facts, EnteredInError))
@@ -386,7 +397,7 @@ def _effects(
 
 
 def _names(ledger: Ledger, void: Sequence[AnyRecorded]) -> NamesView:
-    """Return the present names, and those that only void events give."""
+    """Return the current display names, plus those that only the voided events define."""
     names = names_now(ledger)
     for recorded in (r for r in void if r.facts.named_from):
         code = recorded.stream.rpartition("/")[2]

@@ -1,4 +1,10 @@
-"""Refilling (điền lại): the form of an act as it was filled in, read back from its events."""
+"""Refilling (điền lại): rebuild a command's form values from the events that it recorded.
+
+A correction starts from this form. If somebody else corrects the same entry while the form
+is open, `on_present_entry` merges the two sets of changes. An «act» is a command, and
+`place` holds its path parameters. A clerk may enter a command on behalf of another
+organisation, whose role is then `represented`, citing a `source` document.
+"""
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
@@ -39,7 +45,7 @@ _ADDED_ROWS = 100_000
 
 
 class Refilled(NamedTuple):
-    """An act, what it concerns, and its fields."""
+    """A rebuilt form: the command's name, its path parameters, and its field values."""
 
     act: str
     place: Mapping[str, str]
@@ -47,7 +53,7 @@ class Refilled(NamedTuple):
 
 
 def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
-    """Return the act by which a role records such events; None if it has none, as for an upload."""
+    """Return the command by which a role records such events; None if none, as for an upload."""
     direct_events = [r for r in events if not isinstance(r.facts, DERIVED)]
     acts = acts_that_record(direct_events) if direct_events else []
     role = (
@@ -69,7 +75,7 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
 def refill_form(
     ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]
 ) -> Refilled:
-    """Return an act's form with what its events say."""
+    """Return a command's form, filled in from the events that it recorded."""
     direct_events = [r for r in events if not isinstance(r.facts, DERIVED)]
     values = request_of(ledger, action, direct_events)
     first = leading(direct_events)
@@ -112,10 +118,10 @@ def refill_form(
 
 
 def on_present_entry(ledger: Ledger, hat: Hat, form: Form) -> Form:
-    """Return a correction whose entry was replaced meanwhile, as one of the present version.
+    """Rebase a correction form onto the current version of an entry that was replaced meanwhile.
 
-    It keeps what its author changed and takes the rest from that version, so that it does not undo
-    the other correction. Refused: the entry was voided.
+    The form keeps its author's changes and takes the rest from that version, so that it does
+    not undo the other correction. Raises Refused if the entry was voided.
     """
     values, action, head = dict(form.typed), ACTIONS[form.act], ledger.journal.head()[0]
     is_whole_act = values.get(WHOLE) == "1"
@@ -153,9 +159,9 @@ def _merge_inputs(inputs: Typed, before: Typed, now: Typed) -> Typed:
 
 
 def _by_subject(inputs: Typed) -> tuple[_Fields, dict[str, str]]:
-    """Return a form's values, and how the names in each subject's row begin.
+    """Return a form's values keyed by row subject, and the field name prefix of each subject.
 
-    A row's subject is its unit and criterion; a row without them is known by its number.
+    A row's subject is its unit and criterion; a row without them is identified by its number.
     """
     values, rows = dict(inputs), {"": ""}
     fields: _Fields = defaultdict(list)

@@ -1,8 +1,9 @@
-"""The page of the council's session (phiên họp): who sits, and every matter with how far it is.
+"""The page of the council's session (phiên họp): who attends, and the status of each dispute.
 
-It has two addresses, one of them within a role. Readers get it without its forms. Each
-disagreement is heard, voted on and decided on its own sheet, see `hearings`; then come the ballots
-on awards.
+It has two URLs: one for readers, and one within a role («hat») at the officials' desk.
+Readers get it without its forms. Each dispute is heard, voted on and decided on its own
+sheet, see `hearings`; then come the ballots on awards. The standing body is the council's
+secretariat, and the «roll» is the attendance list.
 """
 
 from typing import Annotated, NamedTuple
@@ -49,7 +50,7 @@ PAGES[HOLD] = "seasons/{season}/session#roll"
 WITH_FIELDS.add(HOLD)
 
 _ANY = BeforeValidator(lambda given: None if given == "" else given)
-"""Reads the empty choice of a filter as none."""
+"""Parses a filter's empty option as None, meaning no filter."""
 
 
 class _Filter(NamedTuple):
@@ -149,7 +150,7 @@ def _session(
 
 
 def _sits(ledger: Ledger, actor: Actor, council: str) -> bool:
-    """Return whether a role is that of a council, or of its standing body today."""
+    """Return whether an actor acts as this council, or as its current secretariat."""
     standing = standing_bodies(ledger, ledger.today()).get(council)
     return (actor.role, actor.body) in {(Role.COUNCIL, council), (Role.STANDING_BODY, standing)}
 
@@ -157,7 +158,7 @@ def _sits(ledger: Ledger, actor: Actor, council: str) -> bool:
 def _hats(
     ledger: Ledger, person: str, season: str, council: str, current_hat: Hat | None
 ) -> list[Hat]:
-    """Return the roles in which a person works in a council's session, the one worn first."""
+    """Return the roles in which a person works in a council's session, the current role first."""
     roles = at_work(ledger, person, ledger.today()).roles
     actors = [role.actor(person) for role in roles]
     actors.sort(key=lambda actor: not current_hat or actor != current_hat.actor)
@@ -171,7 +172,7 @@ def _hats(
 def _roll(
     request: Request, ledger: Ledger, hat: Hat, season: str, council: str, viewer: Seer
 ) -> _Roll:
-    """Return the form as it was left, or else with the last session's chair and members."""
+    """Return the attendance form: its saved draft, or else the last session's chair and members."""
     last = last_roll_call(ledger, council, viewer)
     form_data = reopen_form(ledger, hat, HOLD, request)
     if not form_data.typed:

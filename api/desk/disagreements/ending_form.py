@@ -1,4 +1,9 @@
-"""Form handling for the motion that the council votes on (phương án), and for tie-breaks."""
+"""Form handling for the motion that the council votes on (phương án), and for tie-breaks.
+
+A motion proposes how a dispute ends: with a number of points (a «figure»), with a named
+outcome, or by being sent back for clarification. The page offers all three as one group of
+radio buttons, which this module converts to the command's `motion.*` fields.
+"""
 
 from contextlib import suppress
 
@@ -10,14 +15,14 @@ from ledger.ledger import Ledger
 from ledger.questions.disagreements.ties import has_open_tie
 
 ENDING = "ending"
-"""The radio buttons of the hearing: a figure, an outcome, `BACK`, or empty for a typed figure."""
+"""The radio group's name. Its value is points, an outcome, `BACK`, or empty for typed points."""
 BACK = "BACK"
 ALL_FOR = "all_for"
-"""The button that takes every member without a tick to be in favour."""
+"""The button that counts every member whose vote is blank as voting in favour."""
 
 
 def with_motion(inputs: Typed) -> Typed:
-    """Return what was typed, with the motion and the votes that the buttons stand for."""
+    """Return the form values with the `motion.*` and vote fields that the buttons imply."""
     if ALL_FOR in (values := dict(inputs)):
         rows = (name.removesuffix("member") for name in values if name.endswith(".member"))
         blank_votes = [f"{row}opinion" for row in rows if f"{row}opinion" not in values]
@@ -33,10 +38,11 @@ def with_motion(inputs: Typed) -> Typed:
 
 
 def missing_order(ledger: Ledger, form: Form, *, for_draft: bool) -> dict[str, list[str]]:
-    """Return the fault, by field, of a decision that would leave a tie open.
+    """Return a validation error, by field, if a decision would leave a tie unresolved.
 
-    A signed decision may really lack the order, so it can be recorded with a named outcome. Without
-    one it would count as keeping a result that does not exist. A draft always needs the order.
+    A signed decision may really lack the order of the tied units, so it can be recorded with a
+    named outcome. Without one it would count as keeping a result that does not exist. A draft
+    always needs the order.
     """
     if form.act != "dispute.decide":
         return {}
@@ -55,7 +61,7 @@ def missing_order(ledger: Ledger, form: Form, *, for_draft: bool) -> dict[str, l
 
 
 def two_motions(inputs: Typed) -> dict[str, list[str]]:
-    """Return the fault, by field, of a figure that is typed while another button is ticked."""
+    """Return a validation error, by field, if typed points contradict the selected button."""
     ending, figure = (dict(inputs).get(name, "").strip() for name in (ENDING, "motion.points"))
     with suppress(Invalid):
         if not (ending and figure) or points(typed_points(ending)) == points(typed_points(figure)):

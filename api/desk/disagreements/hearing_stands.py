@@ -1,4 +1,8 @@
-"""What the room sees of a hearing sheet: the motion, and warnings before the vote."""
+"""The motion and the warnings shown on a hearing sheet before the council votes.
+
+A hearing sheet is the page on which the council considers one dispute (its `matter`). Here
+the motion is the number of points (the «figure») proposed for the disputed criterion.
+"""
 
 from collections.abc import Iterator, Mapping
 from datetime import date
@@ -21,12 +25,12 @@ class Caution(NamedTuple):
 
 
 def option_of(sheet: HearingSheet, points: Decimal | None) -> FigureOption | None:
-    """Return what follows from a figure, if it was supposed."""
+    """Return the simulated consequences of these points, or None if they were not simulated."""
     return next((option for option in sheet.consequences.options if option.points == points), None)
 
 
 def motion_of(sheet: HearingSheet, trial_points: Decimal | None) -> Decimal | None:
-    """Return the figure in question: the one tried, else decided, else voted on."""
+    """Return the points under discussion: those tried out, else decided, else voted on."""
     voted_points = sheet.ballot.motion.points if sheet.ballot and sheet.ballot.motion else None
     return next(
         (
@@ -45,7 +49,7 @@ def cautions(
     session: SessionView | None,
     names: Mapping[str, str],
 ) -> Iterator[Caution]:
-    """Yield what speaks for another look while the council has not decided, the gravest first."""
+    """Yield warnings for a council that has not decided yet, the most serious first."""
     matter = sheet.matter
     if not (sheet.decidable and sheet.votable):
         return

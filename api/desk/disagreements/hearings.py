@@ -1,7 +1,10 @@
-"""The hearing sheet (phiếu xét): from it the council hears a disagreement, votes and decides.
+"""The hearing sheet (phiếu xét): the page where the council hears a dispute, votes and decides.
 
-The forms on the sheet are those of the acts, sent to the same address as their slips. So they are
-stored, checked and recorded in the same way.
+It embeds the forms of the ballot and decision commands («acts»). They post to the same URL
+as the stand-alone forms, so they are stored, checked and recorded in the same way. The
+`matter` is the dispute's summary, and the `stake` is the awards that depend on its outcome.
+A «hat» is a role of the user; it `may` submit a command itself, or `enters` it for somebody
+else. A reprimand (a `paper`) is an official document that costs a unit points.
 """
 
 from collections.abc import Sequence
@@ -173,7 +176,7 @@ def _reprimands(ledger: Ledger, answer: HearingSheet) -> Sequence[ReprimandTold]
 
 
 def _direct_decision_link(hat: Hat | None, answer: HearingSheet) -> list[tuple[str, str]]:
-    """Return the way to a decision that needs no report before it, for a role that records it."""
+    """Return a link to decide a dispute that was not escalated, if the role may record that."""
     if hat is None or answer.matter.stage != DisputeStage.RAISED:
         return []
     says = ("" if hat.may(DECISION) else "Ghi thay: ") + ACTIONS[DECISION].says
@@ -191,7 +194,7 @@ def _parse_points(text: str) -> tuple[Decimal | None, str | None]:
 
 
 def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
-    """Return the role in which a person may submit an act for a council today; None: in none."""
+    """Return the role in which a person may submit a command for a council today, or None."""
     today = ledger.today()
     bodies = {
         Role.COUNCIL: council,
@@ -214,7 +217,10 @@ def _outcomes(answer: HearingSheet) -> dict[str, str]:
 def _outcome_fields(
     ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
 ) -> tuple[FormField, ...]:
-    """Return the choice of an outcome, at first the one that was carried; and of another unit."""
+    """Return the outcome field, preset to the motion voted on.
+
+    A dispute about a nomination or next year's leader also gets fields to choose another unit.
+    """
     motion = answer.ballot.motion if answer.ballot and answer.matter.voted else None
     if not form_data.typed and motion and motion.outcome and motion.outcome in _outcomes(answer):
         form_data = Filled([("outcome", motion.outcome)])
@@ -245,7 +251,7 @@ def _decision_fields(
 def _itemises_fields(
     ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
 ) -> tuple[FormField, ...]:
-    """Return the question whether the decided points are already in a figure stated above them."""
+    """Return the field that asks if the decided points are already part of a stated subtotal."""
     if hat is None or not answer.unitemised:
         return ()
     unit, name = answer.matter.unit or "", "effects.0.itemises"
@@ -262,7 +268,7 @@ def _itemises_fields(
 def _reprimand_fields(
     ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
 ) -> tuple[FormField, ...]:
-    """Return the fields that say for which reprimands a decision moves the disputed line."""
+    """Return the fields that say which reprimands a decision's change of points is for."""
     unit, line = answer.matter.unit, answer.matter.criterion or ""
     if hat is None or unit is None:
         return ()
@@ -282,7 +288,7 @@ def _reprimand_fields(
 
 
 def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandTold]) -> list[ReprimandTold]:
-    """Return the unapplied reprimands that a dispute cites or concerns, if points may be cut."""
+    """Return the unapplied reprimands that a dispute cites or concerns; none if no points fall."""
     matter = answer.matter
     motion = answer.ballot.motion if answer.ballot and matter.voted else None
     target_points = motion.points if motion else matter.claimed

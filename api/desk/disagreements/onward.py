@@ -1,4 +1,10 @@
-"""Links to the next steps (việc tiếp theo) of a dispute or council session after a command."""
+"""Links to the next steps (việc tiếp theo) of a dispute or council session after a command.
+
+For example, after a successful vote the receipt links to the decision form, and then to the
+next dispute on the agenda. An «act» is a command and `place` holds its path parameters. A
+«hat» is a role of the user; it `may` submit a command itself, or `enters` it for somebody
+else. The `turn` is the party that must act next, and a `Debt` is an outstanding task.
+"""
 
 from collections.abc import Iterator, Mapping
 from urllib.parse import urlencode
@@ -31,7 +37,7 @@ from ledger.questions.working_year.turns import council_ballots
 BALLOT, DECISION = "dispute.record-ballot", "dispute.decide"
 SEND_BACK, POSITION = "dispute.send-back", "dispute.state-position"
 IN_SESSION = frozenset({BALLOT, DECISION, SEND_BACK, AWARD_BALLOT})
-"""The acts that are recorded while the council watches."""
+"""The commands that are recorded during a council session."""
 _STEPS = {
     DisputeStage.RAISED: ("dispute.escalate", "dispute.settle"),
     DisputeStage.DECIDED: ("dispute.notify",),
@@ -43,7 +49,10 @@ _Links = list[tuple[str, str]]
 def steps_of(
     ledger: Ledger, person: str, clerk: Hat | None, season: str, row: DisputeRow
 ) -> tuple[_Links, _Links]:
-    """Return a person's next acts, and the further ones that they can enter as a `clerk`."""
+    """Return two lists of (label, URL): a person's usual next commands, and the other ones.
+
+    Both include commands that the role `clerk` can enter on behalf of another party.
+    """
     roles = at_work(ledger, person, ledger.today(), season).roles
     actors = [role.actor(person) for role in roles]
     usual_links, other_links = _Links(), _Links()
@@ -79,7 +88,7 @@ def steps_of(
 def _possible_acts(
     row: DisputeRow, turn: OwedTold | None, state: DisputeProgress, council: str
 ) -> Iterator[tuple[OwedTold, str]]:
-    """Yield who may move a disagreement on, and by which act; the vote and decision have forms."""
+    """Yield (party, command) for each way to advance a dispute, except vote and decision."""
     if turn and not state.is_with_council:
         yield from ((turn, act) for act in _STEPS.get(state.stage, ()))
     yield OwedTold(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
@@ -153,7 +162,7 @@ def after_act(
 
 
 def owed_after(ledger: Ledger, act: str, place: Mapping[str, str]) -> list[Debt]:
-    """Return what disagreements leave to be done: the one of an act, or those around its unit."""
+    """Return the outstanding tasks of a command's dispute, or of disputes around its unit."""
     reckoning = ledger.reckoning()
     season, dispute = place.get("season", ""), place.get("dispute")
     if dispute:
@@ -180,7 +189,7 @@ def next_matter(
     meeting: str | None,
     names: Mapping[str, str],
 ) -> tuple[str, str]:
-    """Return the next disagreement to vote on, else a ballot on an award, else the agenda."""
+    """Return (label, URL) of the next dispute to vote on, else an award ballot, else the agenda."""
     waiting = disputes(ledger, season, turn="COUNCIL").disputes
     order = agenda_order(stakes_of(ledger.reckoning(), season, (row.dispute for row in waiting)))
     rows = sorted(waiting, key=lambda row: order.index(row.dispute))

@@ -1,4 +1,8 @@
-"""The form of the roll call (điểm danh): a row a person, from which `meeting.hold` is filled in."""
+"""The attendance form (điểm danh) of a council session, with one row per person.
+
+The command `meeting.hold` takes separate lists (members, those present, workplaces, names).
+This module builds the rows, and converts the submitted rows into those lists.
+"""
 
 from collections.abc import Iterator, Mapping
 from itertools import count
@@ -13,14 +17,14 @@ from ledger.questions.disagreements.roll_call import VIET_PRESENCE, RollCall
 
 HOLD = "meeting.hold"
 ROWS = "seats"
-"""The list that the page sends; it is no field of the act."""
+"""The field name prefix of the rows. It exists only on the page, not in the command."""
 ATTENDANCE = dict[str, str]([*VIET_PRESENCE.items(), ("NONE", "không là thành viên")])
-"""The last is for whoever has left the council, and for a secretary who does not vote."""
+"""Attendance labels. `NONE` is for a former member, and for a secretary who does not vote."""
 _FIRST_ROWS = 7
 
 
 class RollRow(NamedTuple):
-    """A row of the form. The name of somebody who sat before is `carried` and cannot be typed."""
+    """One person's row. If `carried` over from the last session, its name cannot be edited."""
 
     number: int
     member: str
@@ -64,7 +68,7 @@ def _free_codes(ledger: Ledger, council: str, used_codes: set[str]) -> Iterator[
 
 
 def with_free_members(ledger: Ledger, council: str, inputs: Typed) -> Typed:
-    """Return a roll in which no newcomer has a code that another roll gave to somebody else."""
+    """Return the form values, renumbering new members whose code now belongs to someone else."""
     rows = [*typed_rows(Filled(inputs))]
     stored_names = ledger.names(council, [row.member for row in rows if not row.carried])
     free = _free_codes(ledger, council, {row.member for row in rows})
@@ -125,7 +129,7 @@ def roll_checked(inputs: Typed, names: Mapping[str, str]) -> list[tuple[str, str
 
 
 def roll_faults(form_data: Filled, rows: list[RollRow]) -> list[tuple[str, str]]:
-    """Return what is wrong, each with the id of its field, and with persons by name."""
+    """Return (field id, message) for each error, with member numbers replaced by names."""
     names = {member_called(row.member): row.name or "Người ở dòng để trống tên" for row in rows}
     messages = []
     for field, faults in form_data.faults.items():

@@ -1,4 +1,8 @@
-"""The chart on a hearing sheet: who gets the award for each range of the disputed points."""
+"""The chart on a hearing sheet: who gets the award for each range of the disputed points.
+
+The axis is the points that the council could decide on. Each row is a scenario (a
+«supposition»), divided into bands within which the same units get the award.
+"""
 
 from collections.abc import Iterable, Iterator
 from decimal import Decimal
@@ -11,11 +15,11 @@ from ledger.questions.disagreements.stake import CENT, StakeSupposition
 from ledger.questions.disagreements.stake_words import rivals, top_award, winner
 
 _ROOM = 18
-"""So many per cent of the axis lie between two figures that are both written."""
+"""The minimum distance between two axis labels, in per cent of the axis."""
 
 
 class BandDrawn(NamedTuple):
-    """A band in per cent of the axis; one of a single figure has no width."""
+    """A range of points with one result; `start` and `width` are in per cent of the axis."""
 
     start: float
     width: float
@@ -25,14 +29,17 @@ class BandDrawn(NamedTuple):
 
 
 class AxisFigure(NamedTuple):
-    """A figure on the axis, in per cent."""
+    """A label on the axis: its position in per cent, and its points."""
 
     at: float
     points: Decimal
 
 
 class StakeChart(NamedTuple):
-    """The figures named, those at which it tips, and the stretches; all empty for a rating."""
+    """The axis labels, the points at which the result changes, and each scenario's bands.
+
+    There are no labels or bands if the dispute is about a rating rather than points.
+    """
 
     ticks: list[AxisFigure]
     tips: list[AxisFigure]
@@ -40,7 +47,7 @@ class StakeChart(NamedTuple):
 
 
 def stake_chart(sheet: HearingSheet) -> StakeChart | None:
-    """Return the chart of a hearing; None if no award hangs on it."""
+    """Return the chart of a hearing, or None if no award depends on the dispute."""
     if not ((stake := sheet.stake).awards and stake.suppositions):
         return None
     first, unit = stake.suppositions[0].bands, rivals(stake)[0]

@@ -1,4 +1,9 @@
-"""Link uploaded files to forms: prefill the form that cites a file, and attach signed copies."""
+"""Link uploaded files to forms: prefill the form that cites a file, and attach signed copies.
+
+A «letter» is an uploaded file that is waiting to be processed, and that a form attaches as
+evidence. A «paper» is the document that a command («act») cites: its number, issuer, date
+and file. For example, uploaded minutes lead to a ballot form that already cites them.
+"""
 
 from collections.abc import Collection, Mapping
 
@@ -26,7 +31,7 @@ from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead
 
 LETTER = "_letter"
-"""Names the waiting file that a new form cites, as `field:id`, until that form is stored."""
+"""The parameter that names a new form's attachment, as `field:id`, until the form is stored."""
 _UPLOAD = re.compile(r"[\w.]{1,40}\.upload")
 
 
@@ -48,7 +53,7 @@ def hand_form(
     names: Mapping[str, str],
     file: str = "",
 ) -> str:
-    """Return the address of an act's own form, with the paper, day and id of a file."""
+    """Return the URL of a command's manual form, prefilled from an uploaded file's heading."""
     papers = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source", POSITION: "source"}
     paper = papers.get(act) or (act not in SHEETS and paper_of(hat, act)) or "document"
     day = day_held(head) or head.day
@@ -71,7 +76,7 @@ def ballot_form(ledger: Ledger, hat: Hat, minutes: DroppedFile, level: str) -> s
 
 
 def letter_in(ledger: Ledger, hat: Hat, parameters: Mapping[str, str]) -> list[SentFile]:
-    """Return the waiting file that an address or a sent form names, if it can be kept."""
+    """Return, as a list of at most one, the attachable upload that the `LETTER` parameter names."""
     field, _, id_ = parameters.get(LETTER, "").partition(":")
     is_named = _UPLOAD.fullmatch(field) and id_.isalnum()
     file = office_file(ledger, id_, hat.actor) if is_named else None
@@ -79,7 +84,7 @@ def letter_in(ledger: Ledger, hat: Hat, parameters: Mapping[str, str]) -> list[S
 
 
 def is_of_letter(ledger: Ledger, hat: Hat, submission: Sent) -> bool:
-    """Return whether a slip began from a waiting file. It then stays out of any shared draft."""
+    """Return whether a form began from an uploaded file. It then stays out of shared drafts."""
     if not (id_ := submission.own.get("_form")):
         return LETTER in submission.own
     draft = forms.form(ledger, id_, hat.actor.person)
@@ -102,7 +107,7 @@ def with_letter(
 
 
 def keep_letters(ledger: Ledger, form: Form, removed_field: str) -> None:
-    """Give each paper without a file the dropped letter that it cites, unless that was removed."""
+    """Attach the matching upload to each cited document without a file, unless it was removed."""
     for field in letters_miscited(ledger, form, uploads.list_uploads(ledger, form)):
         uploads.remove(ledger, form, field)
     for paper, file in letters_cited(ledger, form).items():

@@ -1,4 +1,8 @@
-"""Deductions at the desk: what the tariffs propose, and what a step does to reprimands."""
+"""Prefill deductions on score forms, and preview how a command affects reprimands.
+
+A reprimand (a «paper») is an official document that costs a unit points. The regulation's
+tariffs say how many; the result is a «charge» on the unit's scorecard («card»).
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -25,7 +29,7 @@ def charges_for_form(ledger: Ledger, act: str, place: Mapping[str, str]) -> Char
 def with_tariff(
     inputs: list[tuple[str, str]], act: str, card: ChargedCard | None, choices: Choices
 ) -> list[tuple[str, str]]:
-    """Return a new form's fields, with what the tariffs propose."""
+    """Return a new form's values, plus the deduction that the tariffs propose."""
     values = dict(inputs)
     proposals = _tariff_proposals(values, act, card, choices) if card else ()
     return [*inputs, *((name, value) for name, value in proposals if name not in values)]
@@ -34,7 +38,7 @@ def with_tariff(
 def _tariff_proposals(
     values: Mapping[str, str], act: str, card: ChargedCard, choices: Choices
 ) -> Iterator[tuple[str, str]]:
-    """Yield a reprimand's amount, or what the chosen line for deductions keeps."""
+    """Yield (field, value): a reprimand's amount, or the points left on the penalty criterion."""
     if act == _APPLY:
         waiting = next(
             (charge.points for charge in card.charges if charge.paper and not charge.application),
@@ -59,9 +63,9 @@ def _tariff_proposals(
 
 
 def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[ReprimandTold]:
-    """Return the reprimands whose account some new figures would change, as they would be.
+    """Return the reprimands whose status these events would change, in their new state.
 
-    The words of an adjustment or a determination do not tell that.
+    The description of an adjustment or a council determination does not show this effect.
     """
     cards = [
         event.stream
@@ -86,6 +90,6 @@ def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[Repr
 
 
 def doubtful_lines(papers: Sequence[ReprimandTold]) -> list[tuple[str, str]]:
-    """Return as unit and criterion the lines on which the cost of some papers is a range."""
+    """Return (unit, criterion) wherever a reprimand's deduction is only known as a range."""
     lines = ((p.unit, n.criterion) for p in papers for n in p.lines if n.least != n.most)
     return [*dict.fromkeys(lines)]

@@ -16,9 +16,9 @@ _DETAILS = ("printed", "number", "symbol", "issuer", "date", "subject", "sha256"
 def with_details(
     ledger: Ledger, actor: Actor, inputs: Typed, uploads: Mapping[str, Upload]
 ) -> Typed:
-    """Return what was typed, with the details that the chosen documents had where they were sent.
+    """Return the form values, adding the number, issuer etc. of each file that is cited again.
 
-    Only where nothing was typed about the document: what somebody typed always counts.
+    Details are only added if the user typed none for that document: typed values always win.
     """
     form_data = Filled(inputs)
     chosen_files = {name: value for name, value in inputs if name.endswith(".file") and value}

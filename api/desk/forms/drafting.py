@@ -1,4 +1,9 @@
-"""From a form to the draft of the paper that its act cites, and back with the signed paper."""
+"""Generate a draft of the document that a form must cite, and attach the signed copy later.
+
+Some commands («acts») cite a signed document (a «paper»), such as a decision, which is
+written from the same data. To draft it, the command is dry-run with a placeholder document,
+`STAND_IN`.
+"""
 
 from datetime import date
 
@@ -23,9 +28,9 @@ ENVIRONMENT.globals["paper_field"] = paper_field
 
 
 def draft_of(ledger: Ledger, form: Form, day: date | None = None) -> Drafted | Filled:
-    """Return the draft of a form's paper; or the form as it is filled in, with what is wrong.
+    """Return the draft of a form's document, or else the form's values with their errors.
 
-    `day` is the one that the paper is to bear, if the form gives none.
+    `day` is the date to put on the document if the form gives none.
     """
     field = paper_field(form.act)
     if field is None or form.recorded is not None:
@@ -48,7 +53,7 @@ def draft_of(ledger: Ledger, form: Form, day: date | None = None) -> Drafted | F
 
 
 def to_draft(request: Request, ledger: Ledger, hat: Hat, form: Form) -> Response:
-    """Lead to the page of a form's paper; or return the form with what is wrong."""
+    """Redirect to the draft of a form's document, or return the form with its errors."""
     draft = draft_of(ledger, form)
     season = form.place.get("season")
     if isinstance(draft, Filled):
@@ -59,7 +64,7 @@ def to_draft(request: Request, ledger: Ledger, hat: Hat, form: Form) -> Response
 
 
 def with_signed(ledger: Ledger, hat: Hat, form: Form, paper: DocumentRef) -> Response:
-    """Put a signed paper into a form, in place of any that it cites, and lead to its check."""
+    """Make a form cite a signed document instead of any other, and redirect to its check page."""
     field = str(paper_field(form.act))
     uploads.remove(ledger, form, f"{field}.upload")
     others = [(name, value) for name, value in form.typed if not name.startswith(f"{field}.")]

@@ -1,4 +1,8 @@
-"""Record the reason that an author volunteers when the check page warns of an audit signal."""
+"""Record the reason that an author volunteers when the check page warns of an audit signal.
+
+A signal is a pattern in the data that an inspector should look into. The check page, shown
+before a form is recorded, lists those that the form would raise, and asks for a reason.
+"""
 
 from collections.abc import Callable, Sequence
 
@@ -16,7 +20,7 @@ from ledger.questions.supposing.foreseen import unit_of
 from ledger.text.damage import damage_typed
 
 WHY = "_why"
-"""The name of its field."""
+"""The name of the form field that holds the reason."""
 
 
 def fault_of(reason: str) -> str | None:
@@ -30,9 +34,9 @@ def fault_of(reason: str) -> str | None:
 def reasons_given(
     ledger: Ledger, form: Form, files: Sequence[Upload], reason: str
 ) -> list[Act[Inquiries]]:
-    """Return the decisions that record a reason for each signal that a form raises.
+    """Return the commands that record the reason for each signal that a form raises.
 
-    Conflict: it raises none any more, so the reason would be lost unseen.
+    Raises Conflict if the form no longer raises any, since the reason would be silently lost.
     """
     rehearsal = try_form(ledger, form, files).rehearsal
     events = rehearsal.events if rehearsal else ()

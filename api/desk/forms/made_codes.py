@@ -38,7 +38,7 @@ _HINT = "Bỏ trống thì sổ tự đặt mã. Viết liền, không dấu."
 def as_proposed(
     ledger: Ledger, act: str, season: str, inputs: Typed, query: Mapping[str, str]
 ) -> Typed:
-    """Return a new form without a numbered code, and beginning on the season's first day."""
+    """Return a new form's values without a numbered code, and with a default start date."""
     if act not in _FOR_THE_SEASON | _CODED or not started_by_page(ledger):
         return inputs
     inputs = [(name, value) for name, value in inputs if name != "code" or name in query]
@@ -51,7 +51,7 @@ def as_proposed(
 def with_code_folded(
     ledger: Ledger, act: str, fields: Sequence[FormField]
 ) -> tuple[FormField, ...]:
-    """Return a form's fields with that of the code last, in a fold."""
+    """Return a form's fields with the code field made optional, last, and collapsed."""
     if act not in _CODED or not started_by_page(ledger):
         return tuple(fields)
     code = tuple(replace(f, required=False, hint=_HINT) for f in fields if f.name == "code")
@@ -62,7 +62,7 @@ def with_code_folded(
 def with_row_codes_folded(
     ledger: Ledger, act: str, fields: Sequence[FormField], form_data: Filled
 ) -> tuple[FormField, ...]:
-    """Return a reorganisation's fields with numbered codes hidden, and a fold for an own one."""
+    """Hide the numbered codes of a reorganisation's rows, and add a field for a custom code."""
     if act not in _REORGANISING or not started_by_page(ledger):
         return tuple(fields)
 
@@ -81,7 +81,7 @@ def with_row_codes_folded(
 
 
 def _with_row_codes(ledger: Ledger, inputs: Typed) -> Typed:
-    """Return a reorganisation with each numbered code replaced by the own one, or by a made one."""
+    """Replace each numbered code in a reorganisation by the custom code, or a generated one."""
     form_data = Filled(inputs)
     rows = [f"new.{n}." for n in form_data.rows("new") if form_data.is_filled(f"new.{n}.")]
     own_codes = {row: form_data.value(f"{row}own_code").strip() for row in rows}

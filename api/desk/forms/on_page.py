@@ -16,15 +16,18 @@ from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
 
 ON_PAGE = "on_page"
-"""The hidden field of such a form; for one that a spreadsheet filled, it has that file's id."""
+"""The hidden field that marks an embedded form; if a spreadsheet filled it, the file's id."""
 PAGES: dict[str, str] = {}
-"""The addresses of such pages by act; one without a leading slash is within a role."""
+"""Maps a command to the page embedding its form; relative paths are below the role's URL."""
 WITH_FIELDS: set[str] = set()
-"""The acts whose page has fields, and so shows the form's faults too."""
+"""The commands whose embedding page has input fields, and so can show validation errors."""
 
 
 def page_of(ledger: Ledger, hat: Hat, form: Form, *, faults: bool = False) -> str | None:
-    """Return the page on which a form was filled in, to show its `faults`; None: its slip."""
+    """Return the URL of the page where a form was filled in, or None for the stand-alone form.
+
+    With `faults`, the page also shows the form's validation errors.
+    """
     mark = dict(form.typed).get(ON_PAGE)
     if not mark or (faults and form.act not in WITH_FIELDS):
         return None
@@ -40,7 +43,7 @@ def page_of(ledger: Ledger, hat: Hat, form: Form, *, faults: bool = False) -> st
 
 
 def reopen_form(ledger: Ledger, hat: Hat | None, act: str, request: Request) -> Filled:
-    """Return what was typed in the form that an address names; nothing if it is another's."""
+    """Return the values of the draft named by `?form=`; empty if it is not this role's draft."""
     id_ = request.query_params.get("form", "")
     form = shared.opened_by(ledger, hat.actor, id_) if hat and id_.isalnum() else None
     if form is None or form.act != act or form.recorded is not None:

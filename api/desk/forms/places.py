@@ -31,11 +31,11 @@ from ledger.ledger import Ledger
 from ledger.questions.scoring.awaited_scores import stages_in
 
 NEW = "new."
-"""Begins the name of the field for a code that does not exist yet."""
+"""The name prefix of the field for the code of something that the command will create."""
 _FIRST = frozenset({"season", "council", "cluster", "unit", "body", "organisation", "person"})
-"""What can be chosen before anything else is."""
+"""The parameters that can be asked for while earlier ones are still unanswered."""
 _GO_ON = frozenset({"meeting.hold"})
-"""Acts on something that has mostly been begun already, though they can begin a new one."""
+"""Commands that usually continue something that exists, though they can create a new one."""
 _LABELS = {
     "batch": "Đợt văn bản",
     "body": "Cơ quan",
@@ -55,7 +55,7 @@ _LABELS = {
 
 
 def unfillable(fields: Iterable[FormField]) -> dict[str, Action | None]:
-    """Return the labels of required fields without a choice, each with the act that makes one."""
+    """Map each required list field without options, by label, to the command that creates one."""
     return {field.label: _maker(field.names) for field in _without_choice(fields)}
 
 
@@ -73,7 +73,7 @@ def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
 
 
 def _maker(kinds: Iterable[str]) -> Action | None:
-    """Return the act that makes the first of some kinds; none if any of many acts would do."""
+    """Return the command that creates a thing of the first of `kinds`, or None if there is none."""
     first = next(iter(kinds), "")
     return next((action for action in ACTIONS.values() if first in action.offer.creates), None)
 
@@ -85,7 +85,7 @@ ENVIRONMENT.globals.update(
 
 @dataclass
 class Place:
-    """What an act concerns, as far as it is chosen."""
+    """A command's path parameters: those chosen so far, and those still missing."""
 
     codes: dict[str, str] = field(default_factory=dict)
     named: list[tuple[str, str]] = field(default_factory=list)
@@ -93,13 +93,13 @@ class Place:
     asked: list[FormField] = field(default_factory=list)
     """What is still to be chosen."""
     lacking: list[str] = field(default_factory=list)
-    """What the ledger does not have yet, although the act concerns one."""
+    """The labels of parameters for which the ledger has nothing to choose yet."""
     made_by: Action | None = None
-    """The act that puts it there."""
+    """The command that creates the lacking thing."""
 
 
 def lacking(action: Action, absent: Container[str]) -> str:
-    """Return what an act needs that does not exist yet, in words; empty if it can be submitted."""
+    """Return a message if a command needs a kind of thing that is `absent`; otherwise ""."""
     for name in action.parameters:
         new = NEW_CODE in marks_in(action.hints[name], object)
         if name in absent and not new:
@@ -116,9 +116,10 @@ def choose_place(
     again: bool = False,
     whole: bool = False,
 ) -> Place:
-    """Return the place that an address names, completed.
+    """Resolve a command's subject from URL parameters, applying defaults and listing what to ask.
 
-    `again` asks for everything once more; `whole` does not narrow an act on many lines to one unit.
+    `again` asks for everything once more. `whole` does not narrow a command with many lines to
+    one unit.
     """
     place = Place(
         {n: code for n, code in entered_at(parameters).items() if n not in action.parameters}
@@ -172,7 +173,7 @@ def choose_place(
 
 
 def place_field(name: str, action: Action, choices: Choices, code: str) -> FormField:
-    """Return the field in which a form itself asks for a part of its place."""
+    """Return a drop-down field with which a form can change one of its path parameters."""
     part = _Part(name, action, choices, choices.today)
     return FormField(
         PLACE + name, "select", part.label, required=True, value=code, groups=part.groups
@@ -180,7 +181,7 @@ def place_field(name: str, action: Action, choices: Choices, code: str) -> FormF
 
 
 def entered_at(values: Mapping[str, str]) -> dict[str, str]:
-    """Return for whom a form is entered and in which cluster, if it is for somebody else."""
+    """Return the `on_behalf_of` and `cluster` values of a form entered for somebody else."""
     names = ("on_behalf_of", "cluster") if values.get("on_behalf_of") else ()
     return {name: values[name] for name in names if values.get(name)}
 
@@ -200,7 +201,7 @@ def _fields_chosen_first(action: Action) -> tuple[str, ...]:
 
 
 def about_one(action: Action, form_data: Filled) -> dict[str, str]:
-    """Return what a filled form is about besides the act's path, if it is one thing."""
+    """Return the unit, criterion or batch in a form's body, for each that has a single value."""
     subjects = {}
     for name in _fields_chosen_first(action):
         ends = f".{name}"
@@ -246,7 +247,7 @@ def about(
 
 
 def _display_name(name: str, code: str, names: Mapping[str, str], choices: Choices) -> str:
-    """Return what people call a part of a place: its name, or what was recorded of it first."""
+    """Return the name to show for the code in a path parameter."""
     if name == "batch":
         return batch_named(code)
     if name == "group":
@@ -272,7 +273,7 @@ ENVIRONMENT.filters["group_named"] = group_named
 
 
 def _label(name: str, action: Action) -> str:
-    """Return what people call a part of a place."""
+    """Return the Vietnamese label of a path parameter."""
     words = next((m for m in _marks(name, action) if isinstance(m, Called)), None)
     return _LABELS.get(name) or (words.label if words else "Đơn vị")
 
@@ -290,7 +291,7 @@ def _marks(name: str, action: Action) -> list[object]:
 
 
 class _Part:
-    """One of the things that a place is made of."""
+    """One parameter of a place, with its label, its options and its default."""
 
     def __init__(self, name: str, action: Action, choices: Choices, today: date) -> None:
         marks = _marks(name, action)
@@ -306,7 +307,7 @@ class _Part:
             self.groups = ()  # a batch is forwarded once; a second one of a month is another batch
         self.names = {code: label for group in self.groups for code, label in group.names.items()}
         self.only = ""
-        """What is taken without asking: the only choice, or the only season that is open."""
+        """The code to use without asking: the only option, or the only open season."""
         if not self.is_new and len(self.names) == 1:
             self.only = next(iter(self.names))
         elif name == "season":

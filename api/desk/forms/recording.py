@@ -1,6 +1,11 @@
 """What happens to a submitted form: it is stored, checked, recorded, and gets a receipt.
 
-Each step has its own URL, and the user's input is stored at each.
+Each step has its own URL, and the user's input is stored at each. The check page rehearses
+the command («act») as a dry run and stores `marks`, which identify the events shown.
+Recording succeeds only if the command still produces those events. A figure has «moved» if
+somebody changed those points after the form was opened. `place` holds the command's path
+parameters, `hat` is the user's role, a «slip» is a generated form and a «sheet» a hand-made
+one. `own` holds the page's control fields, such as the button `_do`.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -99,6 +104,7 @@ from ledger.questions.supposing.foreseen_findings import findings_caused
 from ledger.rulebook.leadership import leaders_called
 
 _PAUSE_DAYS = 60
+"""After this many days without an event, the check page asks whether the clock is right."""
 
 router = page_router("/desk/{hat}")
 
@@ -153,7 +159,7 @@ def _remove_files_of_row(ledger: Ledger, form: Form, submission: Sent, dropped_r
 
 
 def _recorded_already(ledger: Ledger, hat: Hat, submission: Sent) -> Form | None:
-    """Return the form of a save that arrives after the same content was recorded."""
+    """Return the recorded form if this save only repeats its content; otherwise None."""
     id_ = submission.own.get("_form", "")
     if submission.own.get("_do") != "save" or submission.files or not id_.isalnum():
         return None
@@ -166,9 +172,9 @@ def _recorded_already(ledger: Ledger, hat: Hat, submission: Sent) -> Form | None
 
 
 def _store_with_files(ledger: Ledger, hat: Hat, act: str, submission: Sent) -> Form:
-    """Store what was typed with the files that came with it.
+    """Store the submitted values, then the uploaded files.
 
-    If a colleague records the form between the two, both go into a new one.
+    If a colleague records the form in between, both are stored again in a new form.
     """
     letter = [] if submission.own.get("_form") else letter_in(ledger, hat, submission.own)
     while True:
@@ -188,7 +194,7 @@ def _stored_name(ledger: Ledger, form: Form, submission: Sent, name: str) -> str
 
 
 def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Sent) -> Form:
-    """Store what was typed: in the form that others share, or in the author's own."""
+    """Store the submitted values in the shared draft, or else in the author's private form."""
     action = action_of(act)
     place = {name: submission.place.get(name, "") for name in action.parameters}
     corrects = is_correction(submission.typed)
@@ -241,7 +247,7 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Sent) -> Form:
 
 
 def _clock_warnings(ledger: Ledger) -> list[str]:
-    """Ask about the date before the first act in months: a wrong clock looks just the same."""
+    """Warn before the first command in months, since the gap may mean that the clock is wrong."""
     clocks = ledger.clocks()
     if (days := (clocks.now - clocks.last).days) < _PAUSE_DAYS or not ledger.journal.head()[0]:
         return []
@@ -541,10 +547,10 @@ def _place_of(
 def describe_for_desk(
     ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
 ) -> list[tuple[str, str, EventTold]]:
-    """Return events with the unit or cluster that each is about, by name, and their words.
+    """Return (name of the unit or cluster, sentence, view) for each event.
 
-    A declaration of error also says what it is about. An event that is not recorded yet has no
-    number that anybody could look up.
+    The sentence of an error declaration quotes the event that it voids. References to events
+    that are not recorded yet are reworded, since nobody could look up their numbers.
     """
     targets = declared_errors(ledger, events)
     head = ledger.journal.head()[0]
@@ -577,7 +583,7 @@ def net_described(
 
 
 class _Question(NamedTuple):
-    """What the author decides about a figure that moved: where, who moved it, and to what."""
+    """A concurrent change that the author must decide about: the unit, new points and event."""
 
     moved: MovedFigure
     where: str
@@ -605,7 +611,7 @@ def _questions(
 
 
 class _Next(NamedTuple):
-    """An act that usually comes next: who may submit it, and where, if this role may."""
+    """A command that usually comes next: its label, who may submit it, and its URL if allowed."""
 
     says: str
     who: str
@@ -613,7 +619,7 @@ class _Next(NamedTuple):
 
 
 def acts_after(act: str, scopes: Sequence[Scope]) -> Iterator[str]:
-    """Yield the acts that follow one; in place of a step that is left out, what follows that."""
+    """Yield the commands that usually follow `act`, skipping over those that no rule requires."""
     for name in action_of(act).then:
         if any(is_asked(scope.rules, name) for scope in scopes):
             yield name
@@ -659,7 +665,7 @@ def _can_be_applied(ledger: Ledger, hat: Hat, form: Form) -> bool:
 
 
 def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Yield the pages on which people go on after something was recorded on a stream, by name."""
+    """Yield (label, URL) of the pages that a receipt links to for an event's stream."""
     kind, *codes = stream.split("/")
     if kind in {"scorecard", "award", "conduct", "grade"}:
         unit = names.get(codes[1], codes[1])
@@ -688,14 +694,17 @@ def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[st
 
 
 def _remember_shown(ledger: Ledger, form: Form, inputs: forms.Typed, marks: forms.Marks) -> Form:
-    """Return the form with what its check page shows; its version goes up if that is new."""
+    """Store the values and marks that the check page shows; a change raises the form's version."""
     if [*inputs] != [*form.typed]:
         form = forms.store_with_fields(ledger, form, inputs, form.opened)
     return forms.remember_marks(ledger, form, marks) or form
 
 
 def _apply_choices(ledger: Ledger, hat: Hat, form: Form, buttons: dict[str, str]) -> Response:
-    """Store what the author decided about figures that changed meanwhile, or by a correction."""
+    """Store the author's answers on the check page: a yes/no option, or how to handle conflicts.
+
+    For each figure that changed concurrently, «go» overwrites it and «leave» drops the row.
+    """
     for button in buttons.keys() & _CHOICES:
         field, value = _CHOICES[button], "1" if buttons[button] == "1" else "0"
         if field != KEEP_SIZE or is_correction(form.typed):
@@ -724,7 +733,7 @@ def _apply_choices(ledger: Ledger, hat: Hat, form: Form, buttons: dict[str, str]
 
 
 def _back_to_check(ledger: Ledger, hat: Hat, form: Form, reason: str, query: str) -> Response:
-    """Lead back to the check page, which still has the reason that was typed there."""
+    """Redirect to the check page, preserving the reason that was typed there."""
     now = opened_form(ledger, hat, form.id) if reason else form
     if now.recorded is None and reason != dict(now.typed).get(WHY, ""):
         forms.store_with_fields(
@@ -734,7 +743,7 @@ def _back_to_check(ledger: Ledger, hat: Hat, form: Form, reason: str, query: str
 
 
 def opened_form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word that fits
-    """Return a form that a role may go on with. Unknown: it has none of this id."""
+    """Return the stored form with this id. Raises Unknown unless this role may open it."""
     form = shared.opened_by(ledger, hat.actor, id)
     if form is None:
         raise Unknown(

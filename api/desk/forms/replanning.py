@@ -1,4 +1,9 @@
-"""A form that a file filled is recorded only while that file's plan is the same."""
+"""Check, before a form filled from an uploaded table is recorded, that its plan is current.
+
+A table's plan is the list of commands needed to record it, and depends on what the ledger
+already has. If events were appended since the preview, the table is read again and
+compared.
+"""
 
 from collections.abc import Iterable
 
@@ -19,9 +24,9 @@ def planned_files(ledger: Ledger, form: Form) -> list[OfficeFile]:
 
 
 def outdated_preview(ledger: Ledger, hat: Hat, files: Iterable[OfficeFile], head: int) -> str:
-    """Return the preview of a file whose paper's rows were recorded or taken back since its plan.
+    """Return the preview URL of the first file whose plan has changed, or "" if none has.
 
-    Empty if there is none. Conflict: it is a colleague's file, which only its sender can open.
+    Raises Conflict if that file is a colleague's, since only its uploader can open it.
     """
     for file in (file for file in files if file.answers[PLANNED_AT] != str(head)):
         with READING_TURN.get()():

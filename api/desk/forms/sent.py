@@ -1,6 +1,7 @@
-"""What a browser sends with a form: the desk's own fields, what was typed, and files.
+"""Parse a submitted form into control fields, path parameters, typed values and files.
 
-The names of the desk's own fields begin with `_`, so that no field of an act can have the same.
+The names of control fields (`Sent.own`), such as the button `_do`, begin with `_`, so that
+they cannot collide with a field of a command.
 """
 
 import json
@@ -30,7 +31,7 @@ ROWS = 10_000
 """The most rows in all lists of a form, empty ones too; each is drawn again if one is wrong."""
 NAME_LENGTH = 200
 PLACE = "o."
-"""Begins the names of fields that say what the act concerns."""
+"""The name prefix of the fields that hold a command's path parameters, such as `o.season`."""
 _ROW = re.compile(r".*\.\d+(?=\.)")
 
 
@@ -77,7 +78,7 @@ SentForm = Annotated[Sent, Depends(_read_form)]
 def read_as[M: BaseModel](
     model: type[M], form_data: Filled
 ) -> tuple[M | None, dict[str, list[str]]]:
-    """Return the record that a form makes, or else what is wrong, by the name of the field."""
+    """Validate a form against a model; return (instance, {}) or (None, errors by field name)."""
     try:
         return model.model_validate(
             strict_json(model, json.dumps(body_of(model, form_data)).encode())

@@ -9,7 +9,7 @@ from ledger.ledger import Ledger
 
 
 def sharing_state(ledger: Ledger, form: Form) -> dict[str, Any]:
-    """Return for a template the fields typed twice, a new page id, and the last save it shows."""
+    """Return template variables: conflicting edits, a new page id, and the last save shown."""
     return {
         "twice": shared.typed_twice(ledger, form) if form.id else [],
         "page_id": token_hex(8),

@@ -24,14 +24,14 @@ from ledger.questions.organising.leadership import term_ahead
 
 
 class ActSheet(NamedTuple):
-    """The page of one act: its address within a role, and how its form is drawn."""
+    """A command's hand-made page: its path below the role's URL, and the function that draws it."""
 
     path: str
     draw: Callable[[Request, Ledger, Hat, Form, Filled], Response]
     cleaned: Callable[[Typed], Typed] = list
-    """Leaves out the rows in which nothing was changed."""
+    """Normalises submitted values before they are stored, such as by dropping unchanged rows."""
     begin: Callable[[Ledger, Actor, Mapping[str, str]], Typed] | None = None
-    """Fills in a new form at a place; by default that is done as for a slip."""
+    """Returns a new form's initial values; if None, they are proposed as for a slip."""
     verbatim: tuple[str, ...] = ()
     """Fields that the sheet writes itself; they reach the act with their spaces and line ends."""
 
@@ -39,11 +39,11 @@ class ActSheet(NamedTuple):
 OPEN = "open:"
 """Begins the value of a button that saves the sheet and opens another criterion."""
 SHEETS: dict[str, ActSheet] = {}
-"""By act."""
+"""The sheets by command name. Each sheet's module registers itself here when imported."""
 
 
 def action_for(hat: Hat, act: str) -> Action:
-    """Return an act that a role may submit. NotAllowed: it may not."""
+    """Return a command's definition. Raises NotAllowed if this role may not submit it."""
     action = ACTIONS[act]
     if not hat.rights(act):
         raise NotAllowed(f"quy định đang áp dụng không có việc «{action.says}»")
@@ -54,7 +54,7 @@ def action_for(hat: Hat, act: str) -> Action:
 
 
 def new_form(ledger: Ledger, actor: Actor, action: Action, place: Mapping[str, str]) -> Typed:
-    """Return what a new form of an act has filled in."""
+    """Return the initial values of a command's new form."""
     sheet = SHEETS.get(action.name)
     if sheet is not None and sheet.begin is not None:
         return sheet.begin(ledger, actor, place)
@@ -62,14 +62,14 @@ def new_form(ledger: Ledger, actor: Actor, action: Action, place: Mapping[str, s
 
 
 def as_stored(ledger: Ledger, form: Form) -> Filled:
-    """Return what a form has, with its files; one that was never stored has none."""
+    """Return a form's values with its uploaded files; an unsaved form has no files."""
     return Filled(form.typed, files=uploads.list_uploads(ledger, form) if form.id else [])
 
 
 def shared_or_new_form(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
-    """Return the shared form of an act at a place, or a new one with what can be filled in.
+    """Return the shared draft of a command for these path parameters, or a new, unsaved form.
 
-    NotAllowed: the role has nothing to do with that place.
+    Raises NotAllowed if the role is not responsible for the unit or cluster in `place`.
     """
     action = action_for(hat, act)
     owner = shared.owner(ledger, hat.actor, act, place)

@@ -1,6 +1,9 @@
 """Slips (phiếu việc): a web form for any command, generated from the command's model.
 
-What happens to a slip once it is submitted is in `recording`.
+The user picks a command («act»), then its subject (the `place`: path parameters such as
+season and unit), and gets a prefilled form or the colleagues' shared draft. Commands with a
+hand-made page (a «sheet») redirect there. `hat` is the user's role, and a «letter» is an
+uploaded file to attach. What happens to a slip once it is submitted is in `recording`.
 """
 
 from collections.abc import Mapping
@@ -129,7 +132,7 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
 def _shared_draft(
     ledger: Ledger, hat: Hat, act: str, parameters: Mapping[str, str], query: Mapping[str, str]
 ) -> Form | None:
-    """Return the draft that is shared at a place; for a waiting file, only one that holds it."""
+    """Return the command's shared draft, or None; if a file is named, only a draft that has it."""
     if not (owner := shared.owner(ledger, hat.actor, act, parameters)):
         return None
     if LETTER not in query:
@@ -142,7 +145,7 @@ def _shared_draft(
 def _other_page(
     ledger: Ledger, hat: Hat, act: str, parameters: Mapping[str, str], query: Mapping[str, str]
 ) -> str:
-    """Return the address of an act's sheet, or of a ballot whose minutes wait; else nothing."""
+    """Return the URL of a command's sheet, or of a ballot prefilled from minutes; else ""."""
     besides = {n: v for n, v in query.items() if n not in parameters}
     if sheet := SHEETS.get(act):
         return hat.link(sheet.path.format(**parameters)) + (
@@ -156,15 +159,16 @@ def _other_page(
 
 
 def _to_correction(hat: Hat, place: Mapping[str, str]) -> Response:
-    """Lead from the form of an act on an event to «Sửa sai», where nobody types a position."""
+    """Redirect a command on an event to the correction pages, so that nobody types a position."""
     position = position_written(place.get("position", ""))
     return RedirectResponse(hat.link(f"/corrections/{position or ''}".rstrip("/")), 303)
 
 
 def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
-    """Return the page of a form as far as it is filled in, with what is wrong.
+    """Return a form's page with its current values and validation errors.
 
-    A stored draft always opens: if its subject is gone, with the refusal and its bare fields.
+    A stored draft always opens: if its subject no longer exists, the page shows the error and
+    the plain fields.
     """
     try:
         return _form_page(request, ledger, hat, form, form_data)
@@ -257,7 +261,7 @@ def _form_page(
 
 
 def _to_answer(ledger: Ledger, form: Form, form_data: Filled) -> list[InquiryView]:
-    """Return for an answer's form the question that it names, or else those that are open."""
+    """Return the inspector's question that an answer form names, or else the unit's open ones."""
     if form.act != "inquiry.answer":
         return []
     try:
@@ -274,7 +278,7 @@ def _to_answer(ledger: Ledger, form: Form, form_data: Filled) -> list[InquiryVie
 
 
 def action_of(act: str) -> Action:
-    """Return an act of the table. Unknown: there is none of this name."""
+    """Return the definition of the command with this name. Raises Unknown if there is none."""
     if act not in ACTIONS:
         raise Unknown(f"không có việc «{act[:80]}»")
     return ACTIONS[act]

@@ -1,4 +1,8 @@
-"""Subjects (nhóm việc): the acts of a role, grouped as an official would look for them."""
+"""Subjects (nhóm việc): the menu of a role's commands («acts»), grouped under topic headings.
+
+Commands that cannot be used at present, such as those for a stage that has passed, are
+hidden from the menu but can still be searched for.
+"""
 
 from collections.abc import Container, Iterator, Sequence
 from typing import NamedTuple
@@ -70,7 +74,7 @@ _USUAL = (
     "dispute.decide", "party-rating.record-units", "cluster.verify-scores",
     "cluster.hold-conference", "grade.decide-all", "award.propose-all", "award.decide-all",
 )  # fmt: skip
-"""The acts that most years have, in the order of a year."""
+"""The commands that most seasons use, in chronological order."""
 _FOUNDED = {"season": "năm thi đua", "cluster": "cụm, khối", "unit": "đơn vị"}
 
 
@@ -134,7 +138,7 @@ def subjects(
 
 
 def usual_first(groups: Sequence[ActGroup]) -> list[ActGroup]:
-    """Return groups with the usual acts taken out of theirs, under a first heading."""
+    """Return the groups with the commonly used commands moved into a new first group."""
     acts = {act.name: act for group in groups for act in group.acts}
     usual = ActGroup("Việc thường làm", tuple(acts[name] for name in _USUAL if name in acts))
     rest = (ActGroup(g.heading, tuple(a for a in g.acts if a.name not in _USUAL)) for g in groups)
@@ -157,7 +161,7 @@ def not_now(ledger: Ledger, hat: Hat, acts: Sequence[Action]) -> dict[str, str]:
 def _unavailable_acts(
     ledger: Ledger, hat: Hat, acts: Sequence[Action], season: str
 ) -> Iterator[tuple[str, str]]:
-    """Yield the acts that a season does not allow now, and others' rare acts, with the reason."""
+    """Yield (command, reason) for those unavailable in a season, or rarely entered for others."""
     choices = Choices(ledger, hat.actor, ACTIONS["season.close"], {"season": season})
     absent = choices.absent()
     clusters = choices.names("cluster")
@@ -186,7 +190,7 @@ def _unavailable_acts(
 
 
 def _is_in_turn(ledger: Ledger, act: Action, season: str, clusters: Sequence[str]) -> bool:
-    """Return whether some card or matter of a season is at a stage that allows an act."""
+    """Return whether any scorecard, dispute etc. of a season is at a stage that allows `act`."""
     places = [{"season": season, "cluster": cluster} for cluster in clusters or [""]]
     if not any(is_open(ledger, act.name, place) for place in places):
         return False

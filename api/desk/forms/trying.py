@@ -1,4 +1,9 @@
-"""Try a form: read what was typed, and rehearse the act without recording anything."""
+"""Validate a form and dry-run («rehearse») its command, without recording anything.
+
+This includes optimistic concurrency control: a row's `seen` field holds the points (the
+«figure») that its author saw. If the ledger now has other points there, the figure has
+«moved», and the author must choose between going on and dropping that row.
+"""
 
 import json
 from collections.abc import Mapping, Sequence
@@ -45,12 +50,12 @@ from ledger.ledger import Ledger
 
 
 class MovedFigure(NamedTuple):
-    """A figure that changed since the form was opened; `name` is that of its field `seen`."""
+    """Points that changed after the form was opened; `name` is the name of their `seen` field."""
 
     name: str
     says: str
     standing: str
-    """The figure now, as the field has it."""
+    """The current points, formatted as the value of the `seen` field."""
 
     @property
     def row(self) -> str:
@@ -59,17 +64,17 @@ class MovedFigure(NamedTuple):
 
 
 class Tried(NamedTuple):
-    """The body that a form makes, and either what it would record or what is wrong with it."""
+    """A form's request body, and either the events that it would record or its errors."""
 
     typed: Typed
     """What was typed, with the figures that its author saw."""
     body: BaseModel | None
     rehearsal: Rehearsal | None = None
-    """None also if the act records in a way of its own, so that nothing can be shown beforehand."""
+    """The dry run; None if there are errors, or if the command cannot be dry-run."""
     faults: Mapping[str, Sequence[str]] = {}
     """By the name of the field; "" is the whole form."""
     moved: Sequence[MovedFigure] = ()
-    """What the author must decide about first. The rehearsal goes on from the new figures."""
+    """Concurrent changes that the author must confirm. The dry run assumes that they do."""
     day: DaySaid | None = None
     """The act's day and where it came from; None if there are faults, and for a correction."""
 
@@ -162,7 +167,7 @@ def _attribute_to_day(
 def body_from(
     form: Form, inputs: Typed, uploads: Sequence[Upload], wrong: WrongEntry | None = None
 ) -> BaseModel:
-    """Return the body that a form makes. RequestValidationError: some of it cannot be read."""
+    """Build a command's request body from a form. Raises RequestValidationError if invalid."""
     model = ACTIONS[form.act].body
     all_inputs = with_files(inputs, uploads)
     form_data = Filled(
@@ -177,9 +182,10 @@ def body_from(
 
 
 def whole_body(ledger: Ledger, form: Form, inputs: Typed, uploads: Sequence[Upload]) -> BaseModel:
-    """Return a form's body with what the ledger adds: a new code, and blank bonuses and penalties.
+    """Build a request body with derived values: a new code, the date, and blank criteria.
 
-    A row without a figure is left out of a body, while a self-score names every criterion.
+    Rows without points are omitted from a body, but a self-score must list every criterion, so
+    its blank bonuses and penalties are added again.
     """
     wrong = wrong_entry(ledger, inputs)
     body = body_from(form, with_code(ledger, form.act, inputs), uploads, wrong)
@@ -276,15 +282,15 @@ def _attempt(
 
 
 def _is_for_nobody(ledger: Ledger, form: Form, body: BaseModel) -> bool:
-    """Return whether a form names no body, although its author can only enter the act for one."""
+    """Return whether `on_behalf_of` is empty although the author can only act for others."""
     choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
     return not dict(body).get("on_behalf_of") and choices.only_enters
 
 
 def _concurrency_faults(attempt: _Attempt, inputs: Typed, *, has_figure: bool) -> dict[str, Fault]:
-    """Return the faults about figures that the author did not see, by the name of the field.
+    """Return the errors about `seen` fields that do not match the ledger, by field name.
 
-    `has_figure`: the form has a figure there, and it is not the one in the ledger any more.
+    `has_figure` selects the fields with an outdated value if true, and the empty ones if false.
     """
     form_data = Filled(inputs)
     seen_faults = {

@@ -1,4 +1,8 @@
-"""The report of a case: its page, the Word and PDF files, and the archive of evidence bundles."""
+"""The report of an inspector's case file: its page, Word and PDF files, and evidence archive.
+
+An evidence bundle is an export that proves which events the ledger recorded. The archive
+holds the bundles for the figures that the report cites.
+"""
 
 from typing import Annotated
 
@@ -103,7 +107,7 @@ def _paper(ledger: Ledger, file: CaseFile, person: str, notes: tuple[str, ...]) 
 
 
 def _prover(ledger: Ledger, person: str) -> Actor | None:
-    """Return the role in which somebody makes and fetches bundles; an inspectorate's does not."""
+    """Return the person's INSPECTOR role, the only one that may make and fetch bundles, or None."""
     return next(
         (actor for actor in inspecting_as(ledger, person) if actor.role is Role.INSPECTOR), None
     )

@@ -1,4 +1,9 @@
-"""Pages of inspectors' case files (hồ sơ kiểm tra). For everybody else they do not exist."""
+"""Pages of inspectors' case files (hồ sơ kiểm tra). Everybody else gets «not found».
+
+An inspector «pins» things to a case, such as an event or a signal (a pattern in the data
+that deserves a look). Each becomes a «matter», on which inspectors write notes and put
+questions to a unit. The token `once` makes a form that is submitted twice take effect once.
+"""
 
 from collections.abc import Mapping
 from datetime import date
@@ -44,7 +49,7 @@ CaseReader = Annotated[str, Depends(_inspector)]
 
 
 class CaseForm(NamedTuple):
-    """The form of a page that was sent, and what is wrong in it, by field."""
+    """A submitted form's values, and its errors by field."""
 
     typed: Mapping[str, str]
     faults: Mapping[str, str]
@@ -54,7 +59,7 @@ class CaseForm(NamedTuple):
         return self.typed.get(name, "")
 
     def code(self, name: str) -> str:
-        """Return the code in a field; nothing if it has something else."""
+        """Return a field's value if it is a valid code, otherwise ""."""
         return self.text(name) if is_code(self.text(name)) else ""
 
     def refused(self, error: LedgerError) -> CaseForm:
@@ -155,6 +160,7 @@ def write(
 
 
 def _perform(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
+    """Carry out the action that the form's button names."""
     case_args, matter, once = (ledger, case, person), form.code("matter"), form.code("_once")
     match form.text("_do"):
         case "note":

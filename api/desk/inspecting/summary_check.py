@@ -1,4 +1,9 @@
-"""The page that checks a summary (soát bảng tổng hợp), in any role; it records nothing."""
+"""The page that checks a summary (soát bảng tổng hợp), in any role; it records nothing.
+
+A summary is an uploaded table of units with their points, ranks and awards. It is checked
+against a chosen regulation or against award thresholds typed on the page, and optionally
+compared with an earlier version of the same table.
+"""
 
 from collections.abc import Mapping, Sequence
 from decimal import Decimal
@@ -109,7 +114,7 @@ def _upload_page(request: Request, ledger: Ledger, hat: Hat, fault: str = "") ->
 
 
 class CheckedFile(FileFlow):
-    """A summary with what is found in it; `results` has an earlier version first."""
+    """An uploaded summary and its findings; an earlier version comes first in `results`."""
 
     template, goes_on = "desk/summary_checked.html", "keep"
 
@@ -193,7 +198,7 @@ class CheckedFile(FileFlow):
         }
 
     def follow(self, _request: Request, _sent: Sent) -> Response:
-        """Lead to the form that makes a season of it."""
+        """Redirect to the form that imports the summary as a season."""
         return RedirectResponse(f"{self.address}/keep", 303)
 
 

@@ -1,4 +1,9 @@
-"""The page on which the standing body keeps a checked summary as a season: form, then preview."""
+"""The page on which the council's secretariat imports («keeps») a checked summary as a season.
+
+A summary is an uploaded table of units and their points, see `summary_check`. The user
+answers a form, sees a preview of the plan (the commands that create the season), and
+records it. The preview's digest, `mark`, ensures that only what was shown is recorded.
+"""
 
 from contextlib import suppress
 from dataclasses import replace
@@ -33,6 +38,7 @@ _PATH = "/desk/{hat}/summary-check/{id}/keep"
 _ANSWERS = ("keep-", CHOICE, KEEPS)
 _OF_SEASON = ("season", "criteria", "scorecard")
 _TO_SETTLE = frozenset({"SUM", "MAXIMUM", "TWICE"})
+"""The kinds of findings that must be resolved before the table can be imported."""
 
 
 @router.get(_PATH)
@@ -59,7 +65,7 @@ def answer(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -
 
 
 def _record_once(request: Request, ledger: Ledger, hat: Hat, id_: str, seen_mark: str) -> Response:
-    """Record a table and lead to its season; a second click leads there too, whenever it comes."""
+    """Record a table and redirect to its season. Idempotent: a repeated click only redirects."""
     command = f"{TRIAL if _is_trial(request, ledger) else 'keep-'}{id_}"
     with suppress(Unknown, Conflict):  # perhaps the first click was faster
         _Keeping(ledger, hat, id_).record(seen_mark, command)
@@ -76,7 +82,7 @@ def _is_trial(request: Request, ledger: Ledger) -> bool:
 
 
 class _Keeping:
-    """A checked file with its plan; it has none while something in the table is to be settled."""
+    """A checked summary and its import plan, which is None while the table has blocking errors."""
 
     def __init__(self, ledger: Ledger, hat: Hat, id_: str) -> None:
         expect_clerk(hat, "giữ bảng làm năm thi đua")

@@ -1,4 +1,7 @@
-"""The sheet on which the next season is opened: everything is filled in, and can be changed."""
+"""The page that opens the next season, prefilled from the current one and fully editable.
+
+It carries over the clusters, their member units and their tables of criteria.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
@@ -45,7 +48,7 @@ _OF_SEASON = ("name", "starts_on", "ends_on", "regulation")
 
 
 class CarriedRow(NamedTuple):
-    """A cluster's or unit's row: its code, how its fields' names begin, and what they hold."""
+    """A cluster's or unit's row: its code, the prefix of its field names, and their values."""
 
     code: str
     name: str
@@ -53,7 +56,7 @@ class CarriedRow(NamedTuple):
 
 
 class CarriedTable(NamedTuple):
-    """A table of criteria that a cluster takes over; it has `rows` once somebody changes it."""
+    """A table of criteria copied to the next season; `rows` is empty until somebody edits it."""
 
     cluster: str
     group: str
@@ -161,7 +164,7 @@ def _tables(
     clusters: Iterable[CarriedRow],
     form_data: Filled,
 ) -> Iterator[CarriedTable]:
-    """Yield the tables that are copied; one that got its first row is filled with this year's."""
+    """Yield the criteria tables to copy; one just opened for editing gets this season's rows."""
     numbers = form_data.rows("tables")
     number_of = {
         (
@@ -195,7 +198,7 @@ def _tables(
 
 
 def _as_issued(name: str, criteria: Iterable[Criterion]) -> Filled:
-    """Return a table's rows as they would be typed, with room for others between them."""
+    """Return criteria as form values, with gaps in the row numbers for inserting new rows."""
     inputs = []
     for number, criterion in enumerate(criteria, start=1):
         row = f"{name}criteria.{number * APART}"

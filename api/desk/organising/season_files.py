@@ -1,6 +1,8 @@
-"""The page on which the standing body loads a season's files: seen first, then recorded as seen.
+"""The page on which the council's secretariat previews and then imports a season's files.
 
-The files are those that `thidua season load` takes, and the same code reads and records them.
+The files are those that `thidua season load` takes, and the same code reads and records
+them. The preview is a dry run, and the import must produce exactly the events that it
+showed.
 """
 
 import io
@@ -64,7 +66,7 @@ class LoadPreview(NamedTuple):
 
     @property
     def mark(self) -> str:
-        """Return what identifies the events that the page shows."""
+        """Return a digest of the events that the preview shows."""
         return sha256(" ".join(self.marks).encode()).hexdigest()
 
     @property
@@ -183,7 +185,7 @@ class _SeasonFiles(FileFlow):
 
 @contextmanager
 def _unpack(content: bytes) -> Iterator[FilePath]:
-    """Lend a directory with the files; folders in an archive do not matter."""
+    """Extract an archive into a temporary directory, flattening its folders."""
     with TemporaryDirectory() as name, zipfile.ZipFile(io.BytesIO(content)) as archive:
         check_unpacked(sum(part.file_size for part in archive.infolist()))
         for part in archive.infolist():

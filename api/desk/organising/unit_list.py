@@ -1,4 +1,8 @@
-"""The page on which the standing body sends its list of units: seen first, recorded as seen."""
+"""The page on which the council's secretariat uploads, previews and records its list of units.
+
+The list is compared with the ledger, and only the differences are recorded. They cite a
+document: a signed copy if one is attached, or else the list itself.
+"""
 
 from collections.abc import Mapping, Sequence
 from hashlib import sha256
@@ -191,6 +195,6 @@ class _UnitList(FileFlow):
 
 
 def _season(hat: Hat) -> str | None:
-    """Return the season that the page is about. NotAllowed: this is not the standing body."""
+    """Return the page's season, if any. Raises NotAllowed unless the role is the secretariat."""
     expect_clerk(hat, "gửi danh sách đơn vị")
     return hat.season or next(iter(hat.seasons), None)

@@ -1,7 +1,9 @@
-"""The pages of the regulation form: where to start, a page for each step, and the review.
+"""The wizard for drafting a regulation: a start page, a page for each step, and the review.
 
-A draft is a form of the act `regulation.issue`. Each save writes the act's `text` anew, so the
-check page and the receipt are those of any other act.
+A step groups several topics, and a topic is a set of rules with rows of entries (fields). A
+«case» is a worked example with an expected result, which is run against the draft's rules.
+A draft is a stored form of the command `regulation.issue`. Each save regenerates the
+command's `text`, so the check page and the receipt are those of any other command.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -59,12 +61,13 @@ _DRAWN_AS = {
     "unit_list": "line",
 }  # fmt: skip
 _QUOTED = 200
+"""The most characters of a cited clause that a field's hint quotes."""
 
 router = page_router(f"/desk/{{hat}}{_PATH}")
 
 
 class DrawnRow(NamedTuple):
-    """A row of a topic with its fields. A case has its `outcome`, an example's case `keep`."""
+    """A topic's row with its fields. A case has an `outcome`, and a `keep` box if borrowed."""
 
     name: str
     title: str
@@ -167,7 +170,10 @@ def _take_over(request: Request, ledger: Ledger, hat: Hat, submission: Sent) -> 
 def _draft_from(
     ledger: Ledger, source: str, known_titles: Mapping[str, str], *, corrects: bool
 ) -> Draft:
-    """Return the draft of a correction, or of a regulation with a paper and days of its own."""
+    """Return a draft copied from an example or regulation, as its correction or as a new one.
+
+    A new one does not inherit the document's number and dates.
+    """
     if source in examples():
         return Draft.of(examples()[source], known_titles, borrowed=True)
     rules = ledger.regulations.by_id(source)
@@ -266,7 +272,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
 
 
 def _signed_paper(draft: Draft) -> dict[str, str]:
-    """Return the act's fields for the signed paper, as the draft describes that."""
+    """Return the command's `document.*` values, derived from the draft's own number and date."""
     parts = ("issuer", "number", "symbol", "date")
     issuer, number, symbol, day = (draft.value(f"paper.0.paper.{part}") for part in parts)
     kind = paper_kind(symbol)
@@ -387,7 +393,7 @@ def _draw_topic(
 def _choice_groups(
     draft: Draft, entry: RuleEntry, selection: Sequence[str]
 ) -> tuple[ChoiceGroup, ...]:
-    """Return what can be chosen; what was chosen and is gone stays until somebody chooses again."""
+    """Return a field's options, including a selected one that has since been removed."""
     names = {**draft.choices(entry.choices or {})}
     names |= {code: "(mục đã bỏ)" for code in selection if entry.choices and code not in names}
     if names and entry.kind == "select" and not entry.required:
@@ -396,7 +402,7 @@ def _choice_groups(
 
 
 def _title(draft: Draft, topic: FormTopic, row: str) -> str:
-    """Return what a row is called: by its first entry, or else by its place."""
+    """Return a row's title: the value of its first entry, or else its ordinal number."""
     first = topic.entries[0]
     title = draft.usual_name(topic, row) if first.choices else draft.value(f"{row}.{first.name}")
     number = draft.rows(topic).index(row) + 1
@@ -404,7 +410,7 @@ def _title(draft: Draft, topic: FormTopic, row: str) -> str:
 
 
 def _outcomes(draft: Draft) -> dict[str, CaseOutcome]:
-    """Return how each case comes out under the rules so far, also those that are not kept."""
+    """Return, by row, each case's result under the draft's rules, also for cases not kept."""
     output = WrittenDraft(draft, all_cases=True)
     by_row: dict[str, CaseOutcome] = {}
     for says in {*output.cases.values()}:
@@ -418,7 +424,7 @@ def _outcomes(draft: Draft) -> dict[str, CaseOutcome]:
 def _describe_faults(
     draft: Draft, faults: Mapping[str, Sequence[str]]
 ) -> Iterator[tuple[str, str]]:
-    """Yield each fault with the name of its field, after the words that lead there."""
+    """Yield (field name, message) for each error, prefixed with «topic › row › field»."""
     order = {name: n for n, name in enumerate(TOPICS)}
     for name in sorted(faults, key=lambda name: order.get(name.partition(".")[0], -1)):
         trail = []
@@ -479,7 +485,7 @@ def _form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word
 
 
 def _write_text(ledger: Ledger, draft: Draft) -> None:
-    """Give the act its text; a draft with faults has none, so that it cannot be issued."""
+    """Regenerate the command's `text`; it is empty if the draft has errors, to prevent issuing."""
     draft.set(TAKEN, *regulation_ids(ledger))
     output = WrittenDraft(draft)
     draft.set(_TEXT, "" if output.faults else output.text)

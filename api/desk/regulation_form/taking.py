@@ -1,4 +1,8 @@
-"""Taking over another office's regulation (tiếp nhận): its file stays, only the names are asked."""
+"""Adopt («take over», tiếp nhận) a regulation that another office issued.
+
+Its file is kept unchanged and verified by its digest. The clerk supplies this office's own
+names for the organisations that the regulation mentions.
+"""
 
 from typing import Any
 
@@ -26,6 +30,7 @@ from ledger.rulebook.regulation import BODIES, from_text
 ASKED = frozenset({"taken_from", "own_names", "council", "document", "on"})
 """The act's fields that the clerk may change; the file and its digest stay as they came."""
 ONLY_TAKEN = frozenset({"taken_from", "own_names", "digest"})
+"""The command's fields that apply only when adopting a regulation, not when drafting one."""
 
 
 def is_taken(inputs: Typed) -> bool:
@@ -71,7 +76,7 @@ def _initial_fields(ledger: Ledger, text: str, source: str) -> Typed:
 def draw_taking(
     request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled
 ) -> Response:
-    """Return whose the regulation is and what it says, with the fields for the office's names."""
+    """Return the page with the regulation's issuer and summary, and fields for the local names."""
     action, report = ACTIONS[form.act], check(form_data.value("text"))
     choices = Choices(ledger, hat.actor, action, {})
     shown_fields = ASKED if len(choices.names("council")) > 1 else ASKED - {"council"}

@@ -1,7 +1,8 @@
-"""The sheet for a criteria set (bộ tiêu chí): its table, written from the present or last year's.
+"""The editor for a criteria set (bộ tiêu chí), starting from this season's or last season's.
 
-Nobody types a sum: what a group of criteria has follows from its criteria. How points are computed
-and which fact they reward is shown for one criterion at a time.
+Criteria form a tree of groups. Nobody types a group's maximum: it is the sum of its
+criteria. A criterion's formula and the fact that it rewards are shown for one criterion at
+a time.
 """
 
 from collections import defaultdict
@@ -42,10 +43,10 @@ _FOLDED = ("rule", "rewards")
 
 @dataclass(frozen=True, kw_only=True)
 class TableRow:
-    """A row of the table as it was typed; `depth` says below how many groups it stands."""
+    """A row of the table as it was typed; `depth` is the number of groups above it."""
 
     name: str
-    """How the row itself is called, such as `criteria.1024`."""
+    """The row's name in the form, such as `criteria.1024`."""
     code: str
     parent: str
     kind: str
@@ -166,9 +167,9 @@ def with_group_sums(inputs: Typed) -> Typed:
 
 
 def _sums(rows: Sequence[TableRow], form_data: Filled) -> Mapping[str, Decimal]:
-    """Return the points of each group: those of its criteria within the scale, if it has any.
+    """Return each group's maximum points by code, counting only criteria within the scale.
 
-    A capped group has no more than its cap. The whole table is the group without a code.
+    A capped group has no more than its cap. The key "" has the total of the whole table.
     """
     apart = _kinds_outside_scale(form_data)
     groups = {row.code: row for row in rows if row.code}

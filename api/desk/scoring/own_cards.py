@@ -1,4 +1,4 @@
-"""The address of a unit's own card (phiếu của đơn vị): its scorecard, or the way to send one."""
+"""The page of a unit's own scorecard (phiếu của đơn vị), or a link to submit one if it has none."""
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response

@@ -1,7 +1,8 @@
-"""The sheet for a cluster's review (rà soát điểm): one criterion open over all its units.
+"""The page on which a cluster reviews its units' points (rà soát điểm), a criterion at a time.
 
-The head and the deputy share it. All changes on it are recorded as one act: all of them or none.
-A clerk who enters their paper gets the page of `typed_minutes` instead.
+The cluster's head and deputy share one draft, whose changes are recorded atomically by one
+command. A clerk who enters their signed minutes gets the page of `typed_minutes` instead.
+Each changed line has `seen`, the points that its author saw, to detect concurrent changes.
 """
 
 from collections.abc import Iterator
@@ -44,10 +45,10 @@ _IN_ROW = frozenset({GIVEN, "unit", "criterion", "seen", "points", "reason", "it
 
 
 class Change(NamedTuple):
-    """A line that waits in the draft: what would be set, and what is wrong with it."""
+    """A change of points that is pending in the draft, with its validation errors."""
 
     name: str
-    """Begins the names of its fields."""
+    """The prefix of its field names, such as `lines.3.`."""
     unit: str
     criterion: str
     seen: str
@@ -125,7 +126,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
 
 
 def without_unchanged_lines(inputs: Typed) -> Typed:
-    """Leave out the lines whose points are those that stood there, unless a reason was given."""
+    """Drop the lines with unchanged points and no other input, such as a reason."""
     form_data = Filled(inputs)
     kept_names = {name for name, _ in inputs}
     for number in form_data.rows("lines"):
@@ -212,12 +213,12 @@ _AT_ONCE = {
         {"cluster.open-reviews", "cluster.complete-reviews", "cluster.confirm-changes"}
     ),
 }
-"""Acts for which nothing has to be filled in: a button leads to what they would record."""
+"""By role, the commands that need no input: a button leads straight to their check page."""
 PAGES.update(dict.fromkeys(_AT_ONCE[Role.DEPUTY], f"{PATH.removeprefix('/')}#todo"))
 
 
 def _address(ledger: Ledger, hat: Hat, form: Form, task: Awaited) -> str | None:
-    """Return the form that settles what has to be looked at; None if this role has none."""
+    """Return the URL of the form that resolves a pending task; None if this role has none."""
     presets = {**form.place, "unit": task.unit, "criterion": task.criterion, **task.asked}
     return task.act and hat.offer(ledger, task.act, **presets)
 

@@ -1,4 +1,7 @@
-"""The sheet for self-scoring (tự chấm điểm): one row a criterion, with what the ledger knows."""
+"""The page on which a unit scores itself (tự chấm điểm), with one row per criterion.
+
+A `leaf` is a criterion that takes points; the other rows are headings that show subtotals.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -38,9 +41,9 @@ router = page_router("/desk/{hat}")
 ACT = "scorecard.submit"
 _PATH = "/seasons/{season}/units/{unit}/self-score"
 _ADVICE = 12
-"""No more criteria than this are named one by one as lacking evidence, or as not scored yet."""
+"""The most criteria that the page lists by name as lacking evidence, or as not scored yet."""
 _OWN_FIELD = 2
-"""So many dots are in the names of a criterion's own fields; those of its documents have more."""
+"""The number of dots in a name like `lines.3.points`; the fields of its documents have more."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -55,7 +58,7 @@ class ScoredRow:
     evidence: FormField | None = None
     note: FormField | None = None
     counted: Decimal | None = None
-    """What the row gives as it is filled in; for a heading, the sum below it."""
+    """The points that the row's current values give; for a heading, its subtotal."""
 
 
 @router.get(_PATH)
@@ -166,7 +169,7 @@ def _lacks_evidence(row: ScoredRow) -> bool:
 
 
 def _is_owed(row: ScoredRow) -> bool:
-    """Return whether a row's points are blank and may not be."""
+    """Return whether a row's points are required but still blank."""
     is_blank = row.points is not None and not row.points.value.strip()
     return is_blank and not (row.leaf and row.leaf.may_be_blank)
 
@@ -188,7 +191,7 @@ def _with_all_criteria(form_data: Filled, choices: Choices, unit: str = "") -> F
 def _faults(
     fields: Sequence[FormField], form_data: Filled, rows: Sequence[ScoredRow]
 ) -> Iterator[tuple[str, str]]:
-    """Yield everything that is wrong, with where that can be put right on the page."""
+    """Yield (anchor on the page, message) for every validation error."""
     leaf_rows = [row for row in rows if row.leaf]
     criteria = {name: row.criterion.code for row in leaf_rows for name in _field_names(row)}
     blank = next((r.points.name for r in leaf_rows if r.points and _is_owed(r)), "")

@@ -1,4 +1,7 @@
-"""The page on which the clerk types a cluster's table, which is then treated like an upload."""
+"""The page on which a clerk types in a cluster's table of reviewed points from its minutes.
+
+The typed cells are stored like an uploaded file, and go through the same preview.
+"""
 
 import json
 from collections.abc import Iterator, Mapping

@@ -1,4 +1,8 @@
-"""The board (việc cần làm): the first page of a role, with what it owes and whom it may remind."""
+"""The board (việc cần làm): a role's home page, with its tasks and the others it may remind.
+
+`cut` is the point in time shown. `(None, None)` means the present, the only view that has
+live tasks such as inspectors' questions. A «letter» is an email or a printed reminder.
+"""
 
 from datetime import date
 from itertools import groupby
@@ -29,7 +33,7 @@ from ledger.questions.working_year.board import LEADS, Board, WorkView, board
 from ledger.questions.working_year.reminder_letter import days_of_reminders
 
 _SEES_LETTERS = frozenset({Role.ADMIN, Role.STANDING_BODY})
-"""Who can do something about a letter that was not sent."""
+"""The roles that are shown undelivered emails, because they can act on them."""
 
 router = page_router("/desk/{hat}")
 
@@ -148,7 +152,7 @@ def _with_late_units(answer: Board) -> list[str]:
 
 
 def _reminder(ledger: Ledger, hat: Hat, season: str, work: WorkView, on: date) -> str | None:
-    """Return the address of a reminder to all who owe a duty, filled in."""
+    """Return the URL of a prefilled reminder form for the units that have a duty outstanding."""
     act = "year.remind" if hat.actor.role is Role.STANDING_BODY else "year.urge"
     return work.cluster and hat.offer(
         ledger, act, season=season, cluster=work.cluster, duty=work.urges, units=work.units,

@@ -1,4 +1,4 @@
-"""The page on which an office types once how its papers begin and end."""
+"""The page on which an office sets the letterhead and closing of its generated documents."""
 
 from dataclasses import replace
 

@@ -1,7 +1,8 @@
-"""Sheets for the preparatory meeting (họp trừ bị) and the year-end conference (tổng kết).
+"""Pages to record a cluster's preparatory meeting (họp trừ bị) and year-end conference.
 
-Each shows who is invited and what the meeting is about. The head and the deputy share its draft.
-Attendance, figures, votes and nominations are recorded as one act: all of them or none.
+Each page («sheet») shows who is invited and what the meeting is about. The cluster's head
+and deputy share its draft. Attendance, agreed scorecards («cards»), votes and nominations
+are recorded atomically by one command («act»). The conference is «tổng kết» in Vietnamese.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -56,12 +57,12 @@ _MINUTES = ("on_behalf_of", "minutes", "content", "document")
 
 
 class MemberRow(NamedTuple):
-    """A member of the cluster with the number of its row in the list of attendance."""
+    """A member unit with its row numbers in the form; `number` is that in the attendance list."""
 
     number: int
     member: MemberThere
     disputed: Mapping[str, str]
-    """The criteria on which there is an open disagreement: its code by criterion."""
+    """Maps each criterion under an open dispute to the dispute's code."""
     result: int = 0
     """The number of its row among the votes."""
     card: int = 0
@@ -138,7 +139,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
 
 
 def _adapt_field(field: FormField, answer: ClusterMeeting) -> FormField:
-    """Return a field as the sheet has it: the day is the meeting's, guests are no members."""
+    """Relabel the date field, and remove the cluster's members from the choice of guests."""
     if field.name == "on":
         return replace(field, label="Ngày họp")
     if field.name != "guests":
@@ -154,7 +155,7 @@ def _adapt_field(field: FormField, answer: ClusterMeeting) -> FormField:
 
 
 def _items(answer: ClusterMeeting) -> Mapping[str, str]:
-    """Return what such a meeting may have covered, by name: first what the guidance asks for."""
+    """Return the labels of the agenda items to offer, by code, the prescribed ones first."""
     agenda = answer.agenda or ("SCORES_AGREED",)
     return {item: VIET_ITEM[item] for item in (*agenda, "OTHER")}
 
@@ -177,7 +178,7 @@ def _rows(answer: ClusterMeeting, form_data: Filled) -> list[MemberRow]:
 
 
 def _numbers(form_data: Filled, rows: str, subject: str, codes: Sequence[str]) -> dict[str, int]:
-    """Return the number of the row about each code: the stored one, else its place if free."""
+    """Map each code to a row number: its stored one, else its index if free, else a new one."""
     stored_numbers = {
         code: number
         for number in form_data.rows(rows)
@@ -191,10 +192,10 @@ def _numbers(form_data: Filled, rows: str, subject: str, codes: Sequence[str]) -
 
 
 def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
-    """Return a new form: everybody invited came, and what was reviewed is agreed.
+    """Return a new form's values: everybody invited attended, and reviewed scorecards are agreed.
 
-    Open disagreements stay open for the council. No vote and no award is chosen beforehand, and no
-    card at a meeting other than the regulation's.
+    Open disputes stay open for the council. No votes are prefilled; the only awards are those by
+    rank. Scorecards are ticked only at the meeting where the regulation has them agreed.
     """
     answer = cluster_meeting(ledger, place["season"], place["cluster"], KINDS[act])
     choices = Choices(ledger, by, ACTIONS[act], place)
@@ -238,7 +239,10 @@ def _agreement_fields(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator
 def _election_fields(
     answer: ClusterMeeting, rows: list[MemberRow], rules: Regulation
 ) -> Iterator[tuple[str, str]]:
-    """Yield what a conference covers; next year's leaders only count if some are introduced."""
+    """Yield a conference's initial values: agenda items, nominations and next season's leaders.
+
+    The agenda item about leaders is not ticked, since it only counts if some are introduced.
+    """
     yield from (("items", item) for item in answer.agenda if item != "LEADERSHIP_INTRODUCED")
     for row in rows:
         yield f"elected.{row.number}.{GIVEN}", "unit"
@@ -273,7 +277,7 @@ def _faults(
     rows: list[MemberRow],
     names: Mapping[str, str],
 ) -> Iterator[tuple[str, str]]:
-    """Yield everything that is wrong, each with the place on the page where it can be put right."""
+    """Yield (anchor on the page, message) for every validation error."""
     units = {
         f"{table}.{number}": called(row.member.unit, names)
         for row in rows

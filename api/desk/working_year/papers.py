@@ -1,8 +1,9 @@
-"""Pages for generated documents: the list for a council or cluster, and issuing one of them.
+"""Pages for generated documents («papers»): their lists, and the steps of issuing one.
 
-A draft is viewed, then issued with its number and date, signed, and uploaded again. The form of
-the related command then offers the signed file. With `?form=`, the document is generated from that
-form.
+A draft is viewed, then issued with its number and date (its «particulars»), signed, and
+uploaded again. The form of the related command («act») then offers the signed file. With
+`?form=`, the document is generated from that form's events (`coming`) before they are
+recorded. A `Drawing` generates a season's documents as of one point in time.
 """
 
 from collections.abc import Iterable, Mapping
@@ -56,7 +57,7 @@ _MEETING = frozenset({"began", "ended", "hall", "chair", "secretary"})
 
 
 class Offered(NamedTuple):
-    """A paper on the list: what it is about by name, and the address on which it is issued."""
+    """A listed document, its subject's name, and the URL to issue it if the reader may."""
 
     wanted: WantedPaper
     about: str
@@ -69,7 +70,7 @@ class PaperProgress(NamedTuple):
     paper: IssuedPaper
     outdated: bool
     recording: str | None
-    """The address of the form of the act that names it."""
+    """The URL of the form of the command that cites it, once it is signed."""
 
 
 @router.get("/seasons/{season}/papers")
@@ -277,7 +278,11 @@ def go_on(
 
 
 def _as_refused(button: str, form_data: Filled) -> Filled:
-    """Return a step's faults; those of a signed paper apart from the fields of the next draft."""
+    """Return the form data to show after an error.
+
+    Errors about a signed copy become general messages, so that they do not appear at the fields
+    of the next draft.
+    """
     if button != "sign":
         return form_data
     labels = {"number": "Số trên bản đã ký: ", "date": "Ngày trên bản đã ký: "}
@@ -290,7 +295,7 @@ def _as_refused(button: str, form_data: Filled) -> Filled:
 
 
 def _unnamed_above(kind: PaperKind, above: str) -> str | None:
-    """Return the addressee of a proposal upward if the regulation gives only its level.
+    """Return the addressee of a proposal to a higher authority, if it is only a generic level.
 
     >>> [_unnamed_above(PaperKind.UPWARD_PROPOSAL, n) for n in ("UBND cấp tỉnh", "UBND tỉnh Mẫu")]
     ['UBND cấp tỉnh', None]
@@ -300,7 +305,7 @@ def _unnamed_above(kind: PaperKind, above: str) -> str | None:
 
 
 def _drafted_for(request: Request, ledger: Ledger, hat: Hat) -> Form | None:
-    """Return the form that an address names, while it waits for its paper."""
+    """Return the unrecorded form named by `?form=`, if its command cites a generated document."""
     id_ = request.query_params.get("form", "")
     form = shared.opened_by(ledger, hat.actor, id_) if id_.isalnum() else None
     waits = form and form.recorded is None and paper_drafts.paper_field(form.act)
@@ -310,7 +315,7 @@ def _drafted_for(request: Request, ledger: Ledger, hat: Hat) -> Form | None:
 def _sign_or_withdraw(
     ledger: Ledger, hat: Hat, button: str, submission: Sent, particulars: Particulars
 ) -> None:
-    """Keep the signed file of a paper, or forget the paper. Refused: the file will not do."""
+    """Store a document's signed copy, or withdraw it. Raises Refused if the file is unusable."""
     paper = papers.issued_paper(ledger, submission.own.get("_paper", ""))
     if button == "withdraw":
         papers.withdraw(ledger, paper, hat.actor)
@@ -337,6 +342,7 @@ def _steps(
     paper_request: WantedPaper,
     form_data: Filled,
 ) -> Response:
+    """Return the page that leads through drafting, issuing and signing one document."""
     form, trait = _drafted_for(request, ledger, hat), paper_request.kind.trait
     draft = draft_of(ledger, form) if form else Drafted(paper_request, ())
     if form and (isinstance(draft, Filled) or draft.wanted != paper_request):
@@ -415,7 +421,7 @@ def _fields(paper_request: WantedPaper, form_data: Filled) -> tuple[FormField, .
 def _award_concerns(
     ledger: Ledger, season: str, as_of: Moment = None, valid_on: date | None = None
 ) -> list[tuple[str, list[str]]]:
-    """Return what the ledger holds against proposed awards, by unit: to be seen before signing."""
+    """Return, by unit, the problems with proposed awards that should be seen before signing."""
     against: dict[str, list[str]] = {}
     for award in proposed_awards(award_register(ledger, season, as_of=as_of, valid_on=valid_on)):
         against.setdefault(award.unit, []).extend(fault.says for fault in award.faults)
