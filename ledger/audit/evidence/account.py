@@ -1,7 +1,9 @@
-"""The account (bản tường thuật) of a valid bundle: its events in words, for an outsider.
+"""Write the account (bản tường thuật): a verified bundle's events, told for an outsider.
 
-It reads only checked events. What the bundle is about, which streams are whole and which events
-override others are taken from the signed event of its making, never from the manifest.
+A bundle is a zip of signed events about one unit's score. The account reads only checked
+events. The bundle's subject, its complete ("whole") streams and its overrides come from the
+signed event that recorded its making, never from the manifest. A step is an event that gets its
+own passage, and an act is the events of one command.
 """
 
 from collections import defaultdict
@@ -28,7 +30,7 @@ _OUTCOMES = (
 )
 _BRIEF = ("outcome", "level", "voters", "members", "in_favour", "met", "motion", "ballot")
 _UNSAID = {"dispute.hearing-file-frozen.v1": "file", "regulation.issued.v1": "text"}
-"""Whole documents in events. A hearing file repeats other events, without later objections."""
+"""By topic, a long field to omit. A hearing file repeats events, without later objections."""
 _UNREADABLE = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 _UNKNOWN = (
     "Điều đã ghi có đúng sự thật và đúng văn bản không. Ngày của việc do người ghi khai.",
@@ -48,7 +50,10 @@ class Passage(NamedTuple):
 
 
 def account_of(findings: BundleFindings, words: Glossary) -> list[Passage]:
-    """Return the account of each bundle; none unless all is proven. No text can end its line."""
+    """Return the account of each bundle, or only a refusal if verification failed.
+
+    Control characters are replaced, so that text from a bundle cannot forge a new line.
+    """
     if findings.code not in {SOUND, ERASED}:
         return [Passage(0, "Không có bản tường thuật, vì gói không được chứng thực")]
     passages: list[Passage] = []
@@ -85,7 +90,7 @@ class _Account:
         self.streams: dict[str, list[Shown]] = defaultdict(list)
         self.voided_by: dict[int, Shown] = {}
         self.later: dict[object, list[Shown]] = defaultdict(list)
-        """The events that say something about a position, or object to an act."""
+        """Maps a position to later events that refer to it, and a command's key to objections."""
         for event in reversed(self.at.values()):
             self.streams[event.stream].insert(0, event)
             if event.topic == _DECLARED and event.position not in self.voided_by:
@@ -193,7 +198,7 @@ class _Account:
         return not is_name or any(self.marks(event))
 
     def successor(self, event: Shown) -> Shown | None:
-        """Return what a correction that still counts recorded in an event's place."""
+        """Return the event that replaced `event` in a still valid correction, or None."""
         voiding = self.voided_by.get(event.position)
         candidates = (other for other in self.later[event.position] if other.topic != _DECLARED)
         return next(
@@ -201,6 +206,7 @@ class _Account:
         )
 
     def attribution(self, event: Shown) -> str:
+        """Return the phrase "by <organisation>, at event <position>"."""
         body = _correction(event).get("by", event.envelope["by"])["body"]
         return f"bởi {self.phrases(event).actor(body, None)}, tại sự kiện số {event.position}"
 
@@ -209,7 +215,7 @@ class _Account:
         return [link for link in self.story.get("overrides", ()) if link.get(end) == event.position]
 
     def marks(self, event: Shown) -> Iterator[str]:
-        """Yield whether an event is contested, corrected or void, and what it overrides."""
+        """Yield labels saying that an event is contested, corrected, void or an override."""
         attribution = self.attribution
         versions = (
             self.at[version_at]
@@ -269,7 +275,11 @@ class _Account:
         return restores and target is not event and author == event.envelope["by"]["body"]
 
     def objections(self, event: Shown) -> Iterator[Shown]:
-        """Yield the objections to an event's act, except those to what it entered for others."""
+        """Yield the objections to an event's command that apply to this event.
+
+        If an organisation objects to what was entered on its behalf, only such events are
+        affected.
+        """
         for objection in self.later[_act(event)]:
             body, entry = objection.envelope["by"]["body"], self.at[objection.facts["entry"]]
             if (
@@ -303,6 +313,7 @@ class _Account:
                 )
 
     def authorship(self, event: Shown, lead: str = "Việc của") -> Iterator[str]:
+        """Yield lines on who made an event, for whom, when, and from which document."""
         say, envelope, author = self.phrases(event), event.envelope, event.envelope["by"]
         typist = say.actor(author["body"], author["role"])
         person = f"người ghi mang mã {author['person']}"
@@ -382,6 +393,7 @@ def _replaced_positions(event: Shown) -> list[Any]:
 
 
 def _is_copy(event: Shown) -> bool:
+    """Return whether a correction only recorded this event again, unchanged."""
     return bool(_replaced_positions(event)) and not _correction(event).get("changes")
 
 
@@ -397,5 +409,6 @@ def _vietnam_time(instant: str) -> str:
 
 
 def _line(text: str) -> str:
+    """Return text capitalised, with unprintable characters replaced by spaces."""
     line = "".join(c if c.isprintable() else " " for c in text)
     return line[:1].upper() + line[1:]

@@ -1,7 +1,8 @@
-"""Check a case's archive (bộ chứng cứ): each of its bundles, and each figure of its index.
+"""Verify an inspection report's archive (bộ chứng cứ): its bundles and its index.
 
-Nobody signs the index. A figure is proven only if that number stands in the named event of a valid
-bundle. Its name is the inspector's, so the stream and the field that hold it are printed beside it.
+The index is an unsigned text file that lists figures, each with an event and a bundle. A figure
+is proven only if the named event of a valid bundle contains that number. Its label was chosen
+by the inspector, so the stream and the field that hold the number are printed beside it.
 """
 
 import re
@@ -13,7 +14,7 @@ from ledger.audit.evidence.findings import ERASED, SOUND, TAMPERED, UNDECIDED, B
 
 INDEX = "muc-luc.txt"
 PROVEN = "số liệu"
-"""The place of the remarks that state a proven figure."""
+"""The `where` label of the remarks that report a proven figure."""
 
 _LINE = re.compile(
     r"- (?:Việc đã ghi|(?P<name>.*) \| "
@@ -22,6 +23,7 @@ _LINE = re.compile(
 )
 _NUMBER = re.compile(r"-?[0-9]{1,20}(?:\.[0-9]{1,9})?")
 _AS_STORED = str.maketrans({".": None, ",": ".", "−": "-"})
+"""Converts a Vietnamese number such as `1.000,50` to the form in events, `1000.50`."""
 
 CheckOne = Callable[[bytes, BundleFindings], list[Shown]]
 """Adds the findings about one bundle, and returns its events."""
@@ -53,6 +55,7 @@ def check_archive(parts: dict[str, bytes], check: CheckOne, findings: BundleFind
 def _check_index(
     parts: dict[str, bytes], valid: dict[str, dict[int, Shown]], findings: BundleFindings
 ) -> None:
+    """Check each line of the index against the `valid` bundles' events, and add findings."""
     proven: dict[str, None] = {}
     unproven, events = 0, set()
     lines = parts[INDEX].decode("utf-8-sig", "replace").replace("\u00a0", " ").splitlines()
@@ -88,7 +91,7 @@ def _check_index(
 
 
 def _fields_holding(facts: object, number: Decimal, field: str) -> Iterator[str]:
-    """Yield the fields of an event that hold a number; a card's line goes by its criterion."""
+    """Yield the names of the fields that hold `number`, with their criterion if there is one."""
     if isinstance(facts, dict):
         for name, value in facts.items():
             suffix = f" {facts['criterion']}" if "criterion" in facts else ""

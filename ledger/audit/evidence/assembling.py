@@ -2,6 +2,10 @@
 
 The same events and the same checkpoint give the same bytes: parts are ordered by name, and neither
 the time nor random values are used.
+
+A bundle is a zip with which an outsider can verify events offline; its files are called parts.
+An entry is an event's signed record in the transparency log (a Merkle tree), and a checkpoint
+is the log's signed size and root.
 """
 
 from bisect import bisect_left, bisect_right
@@ -110,6 +114,7 @@ def assemble_bundle(materials: Materials) -> bytes:
 
 
 def _event(row: StoredRow, materials: Materials, note: Note) -> dict[str, bytes]:
+    """Return the files for one event: entry, content, salt, inclusion proof and stream key."""
     name, key = stem(row.position), materials.keys[row.stream]
     proof = inclusion_proof(row.position - 1, materials.size, materials.read)
     parts = {

@@ -1,9 +1,14 @@
-"""Recompute for which awards a unit can be proposed, from the bundle's events and regulation.
+"""Recompute for which awards a unit is eligible, from a bundle's events and regulation.
 
 The facts come from the unit's conduct record, inspections and prosecutions, party rating, grade
-and scorecard; the rules come from the regulation's file. Places and numbers depend on other units,
-so they are left out. This does not share code with the ledger's rulebook on purpose, so that two
-independent programs must agree.
+and scorecard; the rules come from the regulation's file. Ranks and quotas depend on other
+units, so they are left out. This does not share code with the ledger's rulebook on purpose, so
+that two independent programs must agree.
+
+Awards form a ladder, and a rung is an index in it, 0 being the highest. A title "beside" the
+ladder is judged alone. A ground is one recorded fact, such as a disciplinary measure, and a bar
+is the restriction that it imposes. A regulation is shipped with the ledger or issued by an
+office.
 """
 
 import tomllib
@@ -57,7 +62,7 @@ def is_issued(
 
 
 def not_proven(rules: dict[str, Any]) -> Iterator[str]:
-    """Yield in Vietnamese what a regulation makes depend on units that the bundle does not show."""
+    """Yield a Vietnamese caveat for each award or grade that depends on other units."""
     for rule in (*rules.get("awards", ()), *rules.get("grades", ())):
         if rule.get("by_place") or "places" in rule or "at_most" in rule:
             yield (
@@ -227,9 +232,11 @@ def verdicts(
 
 
 class _Bar(NamedTuple):
-    """What facts hold against a unit. Of several, the greatest of each field counts.
+    """The restrictions that facts impose on a unit; combined by taking each field's maximum.
 
-    Ranks count from 0, the highest. `no_points`: the points are taken to be none.
+    `award`, `grade` and `party` are the best rank still allowed, 0 being the highest. `steps`
+    is how many rungs the award is lowered. `no_points` assumes that the unit has no points,
+    and `zero` that a criterion scored 0.
     """
 
     excluded: int = 0
@@ -246,7 +253,11 @@ def _all_of(*bars: _Bar) -> _Bar:
 
 
 class _Judge:
-    """A case under a regulation: `known` is what its facts do, `missing` what others could do."""
+    """Evaluates one unit's facts under a regulation.
+
+    `known` is the combined bar of the recorded facts. `missing` has the worst-case bar of
+    each fact that is not recorded yet.
+    """
 
     def __init__(self, case: ReplayedCase, rules: dict[str, Any], *, is_local: bool) -> None:
         self.case, self.rules, self.issued = case, rules, is_local
@@ -359,7 +370,7 @@ class _Judge:
     # What each fact does
 
     def _bar(self, rule: Ground, *, excludes: bool = False) -> _Bar:
-        """Return what a row of the regulation does: it excludes, or has a ceiling, or lowers."""
+        """Return the bar that a rule imposes: exclusion, a ceiling, or lowering by steps."""
         ceiling = rule.get("ceiling", "")
         return _Bar(
             excluded=excludes or rule.get("excludes", False),
@@ -369,6 +380,7 @@ class _Judge:
         )
 
     def _party(self) -> Iterator[_Bar]:
+        """Yield the bars of the party rating; without a rating, add its worst case to `missing`."""
         levels, rating = self.rules.get("party_levels", ()), self.case.rating
         if not levels:
             return
@@ -401,7 +413,7 @@ class _Judge:
                 yield self._bar(rule, excludes="ceiling" not in rule)
 
     def _discipline(self, discipline: Ground) -> Iterator[_Bar]:
-        """Yield, for each kind of person, the row of this form or of the next lighter one."""
+        """Yield, per category of person, the bar for this sanction or the next lighter one."""
         chief = discipline["post"] == "CHIEF" if "post" in discipline else None
         belongs_to = {
             "ANYONE": True,
@@ -432,6 +444,7 @@ class _Judge:
                 yield self._bar(rule)
 
     def _is_deferred(self) -> bool:
+        """Return whether an unresolved inspection or matter postpones the decision."""
         deferrals = {rule["status"]: rule for rule in self.rules.get("deferrals", ())}
         for inspection in _counting(self.case.inspections):
             deferral = deferrals.get(inspection.get("status", "OPEN"))
@@ -447,4 +460,5 @@ class _Judge:
 
 
 def _counting(grounds: dict[str, Ground]) -> list[Ground]:
+    """Return the grounds that still count against the unit."""
     return [ground for ground in grounds.values() if ground["counts"]]

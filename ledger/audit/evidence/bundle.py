@@ -1,4 +1,6 @@
-"""Create a bundle from the ledger, for the event that recorded its making.
+"""Create an evidence bundle: a zip with which an outsider can verify a score offline.
+
+A command first records an `EvidenceBundleMade` event, which fixes where each stream ends.
 
 The bundle contains the streams up to the ends that this event recorded, and the first published
 checkpoint that covers all of them. So the same bundle can be created again at any time, byte for
@@ -45,8 +47,9 @@ _LAYERS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "co
 def ends(ledger: Ledger, streams: Sequence[str]) -> list[StreamHead]:
     """Return the last event of each stream; streams without events are left out.
 
-    Refused: the events have no entries yet, so nothing could be proven. Damaged: one of the streams
-    is damaged, or any event was deleted, which may have been the only one of such a stream.
+    Raises Refused if the events have no signed entries yet, so nothing could be proven.
+    Raises Damaged if one of the streams is damaged, or if any event was deleted, since it may
+    have been the only one of such a stream.
     """
     checks = ledger.checked
     with ledger.reading() as connection:
@@ -76,7 +79,7 @@ def ends(ledger: Ledger, streams: Sequence[str]) -> list[StreamHead]:
 
 
 def made_at(ledger: Ledger, position: int) -> AnyRecorded:
-    """Return the event that recorded a bundle. Unknown: the event there is another one."""
+    """Return the `EvidenceBundleMade` event at a position. Raises Unknown if there is none."""
     event = ledger.journal.at(position)
     if not isinstance(event.facts, EvidenceBundleMade):
         raise Unknown(
@@ -91,9 +94,9 @@ def council_of(ledger: Ledger, position: int) -> str | None:
 
 
 def bundle(ledger: Ledger, position: int) -> bytes:
-    """Return the bundle recorded at a position.
+    """Return the zip of the bundle that was recorded at a position.
 
-    Unknown: there is none, or no published checkpoint covers it yet.
+    Raises Unknown if there is none, or if no published checkpoint covers it yet.
     """
     making = made_at(ledger, position)
     facts: EvidenceBundleMade = making.facts
@@ -143,7 +146,11 @@ def bundle(ledger: Ledger, position: int) -> bytes:
 
 
 def _later_doubts(ledger: Ledger, made_position: int) -> list[int]:
-    """Return the log's events after a bundle's making, as far as they doubt an earlier time."""
+    """Return the positions of later log events, up to the last that doubts an earlier time.
+
+    After a wrong clock, `ClockConfirmed` declares some events' times doubtful. The verifier
+    needs it even if it was recorded after the bundle.
+    """
     later = [r for r in ledger.journal.histories([STREAM])[STREAM] if r.position > made_position]
     steps = (r for r in later if isinstance(r.facts, ClockConfirmed))
     last = max((r.position for r in steps if 0 < (r.facts.first or 0) <= made_position), default=0)
@@ -213,7 +220,7 @@ def _entry(log: LogView, position: int) -> bytes | None:
 
 
 def result_of(ledger: Ledger, subject: dict[str, str], position: int) -> dict[str, Any]:
-    """Return score and verdicts as the ledger had them at a position. Unknown: no scorecard."""
+    """Return the score and award verdicts at a position. Raises Unknown without a scorecard."""
     card = scorecard(ledger, subject["season"], subject["unit"], as_of=position)
     result = {"about": subject, "score": score_result(card)}
     result |= _eligibility(ledger, subject["season"], subject["unit"], Cut(position))

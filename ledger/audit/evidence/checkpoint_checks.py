@@ -4,6 +4,11 @@ The policy comes from outside the bundle. It names the trusted logs, the witness
 (C2SP tlog-policy) and, on comment lines, the application keys that sign entries:
 
     # thidua-app thidua.example.vn/ha-dong/app+0f1e2d3c+Aa…
+
+
+A checkpoint is the transparency log's signed size and Merkle root, and witnesses are servers
+that cosign it. A pin is a checkpoint that the reader saved earlier. `parts` are the bundle's
+files by name.
 """
 
 import re
@@ -59,7 +64,7 @@ class VerifierTrust:
 
 
 def trust_of(policy: bytes, verify: Verify) -> VerifierTrust:
-    """Return the trust from a policy's text. MalformedText: it or an application key is invalid."""
+    """Parse a policy. Raises MalformedText if it or an application key in it is invalid."""
     parsed_policy = Policy.parse(policy)
     apps = []
     for number, line in parsed_policy.comments:

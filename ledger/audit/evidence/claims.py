@@ -1,7 +1,8 @@
-"""Compare the bundle's own statements with the events about its making and about erasures.
+"""Check what a bundle's unsigned manifest claims against the signed events.
 
-The event about its making was recorded before the bundle was created. It lists where every stream
-ended, and the single events beside them, so none of these can be left out of the bundle.
+An `evidence-bundle.made` event was recorded before the bundle was created. It lists where every
+complete stream ended, and the single events added from other streams, so none of these can be
+left out. Likewise, text that is missing as erased must be covered by a recorded erasure order.
 """
 
 from typing import Any
@@ -49,6 +50,7 @@ def _ends(making: Shown, location: str, findings: BundleFindings) -> dict[str, t
     """Return where each stream ended: its last version, and the leaf hash of that event."""
     claimed_heads = making.facts.get("streams")
     ends: dict[str, tuple[int, str]] = {}
+    # A missing or empty list becomes `[None]`, which the loop reports as unreadable.
     heads: list[Any] = (
         claimed_heads if isinstance(claimed_heads, list) and claimed_heads else [None]
     )

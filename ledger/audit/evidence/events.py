@@ -31,7 +31,7 @@ def stem(position: int) -> str:
 
 
 class Shown(NamedTuple):
-    """A readable event of a bundle: its entry, its envelope with facts, its erasable part."""
+    """A parsed event of a bundle; `private` is its erasable text, None if that is absent."""
 
     position: int
     entry: Entry
@@ -124,7 +124,7 @@ class EventChecks:
         return self.parts[name]
 
     def _envelope(self, entry: Entry, position: int, location: str) -> dict[str, Any]:
-        """Return envelope and facts. MalformedText: the entry does not commit to them."""
+        """Return an event's envelope. Raises MalformedText if the entry does not commit to it."""
         state = self._part(position, "state")
         salt = hex_line(self._part(position, "salt"), f"{stem(position)}.salt")
         if commitment_to(salt, state) != entry.c:

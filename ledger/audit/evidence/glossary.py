@@ -1,6 +1,8 @@
-"""The words of all events as plain data, for the verifier's account, which knows no event class.
+"""Export the Vietnamese names of all events, fields and codes as plain data.
 
-They are part of the verifier, and are never read from a bundle.
+The standalone verifier has no event classes, and uses this data to describe events in words.
+The data is embedded in the verifier and never read from a bundle. A field's "form" says how to
+print its value, for example as a day or a number.
 """
 
 from collections.abc import Iterator

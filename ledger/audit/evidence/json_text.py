@@ -27,7 +27,7 @@ def canonical_json(value: object) -> bytes:
 
 
 def json_object(data: bytes, place: str) -> dict[str, Any]:
-    """Return the object in canonical JSON. MalformedText: it is anything else."""
+    """Parse a canonical JSON object. Raises MalformedText, naming `place`, for anything else."""
     if len(data) > JSON_BYTES:
         raise MalformedText(place, f"dài quá {JSON_BYTES} byte")
     try:

@@ -1,6 +1,7 @@
-"""Put the fields of verified events into Vietnamese words, for a bundle's account.
+"""Put the fields of verified events into Vietnamese words, for a bundle's readable account.
 
-Codes are replaced by names only where a verified event gives the name.
+Codes are replaced by names only where a verified event gives the name. A field's "form" comes
+from the glossary and says how to print it, for example as a day, a number or a unit.
 """
 
 import re
@@ -39,6 +40,7 @@ class Phrases:
         histories = (self.streams.get(f"{register}/{code}") for register in (kind, *REGISTERS))
         history = next(filter(None, histories), [])
         before = [e for e in history if e.position < self.event.position]
+        # "9999" sorts after every ISO date, so it selects the latest name.
         now = _name_on(counting(history), "9999") or _name_on(history, "9999")
         old_name = _name_on(counting(before), self.event.envelope["on"]) or now
         return old_name if old_name == now else f"{old_name} (nay sổ ghi là {now})"
@@ -68,7 +70,7 @@ class Phrases:
         )
 
     def fields(self, record: dict[str, Any], kind: str) -> Iterator[str]:
-        """Yield each field that says something; one of a later release goes by its stored name."""
+        """Yield "label: text" for each non-empty field; an unknown field keeps its stored name."""
         known_fields = self.words["records"].get(kind, {})
         texts = {}
         for name in {**known_fields, **record}:
@@ -100,7 +102,7 @@ class Phrases:
         return (codes or {}).get(text) or self._text(text, form)
 
     def _is_near(self, value: object, form: str) -> bool:
-        """Return whether an item of a list is more than a body that the bundle does not name."""
+        """Return whether to print a list item: not if it is only about unnamed organisations."""
         if isinstance(value, dict):
             forms = {name: field[1] for name, field in self.words["records"].get(form, {}).items()}
             places = [self._is_near(value[n], forms[n]) for n in value if forms.get(n) in REGISTERS]

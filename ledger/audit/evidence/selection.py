@@ -4,6 +4,9 @@ These are complete streams: the scorecard, its criteria, results submitted by ot
 everything that affects eligibility, the unit's awards and disagreements, the reprimands that
 changed the score, the season, the issue of its office's own regulations, and the event from which
 on entries exist. Of other streams only single events are added: see `story_of`.
+
+A bundle is a zip with which an outsider verifies events offline, and its story is those single
+events. An override is a command that voids or changes what was already recorded.
 """
 
 import json
@@ -46,7 +49,7 @@ from ledger.rulebook.regulation import SHIPPED
 _REFERENCES = ("because_of", "relies_on", "causation", "withdrawal")
 """Fields, of facts or envelope, that contain positions of other events."""
 _FEW = 5
-"""The units of an event are named if there are no more; a longer list is only counted."""
+"""The names of an event's units are included only if it has at most this many."""
 
 
 def streams_shown(
@@ -79,11 +82,12 @@ def story_of(
     maker: str,
     moves: Callable[[Override], bool],
 ) -> BundleStory:
-    """Return what a unit's bundle shows beside its whole streams.
+    """Select the single events that a unit's bundle includes besides its complete streams.
 
-    That is the council, the guidance and the meetings; the overrides that concern the unit, among
-    them those about a rival if that `moves` something of its own; the objections to any of this;
-    and the names of the bodies, the `maker`'s too. Each comes with what voided or corrected it.
+    These are the events of the council, the guidance and the meetings; the overrides that
+    concern the unit, and others for which `moves` says that they affect it; the objections to
+    any of these; and the events that name the organisations, including the bundle's `maker`.
+    Each comes with the events that voided or corrected it.
     """
     own_events = _events_of_streams(reckoning, full_streams)
     selection = _StorySelection(reckoning, own_events)
@@ -226,9 +230,10 @@ def is_of_season(stream: str, season: str) -> bool:
 
 
 def _about(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[str]:
-    """Yield the streams of a unit's eligibility, and all ratings and disagreements that named it.
+    """Yield the streams of a unit's eligibility, and all ratings and disagreements that name it.
 
-    A verifier would take a single event of a rating for the whole of it.
+    They must be complete, or a verifier would mistake one event of a rating for its final
+    state.
     """
     disputes = ledger.journal.streams(Dispute.stream_prefix(season), cut)
     streams = [*streams_about(ledger.journal, season, unit, cut), *disputes]

@@ -56,7 +56,7 @@ class Module(NamedTuple):
 
     definitions: dict[str, Definition]
     imports: dict[str, str]
-    """By name: `import x` as "", `from x import name` as "x"."""
+    """Maps each imported name to its source module; "" for a plain `import x`."""
 
 
 @cache

@@ -24,6 +24,7 @@ STAMP = "checkpoint.tsr"
 
 _SEQUENCE, _SET, _OCTETS, _OID, _TIME = 0x30, 0x31, 0x04, 0x06, 0x18
 _PART_0 = 0xA0
+"""The DER tag of the context-specific field `[0]`."""
 _SHA256 = bytes.fromhex("608648016503040201")
 _DIGESTS: dict[bytes, type[hashes.HashAlgorithm]] = {
     _SHA256: hashes.SHA256,
@@ -36,7 +37,9 @@ _CONTENT_TYPE = bytes.fromhex("2a864886f70d010903")
 _MESSAGE_DIGEST = bytes.fromhex("2a864886f70d010904")
 _INSTANT = re.compile(rb"\d{14}(?:\.\d{1,6})?Z")
 _GRANTED = (b"\x00", b"\x01")
+"""The response statuses "granted" and "grantedWithMods"."""
 _CHAIN = 5
+"""The longest certificate chain that is followed."""
 
 
 @dataclass(frozen=True)
@@ -87,7 +90,7 @@ def check_stamp(
 
 
 def read_stamp(data: bytes) -> Stamp:
-    """Return the timestamp in an authority's answer. MalformedText: there is none."""
+    """Parse a timestamp authority's response. Raises MalformedText if it has no timestamp."""
     (response,) = _items(data)
     status, token = _inside(response, _SEQUENCE, 2)
     if _inside(status, _SEQUENCE)[0][2:] not in _GRANTED:
@@ -139,7 +142,7 @@ def _items(data: bytes) -> Iterator[bytes]:
 
 
 def _content(value: bytes, tag: int) -> bytes:
-    """Return the content of a DER value. MalformedText: it has another tag."""
+    """Return the content of a DER value. Raises MalformedText if it has another tag."""
     if not value or value[0] != tag:
         raise MalformedText(STAMP, f"thiếu giá trị DER loại 0x{tag:02x}")
     size = 2 + (value[1] - 0x80 if value[1] > 0x80 else 0)  # noqa: PLR2004 — the long form
@@ -179,6 +182,7 @@ def _trusted_authority(stamp: Stamp, roots: bytes) -> str | None:
         _OCTETS, digest.finalize()
     ) or attributes_by_kind.get(_CONTENT_TYPE) != _singleton_set(_OID, _STAMP_INFO):
         return None
+    # The signature covers the attributes tagged as a SET, not as `[0]` (RFC 5652, 5.4).
     message = bytes([_SET]) + stamp.attributes[1:]
     for signer in (*certificates, *anchors):
         if (
@@ -196,6 +200,7 @@ def _singleton_set(tag: int, content: bytes) -> bytes:
 
 
 def _may_stamp(certificate: x509.Certificate) -> bool:
+    """Return whether a certificate's only extended key usage is timestamping."""
     try:
         usage = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
     except (

@@ -38,18 +38,19 @@ _SECOND = 1_000_000
 
 
 class ClockSteps(NamedTuple):
-    """The positions at which the clock was confirmed, and the doubtful events that each names."""
+    """The events that confirmed the clock, each with the positions it declares doubtful."""
 
     doubtful: Mapping[int, range]
 
     def doubts(self, position: int) -> bool:
-        """Return whether an event bears a doubtful time; no step can say so of a later one."""
+        """Return whether a later clock confirmation declared an event's time doubtful."""
         return any(position < step and position in span for step, span in self.doubtful.items())
 
     def standing(self, bounds: Sequence[Bound]) -> list[Bound]:
-        """Return the bounds without those that the witnesses took back, by an earlier time later.
+        """Drop the bounds that witnesses contradicted by cosigning an earlier time afterwards.
 
-        The ledger's word alone voids none, so a witness with a true clock shows a false date.
+        A bound is a cosigned pair of log size and time. The ledger's own declaration drops none,
+        so a witness with a correct clock still exposes a false date.
         """
         for step in self.doubtful:
             since = min((time for size, time in bounds if size >= step), default=None)
@@ -69,9 +70,9 @@ class ClockSteps(NamedTuple):
 
 
 class RecordingWindow(NamedTuple):
-    """When the events between two sizes of the log were recorded.
+    """The time range in which the events at positions `after` + 1 to `upto` were recorded.
 
-    In microseconds of POSIX time. None: the log had no such size yet, or the time is unknown.
+    Times are POSIX microseconds, None if unknown. `upto` is None after the last checkpoint.
     """
 
     after: int

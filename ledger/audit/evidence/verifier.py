@@ -220,7 +220,7 @@ class _OneValue(argparse.Action):
 
 
 class Outside(NamedTuple):
-    """The files that the reader provides."""
+    """The paths of the files that the reader provides from outside the bundle."""
 
     policy: str
     pin: str | None = None

@@ -44,7 +44,7 @@ def pack_zip(parts: Mapping[str, bytes]) -> bytes:
 
 
 def unpack_zip(data: bytes) -> dict[str, bytes]:
-    """Return the parts of a bundle. MalformedText: not exactly as `pack_zip` would write it."""
+    """Return a zip's files. Raises MalformedText unless `pack_zip` would write the same bytes."""
     if len(data) > BUNDLE_BYTES:
         raise MalformedText("gói", f"lớn quá {BUNDLE_BYTES} byte")
     parts: dict[str, bytes] = {}

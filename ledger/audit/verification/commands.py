@@ -1,4 +1,8 @@
-"""Commands compared with the events they recorded: a repeated command answers with these."""
+"""Check the stored commands against the events that they claim to have recorded.
+
+`ledger.commands` stores each command's first and last position, and a retried command is
+answered with those events. `Marks` holds a hash of each event's command, by position.
+"""
 
 from collections.abc import Iterator
 

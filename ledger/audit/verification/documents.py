@@ -1,4 +1,8 @@
-"""Hearing files and evidence bundles, compared with the events they were made from."""
+"""Hearing files and evidence bundles, compared with the events they were made from.
+
+A hearing file is the snapshot of a dispute that is frozen when it is escalated. An evidence
+bundle is an export for outsiders, whose event records where each included stream ended.
+"""
 
 from collections.abc import Iterator, Sequence
 from functools import partial

@@ -66,9 +66,9 @@ def add_earlier_logs(
     policy: Policy | None,
     verify: Verify,
 ) -> KeptCheckpoints:
-    """Add what is kept of the earlier logs, and remove what this ledger is known to have lost.
+    """Add the earlier logs' checkpoints, and drop those beyond what this ledger shares.
 
-    Remarks say what was lost, and who has seen it.
+    Remarks say which events were lost in the restore, and who has seen them.
     """
     if not successions:
         return checkpoints

@@ -1,4 +1,7 @@
-"""Signed entries compared with their events: row, commitment, entry, signature.
+"""Check each event against its entry, the record of it that the application signed.
+
+An entry has a salted hash (commitment) of the event, and links to the hash (leaf) of the
+stream's previous entry.
 
 Whoever has the application's key can replace events and entries together. That shows only in the
 log, its witnesses and the checkpoints that others keep.
@@ -62,7 +65,7 @@ NOT_BEGUN = (
 
 
 def without_entry(connection: Connection[TupleRow]) -> tuple[int, int] | None:
-    """Return how many events have no entry, and how many there are; None if the first one has."""
+    """Return (events without an entry, all events); None if there are none or event 1 has one."""
     row = connection.execute(
         "select count(*) filter (where s.position is null), count(*) from ledger.events e"
         " left join ledger.entries s on s.position = e.notification_id"

@@ -1,4 +1,6 @@
-"""The erasable parts of events, read in table order and compared with the events' commitments.
+"""Check the events' erasable parts (texts stored apart) against their hashes (commitments).
+
+The parts are read in table order, and compared through `Marks`.
 
 A join with the events would cost more than everything else the database does for a verification.
 Only the parts that differ are then read together with their events.

@@ -10,7 +10,7 @@ import psycopg
 from ledger.english.phrases import phrase
 
 _OF_CONTENT = (ArithmeticError, AttributeError, LookupError, TypeError)
-"""What reading spoilt rows raises, as far as every such error can be sent to another process."""
+"""Errors that corrupt rows can cause, limited to those that can be sent to another process."""
 _FORK = multiprocessing.get_context("fork")
 _GONE = phrase("một tiến trình kiểm tra dừng giữa chừng (bị giết, hoặc hết bộ nhớ); hãy chạy lại")
 
@@ -29,10 +29,10 @@ class Worker[T]:
         sending.close()  # now the pipe ends when the worker does
 
     def result(self) -> T:
-        """Wait for the result.
+        """Wait for the function's result, and return it.
 
-        ChildProcessError: the process was killed. Else what the function raised: an error of the
-        database, of the system, or of what it read.
+        Raises ChildProcessError if the process was killed. An error of the database, of the
+        system or of corrupt data is re-raised from the function.
         """
         try:
             result, error = self.pipe.recv()

@@ -1,7 +1,9 @@
-"""Copies of the log's state outside the database, which the ledger must agree with.
+"""Collect the copies of the log's state outside the database, and compare the ledger to them.
 
-These are checkpoints, the states of signer and witnesses, pins and promises. All of it that can be
-read is compared with the ledger. An unreachable witness is only a remark.
+These are checkpoints (the log's signed size and Merkle root), the states of the signer and of
+the witnesses that cosign, pins (checkpoints that somebody saved) and promises (the position and
+leaf hash that callers were given). A bound is a witnessed time by which the log had a size.
+Everything readable is compared. An unreachable witness is only a remark.
 """
 
 import json
@@ -34,7 +36,7 @@ _NO_STEPS = ClockSteps({})
 
 @dataclass
 class KeptCheckpoints:
-    """Everything that is kept of the log, and what is wrong with that itself."""
+    """All external copies of the log's state, and the problems found while reading them."""
 
     kept: list[KeptTree] = field(default_factory=list)
     trusted: KeptTree | None = None
@@ -126,6 +128,7 @@ def read_earlier_log(view: LogView, policy: Policy | None, verify: Verify) -> Ke
 
 
 def _report_nothing_published(checkpoints: KeptCheckpoints, view: LogView) -> None:
+    """Report that no checkpoint is published; a mere remark if the log is still empty."""
     if view.integrated_size():
         says = phrase("chưa có điểm kiểm nào được công bố với đủ nhân chứng theo chính sách")
         checkpoints.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))

@@ -1,4 +1,4 @@
-"""A few bytes about each event, for the checks that go by position.
+"""Shared arrays with a few bytes ("marks") per event, for the checks that run by position.
 
 The worker processes read the events by stream and write here at each event's position: its leaf,
 its time, its command, the commitment to its erasable part, and whether it is sound by itself. The
@@ -94,7 +94,7 @@ class Marks:
         self._bound[index * HASH_BYTES : (index + 1) * HASH_BYTES] = digest
 
     def opens(self, position: int, commitment: bytes) -> None:
-        """Mark the commitment that the stored erasable part has."""
+        """Store the commitment computed from the erasable part that the database holds."""
         index = position - self.after - 1
         if 0 <= index < self._many:
             self._opened[index * HASH_BYTES : (index + 1) * HASH_BYTES] = commitment
@@ -135,7 +135,7 @@ class Marks:
         return int(self._times[position - self.after - 1])
 
     def claim(self, commands: Iterable[tuple[str, str, int, int]]) -> bool:
-        """Mark the positions that each command claims; it is given with its first and last one.
+        """Store which positions each command claims; a command is (person, id, first, last).
 
         Return whether every command claims positions in range, and no two the same one.
         """

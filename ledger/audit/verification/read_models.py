@@ -86,7 +86,10 @@ def can_compare(connection: Connection[TupleRow]) -> bool:
 def as_stored(
     lost_streams: Collection[str], _connection: Connection[TupleRow], rows: Iterable[TupleRow]
 ) -> Histories:
-    """Yield the histories of streams unchecked: the verifier reports forgeries, and goes on."""
+    """Yield each stream's decoded events without checking them, skipping `lost_streams`.
+
+    The verifier reports forgeries elsewhere, and must not stop at one here.
+    """
     for stream, stream_rows in groupby(rows, itemgetter(2)):
         if stream not in lost_streams:
             yield stream, [decode(*row[:2]) for row in stream_rows]

@@ -29,7 +29,7 @@ Columns = tuple[int, str, int, str, datetime, date]
 def read_sound_rows(
     columns: list[Columns], states: list[bytes], *, is_signed: bool
 ) -> list[AnyRecorded] | None:
-    """Return the events of rows in which `read_row` would find nothing; None if it may.
+    """Decode a batch of faultless rows quickly; None if `read_row` must examine them singly.
 
     Each check runs over all rows before the next one begins, which is much faster.
     """
@@ -119,7 +119,7 @@ _NAMES = ("position", "stream", "version", "topic", "recorded_at", "on")
 
 
 def _form_faults(state: bytes) -> Iterator[str]:
-    """Yield a message if the JSON is not canonical. ValueError: it is no JSON of an event."""
+    """Yield a message if the JSON is not canonical. Raises ValueError if it is no JSON object."""
     entry = _STRICT.decode(state.decode())
     if not isinstance(entry, dict):
         raise ValueError("không phải một đối tượng JSON")  # noqa: TRY004 — as any other bytes

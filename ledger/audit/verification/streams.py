@@ -2,6 +2,9 @@
 
 Worker processes share the streams; all read the snapshot of the process that started them. They
 write to `Marks` what the checks in the order of positions need later.
+
+An entry is the application's signed record of an event, and a leaf is its hash. A span is a
+range of stream ids, the unit of work that a process takes. "Sound" means without faults.
 """
 
 import gc
@@ -60,9 +63,11 @@ from ledger.proofs.signing.entry import (
 )
 
 FETCH = 400
+"""How many rows are fetched and checked as one batch."""
 WORTH_HELP = 4_000
 """With fewer events, starting worker processes takes longer than they save."""
 SPANS = 256
+"""Into how many ranges of streams the work is split for the worker processes."""
 CONTENT_ERRORS = (
     ArithmeticError,
     AttributeError,
@@ -75,6 +80,7 @@ CONTENT_ERRORS = (
 KEPT = 1_000
 """How many findings a process keeps; it only counts the others."""
 EVERY_SECONDS = 0.5
+"""The longest interval between progress reports while workers run."""
 
 _ROWS = (
     "select e.originator_id, e.notification_id, e.originator_version, e.topic, e.state,"
@@ -98,7 +104,7 @@ _LAST_BEFORE = (
     " where (e.originator_id, e.originator_version) in (select originator_id,"
     " min(originator_version) - 1 from ledger.events where notification_id > %s group by 1)"
 )
-"""The last entry that each stream of the tail has before it."""
+"""Selects, for each stream with events after a position, its last entry before those events."""
 EXCUSED = b"excused"
 """Takes the place of a public key that is missing, if its signatures are to be accepted."""
 _NO_LEAF = bytes(HASH_BYTES)
@@ -167,7 +173,7 @@ class _Entries:
         self._leaf: bytes | None = None
 
     def seen(self, rows: Sequence[TupleRow]) -> list[_EntryRow]:
-        """Return the next rows with what their entries show."""
+        """Return the next rows, each with its stream key, leaves and signature (`_EntryRow`)."""
         commitments = [*map(commitment_to, map(_salt_of, rows), map(_state_of, rows), strict=False)]
         leaves = [None if entry is None else leaf_hash(entry) for entry in map(_entry_of, rows)]
         return [*map(self._follow_row, rows, commitments, leaves, strict=False)]
@@ -195,7 +201,7 @@ class Uncompared:
 
 @dataclass(frozen=True)
 class Pass:
-    """Reads and checks the events of a ledger."""
+    """One pass over a ledger's events, which checks rows, entries, streams and read models."""
 
     conninfo: str
     marks: Marks
@@ -236,6 +242,7 @@ class Pass:
         row = connection.execute("select pg_export_snapshot()").fetchone()
         snapshot = row[0] if row else ""
 
+        # The main process's share: the caller's work, and the checksums of the live tables.
         def beside() -> tuple[T, dict[str, int]]:
             return meanwhile(), live_checksums(connection) if self._checksum_tables(
                 connection
@@ -452,7 +459,7 @@ class Pass:
         return lambda public, message, sig: public == EXCUSED or verify(public, message, sig)
 
     def _sound_stream(self, rows: Sequence[_Checked]) -> list[AnyRecorded] | None:
-        """Mark and return the events of a stream without faults; else None, and mark nothing.
+        """Fast path: mark and return a faultless stream's events; else None, marking nothing.
 
         Also None if the stream began before the starting position.
         """

@@ -3,6 +3,9 @@
 The signed and witnessed tree decides. An entry that differs from its leaf there was tampered with.
 A ledger that is shorter than the tree was rolled back; one that differs from some position to the
 end, with valid signatures of the application, is a fork.
+
+The tree is the transparency log's Merkle tree, and a leaf is the hash of an event's signed
+entry. A tile is a published file with up to `WIDTH` hashes of one level of the tree.
 """
 
 from collections.abc import Iterator, Sequence
@@ -102,6 +105,7 @@ class Published:
         return hashes
 
     def _edge(self, start: int) -> Frontier | None:
+        """Return the tree's right edge after `start` leaves; None if a tile is unreadable."""
         try:
             return frontier_from_tiles(start, self.view.tile)
         except MerkleError, OSError:

@@ -118,7 +118,7 @@ from ledger.proofs.merkle.tree import Frontier
 from ledger.proofs.signing.signatures import verify
 
 QUICK_TAIL = 500
-"""How many of the last events the quick form reads."""
+"""How many of the last events a quick verification (`Request.quick`) reads."""
 BEGAN = "việc bắt đầu ký mục"
 UNCOMPARED = both(
     "máy chủ PostgreSQL chỉ cho đọc nên bảng đọc chưa được so với sự kiện; muốn so thì chạy lệnh "
@@ -205,7 +205,7 @@ class VerificationResult:
 
 
 def verify_ledger(request: Request, report: Report = lambda *_: None) -> VerificationResult:
-    """Verify a ledger. psycopg.Error: the database cannot be read, so nothing was decided."""
+    """Verify a ledger. Raises psycopg.Error if the database cannot be read."""
     checkpoints, promises_size = KeptCheckpoints(), 0
     if request.view:
         checkpoints = read_kept_checkpoints(request.view, request.policy, request.pins, verify)
@@ -312,8 +312,8 @@ class _Snapshot:
     def _last_position(self) -> int:
         """Return the last position that the ledger has or should have.
 
-        A position far beyond all events and checkpoints is no such position: `check_order` finds
-        it.
+        It is capped, so that a forged huge position cannot inflate `Marks`; `check_order` reports
+        such a position.
         """
         row = self.connection.execute(
             "select count(*), coalesce(max(notification_id), 0) from ledger.events"
@@ -362,7 +362,7 @@ class _Snapshot:
         )
 
     def _check_other_tables(self) -> _OtherTables:
-        """Read what lies outside the events. _Unreadable: nobody can read the events' rows."""
+        """Check the tables besides the events. Raises _Unreadable if event rows are corrupt."""
         connection, marks, trusted_tree = self.connection, self.marks, self.kept.trusted
         if unreadable := [*check_columns(connection)]:
             raise _Unreadable(unreadable)

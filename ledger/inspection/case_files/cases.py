@@ -1,4 +1,8 @@
-"""Opening a case, and who sees it: its inspectors, while they hold the role."""
+"""Open an inspection case, and control who has access to it.
+
+A case is a folder of evidence and notes, stored outside the journal. Only the inspectors who
+were added to it can see it, and only while they hold an inspecting role.
+"""
 
 import secrets
 from collections.abc import Iterator
@@ -19,7 +23,7 @@ from ledger.questions.organising.directory import people, roles_of, season_liste
 INSPECTING = frozenset({Role.INSPECTOR, Role.INSPECTORATE})
 TITLE_LENGTH = 200
 NO_CASE = "không có hồ sơ kiểm tra này"
-"""Said alike of a case that does not exist and of one that is somebody else's."""
+"""The same message for a missing case and for somebody else's, so as not to reveal cases."""
 
 _CASES_OF_PERSON = """
     select id, title, season, scope, version, c.person, c.at,
@@ -33,7 +37,7 @@ _ADD_INSPECTOR = (
 
 
 def inspecting_as(ledger: Ledger, person: str) -> tuple[Actor, ...]:
-    """Return the roles in which a person inspects today; none for all others."""
+    """Return the inspecting roles that a person holds today; empty for a non-inspector."""
     roles = roles_of(ledger, person).held(ledger.today())
     return tuple(
         Actor(person=person, body=body, role=role) for body, role in roles if role in INSPECTING
@@ -66,7 +70,7 @@ def cases_of(ledger: Ledger, person: str) -> list[CaseHeading]:
 
 
 def case_heading(ledger: Ledger, case: str, person: str) -> CaseHeading:
-    """Return a case that a person sees. Unknown: there is none, or it is not theirs."""
+    """Return a case without its contents. Raises Unknown if the person cannot see it."""
     heading = next((heading for heading in cases_of(ledger, person) if heading.id == case), None)
     if heading is None:
         raise Unknown(NO_CASE)
@@ -75,10 +79,14 @@ def case_heading(ledger: Ledger, case: str, person: str) -> CaseHeading:
 
 @contextmanager
 def writing_in(ledger: Ledger, case: str, person: str) -> Iterator[Connection[Any]]:
-    """Lend a transaction in which nobody else writes in a case. Unknown: it is not the person's."""
+    """Yield a connection whose transaction holds the case's write lock.
+
+    Raises Unknown if the person has no access to the case.
+    """
     case_heading(ledger, case, person)
     with ledger.glancing() as connection, connection.transaction():
         connection.execute("select from desk.cases where id = %s for update", (case,))
+        # Check again under the lock: the person may just have been removed.
         membership_query = "select from desk.case_inspectors where case_id = %s and person = %s"
         if not connection.execute(membership_query, (case, person)).rowcount:
             raise Unknown(NO_CASE)
@@ -117,9 +125,10 @@ def checked_text(faults: Faults, raw_text: str, *, field: str, missing: str = ""
 def open_case(
     ledger: Ledger, person: str, *, title: str, season: str, scope: str = "", once: str = ""
 ) -> str:
-    """Open a case with one inspector, and return its id. NotAllowed, Refused.
+    """Open a case with `person` as its only inspector, and return its id.
 
-    `once` names the form, so that one which is sent twice opens one case.
+    `once` is the web form's random token, so that a form sent twice opens one case. Raises
+    NotAllowed if the person is no inspector, and Refused if the input is invalid.
     """
     expect_inspector(ledger, person)
     faults = Faults()
@@ -146,7 +155,7 @@ def open_case(
 def describe_case(
     ledger: Ledger, case: str, person: str, *, title: str, scope: str, version: int
 ) -> None:
-    """Change the title and the scope. Conflict: they were changed since that version."""
+    """Change the title and the scope. Raises Conflict if they changed since `version`."""
     with writing_in(ledger, case, person) as connection:
         faults = Faults()
         title, scope = _check_title_and_scope(faults, title, scope)
@@ -164,7 +173,7 @@ def describe_case(
 
 
 def add_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> None:
-    """Let another inspector see a case and write in it. Refused: they do not inspect today."""
+    """Give `fellow` access to a case. Raises Refused if they are not an inspector today."""
     inspects = fellow in all_inspectors(ledger)
     with writing_in(ledger, case, person) as connection:
         if not inspects:
@@ -173,7 +182,10 @@ def add_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> None:
 
 
 def remove_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> None:
-    """Take a case from another inspector; what they wrote stays. Its opener keeps it."""
+    """Revoke `fellow`'s access to a case; what they wrote stays.
+
+    Raises Refused if `fellow` is the person themselves, or opened the case.
+    """
     opener = case_heading(ledger, case, person).person
     if fellow in {person, opener}:
         raise Refused("không bớt được chính mình hoặc người mở hồ sơ", field="fellow")

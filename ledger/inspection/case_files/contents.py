@@ -1,4 +1,10 @@
-"""What a case file holds. Persons are codes, and empty where their name was erased."""
+"""The data types of an inspection case file.
+
+A case consists of matters. A matter is something that an inspector pinned (saved as a
+snapshot): a signal (a computed hint of an irregularity), a figure (a unit's points) or an
+event. An inspector closes a signal as explained or upheld; it reopens ("comes back") if its
+events change. Persons are given as codes, which are empty where the name was erased.
+"""
 
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -16,7 +22,7 @@ CLOSED_AS: dict[ClosedAs, str] = {"EXPLAINED": "đã được giải thích", "U
 
 @dataclass(frozen=True, kw_only=True)
 class PinnedSignal(SignalView):
-    """A signal or a finding, with what the `others` of its matter said."""
+    """A snapshot of a signal or finding; `others` are the further ones in the same matter."""
 
     others: tuple[SignalView, ...] = ()
 
@@ -62,13 +68,13 @@ class SignalClosing:
 
 @dataclass(frozen=True, kw_only=True)
 class ConcludedSignal:
-    """Where a signal was last closed, and as what; as nothing if it has come back since."""
+    """The case and outcome of a signal's last closing; `outcome` is None if it reopened."""
 
     case: str
     matter: str
     outcome: ClosedAs | None
     position: int
-    """Up to where the inspector had read the ledger."""
+    """The last journal position that the inspector had seen when closing it."""
 
     @property
     def says(self) -> str:
@@ -90,9 +96,9 @@ class PinnedMatter:
     """One sentence; it may have codes of units, as those of events do."""
     units: tuple[str, ...]
     events: tuple[EventTold, ...]
-    """Those behind it, read from the journal: a reason that was erased since is gone."""
+    """The events that it cites, read afresh from the journal so that erased reasons are gone."""
     added: tuple[EventTold, ...] = ()
-    """Those that its signal has gained since it was pinned."""
+    """The events that its signal has gained since it was pinned."""
     signal: PinnedSignal | None = None
     figure: PinnedFigure | None = None
     signal_now: SignalView | None = None
@@ -100,13 +106,13 @@ class PinnedMatter:
     figure_now: PinnedFigure | None = None
     notes: tuple[CaseNote, ...] = ()
     closings: tuple[SignalClosing, ...] = ()
-    """All, the latest last."""
+    """Every closing of its signal, oldest first."""
     questions: tuple[int, ...] = ()
     """The positions of the events that ask about it."""
     inquiries: tuple[InquiryView, ...] = ()
     """Those questions with their answers, but for any that was entered in error."""
     volunteered: tuple[EventTold, ...] = ()
-    """The reasons that authors gave when a check page told them of this signal."""
+    """The reasons that authors gave when a command's preview warned them of this signal."""
 
     @property
     def came_back(self) -> bool:
@@ -116,7 +122,7 @@ class PinnedMatter:
 
     @property
     def closing(self) -> SignalClosing | None:
-        """Return the closing that counts; None while the matter is open."""
+        """Return the conclusion that currently applies; None while the matter is open."""
         return self.closings[-1] if self.closings and not self.came_back else None
 
 
@@ -147,4 +153,4 @@ class CaseFile(CaseHeading):
     """Those of its inspectors who hold the role today."""
     matters: tuple[PinnedMatter, ...]
     notes: tuple[CaseNote, ...]
-    """Those about the whole case."""
+    """The notes on the whole case, as opposed to those on one matter."""

@@ -1,6 +1,9 @@
 """Pinning (ghim): adding to a case a snapshot of a signal, a figure or an event.
 
 The snapshot is computed from the ledger, at the position that the inspector's page showed.
+
+A signal is a computed hint of an irregularity, a finding is a breach of a rule, and a figure is
+a unit's total or its points for one criterion. Each pin becomes a "matter" of the case.
 """
 
 from datetime import date
@@ -55,9 +58,10 @@ class ToPin(NamedTuple):
 
 
 def pin(ledger: Ledger, case: str, person: str, target: ToPin) -> str:
-    """Pin something of the case's season, and return the id of the matter.
+    """Pin something from the case's season, and return the id of the new matter.
 
-    What is there already, and unchanged, is not pinned again. Unknown: it did not exist then.
+    If an identical snapshot is already pinned, return its id. Raises Unknown if the target
+    did not exist at its position.
     """
     season = case_heading(ledger, case, person).season
     identity = (case, target.kind, target.subject, snapshot_of(ledger, season, target))
@@ -70,16 +74,20 @@ def pin(ledger: Ledger, case: str, person: str, target: ToPin) -> str:
 
 
 def unpin(ledger: Ledger, case: str, person: str, matter: str) -> None:
-    """Take a matter out. Refused: somebody has written or asked about it."""
+    """Remove a matter from a case. Raises Refused if it has notes, questions or closings."""
     with writing_in(ledger, case, person) as connection:
         delete_sql = "delete from desk.case_pins where case_id = %s and id = %s"
         worked_on = connection.execute(_WORKED_ON, {"pin": matter}).rowcount
+        # Raising rolls the deletion back.
         if connection.execute(delete_sql, (case, matter)).rowcount and worked_on:
             raise Refused("nội dung này đã có ghi chú, câu hỏi hoặc kết luận, nên không gỡ được")
 
 
 def snapshot_of(ledger: Ledger, season: str, target: ToPin) -> str:
-    """Return as JSON what a pin keeps; of an event nothing, since the journal has it. Unknown."""
+    """Return the JSON snapshot to store for a pin; `{}` for an event, which the journal has.
+
+    Raises Unknown if the target did not exist at its position.
+    """
     point_in_time = (target.position, target.valid_on)
     if target.kind == "FIGURE":
         return figure_at(ledger, season, target.subject, *point_in_time).model_dump_json()
@@ -91,6 +99,7 @@ def snapshot_of(ledger: Ledger, season: str, target: ToPin) -> str:
     position = position_written(target.subject)
     if not position or str(position) != target.subject:
         raise Unknown("không có sự kiện này")
+    # Called only to raise Unknown if the event did not exist then.
     event(ledger, position, as_of=target.position, valid_on=target.valid_on)
     return "{}"
 
@@ -125,7 +134,7 @@ def signals_of(matter: SeasonMatter) -> list[SignalView]:
 
 
 def finding_as_signal(finding: DutyFinding) -> SignalView:
-    """Return a finding in the form in which it is pinned, followed and concluded."""
+    """Convert a finding to a signal, so that a case can pin, track and close it likewise."""
     title = TITLES.get(finding.finding) or kind_by_code(finding.finding).name
     cure_note = f"; đã khắc phục ngày {viet_day(finding.cured_on)}" if finding.cured_on else ""
     says = finding.says.removesuffix(finding.detail)
@@ -146,7 +155,11 @@ def finding_as_signal(finding: DutyFinding) -> SignalView:
 def figure_at(
     ledger: Ledger, season: str, subject: str, position: int, valid_on: date | None = None
 ) -> PinnedFigure:
-    """Return a total or a line in the last step that gave it points. Unknown: it had none."""
+    """Return a unit's total or criterion points from the latest scoring stage that has them.
+
+    `subject` is `unit` or `unit/criterion`. Raises Unknown if there were no points at
+    `position`.
+    """
     unit, _, criterion = subject.partition("/")
     card = explanation(ledger, season, unit, criterion or None, as_of=position, valid_on=valid_on)
     layers = card.lines[0] if criterion else card.totals
@@ -173,7 +186,8 @@ def figure_at(
 
 
 def season_of_event(ledger: Ledger, target: ToPin) -> str | None:
-    """Return the season in whose stream an event stands; None if it belongs to none."""
+    """Return the season of the target event's stream; None if it belongs to no season."""
+    # Called only to raise Unknown if there is no such event.
     snapshot_of(ledger, "", target)
     code = ledger.journal.at(int(target.subject)).stream.split("/")[1:2]
     return next(

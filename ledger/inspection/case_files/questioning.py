@@ -1,4 +1,9 @@
-"""Asking about a matter: the question is an event that names no case; the case keeps the link."""
+"""Let an inspector ask a unit to explain a matter (a pinned item) of a case.
+
+The question is recorded as an ordinary event, which does not mention the case. Only a row in
+the case's own tables links the two. A question is first rehearsed (a dry run for the preview
+page), then recorded.
+"""
 
 from collections.abc import Sequence
 from contextlib import suppress
@@ -23,7 +28,7 @@ _LINK = """
     select id, (select position from ledger.head) from desk.case_pins
      where case_id = %s and id = %s on conflict do nothing
 """
-"""Links the event that its own transaction has appended."""
+"""Links a matter to the journal's last event, which the same transaction has just appended."""
 
 
 class MatterQuestion(NamedTuple):
@@ -40,7 +45,7 @@ class MatterQuestion(NamedTuple):
 def rehearse_question(
     ledger: Ledger, case: str, person: str, question: MatterQuestion
 ) -> Rehearsal:
-    """Return the event that asking would record. Refused, as `put_question` would be."""
+    """Preview a question without recording it. Raises Refused if `put_question` would."""
     path, body, actor = _build_command(ledger, case, person, question)
     return rehearse(ledger, _ASK, path, body, by=actor)
 
@@ -66,7 +71,7 @@ def put_question(
 def _build_command(
     ledger: Ledger, case: str, person: str, question: MatterQuestion
 ) -> tuple[dict[str, str], BaseModel, Actor]:
-    """Return the path, the body and the author of the act."""
+    """Validate a question; return the command's path parameters, request body and author."""
     inspection = case_file(ledger, case, person)
     matter = next((matter for matter in inspection.matters if matter.id == question.matter), None)
     if matter is None:

@@ -1,4 +1,9 @@
-"""Query: a whole case file, with what has become of each matter since it was pinned."""
+"""Query: a whole case file, with what has become of each matter since it was pinned.
+
+A matter is a pinned snapshot of a signal (a computed hint of an irregularity), of a unit's
+points or of an event. A closing is an inspector's conclusion on a signal. It holds only while
+the signal cites the same events, or replayed copies of them.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -63,7 +68,7 @@ class _Pin(NamedTuple):
 
 
 def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
-    """Return a case as one of its inspectors reads it now. Unknown: to everybody else."""
+    """Return a case with its current contents. Raises Unknown if the person cannot see it."""
     heading = case_heading(ledger, case, person)
     notes: defaultdict[str | None, list[CaseNote]] = defaultdict(list)
     closings: defaultdict[str, list[SignalClosing]] = defaultdict(list)
@@ -94,6 +99,7 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
     inquiry_at = {inquiry.question.position: inquiry for inquiry in inquiry_list.inquiries}
     matters = []
     for pin in _in_list_order(pins, [*present]):
+        # A pinned event that is itself a question is shown with its answers.
         if pin.kind == "EVENT" and int(pin.subject) in inquiry_at:
             questions[pin.id].insert(0, int(pin.subject))
         matter = replace(
@@ -131,7 +137,7 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
 
 
 def _in_list_order(pins: Sequence[_Pin], keys: Sequence[str]) -> list[_Pin]:
-    """Return pins with the signals in the order of their `keys`; all others keep their places."""
+    """Sort the signal pins into the order of `keys`, leaving other pins at their indexes."""
     ranks = {key: rank for rank, key in enumerate(keys)}
     signal_pins = iter(
         sorted((p for p in pins if p.subject in ranks), key=lambda p: ranks[p.subject])
@@ -140,7 +146,7 @@ def _in_list_order(pins: Sequence[_Pin], keys: Sequence[str]) -> list[_Pin]:
 
 
 def pinned_subjects(ledger: Ledger, person: str, season: str) -> set[str]:
-    """Return what is pinned in the cases of a season which a person sees."""
+    """Return the subjects of all pins in the season's cases that a person can see."""
     case_ids = [case.id for case in cases_of(ledger, person) if case.season == season]
     if not case_ids:
         return set()
@@ -196,7 +202,7 @@ def _event_views(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[
 
 
 def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
-    """Return a matter with its snapshot, and its events as they counted then."""
+    """Build a matter from a stored pin, with its events as they were at the pin's position."""
     signal = STORED_SIGNAL.validate_json(pin.snapshot) if pin.kind == "SIGNAL" else None
     figure = PinnedFigure.model_validate_json(pin.snapshot) if pin.kind == "FIGURE" else None
     snapshot = signal or figure
@@ -223,7 +229,11 @@ def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
 
 
 def is_closed(signals: Sequence[SignalView], conclusions: Mapping[str, ConcludedSignal]) -> bool:
-    """Return whether the reader has closed the matter of some signals, and nothing came since."""
+    """Return whether the signals of one matter count as closed.
+
+    At least one was closed and none has reopened. Those never closed must cite no event newer
+    than what the inspector had seen at the last closing.
+    """
     closings = [conclusions[signal.key] for signal in signals if signal.key in conclusions]
     if not closings or not all(closing.outcome for closing in closings):
         return False

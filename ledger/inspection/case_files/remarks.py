@@ -1,7 +1,8 @@
-"""What inspectors add to a case: notes, and closings of signals.
+"""Store inspectors' notes and closings (conclusions on a pinned signal) in a case.
 
-Each is a row of its own that nobody changes, so two who write at once lose nothing. `once` names
-the form that was filled in: the same text from the same form is stored once.
+Each is a row of its own that is never updated, so concurrent writers lose nothing. `once` is
+the web form's random token: the same text from the same form is stored once. A matter is an
+item pinned in the case.
 """
 
 from ledger.inspection.case_files.cases import case_heading, checked_text, id_once, writing_in
@@ -24,7 +25,7 @@ _MATTER = "select kind, subject from desk.case_pins where case_id = %s and id = 
 def write_note(
     ledger: Ledger, case: str, person: str, text: str, *, matter: str | None = None, once: str = ""
 ) -> None:
-    """Add a note to a matter, or to the whole case; there too if the matter was just unpinned."""
+    """Add a note to a matter; to the whole case if `matter` is None or was just unpinned."""
     with writing_in(ledger, case, person) as connection:
         faults = Faults()
         text = checked_text(faults, text, field="note", missing="hãy viết ghi chú")

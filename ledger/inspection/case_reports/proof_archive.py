@@ -1,8 +1,10 @@
-"""The archive (bộ chứng cứ) of a report: bundles for all its events, the verifier, and an index.
+"""Build the zip archive (bộ chứng cứ) that proves the events cited in an inspection report.
 
-The bundles are ordinary ones (ADR 19), so making them is on record; they name no case. Only the
-index, which is never stored, says which matter each event belongs to. The verifier reads its
-lines, also in archives of earlier releases (`ledger.audit.evidence.archive`).
+It contains evidence bundles (files with which an outsider verifies events offline), the
+verifier script and an index. The bundles are ordinary ones (ADR 19), so making one records an
+event, but they name no case. Only the index, which is never stored, says which section of the
+report each event belongs to. The verifier parses its lines, also in archives of earlier
+releases (`ledger.audit.evidence.archive`).
 """
 
 from collections import defaultdict
@@ -32,14 +34,14 @@ _MAKE = "evidence-bundle.make"
 
 
 class ProofPlan(NamedTuple):
-    """Which bundle shows each event of a report."""
+    """Which of a report's events are already in a bundle, need a new one, or cannot have one."""
 
     shown: dict[int, int]
-    """By the event's position, that of the bundle's event."""
+    """Maps an event's position to the position at which the bundle containing it was recorded."""
     lacking: dict[str, list[int]]
-    """The events for which a bundle is still to be made, by the unit that it will be about."""
+    """Maps a unit to the positions of the events that a new bundle about that unit must contain."""
     outside: set[int]
-    """Those for which no bundle can be made."""
+    """The positions of events that no bundle of the season can contain; `why_outside` explains."""
     why_outside: str
 
     def is_covered(self, ledger: Ledger) -> bool:
@@ -49,10 +51,11 @@ class ProofPlan(NamedTuple):
 
 
 def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -> ProofPlan:
-    """Return for each event the latest bundle with reasons that shows it, whoever made that.
+    """Assign each cited event to the latest bundle that contains it and includes reasons.
 
-    An event of a card belongs into its unit's bundle, where the verifier adds up the totals. Any
-    other event of the season goes with a unit of its matter.
+    The bundle may have been made by anybody. If there is none, a scorecard's event is planned
+    for its unit's bundle, where the verifier adds up the totals. Any other event of the
+    season goes with a unit of its section.
     """
     bundles = _bundles_with_reasons(ledger, season)
     card_streams = ledger.journal.streams(Scorecard.stream_prefix(season))
@@ -62,6 +65,7 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
     outside = set()
     for section in sections:
         scored_units = (unit for unit in section.matter.units if unit in cards.values())
+        # Every bundle is about a unit with a scorecard; use any such unit if the section has none.
         host = next(scored_units, next(iter(cards.values()), None))
         for event in ledger.journal.chosen(section.positions):
             showing = [
@@ -93,17 +97,17 @@ def _bundles_with_reasons(ledger: Ledger, season: str) -> list[tuple[int, set[st
 
 
 def make_bundles(ledger: Ledger, season: str, plan: ProofPlan, actor: Actor) -> None:
-    """Record the bundles that a plan lacks. NotAllowed: the role makes none."""
+    """Record the bundles that a plan lacks. Raises NotAllowed if the actor may not make any."""
     for unit, events in sorted(plan.lacking.items()):
         body = ACTIONS[_MAKE].body(season=season, unit=unit, events=events, reason=PURPOSE)
         put(ledger, _MAKE, {}, body, by=actor)
 
 
 def proof_archive(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -> bytes:
-    """Return the archive, whole or not at all.
+    """Return the zip archive; a partial one is never returned.
 
-    Conflict: a bundle is still to be made, or no published checkpoint covers it yet. Unknown: the
-    ledger keeps no log.
+    Raises Conflict if a bundle is still to be made or no published checkpoint covers it yet,
+    and Unknown if the ledger has no transparency log.
     """
     plan = proof_plan(ledger, season, sections)
     if plan.lacking:
@@ -122,6 +126,8 @@ def _bundle_file_name(position: int) -> str:
 
 
 def _index(sections: Sequence[ReportSection], plan: ProofPlan) -> Iterator[str]:
+    """Yield the lines of the index, which name the bundle that proves each figure and event."""
+
     def where(position: int) -> str:
         bundle_position = plan.shown.get(position)
         file = (

@@ -1,7 +1,8 @@
-"""The report (báo cáo kết quả kiểm tra) as a paper by Nghị định 30/2020.
+"""Render a case's report (báo cáo kết quả kiểm tra) as an official document.
 
-It names units and bodies, and of persons only those who signed a cited file. Number, day,
-conclusion and its own signer's name are left to be filled in.
+The layout follows Decree (Nghị định) 30/2020, with one section for each matter, that is, each
+item pinned in the case. The report names units and organisations, but no persons except those
+who signed a cited file. Its number, date, conclusion and signer are left blank.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -54,7 +55,7 @@ _ERASED = "Nội dung đã được xóa khỏi sổ."
 def report_paper(
     ledger: Ledger, case: CaseFile, office: str, notes: Collection[str] = ()
 ) -> PrintedPaper:
-    """Return the report that an inspecting body issues, with the notes that have these ids."""
+    """Return the report as issued by `office`; `notes` are the ids of the notes to print."""
     rules = rules_at_hand(ledger, case.season)
     year = season_called(ledger, case.season)
     words = _Wording(ledger, case.season, notes)
@@ -128,6 +129,7 @@ def _overview(sections: Sequence[ReportSection], last: int) -> Iterator[Part]:
 
 
 def _state(matter: PinnedMatter) -> str:
+    """Return the Vietnamese status of a matter for the overview table."""
     if matter.closing:
         return CLOSED_AS[matter.closing.outcome].capitalize()
     if matter.came_back:
@@ -235,6 +237,7 @@ class _Wording:
         ))  # fmt: skip
 
     def _signatures(self, positions: Iterable[int]) -> Iterator[Paragraph]:
+        """Yield the result of checking the digital signatures of each file the events cite."""
         papers = papers_with_files(self._ledger.journal.chosen([*positions]))
         answers = signatures_of(self._ledger, (paper.file for paper in papers))
         for paper in papers:
@@ -288,6 +291,7 @@ class _Wording:
         return f"{unbroken_title}{attribution(event, behalf, self._objections)}"
 
     def _plain(self, text: str, matter: PinnedMatter) -> str:
+        """Return a text as a sentence for officials, with names in place of codes."""
         return sentence(for_officials(text, self.names, context_codes=matter.units))
 
 
@@ -296,7 +300,7 @@ def _quoted_reason(event: EventTold) -> str:
 
 
 def _paragraphs(text: str, lead: str) -> Iterator[Paragraph]:
-    """Yield a typed text line by line; the first has the lead."""
+    """Yield a paragraph for each non-blank line; only the first has the label `lead`."""
     for index, line in enumerate(filter(str.strip, text.splitlines())):
         yield Paragraph(line, "" if index else lead)
 

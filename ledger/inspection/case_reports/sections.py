@@ -1,4 +1,8 @@
-"""What a report says of each matter: its figures with their source, its events, its questions."""
+"""Gather the content of an inspection report: one section for each matter of the case.
+
+A matter is a pinned signal, score or event. Its section lists the cited events and the figures
+(numbers), each with its source: an event, the regulation, or a computation.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -13,7 +17,7 @@ from ledger.questions.organising.directory import NamesView, names_in_season
 
 COMPUTED = "Tính ra từ sổ"
 _NAMED_UNITS = 3
-"""A heading names no more units."""
+"""A heading lists the units of its matter only if there are at most this many."""
 
 
 class ReportedFigure(NamedTuple):
@@ -75,7 +79,7 @@ def _figure_name(figure: PinnedFigure) -> str:
 
 
 def _figures(matter: PinnedMatter) -> Iterator[SignalFigure]:
-    """Yield a signal's figures, or a pinned figure with what the unit gave itself."""
+    """Yield a signal's figures, or pinned points preceded by the self-score if that differs."""
     if matter.signal:
         yield from matter.signal.figures
     if figure := matter.figure:
@@ -87,7 +91,7 @@ def _figures(matter: PinnedMatter) -> Iterator[SignalFigure]:
 
 
 def _figure_with_source(ledger: Ledger, figure: SignalFigure, names: NamesView) -> ReportedFigure:
-    """Return a figure, as recorded only if that very number stands in its event."""
+    """Format a figure, citing its event only if the event contains exactly that number."""
     name = names.within(figure.name)
     unit = names.get(figure.unit or "", "")
     event_numbers = (
@@ -104,6 +108,7 @@ def _figure_with_source(ledger: Ledger, figure: SignalFigure, names: NamesView) 
 
 
 def _numbers(facts: object) -> Iterator[Decimal]:
+    """Yield every Decimal in an event's payload, at any depth."""
     match facts:
         case Decimal():
             yield facts

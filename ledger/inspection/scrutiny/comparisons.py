@@ -1,4 +1,9 @@
-"""Tables that compare what was done to the units of a season, from the record of its signals."""
+"""Tables that let an inspector compare how the units of a season were treated in review.
+
+Units compete in clusters, and a cluster's head reviews their self-scores. A "judged" change is
+a reviewer's own decision, as opposed to a deduction for a reprimand (a "paper"). The tables use
+the same input as the signals, `SeasonRecord`.
+"""
 
 from collections.abc import Mapping
 from decimal import Decimal
@@ -11,7 +16,7 @@ from ledger.inspection.signals.uneven import PricedPaper, priced_papers, usual_p
 from ledger.rulebook.total_line import TOTAL_LINE
 
 _MUCH = 5
-"""From so many points of 1000 on, a cell of the grid is drawn dark."""
+"""A grid cell is drawn dark if its change is at least this many points on a scale of 1000."""
 
 
 class ClusterCompared(NamedTuple):
@@ -23,14 +28,14 @@ class ClusterCompared(NamedTuple):
     lowered: int
     raised: int
     head: Decimal | None
-    """None if the head's unit has no self-score."""
+    """The net judged change of the head's own unit; None if that unit has no self-score."""
     others: tuple[Decimal, ...]
-    """Those of all other units, ascending."""
+    """The net judged changes of all other units, ascending."""
     unexplained: int
 
 
 class ChangeCell(NamedTuple):
-    """All changes of one line of one unit."""
+    """The net change of one unit's points for one criterion, with the events that made it."""
 
     points: Decimal
     positions: tuple[int, ...]
@@ -47,9 +52,9 @@ class ChangeRow(NamedTuple):
 
 
 class PaperCharged(NamedTuple):
-    """A unit's reprimand, and the least and most that it costs.
+    """A unit's reprimand, with the lower and upper bound of the points that it costs.
 
-    `is_unusual`: that is not the usual price, or it was taken twice.
+    `is_unusual` is true if that is not the usual deduction, or it was deducted twice.
     """
 
     priced: PricedPaper

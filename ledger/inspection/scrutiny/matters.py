@@ -1,13 +1,16 @@
-"""The inspectors' one list (việc cần xem), for every page, the command and case files.
+"""Merge the results of all checks on a season into one ranked list (việc cần xem).
 
-Signals, findings and overrides that are about the same thing form one matter. Listed is what moves
-an award or breaks a rule on awards or scores, then what crosses a threshold, then other strong
-signals, and routine review last. All else is only counted, and opens with a filter.
+A remark is one result: a signal (a computed hint), a finding (a breach of a rule), an override
+(a command that voids or changes what was recorded) or a cancelled award. Remarks about the same
+thing form a matter, as do two signals on one unit that lead to the same what-if total. Pages,
+the CLI and case files share this list. It judges nothing anew; routes and feeds keep every
+result.
 
-Strong overrides head the list, because they often remove the signal that would have stood there.
-Listing only what moves an award missed four in five planted cases: a copied self-score moves
-nothing. Two signals on one unit that lead to the same total share a row, even if their events
-differ. The list judges nothing anew, and routes and feeds keep every single answer.
+Strong overrides come first, because they often remove the signal that would have stood there.
+Then comes what changes an award or breaks a rule on awards or scores, what crosses a threshold,
+other strong signals, and routine review. The rest is only counted, in "folds" that a filter
+opens. Listing only what changes an award missed four in five planted cases, such as copied
+self-scores.
 """
 
 from collections import defaultdict
@@ -70,20 +73,21 @@ TAGS = {
 """The labels of remarks, which are the page's filters too."""
 CURED, UNRECORDED = "Đã khắc phục", TAGS["absence"]
 FOLDS = ("other", "minor", "late")
-"""Where the matters that are not listed are counted."""
+"""The collapsed groups in which unlisted matters are counted; a listed one has the fold ""."""
 _CANCELLED = both("Hủy quyết định tặng", "Award cancelled")
 _LAST = len(STAKES)
 """Sorts a remark after the signals on the same award."""
 _SIGNALS_OF_A_CUT = frozenset({"RIVAL", "CROSSED", "UNEXPLAINED", "BACKDATED", "AWARD_MOVED"})
-"""The signals that can tell an overturned cut, or the return of its points, of its victim."""
+"""The kinds of signal that may also report a deduction which the council later overturned."""
 _Events = Mapping[int, AnyRecorded]
 
 
 @dataclass(frozen=True, eq=False)
 class CheckRemark:
-    """What one check says; `item` is its own answer, and the lowest `order` matters most.
+    """One result of one check, in a common form; `item` is the check's original result.
 
-    `kinds` are the codes that an address may ask for; `title` names the first.
+    The lowest `order` matters most. `kinds` are the codes by which a URL can filter for it,
+    and `title` is the name of the first of them.
     """
 
     source: RemarkSource
@@ -112,7 +116,7 @@ class CheckRemark:
 
 @dataclass(frozen=True, eq=False)
 class SeasonMatter:
-    """The remarks on one thing, the weightiest first."""
+    """All remarks about the same thing, the most important first."""
 
     season: str
     cluster: str
@@ -121,7 +125,7 @@ class SeasonMatter:
     """The cluster's units that have a page."""
 
     def of(self, source: RemarkSource) -> list[Any]:
-        """Return what one check says of it."""
+        """Return the original results (`item`) of its remarks from one source."""
         return [remark.item for remark in self.remarks if remark.source == source]
 
     def concerns(self, cluster: str) -> bool:
@@ -134,7 +138,7 @@ class SeasonMatter:
         return {remark.label for remark in self.remarks}
 
     def topics(self, labels: Collection[str]) -> Collection[tuple[str, str]]:
-        """Return the kinds of its remarks that have some labels: code and title."""
+        """Return the code and title of each kind of remark that has one of `labels`."""
         return dict.fromkeys((r.kinds[0], r.title) for r in self.remarks if r.label in labels)
 
     @cached_property
@@ -150,14 +154,17 @@ class SeasonMatter:
 
     @cached_property
     def lead(self) -> CheckRemark:
-        """The remark that speaks for it: an overturned cut, or else one with a scenario."""
+        """The headline remark: an overturned deduction, else one with a what-if scenario.
+
+        If the matter's fold has neither, it is the first remark.
+        """
         cuts = (r for r in self.remarks if OVERTURNED.code in r.kinds)
         supposing = (r for r in self.remarks if r.source == "signal" and r.item.scenario)
         return next((r for r in (*cuts, *supposing) if r.fold == self.part), self.remarks[0])
 
     @property
     def days(self) -> Sequence[date]:
-        """The day of what its lead tells, or the first and the last if it took several."""
+        """The date of the lead remark, or its first and last date if it spans several."""
         if self.lead.source == "finding":
             return [self.lead.item.arose_on]
         days = sorted({event.on for event in self.lead.events})
@@ -165,7 +172,7 @@ class SeasonMatter:
 
     @property
     def says(self) -> str:
-        """What happened. Empty for an override that raised no signal, which pages word."""
+        """The lead remark's message; empty for an override, which pages describe themselves."""
         item = self.lead.item
         match self.lead.source:
             case "cancellation":
@@ -198,7 +205,7 @@ class SeasonMatter:
 
     @cached_property
     def titles(self) -> Sequence[str]:
-        """What its further findings and signals are called, each thing once."""
+        """The titles of its findings and signals other than the lead, without duplicates."""
         titles: dict[str, str] = {}
         for remark in self.remarks:
             if remark.source not in {"finding", "signal"}:
@@ -210,7 +217,7 @@ class SeasonMatter:
 
     @cached_property
     def authors(self) -> Collection[str]:
-        """The bodies whose acts its remarks cite; of an override, who typed it."""
+        """The organisations whose events it cites; for an override, the one that entered it."""
         events = (
             event
             for remark in self.remarks
@@ -224,7 +231,7 @@ class SeasonMatter:
 
 
 class CheckAnswers(NamedTuple):
-    """The answers of the checks on a season, or on one of its clusters."""
+    """The results of the checks on a season or on one cluster, before they are grouped."""
 
     record: SeasonRecord
     findings: Sequence[DutyFinding]
@@ -242,7 +249,7 @@ class SeasonMatters(NamedTuple):
     matters: Sequence[SeasonMatter]
 
     def listed(self, cluster: str | None = None) -> list[SeasonMatter]:
-        """Return the list itself, or the part of it that concerns a cluster."""
+        """Return the matters that are not folded away, optionally only those of one cluster."""
         return [m for m in self.matters if not m.part and (not cluster or m.concerns(cluster))]
 
 
@@ -370,7 +377,7 @@ def _group_of(signal: SignalView, cluster_signals: Iterable[SignalView]) -> obje
 
 
 def _with_award_held(remark: CheckRemark, record: ClusterRecord) -> CheckRemark:
-    """Return a remark ranked by the highest award that its unit holds or has a slot for."""
+    """Re-rank a remark by the highest award that its unit holds or has a quota slot for."""
     result = record.result.as_asked
     pairs = state_pairs(result, result, remark.units)
     state = pairs[0].before
@@ -394,6 +401,7 @@ def _cancellations(award: Award, rules: Regulation) -> Iterator[CheckRemark]:
 
 @reckoned
 def _cluster_events(reckoning: Reckoning, season: str, cluster: str) -> _Events:
+    """Return the events of a cluster's season by position; empty if `cluster` is ""."""
     histories = (
         reckoning.histories(streams_of(reckoning, season, cluster)).values() if cluster else ()
     )
@@ -401,6 +409,7 @@ def _cluster_events(reckoning: Reckoning, season: str, cluster: str) -> _Events:
 
 
 def _signal_remark(signal: SignalView, events: _Events) -> CheckRemark:
+    """Wrap a signal as a remark, and choose whether it is listed or folded away."""
     is_usual = signal.routine and signal.signal == POSTDATED.code
     changes_nothing = signal.stake == "NONE" and signal.at_stake
     fold = "minor" if is_usual else "" if signal.listed else "minor" if changes_nothing else "other"
@@ -414,6 +423,7 @@ def _signal_remark(signal: SignalView, events: _Events) -> CheckRemark:
 def _finding_remark(
     finding: DutyFinding, events: _Events, cluster_signals: Iterable[SignalView], rules: Regulation
 ) -> CheckRemark:
+    """Wrap a finding as a remark, and choose its fold, units and rank."""
     kind = kind_of(finding)
     topic = topic_of(finding)
     fold = "late" if kind.code == "DEADLINES" else "minor"
@@ -456,7 +466,11 @@ def override_remark(reckoning: Reckoning, override: Override, on: date) -> Check
 
 
 def entered_late(reckoning: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:
-    """Return by position the day of entry of each cure that was recorded long after its date."""
+    """Map the position of each backdated cure to the date on which it was recorded.
+
+    A cure is an event that remedies a finding. It is included if it was recorded more than
+    `GRACE` after the date of the cure.
+    """
     cures = {
         position: finding.cured_on
         for matter in matters

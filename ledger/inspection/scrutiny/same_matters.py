@@ -1,6 +1,7 @@
-"""Matching findings with the signals that report the same thing.
+"""Detect when a finding and a signal report the same thing, so that pages show it once.
 
-Pages show such a matter once; routes and feeds keep both.
+A finding is a breach of a rule, and a signal is a computed hint for inspectors. For example, a
+reprimand deducted twice gives both REPRIMAND_TWICE and TWICE. Routes and feeds keep both.
 """
 
 from collections.abc import Iterable, Sequence
@@ -19,7 +20,7 @@ SIGNAL_OF = {
     "UNAPPLIED_REPRIMAND": "UNEVEN",
     "OFF_TARIFF": "UNEVEN",
 }
-"""By a finding's code, the kind of signal that can say the same."""
+"""Maps a finding's code to the kind of signal that can report the same thing."""
 
 
 def tells(signal: SignalView, finding: DutyFinding, units: Sequence[str]) -> bool:
@@ -35,7 +36,7 @@ def tells(signal: SignalView, finding: DutyFinding, units: Sequence[str]) -> boo
 def not_among(
     signals: Sequence[SignalView], findings: Iterable[ForeseenFinding]
 ) -> list[SignalView]:
-    """Return the signals of an act that say more than the findings which it causes."""
+    """Return the signals that do not duplicate one of a previewed command's findings."""
     covered_pairs = {
         (SIGNAL_OF.get(finding.code), unit) for finding in findings for unit in finding.units
     }

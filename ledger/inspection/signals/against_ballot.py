@@ -1,4 +1,7 @@
-"""AGAINST_BALLOT: an award stands although a body's last ballot on it had too few votes."""
+"""The signal AGAINST_BALLOT: an award was granted although its ballot had too few votes.
+
+Only the last ballot of each voting body counts, and only awards that are still valid.
+"""
 
 from collections.abc import Iterator
 

@@ -1,7 +1,7 @@
-"""AWARD_AGAINST_RULES: an award or a nomination stands that the rules did not allow.
+"""The signal AWARD_AGAINST_RULES: a valid award or nomination that the rules did not allow.
 
-Nothing is judged here. The decision records its own verdict, and the findings say who is outside
-the places of an award that has only so many.
+The rules are not evaluated again here. Each decision records the verdict that the rules gave at
+the time, and the quota findings say which units rank outside an award's limited slots.
 """
 
 from collections.abc import Iterator
@@ -74,7 +74,7 @@ def _verdict_then(step: AwardDecided | AwardNominated) -> str:
 
 
 def _nomination_signals(record: ClusterRecord) -> Iterator[SignalView]:
-    """Yield the nominations against their verdict, and those that came when the number was full."""
+    """Yield signals for nominations against the rules' verdict, or made with the quota full."""
     standing = [*nominations(record)]
     units = record.result.units
     dropped_places = dropped_in(record.result)
@@ -122,9 +122,10 @@ def _nomination_signals(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _is_decided_since(nomination: AnyRecorded, award: Award, rules: Regulation) -> bool:
-    """Return whether a later decision answers a nomination.
+    """Return whether a later decision has dealt with a nomination.
 
-    A decision on any award of the ladder does; a title stands by itself.
+    The ranked awards are alternatives, so a decision on any of them counts. A title is
+    independent of them, and needs a decision on that very title.
     """
     level = nomination.facts.level
     titles = {*rules.titles}

@@ -1,6 +1,8 @@
-"""AWARD_MOVED: an award stands on a total or a verdict that has changed since it was granted.
+"""The signal AWARD_MOVED: a unit's total or eligibility changed after it got an award.
 
-The new verdict is that of the award's last flag, or today's if the change has no flag.
+A verdict is what the rules say about the unit's eligibility. A flag is an event that marks the
+award for review, with the new verdict. The last flag's verdict is used, or today's if the
+change has no flag.
 """
 
 from collections.abc import Iterator, Sequence
@@ -32,7 +34,8 @@ _AS_THEN = phrase("Nếu điểm không đổi sau khi tặng")
 def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each such award; strong if the change takes or gives an award.
 
-    A change that was undone is none, nor is a corrected slip that leaves the conclusion.
+    A change that was undone is ignored, as is a corrected typo that leaves the verdict's
+    conclusion as it was.
     """
     for grant in standing_grants(record):
         grounds = AwardGrounds(record.result.units[grant.unit], grant.decided)
@@ -107,7 +110,7 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _deciding_flag(flags: Sequence[AnyRecorded]) -> AnyRecorded:
-    """Return the flag since which the conclusion has been that of the last one."""
+    """Return the first of the trailing flags that all have the latest conclusion."""
     conclusion = flags[-1].facts.after.conclusion
     *_, first = takewhile(lambda flag: flag.facts.after.conclusion == conclusion, reversed(flags))
     return first

@@ -1,7 +1,7 @@
-"""BACKDATED: changes recorded after the notice of a result, but dated before it.
+"""The signal BACKDATED: points changed after a result was notified, but dated before that.
 
-The order of positions counts, never the delay until recording: a season that is entered afterwards
-is late throughout.
+Only the order of journal positions counts, never the delay until recording: in a season that is
+entered afterwards, every event is late.
 """
 
 from collections.abc import Iterator, Sequence
@@ -66,7 +66,7 @@ def backdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
 def _became_decisive_later(
     record: ClusterRecord, unit: str, changes: Sequence[ScoreChange]
 ) -> bool:
-    """Return whether changes moved nobody's outcome, and later points then moved the unit's."""
+    """Return whether `changes` altered no unit's outcome, but later points altered `unit`'s."""
     positions = {change.position for change in changes}
     is_overtaken = False
     for history in record.outcomes.values():

@@ -1,7 +1,8 @@
-"""All kinds of signals, and the order in which a season's signals are read.
+"""Run every kind of signal (a computed hint for inspectors), and drop duplicates.
 
-A new kind is a module with a function of a cluster's record, and a line in `FINDERS`. Those that
-compare clusters are called by name below.
+To add a kind, write a module with a function of a `ClusterRecord`, and add it to `FINDERS`.
+Kinds that need more data, such as those that compare clusters, are called by name below.
+`@reckoned` caches a function of a `Reckoning`, the journal at a point in time.
 """
 
 from collections.abc import Callable, Container, Iterable, Sequence
@@ -104,9 +105,10 @@ def _self_score_signals(
 
 
 def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tuple[SignalView, ...]:
-    """Leave out each CROSSED whose events are all cited by other signals of at least its weight.
+    """Drop each CROSSED signal whose events are all cited by signals at least as important.
 
-    That an event is `late`, after the notice of the result, only BACKDATED says too.
+    `late` are the positions of changes after the result was notified. For these only
+    BACKDATED counts as a duplicate, because no other signal reports the timing.
     """
     weights: dict[int, tuple[bool, bool]] = {}
     for signal in sorted(signals, key=_weight):
@@ -129,5 +131,6 @@ def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tup
 
 def _weight(signal: SignalView) -> tuple[bool, bool]:
     # BACKDATED has judged whether its late paper is to blame, so CROSSED must not say it again.
+    """Return a key that orders signals by importance: strong first, then not routine."""
     is_judged = signal.signal == "BACKDATED" and signal.stake == "AWARD"
     return is_judged or signal.strength == "STRONG", not signal.routine

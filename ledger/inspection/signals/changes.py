@@ -1,4 +1,9 @@
-"""A unit's record: its self-score, each change of its points, and what reprimands cost it."""
+"""Build `UnitRecord`: a unit's self-score, each later change, and what reprimands cost it.
+
+This is the per-unit input of the signals. A line is one criterion of the unit's scorecard
+(card), and a paper is a reprimand document, for which points are deducted. A reviewer may also
+state a figure for a whole group of criteria, without itemising it by criterion.
+"""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -35,13 +40,13 @@ from ledger.rulebook.unitemised import above, codes_below, rest_of
 
 
 class ScoreChange(NamedTuple):
-    """One line that an event moved; first points count against the self-score.
+    """One event's change to one criterion; a first scoring is compared with the self-score.
 
-    `deduction`: it rests on a reprimand that stands. `judged`: it is the reviewer's own judgement,
-    neither for a reprimand nor its reversal. `prompted`: it was made at the meeting, or after the
-    unit's explanation or disagreement on the line. `late`: it is judged, unprompted, and recorded
-    after the first notice of the result. `explained`: it has a reason, even an erased one, or a
-    document.
+    `deduction`: it is for a valid reprimand. `judged`: it is the reviewer's own judgement,
+    neither for a reprimand nor its reversal. `prompted`: it was made at the meeting, or after
+    the unit's explanation or disagreement on the criterion. `late`: it is judged, unprompted,
+    and recorded after the result was first notified. `explained`: it has a reason, even an
+    erased one, or a document.
     """
 
     event: AnyRecorded
@@ -84,7 +89,7 @@ class PaperCost(NamedTuple):
 
 
 class UnitPaper(NamedTuple):
-    """A forwarded reprimand that names a unit and stands; `forwarded` is its batch's position.
+    """A valid reprimand that names a unit; `forwarded` is the position of its batch.
 
     `deductions` are in order, without those that were given back.
     """
@@ -96,7 +101,7 @@ class UnitPaper(NamedTuple):
     forwarded: int
     deductions: tuple[PaperCost, ...]
     held: tuple[Decimal, Decimal] = (NO_POINTS, NO_POINTS)
-    """The least and the most that it costs now."""
+    """The lower and upper bound of the points that it currently costs the unit."""
     is_returned: bool = False
     """Whether the council gave back points that it had cost."""
 
@@ -127,13 +132,13 @@ class UnitRecord:
 
     @property
     def judged_changes(self) -> list[ScoreChange]:
-        """Its judged changes."""
+        """The changes that were a reviewer's own judgement, not deductions for reprimands."""
         return [change for change in self.changes if change.judged]
 
     def net_of(self, changes: Sequence[ScoreChange]) -> dict[str, Decimal]:
-        """Return by line what is left of some changes: their sum, less what others took back since.
+        """Return by criterion the sum of `changes`, less what other changes reversed since.
 
-        Lines on which nothing is left are left out.
+        Criteria whose changes were wholly reversed are omitted.
         """
         chosen_lines = {(change.position, change.criterion) for change in changes}
         sums: dict[str, Decimal] = {}
@@ -162,7 +167,7 @@ class UnitRecord:
         return self.card.group_figure(code, self.lines) if is_group else self.lines.get(code)
 
     def unitemised_cut(self, lines: Iterable[str]) -> Decimal:
-        """Return the points that groups above some lines have lost on no named criterion."""
+        """Return the points deducted from the groups containing `lines`, on no named criterion."""
         groups = {g for line in lines for g in above(self.card.groups, line)}
         return max(
             -sum((self.lines.get(rest_of(g), NO_POINTS) for g in groups), NO_POINTS), NO_POINTS
@@ -174,7 +179,7 @@ class UnitRecord:
         return [c for c in changes if c.criterion in net], sum(net.values(), NO_POINTS)
 
     def total_at(self, order: tuple[int, int]) -> Decimal:
-        """Return the total that its lines had at a place in the order, from the self-score on."""
+        """Return the unit's total as of an event's `order`; at the earliest, its first total."""
         until = (row for row in reversed(self.postings) if row.event.order <= order)
         return next(until, self.postings[0]).total
 
@@ -187,7 +192,7 @@ class UnitRecord:
         return first.total - first.effect, self.total_at(changes[-1].event.order)
 
     def on_scale(self, points: int) -> Decimal:
-        """Return on this card's scale what so many points are of 1000."""
+        """Convert points from a scale of 1000 to this scorecard's scale."""
         return points * self.card.scale.total / SCALE
 
     def per_cent(self, points: Decimal) -> Decimal:
@@ -195,7 +200,7 @@ class UnitRecord:
         return points * 100 / (self.card.scale.total or 1)
 
     def among(self, peers: Iterable[UnitRecord]) -> Iterator[SignalFigure]:
-        """Yield its net, then that of each of the units it is compared with."""
+        """Yield figures for a chart: this unit's net judged change, then each peer's."""
         for unit in (self, *peers):
             yield SignalFigure(
                 name=f"Thay đổi khi rà soát của {unit.name}", value=unit.net,
@@ -212,11 +217,12 @@ class UnitRecord:
 
 
 def remaining(points: Decimal, net: Decimal) -> Decimal:
-    """Return what is left of some points on a line whose changes, with them, add up to `net`.
+    """Return how much of a change of `points` survives, if all changes add up to `net`.
 
     >>> [int(remaining(Decimal(6), Decimal(net))) for net in (9, 4, -2)]
     [6, 4, 0]
     """
+    # The median clamps `net` to the range between 0 and `points`, whatever their signs.
     return median((NO_POINTS, points, net))
 
 
@@ -343,13 +349,15 @@ def _first_statements(
 def _without_itemising(
     card: Scorecard, changes: Sequence[ScoreChange], entry_of: EntryKey
 ) -> list[ScoreChange]:
-    """Return changes without the points that a command only shifted within a group.
+    """Return the changes without points that one command only shifted within a group.
 
-    A group's figure offsets the opposite changes that its command made below it. A deduction for a
-    reprimand is never offset: the group's earlier cuts, which contained it, are reduced instead.
+    A change to a group's figure cancels the opposite changes that the same command made to
+    its criteria. A deduction for a reprimand is never cancelled: the group's earlier
+    reductions, which already contained it, are reduced instead.
     """
     left = [*changes]
 
+    # Cancel opposite changes at two indexes against each other, by at most `most` points.
     def offset(first: int, second: int, most: Decimal | None = None) -> None:
         shift = remaining(left[first].points, -left[second].points)
         shift = shift if most is None else remaining(shift, most)
@@ -392,7 +400,7 @@ def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Deci
 
 
 def _costs(account: Account) -> Iterator[PaperCost]:
-    """Yield by event the deductions of an account that stand; the first, if that is not known."""
+    """Yield a reprimand's unreturned deductions, one per event; the first if that is unknown."""
     deductions = [cut for cut in account.deductions if cut.most and account.most]
     unreturned_cuts = [cut for cut in deductions if cut.unreturned] or deductions[:1]
     for position, (*cuts,) in groupby(unreturned_cuts, lambda cut: cut.event.position):

@@ -1,7 +1,8 @@
-"""CONTRADICTED: a line has full points while the fact that it rewards is recorded otherwise.
+"""The signal CONTRADICTED: a criterion has full points, but the ledger contradicts them.
 
-A criterion names its fact. If no line of a table names registering in time, that one is guessed
-from the criteria's words, and the sentence says so.
+For example, a unit has full points for attendance although its absence is recorded. A criterion
+(a line, or leaf) declares the fact that it rewards. If none in a table declares timely
+registration, that criterion is guessed from its name, and the message says so.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -37,11 +38,11 @@ CONTRADICTED = SignalKind(
 _GUESSED = phrase("; việc cần đối chiếu chỉ là đoán theo tên tiêu chí")
 _IN_TIME = frozenset({"IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "SPECIAL", "DONE"})
 _SHORT = {"GOOD": "tot"}
-"""How tables of criteria also call a level."""
+"""Short names that tables of criteria use for a party rating, without diacritics."""
 
 
 class _Contradiction(NamedTuple):
-    """What the ledger says against a line, and the points that its own table gives for that."""
+    """The recorded evidence against full points, and the points that are `due` instead."""
 
     says: str
     positions: tuple[int, ...]
@@ -140,14 +141,18 @@ class _RecordedFacts:
     def against(
         self, unit: UnitRecord, leaf: Criterion, fact: RewardedFact
     ) -> _Contradiction | None:
-        """Return what speaks against a line's full points; None: nothing does."""
+        """Return the evidence against a criterion's full points; None if there is none."""
         if fact == "REGISTERED_IN_TIME":
             return self._registration_failures.get(unit.code)
         return self._attendance(unit) if fact == "ATTENDED" else self._rating(unit, leaf)
 
     @cached_property
     def _registration_failures(self) -> Mapping[str | None, _Contradiction]:
-        """A missing one counts only if half the cluster registered in time: else none are kept."""
+        """The late and missing registrations, by unit.
+
+        A missing one counts only if half the cluster registered in time. Otherwise the cluster
+        presumably does not record registrations.
+        """
         duties = [*models(self._of)]
         in_time = sum(duty.state in _IN_TIME for duty in duties)
         failures = {}
@@ -170,7 +175,7 @@ class _RecordedFacts:
         return [absence for absence in stayed_away(self._of) if absence.cured_on is None]
 
     def _attendance(self, unit: UnitRecord) -> _Contradiction | None:
-        """Explained absences do not count, nor do those since the day the scores were agreed."""
+        """Return the unit's unexplained absences before its scores were agreed, or None."""
         agreement_days = (r.on for r in unit.card.past if isinstance(r.facts, ScoresAgreed))
         until = max(agreement_days, default=date.max)
         absences = [
@@ -187,7 +192,10 @@ class _RecordedFacts:
         )
 
     def _rating(self, unit: UnitRecord, leaf: Criterion) -> _Contradiction | None:
-        """Full points are for the highest level, unless the line's table gives them for less."""
+        """Return the unit's party rating if it is too low for full points, or None.
+
+        Full points need the highest rating, unless the criterion's table gives them for less.
+        """
         facts, level = unit.facts, unit.facts.party_rating
         ratings = {r.position for r in self._of.of(Event, "party-rating")}  # not what replaces one
         if level is None or level == "EXCELLENT" or ratings.isdisjoint(facts.party_positions):

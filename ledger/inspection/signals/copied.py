@@ -1,7 +1,8 @@
-"""COPIED: two self-scores on one table that are nearly the same, also where points were lost.
+"""The signal COPIED: two self-scores are nearly identical, even where points were lost.
 
-Clusters that issued the same criteria have one table. A unit is reported once, with the earlier
-self-score that is closest to its own, so ten equal forms give nine signals and not forty-five.
+Only self-scores on the same table of criteria are compared; clusters that issued the same
+criteria share a table. A unit is reported once, with the earlier self-score that is closest to
+its own, so ten equal forms give nine signals and not forty-five.
 """
 
 from collections import Counter, defaultdict
@@ -21,10 +22,12 @@ COPIED = SignalKind(
     rests_on="FACT",
 )
 _FEWEST_PARTIAL = 5
+"""Two self-scores must agree on at least this many partial scores (above 0, below full)."""
 _STRONG_PARTIAL, _STRONG_DIFFERING = 8, 2
+"""A strong signal needs at least 8 equal partial scores, and at most 2 differing criteria."""
 
 _Marks = frozenset[int]
-"""A self-score: one number for each line with its points."""
+"""A self-score as a set of marks; a mark is an id for one pair of criterion and points."""
 
 
 def copied_signals(scores: Sequence[SentScore]) -> Iterator[SignalView]:
@@ -69,10 +72,11 @@ def copied_signals(scores: Sequence[SentScore]) -> Iterator[SignalView]:
 def _closest_pairs(
     leaves: Sequence[Criterion], units: Sequence[SentScore]
 ) -> Iterator[tuple[SentScore, SentScore, int, int]]:
-    """Yield a unit, the closest earlier one, the lines that differ, and equal ones below full.
+    """Yield (unit, closest earlier unit, count of differing criteria, equal partial scores).
 
-    Not all pairs are compared. Two self-scores that differ on at most `most` lines share two of
-    their `most + 2` rarest marks below full points, so only those that do are looked at.
+    To avoid comparing all pairs, self-scores are indexed by pairs of marks. Two that differ
+    on at most `most` criteria share two of their `most + 2` rarest partial marks, so only
+    those that do are compared.
     """
     most = len(leaves) // 5
     numbers: dict[tuple[str, Decimal | None], int] = {}

@@ -1,12 +1,15 @@
-"""CROSSED: acts that changed what a unit may get, such as by a threshold or a limited place.
+"""The signal CROSSED: a command changed a unit's outcome, the awards that it may get.
 
-From the notice of a result on, the effect is watched, whatever the act: the unit's outcome is
-compared with the one that was known then. Before it, changing outcomes is what a review is for, and
-only raises that end just above a threshold are strong. Points count net for each criterion.
+For example, its total crossed an award's threshold, or it lost a quota slot. A step is a
+command that changed the unit's points or outcome. A baseline is the outcome as known at its
+first score, at the notice of its result, or at the agreement. A stake is what the points
+decide.
 
-A crossing that only the sum of all changes explains is `routine` and is listed last, so that honest
-reviews do not push other signals down. A crossing that other signals already report is left out.
-One made after the notice gives way only to BACKDATED, the only other signal that says when.
+After the notice, any step is compared with the baselines. Before it, changing outcomes is what
+a review is for, so only raises that end just above a threshold are strong. Points count net for
+each criterion (line). A crossing that only the sum of all changes explains is `routine` and is
+listed last, so that honest reviews do not push other signals down. A crossing that other
+signals report is left out; after the notice only if BACKDATED does, which also reports timing.
 """
 
 from collections import Counter, defaultdict
@@ -57,7 +60,9 @@ CROSSED = SignalKind(
     rests_on="FACT",
 )
 NEAR = 2
+"""A total within this many points of a threshold, on a scale of 1000, is near it."""
 LEAST_RAISE = 5
+"""The smallest raise, on a scale of 1000, that can be strong if another unit made it."""
 _OF_ONE_LINE = (CriterionAdjusted, CriterionScored, ReprimandApplied)
 _AFTER_NOTICE = phrase("sau khi đã thông báo kết quả")
 _AFTER_AGREEMENT = phrase("sau khi đã thống nhất điểm")
@@ -68,9 +73,10 @@ _WHEN: Mapping[Weight, str] = {
 
 
 class _Effect(NamedTuple):
-    """What is left of some steps: points by line, and what those decide.
+    """The lasting effect of some steps: net points by criterion, and what those decide.
 
-    `known` are the outcomes that the steps are compared with, `then` the first that they changed.
+    `known` are the baselines that the steps are compared with. `then` is the outcome at the
+    first baseline from which they made a lasting difference, if there is one.
     """
 
     steps: Sequence[OutcomeStep]
@@ -115,7 +121,7 @@ def crossed_signals(
 
 
 def _merge_signals(signals: Sequence[SignalView]) -> list[SignalView]:
-    """Return the signals; one without points only adds its unit to another that has its events."""
+    """Fold each signal without points into one that cites all its events, adding its unit."""
     distinct: list[SignalView] = []
     for signal in sorted(signals, key=lambda s: not s.points):
         covering = (
@@ -143,9 +149,9 @@ def _effect(
     steps: Sequence[OutcomeStep],
     baselines: Sequence[Baseline] = (),
 ) -> _Effect | None:
-    """Return the effect of some steps, if they changed the outcome or their points decide it.
+    """Return the lasting effect of steps; None unless they changed or decide the outcome.
 
-    Points count from the first of the `baselines` outcomes that they changed.
+    Points count from the first of the `baselines` whose outcome the steps changed.
     """
     baselines = baselines or known_from(history, steps[0])
     by_anybody = _points_by_line(history.since(baselines[0]))
@@ -182,7 +188,7 @@ def _stake(
 def _deciding_steps(
     record: ClusterRecord, history: OutcomeHistory, effect: _Effect
 ) -> tuple[list[OutcomeStep], list[OutcomeStep]]:
-    """Return the steps that made an effect: those on the unit's own points, and the others."""
+    """Return the steps that caused an effect: those on the unit's own points, and the rest."""
 
     def decide(steps: Sequence[OutcomeStep]) -> bool:
         return any(_lasts(steps, baseline, history) for baseline in effect.known)
@@ -236,7 +242,8 @@ def _effect_signal(
 
 
 def _cause_phrase(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
-    """Return in words the last step that matters, unless it simply changed the unit's points."""
+    """Return a clause naming the last decisive step; empty if it just set the unit's points."""
+    # `max` returns the first best item, so `reversed` makes it the last step that qualifies.
     cause = max(reversed(steps), key=lambda step: step.moved or not step.corrector)
     last = max(
         reversed(_events_on(record, unit, cause)),
@@ -271,7 +278,7 @@ def _line_figures(
 
 
 def _is_undone(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
-    """Return whether a step is on the card of a rival whose own outcome is again as it was."""
+    """Return whether a step only touched scorecards of rivals whose outcome is restored."""
     cards = {unit_of(r) if Scorecard.owns(r.stream) else None for r in step.events}
     rivals = [record.outcomes.get(code or "") if code != unit else None for code in cards]
     return all(
@@ -287,9 +294,10 @@ def _describe_stake(
     history: OutcomeHistory,
     rules: Regulation,
 ) -> tuple[Stake, bool]:
-    """Return the stake with what differs between two outcomes, and whether that has a gain.
+    """Return the stake, worded from two outcomes if need be, and whether the unit gained.
 
-    `now` is the outcome just after the signal's steps: what later acts brought is not theirs.
+    `now` is the outcome just after the signal's steps, so later commands are not blamed on
+    them.
     """
     if before is None:
         return stake, False
@@ -333,7 +341,7 @@ def _points_by_line(steps: Sequence[OutcomeStep]) -> Mapping[str, Decimal]:
 
 
 def _lasts(steps: Sequence[OutcomeStep], since: Baseline, history: OutcomeHistory) -> bool:
-    """Return whether the steps after a baseline, taken together, made a difference that is left."""
+    """Return whether the steps after a baseline changed the outcome in a way that persists."""
     balance: Counter[tuple[str, str]] = Counter()
     for step in (step for step in steps if step.position > since.position):
         balance.update(_parts(step.after))
@@ -346,7 +354,7 @@ def _lasts(steps: Sequence[OutcomeStep], since: Baseline, history: OutcomeHistor
 
 
 def _parts(outcome: AwardOutcome) -> set[tuple[str, str]]:
-    """Return an outcome as pairs of field and code; grants have signals of their own."""
+    """Flatten an outcome to (field, code) pairs, omitting grants, which have their own signals."""
     return {
         *(
             (field, code)
@@ -359,9 +367,9 @@ def _parts(outcome: AwardOutcome) -> set[tuple[str, str]]:
 
 
 def _events_on(record: ClusterRecord, unit: str, step: OutcomeStep) -> Sequence[AnyRecorded]:
-    """Return a step's events on a unit whose points it moved; else all of them.
+    """Return the events to cite for a step: those on `unit` if its points changed, else all.
 
-    An agreement gives way to the meeting's changes that it made count.
+    An agreement is replaced by the meeting's changes that it put into effect.
     """
     own_events = [event for event in step.events if step.lines and unit_of(event) == unit]
     events = own_events or beyond_tariff(record, step.events) or step.events
@@ -376,13 +384,16 @@ def _events_on(record: ClusterRecord, unit: str, step: OutcomeStep) -> Sequence[
 
 
 def _at_meeting(unit: UnitRecord) -> list[ScoreChange]:
+    """Return the reviewers' changes to a unit that were made at the cluster's meeting."""
     return [c for c in unit.judged_changes if getattr(c.event.facts, "is_of_meeting", False)]
 
 
 def _review_signal(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
-    """Return the signal of unprompted raises, or else of all changes that end near a threshold.
+    """Return a signal for changes during the review that decide an award, or None.
 
-    A meeting's changes are reported here until the agreement makes them part of the outcome.
+    It tries in order: a meeting's changes that no agreement has yet made part of the outcome;
+    raises that the unit did not ask for; and all changes together, if they end near a
+    threshold.
     """
     near, stakes = unit.on_scale(NEAR), cluster.stakes
     pending = _at_meeting(unit) if unit.notice is None or unit.card.stage not in LOCKED else []

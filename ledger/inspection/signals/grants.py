@@ -1,4 +1,7 @@
-"""The grants and nominations of a cluster that stand, for the signals about them."""
+"""List a cluster's valid grants (awards given) and nominations, as input for signals.
+
+"Standing" means still in force. A stake describes what a signal puts in question.
+"""
 
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
@@ -34,7 +37,7 @@ class StandingGrant(NamedTuple):
         return Stake("AWARD", says, rank=rank_of(rules, self.decided.facts.level))
 
     def figures(self) -> Iterator[SignalFigure]:
-        """Yield the total that the decision went by, if there was one."""
+        """Yield the total on which the decision was based, if there was one."""
         if (points := self.decided.facts.verdict.points) is not None:
             yield SignalFigure(
                 name="Tổng điểm khi quyết định", value=points, position=self.decided.position,
@@ -43,7 +46,7 @@ class StandingGrant(NamedTuple):
 
 
 def award_as_recorded(names: Wording, code: str) -> str:
-    """Return the name that an event gives an award; an office's own stays as it was typed."""
+    """Return an award's name as recorded in an event; only built-in names are translated."""
     return phrase(names.award(code)) if names is SHIPPED_WORDING else names.award(code)
 
 

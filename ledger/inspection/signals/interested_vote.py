@@ -1,6 +1,7 @@
-"""INTERESTED_VOTE: a motion was carried only by members whose units had a stake in it.
+"""The signal INTERESTED_VOTE: a council motion passed only thanks to interested members.
 
-The guidance does not ask them to stand aside, so this is a signal and no finding.
+A member is interested if their own unit is a party to the dispute or is affected by it. The
+guidance does not ask them to abstain, so this is a hint for inspectors and not a breach.
 """
 
 from collections.abc import Iterator
@@ -23,12 +24,13 @@ _DECIDES_AWARD = Stake("AWARD", phrase("Quyết định đổi kết quả xét"
 
 
 def interested_vote(reckoning: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
-    """Yield a strong signal for each such ballot, by the stake as it was known before it."""
+    """Yield a strong signal for each such ballot, judging interests as of just before it."""
     for stream, history in record.dossier.streams.items():
         for event in (event for event in history if type(event.facts) is CouncilBallotRecorded):
             facts, matter = event.facts, event.facts.matter
             if (matter.unit or matter.raised_by) not in record.members:
                 continue
+            # Skip the costly replay below if the result did not depend on any unit's votes.
             if not facts.hung_on({vote.unit for vote in facts.votes}):
                 continue
             before_ballot = reckoning.at(event.stands_at - 1)

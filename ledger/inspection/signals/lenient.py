@@ -1,6 +1,6 @@
-"""LENIENT: a cluster whose review cuts far fewer, or far more, units than the rest of the season.
+"""The signal LENIENT: a cluster's review lowers far fewer, or far more, units than others.
 
-Only cards whose review is over count: a cluster that has not begun is not lenient.
+Only scorecards whose review is over count: a cluster that has not begun is not lenient.
 """
 
 from collections.abc import Iterator
@@ -21,6 +21,7 @@ LENIENT = SignalKind(
     rests_on="FACT",
 )
 _FEWEST_CLUSTERS = 3
+"""Clusters are compared only if at least this many have reviewed units."""
 _SIGNIFICANCE_LEVEL = Fraction(1, 20)
 
 

@@ -1,4 +1,10 @@
-"""Queries: the list of overrides (ghi đè), those that concern a body, and those of a rehearsal."""
+"""Queries for overrides (ghi đè): all, those that concern a body, and those of a preview.
+
+An override is a command (act) that goes over something already recorded: for example, it voids
+another organisation's (body's) event, or changes points after a vote relied ("rested") on them.
+A correction of one's own entry that changed nothing of consequence is "harmless", and is only
+counted unless asked for. A `Reckoning` is the journal at a point in time.
+"""
 
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date, timedelta
@@ -43,6 +49,7 @@ from ledger.questions.organising.directory import directory
 from ledger.questions.supposing.foreseen import before_and_after
 
 _LATELY = timedelta(days=60)
+"""A season counts as in use if it had an event within this period."""
 
 
 class OverrideStep(Value):
@@ -87,7 +94,10 @@ class OverrideView(Value):
         return self.naming("nơi khác")
 
     def naming(self, others: str) -> str:
-        """Return its sentence, which tells a typist's own entry from what `others` recorded."""
+        """Return its description, with `others` as the name of the overridden organisations.
+
+        The wording shows if the author had itself entered the overridden event on their behalf.
+        """
         is_own = all(s.earlier.by.body == self.by.body for s in self.steps if s.earlier)
         owner = f" {'mình đã ghi thay' if is_own else 'của'} {others}" if self.of_others else ""
         return self.deed + owner
@@ -102,20 +112,23 @@ class OverridesView(Answer):
 
 
 class OverrideFilter(NamedTuple):
-    """Which overrides are asked for: `person` typed them, `body` is concerned. None: any."""
+    """A filter: `person` entered the override, `body` is affected by it. None matches any."""
 
     season: str | None = None
     cluster: str | None = None
     person: str | None = None
     body: str | None = None
     corrections: bool = False
-    """The harmless corrections, in place of the overrides."""
+    """Whether to return the harmless corrections instead of the overrides."""
 
 
 def overrides(
     ledger: Ledger, selection: OverrideFilter, *, as_of: Moment = None, valid_on: date | None = None
 ) -> OverridesView:
-    """Return overrides with their texts and effects. Unknown: no such season or cluster by then."""
+    """Return the selected overrides with their texts and effects.
+
+    Raises Unknown if the season or the cluster did not exist at that time.
+    """
     cut, point_in_time = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
     notable, harmless = ranked_overrides(ledger, reckoning, selection)
@@ -128,9 +141,9 @@ def overrides(
 def ranked_overrides(
     ledger: Ledger, reckoning: Reckoning, selection: OverrideFilter
 ) -> tuple[list[Override], list[Override]]:
-    """Return overrides, the strong ones first, then the latest; and the harmless corrections.
+    """Return two lists, notable overrides and harmless corrections: strong first, then latest.
 
-    Unknown: as for `overrides`.
+    Raises Unknown if the season or the cluster did not exist at that time.
     """
     season, cluster, person, body, _ = selection
     on = reckoning.valid_on or ledger.today()
@@ -161,7 +174,7 @@ def ranked_overrides(
 def override_views(
     ledger: Ledger, reckoning: Reckoning, changes: Sequence[Override]
 ) -> tuple[OverrideView, ...]:
-    """Return overrides with what they changed, and their events with the texts that are left."""
+    """Return views of overrides, with their effects and their events' unerased texts."""
     on = reckoning.valid_on or ledger.today()
     links = [link for change in changes for link in change.links]
     events = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
@@ -209,7 +222,7 @@ def override_views(
 
 
 def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[OverrideView, ...]:
-    """Return how the events of a rehearsal would be listed."""
+    """Return the overrides that a previewed command's `events` would cause if recorded."""
     if not events:
         return ()
     _, reckoning = before_and_after(ledger, events)
@@ -222,7 +235,11 @@ def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[O
 
 
 def bodies_concerned(override: Override) -> set[str]:
-    """Return who is told and may object: those it goes over, is about, or names as approver."""
+    """Return the organisations that are notified of an override and may object to it.
+
+    These are the authors that it overrides, the units that it is about, and the approver of
+    an erasure, but never its own author.
+    """
     units = () if override.kinds == ("CONTESTED",) else override.units
     facts = override.event.facts
     approving = [facts.approver.body] if type(facts) is ErasureOrdered else []
@@ -232,9 +249,9 @@ def bodies_concerned(override: Override) -> set[str]:
 def overrides_of_body(
     reckoning: Reckoning, seasons: Iterable[str], body: str, roles: Collection[Role]
 ) -> list[Override]:
-    """Return each act once that concerns a body, the latest first; mere typing comes last.
+    """Return the overrides that concern an organisation, one per command, the latest first.
 
-    Of an undone correction, only the undoing is returned.
+    Merely clerical ones come last. Of an undone correction, only the undoing is returned.
     """
     in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
     streams = [Unit.stream_id(body)] if in_cluster else None

@@ -16,6 +16,11 @@ and weak signals that it removed are named, and leave it weak.
 - One story gives one signal. An override that only moved an outcome adds none if another strong
   signal cites it, unless it is a correction that takes an award. A correction and its undoing are
   one signal.
+
+Terms: an override is a command that voids or changes what was already recorded. An outcome is
+the awards that a unit may get, a place is a quota slot, and ceilings cap the slots to fill. A
+slip is a typo. A span has the positions around an override, alone (`own`) or together with the
+corrections of its typos (`mended`). A `Reckoning` is the journal at a point in time.
 """
 
 from collections import Counter
@@ -111,7 +116,7 @@ _MATTERS = (
 )  # fmt: skip
 _BALLOTS = AwardBallotRecorded, CouncilBallotRecorded
 _SAME_NAME = 0.8
-"""Two spellings of one name are at least so alike."""
+"""Names with at least this similarity ratio count as two spellings of the same name."""
 _CONFERRED = ("nominated", "granted", "graded")
 _STAGES = {
     "GRANTED": both("tặng", "granted"),
@@ -122,10 +127,11 @@ _GONE = AwardOutcome(left=True)
 
 
 class OverrideEffect(NamedTuple):
-    """A change of a unit's outcome, or something that was removed, in the words that it had.
+    """One consequence of an override: a changed outcome, or something that it removed.
 
-    `has_lapsed`: it moved a place only by counting an award that in the end nobody asked for.
-    `held`: in words, the nomination, proposal or grant whose award the unit thereby lost.
+    `says` describes it; for a removed item, it is that item's former message. `has_lapsed` is
+    true if it changed a quota slot only for an award that in the end nobody requested. `held`
+    describes the nomination, proposal or grant whose award the unit thereby lost.
     """
 
     kind: EffectKind
@@ -136,7 +142,10 @@ class OverrideEffect(NamedTuple):
 
 
 class _Snapshot(NamedTuple):
-    """A cluster at a position: its outcomes, and by a lasting key what could be removed."""
+    """A cluster at a position: its units' outcomes, and what an override could remove.
+
+    The keys of `removable` are stable across positions, so that snapshots can be compared.
+    """
 
     outcomes: Mapping[str, AwardOutcome]
     removable: Mapping[object, OverrideEffect]
@@ -157,9 +166,10 @@ class _Snapshot(NamedTuple):
         return replace(self.known, results=results).outcome(unit)
 
     def held_and_lost(self, unit: str, later: AwardOutcome) -> str:
-        """Return in words the furthest step of an award that a unit can have here, but not later.
+        """Describe the grant, proposal or nomination whose award a unit loses in `later`.
 
-        It is empty if there is none, or if the unit gave that place up for a higher one.
+        The most advanced of these stages is named. The result is empty if there is none, or if
+        the unit gave that slot up for a higher one.
         """
         if not (self.known and (outcome := self.outcomes.get(unit))):
             return ""
@@ -178,7 +188,7 @@ class _Snapshot(NamedTuple):
 
 
 def effects_of(reckoning: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
-    """Return what an override changed, the weightiest first, without what was mended as a slip."""
+    """Return what an override changed, most important first, ignoring typos corrected since."""
     events = (link.event for link in override.links)
     is_change = any(r.corrects or r.inserted_at or type(r.facts) is EnteredInError for r in events)
     comparisons = (_major_effects, _minor_removals) if is_change else (_major_effects,)
@@ -207,7 +217,11 @@ def effects_of(reckoning: Reckoning, override: Override, on: date) -> list[Overr
 
 
 def is_strong(reckoning: Reckoning, override: Override, on: date) -> bool:
-    """Return whether it is a strong signal; outcomes may move while nothing rests on them."""
+    """Return whether an override deserves a strong signal.
+
+    A plain correction (of one's own entry, on which nothing relied) is not strong merely
+    because it changed an outcome.
+    """
     if override.objections or _awards_taken(reckoning, override, on):
         return True
     light = {"REMARK", "OUTCOME"} if override.is_plain else {"REMARK"}
@@ -219,11 +233,11 @@ def is_strong(reckoning: Reckoning, override: Override, on: date) -> bool:
 
 
 def _awards_taken(reckoning: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
-    """Return how a correction took from units the awards that they had been put forward for.
+    """Return the effects by which a correction cost units awards they were put forward for.
 
-    Being clerical is no excuse: the ledger cannot tell a true correction from a false one, and a
-    nomination, proposal or grant went by the figure as it was. A slip in such a step itself is
-    weighed like any other override.
+    Even a clerical correction counts: the ledger cannot tell a true correction from a false
+    one, and a nomination, proposal or grant relied on the old figure. A correction of such an
+    award event itself is weighed like any other override.
     """
     streams = [link.event.stream for link in override.links if link.event.corrects]
     if not (streams and override.is_after_awards) or any(map(Award.owns, streams)):
@@ -237,10 +251,10 @@ def _awards_taken(reckoning: Reckoning, override: Override, on: date) -> list[Ov
 
 
 def _follows_places(reckoning: Reckoning, override: Override, on: date) -> bool:
-    """Return whether it only nominates units anew, for places that they have won since.
+    """Return whether an override only nominates units again, for slots they have won since.
 
-    Whatever moved the places is weighed by itself. A clerk may enter the cluster's new nomination,
-    and the place of a cancelled grant counts as won.
+    Whatever changed the slots is weighed separately. A clerk may enter the cluster's new
+    nomination, and a slot freed by a cancelled grant counts as won.
     """
     season, cluster = override.season, next(iter(override.clusters), "")
     for kind, event, earlier, _ in override.links:
@@ -264,7 +278,7 @@ def _follows_places(reckoning: Reckoning, override: Override, on: date) -> bool:
 
 
 def is_harmless(reckoning: Reckoning, change: Override, on: date) -> bool:
-    """Return whether a plain correction fixed a typo in time, or changed nothing judged."""
+    """Return whether a plain correction fixed a typo in time, or had no effect at all."""
     is_plain = change.is_plain and not (
         _cleared_by_day(change) or _awards_taken(reckoning, change, on)
     )
@@ -320,6 +334,7 @@ def override_signals(
         ] or override.units
         stake = [phrase(EFFECT_KINDS[kind]) for kind in kinds]
         stake += [phrase("bị phản đối")] if override.objections else []
+        # Each further undoing reverses the last, so an odd count means that it is undone now.
         undo_note = [phrase("Lần sửa này đã bị bỏ.")] * (len(undoing) % 2)
         clusters = rosters(reckoning, override.season)
         homes = (
@@ -383,7 +398,7 @@ def override_said(override: Override) -> str:
 
 
 def _cleared_by_day(override: Override) -> str:
-    """Return both days in words, if a corrected day made a step fit the rules."""
+    """Return a clause with both dates if correcting a date hid a breach of rules; else ""."""
     for _, new, old, _ in override.links:
         is_clear = vars(new.facts).get("contradicts") is False
         if is_clear and old and old.on != new.on and vars(old.facts).get("contradicts"):
@@ -402,7 +417,7 @@ def is_of_others(override: Override) -> bool:
 
 
 def override_deed(override: Override) -> str:
-    """Return what was done, without saying to whose act."""
+    """Describe what an override did, without naming whose event it overrode."""
     kind, event, earlier, dependent = override.links[0]
     new, old = map(_event_phrase, (event, earlier or event))
     if undone := override.undoes:
@@ -442,6 +457,7 @@ def _event_phrase(event: AnyRecorded) -> str:
 
 
 def _describe_link(link: OverrideLink, new: str, old: str) -> str:  # noqa: PLR0911 — one for each deed
+    """Describe one link of an override; `new` and `old` are phrases for its two events."""
     kind, event, earlier, dependent = link
     if kind == "LATE" and dependent:
         return phrase(
@@ -510,6 +526,11 @@ def _sentence(
 def _major_effects(
     reckoning: Reckoning, season: str, span: ClusterSpan, on: date
 ) -> list[OverrideEffect]:
+    """Return the outcomes that an override changed in a cluster, and major items it removed.
+
+    A difference counts only if it also shows across the wider span that includes the
+    corrections of typos.
+    """
     for bounds in (span.retyped or span.mended, span.mended):
         first, last = (
             _snapshot_at(reckoning, season, span.cluster, on, position) for position in bounds
@@ -537,7 +558,7 @@ def _major_effects(
 
 @reckoned
 def _final_ceilings(reckoning: Reckoning, season: str, cluster: str) -> tuple[tuple[str, int], ...]:
-    """Return a cluster's ceilings once it has a decision; until then any award can be asked for."""
+    """Return a cluster's maximum slots per award; empty until it has an award decision."""
     result = (
         cluster_result(reckoning, season, cluster)
         if cluster in rosters(reckoning, season)
@@ -550,7 +571,7 @@ def _final_ceilings(reckoning: Reckoning, season: str, cluster: str) -> tuple[tu
 def _minor_removals(
     reckoning: Reckoning, season: str, span: ClusterSpan, on: date
 ) -> list[OverrideEffect]:
-    """Return the weak signals, and the findings on anything but awards, that went with a change."""
+    """Return the weak signals, and findings not about awards, that an override removed."""
     first, last = (
         _snapshot_at(reckoning, season, span.cluster, on, position) for position in span.mended
     )
@@ -564,7 +585,7 @@ def _minor_removals(
 
 
 def _other_findings(all_findings: Sequence[Finding]) -> dict[object, OverrideEffect]:
-    """Return findings, cured ones too, by code, unit and number; none on awards."""
+    """Return the findings not about awards, even cured ones, keyed by code, unit and ordinal."""
     effects: dict[object, OverrideEffect] = {}
     counts = Counter[object]()
     for finding in all_findings:
@@ -618,7 +639,7 @@ def _moves_no_points(event: AnyRecorded) -> bool:
 
 
 def _is_said_again(reckoning: Reckoning, original: AnyRecorded, until: int) -> bool:
-    """Return whether an event's words stood again by a position; erased words are not known to."""
+    """Return whether an event's text was validly recorded again by `until`; False if erased."""
     [history] = reckoning.histories([original.stream], whole=True, undated=True).values()
     words = reason_of(history[original.version - 1].facts)
     line = vars(original.facts).get("criterion")
@@ -630,7 +651,7 @@ def _is_said_again(reckoning: Reckoning, original: AnyRecorded, until: int) -> b
 
 
 def _outcome_changes(before: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:
-    """Return what a unit gained or lost, with a nomination or an award that was to be expected."""
+    """Return a unit's gains and losses, including any new nomination, grant or grade."""
     new_traits = traits_of(now) - traits_of(before)
     return {
         *changed_traits(before, now),
@@ -642,6 +663,7 @@ def _outcome_changes(before: AwardOutcome, now: AwardOutcome) -> set[tuple[str, 
 def _snapshot_at(
     reckoning: Reckoning, season: str, cluster: str, on: date, position: int
 ) -> _Snapshot:
+    """Return a cluster's outcomes, findings, signals and open matters at a position."""
     earlier = reckoning.at(position)
     year = earlier.state(Season, season)
     histories = earlier.histories(streams_of(earlier, season, cluster))
@@ -667,6 +689,7 @@ def _snapshot_at(
         (rosters(earlier, season, day).get(cluster), year.regulation(day)) for day in days
     )
     day = min(days) if now == ahead else max(days)
+    # False: replay without the reviews.
     past = replayed_year(earlier, season, cluster, day, False) if members else None  # noqa: FBT003
     outcomes = {unit: history.outcome for unit, history in past.histories.items()} if past else {}
     rules = earlier.regulations.of(year, on)
@@ -717,7 +740,10 @@ def _award_findings(
 
 
 def _renaming_effects(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:
-    """Yield the results that now stand under another unit's name, or a quite different one."""
+    """Yield an effect if a renaming puts a unit's results under a misleading name.
+
+    That is a name that another unit has had, or one quite unlike the old name.
+    """
     for _, event, _, dependent in override.links:
         if not (dependent and Unit.owns(event.stream)):
             continue

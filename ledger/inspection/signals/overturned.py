@@ -1,7 +1,7 @@
-"""OVERTURNED: a reviewer's cut decided an award, and the council gave points of it back.
+"""The signal OVERTURNED: a reviewer's deduction decided an award, and the council undid it.
 
-The council's decision removes the stake by which other signals found the cut. This signal keeps
-the cut on the list, against the body that made it.
+Once the council returns points, the deduction (cut) may no longer affect an award, so other
+signals stop reporting it. This one keeps it on the list, against the organisation that made it.
 """
 
 from collections import defaultdict
@@ -62,7 +62,7 @@ def _is_returned_by_council(unit: UnitRecord, change: ScoreChange) -> bool:
 
 
 def _answers(unit: UnitRecord, back: ScoreChange, cut: ScoreChange) -> bool:
-    """Return whether points came back after a cut, on its criterion or on one that overlaps it."""
+    """Return whether `back` returned points after `cut`, on an overlapping criterion."""
     groups, code = unit.card.groups, cut.criterion
     overlapping = {code, *above(groups, code), *codes_below(groups, code)}
     return back.event.order > cut.event.order and back.criterion in overlapping

@@ -1,4 +1,8 @@
-"""OWN_CLUSTER: the standing body entered others' acts in a cluster in which it competes itself."""
+"""The signal OWN_CLUSTER: the council's secretariat entered events for its own competitors.
+
+The secretariat (standing body) may record events on behalf of others. That is a conflict of
+interest in a cluster in which it competes as a unit itself.
+"""
 
 from collections.abc import Iterator
 

@@ -1,6 +1,8 @@
-"""OWN_UNIT: the unit of the head or deputy fared better in the review than every other member.
+"""The signal OWN_UNIT: the reviewers' own unit fared better than every other member.
 
-There is no p-value: in a cluster of ten, somebody is always treated best.
+A cluster's head and deputy review all its units, including their own. Units are compared by
+`net`, the sum of the reviewers' own changes. There is no p-value: in a cluster of ten, somebody
+is always treated best. The limits below are points on a scale of 1000.
 """
 
 from collections.abc import Iterator
@@ -20,8 +22,11 @@ OWN_UNIT = SignalKind(
     rests_on="FACT",
 )
 ABOVE_MEDIAN = 5
+"""A signal needs a net at least this far above the members' median."""
 LEAST_NET = 5
+"""A strong signal needs at least this net gain."""
 ABOVE_BEST = 3
+"""A strong signal needs a net at least this far above the best member's."""
 
 
 def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:

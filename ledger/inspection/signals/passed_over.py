@@ -1,7 +1,7 @@
-"""PASSED_OVER: a unit is nominated, and eligible units with more points are not.
+"""The signal PASSED_OVER: a unit is nominated, and eligible units with more points are not.
 
-A nomination has no field for a reason. The cluster's ballot is one, and so is what its author wrote
-on the check page.
+A nomination has no field for a reason. The cluster's ballot counts as one, and so does what the
+author wrote on the preview (check) page before recording it.
 """
 
 from collections import defaultdict
@@ -136,7 +136,7 @@ def _share(unit: UnitRecord) -> Decimal:
 
 
 def _is_left_out(unit: UnitRecord, award: Award, level: str, rules: Regulation) -> bool:
-    """Return whether a unit may have an award, and is up neither for that nor for a higher one."""
+    """Return whether a unit is eligible, but not put forward for this award or a higher one."""
     higher = [rule.code for rule in rules.awards[: rules.rank[level] + 1] if not rule.beside]
     proposals = {code for _, code in award.proposals}
     for code in [level] if level in rules.titles else higher:

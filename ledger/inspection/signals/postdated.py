@@ -1,4 +1,7 @@
-"""POSTDATED: an act cites a paper that is dated after it, in its field or else in its title."""
+"""The signal POSTDATED: an event cites a document (paper) that is dated after the event.
+
+The document's date comes from its date field, or else from its title.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterator
@@ -31,7 +34,7 @@ POSTDATED = SignalKind(
 )
 _CITING: tuple[type[State], ...] = (Scorecard, Award, Conduct)
 _NOTICE_DAYS = 7
-"""A sitting's conclusions are written down after it, usually within so many days."""
+"""Minutes of a meeting dated up to this many days after it are routine."""
 _OF_A_SITTING = re.compile(
     r"^(thong bao|ket luan|bien ban|nghi quyet)|(^|/\s*)(tb|kl|bb|nq)\b|\d-(tb|kl|bb|nq)/"
 )
@@ -92,6 +95,6 @@ def postdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _is_of_sitting(event: AnyRecorded) -> bool:
-    """Return whether a sitting can have done it: the council, a meeting, or a step of an award."""
+    """Return whether an event can stem from a meeting: of the council, a cluster, or on awards."""
     is_decided = event.author.role is Role.COUNCIL or vars(event.facts).get("meeting")
     return bool(is_decided) or Award.owns(event.stream)

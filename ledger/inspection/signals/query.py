@@ -1,4 +1,13 @@
-"""Queries: the signals of a season, and the strong ones that events would raise."""
+"""Queries for signals: those of a season, and those that a previewed command would raise.
+
+A signal is a hint for inspectors, computed from events: for example, a unit gained points
+without a recorded reason. It is STRONG or WEAK and proves nothing. A "listed" signal is shown
+on the inspectors' main list; a "routine" one is common in honest reviews. An override is a
+command that voids or changes what was recorded, and a strong one gives a signal too.
+
+A `Reckoning` is a cached view of the journal at a point in time (a `Cut`). A `SeasonRecord` is
+the input data that the signals are computed from, grouped by cluster of competing units.
+"""
 
 from collections.abc import Sequence
 from datetime import date
@@ -25,7 +34,7 @@ from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
 
 _CITERS = 4
-"""So many units that cite one file show that it is a common table."""
+"""The most units to look up per evidence file; one cited by this many is a shared table."""
 
 
 class SignalsView(Answer):
@@ -52,9 +61,10 @@ def signals(
     valid_on: date | None = None,
     cluster: str | None = None,
 ) -> SignalsView:
-    """Return where an inspector should look. Unknown: no such season or cluster by then.
+    """Return a season's signals at a point in time, the most important first.
 
-    `cluster` narrows the list after it is computed for the whole season.
+    `cluster` filters the list after it is computed for the whole season, because some signals
+    compare clusters. Raises Unknown if the season or the cluster did not exist at that time.
     """
     cut, point_in_time = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
@@ -75,7 +85,8 @@ def signals(
 def in_order(
     reckoning: Reckoning, candidates: Sequence[SignalView], overrides: Sequence[Override], on: date
 ) -> list[SignalView]:
-    """Return some signals together with those of the strong overrides, sorted."""
+    """Add the signals of the strong overrides to `candidates`, and sort all by importance."""
+    # An override may return one of the candidates with a higher priority, which then replaces it.
     by_key = {
         signal.key: signal
         for signal in (*candidates, *override_signals(reckoning, overrides, on, candidates))
@@ -86,7 +97,11 @@ def in_order(
 def read_record(
     ledger: Ledger, reckoning: Reckoning, season: str, cluster: str | None
 ) -> SeasonRecord:
-    """Return a whole season's record. Unknown: there is no such season, or it lacks the cluster."""
+    """Return the input data for the signals of a whole season.
+
+    `cluster` is only validated and does not narrow the result. Raises Unknown if the season
+    does not exist or has no such cluster.
+    """
     if reckoning.state(Season, season).starts_on is None:
         raise unknown_season(ledger, season)
     record = season_record(reckoning, season, reckoning.valid_on or ledger.today())
@@ -101,14 +116,16 @@ def read_record(
 
 
 def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
-    """Return the strong signals that the events of a rehearsal would raise, or make larger.
+    """Return the strong signals that a previewed command would create or enlarge.
 
-    Only the clusters of the units that they concern are read, and of those that
-    cite the same files; other comparisons with the rest of the season are missing.
+    `events` are the command's events, not yet recorded. Only the clusters of the units that
+    they concern are read, and those of units that cite the same evidence files. Other
+    comparisons with the rest of the season are missing.
     """
     unit_events = [event for event in events if unit_of(event)]
     if not unit_events:
         return ()
+    # `cut` is the point in time just before the command.
     stream, cut = unit_events[0].stream, Cut(events[0].position - 1)
     season = STREAMS[kind_of(stream)].part(stream, "season")
     only = {
@@ -126,6 +143,7 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
     recorded = ledger.reckoning(cut)
     after = strong(recorded.supposing(events))
     before = {signal.key: _size(signal) for signal in strong(recorded)} if after else {}
+    # Keep the new signals, and those that grew and cite one of the command's events.
     return tuple(
         signal
         for signal in after
@@ -135,4 +153,5 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
 
 
 def _size(signal: SignalView) -> tuple[Decimal, int]:
+    """Return a key for comparing how large a signal is: its points, then its number of units."""
     return signal.points, len(signal.units)

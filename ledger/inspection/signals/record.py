@@ -1,6 +1,9 @@
-"""The record of a cluster: all that its signals are computed from. A season is its clusters.
+"""Load the input data from which signals (hints for inspectors) are computed.
 
-Only valid events count, except in `outcomes`, which also replays the void ones.
+A `ClusterRecord` has everything about one cluster of competing units, and a `SeasonRecord` is a
+collection of them. A unit's outcome is the awards that it may get; `outcomes` has its history.
+Only valid events count, except in `outcomes`, which also replays the void ones. `@reckoned`
+caches a function of a `Reckoning`, the journal at a point in time.
 """
 
 from collections import defaultdict
@@ -76,11 +79,11 @@ class ClusterRecord:
     reasoned: Collection[object]
     bodies: Collection[str | None]
     clerical: Collection[object] = ()
-    """The corrections that only copied a paper better, before anything went by the slip."""
+    """Keys of commands that only fixed a typo against a document, before anything relied on it."""
 
     @cached_property
     def stakes(self) -> Stakes:
-        """What can be at stake for its units."""
+        """The calculator of what given changes decide for a unit: an award, a rank or nothing."""
         return Stakes(self.result, self.events, self.names)
 
     @cached_property
@@ -98,7 +101,7 @@ class ClusterRecord:
 
     @cached_property
     def at_tariff(self) -> Collection[int]:
-        """The positions of events that only took what the regulation charges for reprimands."""
+        """The positions of events that deducted exactly the regulation's price for reprimands."""
         positions = set[int]()
         for unit in self.units.values():
             prices = defaultdict(list)
@@ -109,11 +112,11 @@ class ClusterRecord:
         return positions
 
     def present(self, event: AnyRecorded) -> int:
-        """Return the position that an event of `outcomes` has since the last correction."""
+        """Return the position of an event's current version, after any corrections."""
         return self._versions.present(event).position
 
     def is_refigured(self, event: AnyRecorded, since: AnyRecorded) -> bool:
-        """Return whether a correction has changed an event's figures after the act of another."""
+        """Return whether a correction changed `event`'s figures after the command of `since`."""
         versions = self._versions.of(self._versions.present(event))
         earlier = [
             version
@@ -227,6 +230,7 @@ def _homes(reckoning: Reckoning, season: str, on: date) -> Mapping[str, str]:
 
 
 def _tables(reckoning: Reckoning, units: Iterable[UnitRecord]) -> Iterator[ScoredTable]:
+    """Group units by the version of the criteria that they scored themselves on."""
     users: dict[tuple[str, int], list[UnitRecord]] = defaultdict(list)
     for unit in (unit for unit in units if not unit.card.is_total_only):
         users[unit.card.criteria, unit.card.criteria_version].append(unit)

@@ -1,6 +1,8 @@
-"""RIVAL: a unit that scored itself just above the head's was cut hard, and now stands below it.
+"""The signal RIVAL: the review lowered a close competitor to below the reviewer's own unit.
 
-It was cut most of all members, or the cut gives the head's unit an award.
+The cluster's head reviews all units. The rival's self-score was at or just above the head's. It
+lost the most points of all members, or its loss gives the head's unit an award. Limits in
+points are on a scale of 1000.
 """
 
 from collections.abc import Iterator
@@ -19,8 +21,11 @@ RIVAL = SignalKind(
     rests_on="FACT",
 )
 NEAREST = 2
+"""How many of the units with the next higher self-scores count as the head's rivals."""
 UNDER_MEDIAN = 5
+"""A signal needs a net change at least this many points below the other members' median."""
 LEAST_CUT = 10
+"""A strong signal needs a loss of at least this many points."""
 
 
 def rival(cluster: ClusterRecord) -> Iterator[SignalView]:

@@ -1,6 +1,7 @@
-"""SAME_FILE: one file is evidence in the self-scores of two or three units.
+"""The signal SAME_FILE: two or three units cite the same file as self-score evidence.
 
-With more units it is a common table. A reprimand is left out for the units that it names.
+A file that more units cite is taken to be a shared table. A reprimand is ignored for the units
+that it names.
 """
 
 from collections import defaultdict
@@ -21,6 +22,7 @@ SAME_FILE = SignalKind(
 )
 _MOST_UNITS = 3
 _KEY_DIGITS = 16
+"""How many hex digits of the file's hash go into the signal's key."""
 
 
 def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:

@@ -16,9 +16,9 @@ from ledger.kernel.events import Recorded
 
 
 class SentScore(NamedTuple):
-    """A unit's last self-score, with the files of its `reprimands`.
+    """A unit's last self-score; `reprimands` are the file hashes of its reprimands.
 
-    `leaves` are those of its table; there are none if somebody else gave the points.
+    `leaves` are the criteria that it scored; empty if somebody else gave the points.
     """
 
     code: str

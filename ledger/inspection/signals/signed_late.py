@@ -1,4 +1,4 @@
-"""SIGNED_LATE: a paper's first digital signature is over a week later than the day it bears."""
+"""The signal SIGNED_LATE: a document was first signed digitally over a week after its date."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
@@ -19,6 +19,7 @@ SIGNED_LATE = SignalKind(
 )
 _DAYS = 7
 _KEY_DIGITS = 16
+"""How many hex digits of the file's hash go into the signal's key."""
 
 
 def signed_late(record: SeasonRecord, pdfs: Sequence[CitedPdf]) -> Iterator[SignalView]:

@@ -1,11 +1,12 @@
-"""The stake of a signal: what would be different today without its points.
+"""Compute a signal's stake: what would be different today without the points it reports.
 
-Totals, ranks and awards come from `effect`, so each table is true of the scenario that the
-signal carries. A threshold is at stake only if the unit's party rating and discipline admit it.
+For example, without a raise of 6 points a unit would miss an award's threshold (mark). A rung
+is an award or a grade, and a place is a quota slot. Totals, ranks and awards come from the
+what-if computation `effect`, so each table is true of the scenario that the signal carries.
 
-The reviewers' later changes of the same criteria are left out too, or trimming a raise by one point
-would hide it. The total includes a review that is under way, so that a check page can warn in time.
-Until those points count for the ranking, only a threshold can be at stake.
+A threshold is at stake only if the unit's party rating and discipline admit the award. The
+total includes a review that is under way, so that a command's preview can warn in time. Until
+those points count for the ranking, only a threshold can be at stake.
 """
 
 from collections.abc import Container, Iterable, Mapping, Sequence
@@ -43,7 +44,7 @@ Rung = AwardRule | GradeRule
 
 
 class Stakes:
-    """The thresholds, places and ranks of one cluster."""
+    """Computes what given points decide for the units of one cluster."""
 
     def __init__(
         self, result: ClusterResult, events: ClusterEvents, names: Mapping[str, str]
@@ -52,7 +53,7 @@ class Stakes:
         self._result, self._rules, self._events, self._names = result, result.rules, events, names
 
     def thresholds(self, unit: UnitRecord) -> dict[Decimal, str]:
-        """Return the totals that awards and grades ask of a unit, each with what it is for."""
+        """Map each threshold that applies to a unit to the names of its awards and grades."""
         rules = self._rules
         grounds = UnitGrounds(_without_deferrals(unit.facts), rules)
         rungs: list[Rung] = [award for award in rules.awards if grounds.admits(award.code)]
@@ -79,9 +80,10 @@ class Stakes:
         return [code for code in others if rank_of(rules, code) < best and grounds.admits(code)]
 
     def _grants_by_rank(self, unit: str, effect: ClusterEffect) -> dict[str, list[str]]:
-        """Return by rival the awards that went to whichever of the two the points put ahead.
+        """Map each rival whose order with `unit` the points reversed to the awards at stake.
 
-        Where no quota is recorded, only the grants show that a rank decided an award.
+        These are the higher awards granted to whichever of the two is now ahead. Where no quota
+        is recorded, only the grants show that a rank decided an award.
         """
         ranks, new_ranks = effect.before.placing.ranks, effect.after.placing.ranks
         if effect.before.has_places or unit not in ranks.keys() & new_ranks.keys():
@@ -95,18 +97,19 @@ class Stakes:
         return {rival: awards for rival, awards in grants.items() if awards}
 
     def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
-        """Return what some changes decide; its figures are the totals around them."""
+        """Return the stake of some changes, with the totals before and after them as figures."""
         stake = self.of_lasting(unit, changes)
         marks = (figure for figure in stake.figures if figure.part == "MARK")
         totals = totals_around(unit.code, *unit.around(changes)) if changes else ()
         return stake._replace(figures=(*totals, *marks))
 
     def of_lasting(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
-        """Return what is at stake in the points that are left of some changes.
+        """Return the stake of the points that remain of some changes.
 
-        A later figure for the same criterion would stand, so trimming a raise by one point would
-        hide it. The reviewers' later changes are therefore left out too. After a change by anybody
-        else, or a later figure for a group above, the points that are left are taken back instead.
+        The what-if also omits the reviewers' later changes to the same criteria. Otherwise their
+        figure would still apply, and trimming a raise by one point would hide it. After a change
+        by anybody else, or a later figure for an enclosing group, the remaining points are
+        subtracted instead.
         """
         first = {change.criterion: change.event.order for change in reversed(changes)}
         positions = {change.position for change in changes}
@@ -150,10 +153,11 @@ class Stakes:
         deducted: Mapping[str, Decimal] | None = None,
         lead: str = WITHOUT_THIS,
     ) -> Stake:
-        """Return the stake of leaving out events, and of deducting points from the unit's criteria.
+        """Return the stake of omitting the events at `without`, and subtracting `deducted`.
 
-        `lead` is the condition under which the table holds. If that cannot be computed truly, the
-        stake says why, and an estimate only decides where its signal stands on the list.
+        `lead` is the "If …" phrase that introduces the result. If the what-if cannot be computed
+        exactly, the stake's text says why, and an estimate only decides the signal's rank on the
+        list.
         """
         code, left_out = unit.code, tuple(sorted(without))
         if unit.left:
@@ -179,6 +183,7 @@ class Stakes:
         amounts: Amounts,
         lead: str,
     ) -> Stake:
+        """Turn a what-if `effect` into a stake, with its level, figures and table."""
         code = unit.code
         if code not in effect.after.units or not (card := effect.after.units[code].card).leaves:
             return NO_STAKE
@@ -277,7 +282,7 @@ def _rungs(rules: Regulation) -> list[Rung]:
 
 
 def rank_of(rules: Regulation, code: str | None) -> int:
-    """Return where an award or a grade comes on the inspectors' list, from 0."""
+    """Return the rank of an award or grade, 0 being the highest; NO_AWARD if it is unknown."""
     return next((n for n, rung in enumerate(_rungs(rules)) if rung.code == code), NO_AWARD)
 
 

@@ -10,6 +10,10 @@ After the notice of a result, a change is weighed mainly by its author:
   price. `thidua outcomes` still lists these.
 
 A new command needs no code here. A new kind of stream must be read by `cluster_outcomes`.
+
+Terms: a step (act) is one command, and an outcome is the awards that a unit may get. A baseline
+is the outcome as known at the first score, a notice or an agreement. The standing body is the
+council's secretariat. The tariff is the regulation's deduction for a reprimand.
 """
 
 from collections import defaultdict
@@ -48,7 +52,7 @@ _DECIDING = frozenset({Role.COUNCIL, Role.DISTRICT, Role.CITY})
 _INTERESTED = frozenset({Role.HEAD, Role.DEPUTY, Role.MEMBER})
 _OF_FACTS = frozenset({"party-rating", "conduct", "matter", "grade"})
 _SMALL_PRICE = 5
-"""A deduction of up to so many points is ordinary where no price is usual."""
+"""If reprimands have no usual deduction, one of up to this many points (of 1000) is ordinary."""
 
 
 def steps_by_weight(
@@ -63,6 +67,7 @@ def steps_by_weight(
         for paper in papers
         if paper.first and paper.cost <= (paper.usual or paper.unit.on_scale(_SMALL_PRICE))
     }
+    # `baselines[0]` is the first score, so `[1:2]` is the first notice, if there is one.
     notice_positions = [
         baseline.position
         for history in record.outcomes.values()
@@ -85,13 +90,13 @@ def steps_by_weight(
 
 
 def known_from(history: OutcomeHistory, step: OutcomeStep) -> list[Baseline]:
-    """Return what a step is compared with: notices and agreements, or else the first score."""
+    """Return the baselines to compare a step with: notices and agreements, or the first score."""
     first, *later = history.baselines
     return later if later and later[0].position < step.position else [first._replace(position=0)]
 
 
 def _replaces_card(step: OutcomeStep) -> bool:
-    """Return whether an act took a unit's own card away, or brought it anew."""
+    """Return whether a step removed, returned or resubmitted the unit's own scorecard."""
     kinds = {type(r.facts) for r in step.events}
     is_own = bool(step.lines) or step.total_before != step.total_after
     return is_own and (
@@ -100,14 +105,14 @@ def _replaces_card(step: OutcomeStep) -> bool:
 
 
 def _is_clerks_mend(record: ClusterRecord, step: OutcomeStep) -> bool:
-    """Return whether a clerk only put right her own entry, in place or by typing it again."""
+    """Return whether a clerk only fixed their own entry, by correcting or re-entering it."""
     typist = step.corrector or step.events[0].by
     is_mend = step.corrector or record.is_clerical(step.events[0])
     return bool(is_mend) and typist.role not in _INTERESTED
 
 
 def beyond_tariff(record: ClusterRecord, events: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
-    """Return a verification's changes without those at the tariff; any other act's events."""
+    """Return a command's events; of a council verification, only changes not at the tariff."""
     if not any(type(r.facts) is CouncilScoreDetermined for r in events):
         return events
     changes = (r for r in events if type(r.facts) is not ScoreVerified)
@@ -115,7 +120,7 @@ def beyond_tariff(record: ClusterRecord, events: Sequence[AnyRecorded]) -> Seque
 
 
 def _is_tariff(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
-    """Return whether a step took only the tariff: from the unit, or else from its rivals."""
+    """Return whether a step only deducted the tariff, from the unit or else from its rivals."""
     own_events = [r for r in step.events if step.lines and unit_of(r) == unit]
     return not (step.corrector or beyond_tariff(record, own_events or step.events))
 

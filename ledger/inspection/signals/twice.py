@@ -1,4 +1,4 @@
-"""TWICE: two events deduct for one document on one card.
+"""The signal TWICE: two events deduct points from one scorecard for the same document.
 
 A reprimand is applied only once, but an adjustment, a decision of the council or a self-score can
 also cite it as a plain document. Any other document may name several faults, so it counts only if
@@ -36,7 +36,7 @@ class _Deductions(NamedTuple):
 
 
 def twice(record: ClusterRecord) -> Iterator[SignalView]:
-    """Yield one signal for each such document and unit, of the points after the first.
+    """Yield a signal for each such document and unit, sized by the repeated deductions.
 
     It is strong for a reprimand, and for another document if those points decide an award.
     """

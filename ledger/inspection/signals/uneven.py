@@ -1,4 +1,4 @@
-"""UNEVEN: a reprimand that cost a unit more or less than such a paper usually costs.
+"""The signal UNEVEN: a reprimand (paper) cost a unit more or fewer points than is usual.
 
 The usual price is the regulation's tariff. Without one it is what more than half of at least three
 first deductions cost, in the cluster or else in the season. Failing that, a reprimand that cost
@@ -28,7 +28,9 @@ UNEVEN = SignalKind(
     rests_on="FACT",
 )
 _FEWEST = 3
+"""A kind of reprimand needs at least this many deductions to have a usual price."""
 _STRONG_FROM = 5
+"""A strong signal needs a difference of at least this many points, on a scale of 1000."""
 
 Prices = tuple[tuple[str, Decimal], ...]
 """Kinds of reprimands, each with its usual price."""
@@ -63,7 +65,7 @@ class PricedPaper(NamedTuple):
 
 
 def usual_prices(units: Iterable[UnitRecord]) -> Prices:
-    """Return what most of these units' reprimands of each kind cost, where they agree enough."""
+    """Return the price of each kind of reprimand on which most of its deductions agree."""
     paid = Counter((kind, first.points) for kind, first in _paid_alone(units))
     papers = Counter(kind for kind, _ in paid.elements())
     return tuple(key for key, n in sorted(paid.items()) if _FEWEST <= papers[key[0]] < 2 * n)
@@ -76,6 +78,7 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
     for kind, deduction in _paid_alone(record.units.values()):
         paid[kind, deduction.points] += deduction.is_exact
         charged_to[kind].update(deduction.criteria)
+    # Unary plus drops the prices with a count of 0, which were never deducted exactly.
     paid = +paid
     of_cluster = dict(usual_prices(record.units.values()))
 
@@ -158,7 +161,7 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
 
 
 def _by_deduction(unit: UnitRecord) -> Iterator[tuple[PaperCost | None, list[UnitPaper]]]:
-    """Yield each first deduction with the papers that it is for; one without any stands alone."""
+    """Group a unit's reprimands by their first deduction; yield undeducted ones singly."""
     together: dict[PaperCost, list[UnitPaper]] = defaultdict(list)
     for paper in unit.papers:
         if paper.deductions:
@@ -175,7 +178,7 @@ def _paid_alone(units: Iterable[UnitRecord]) -> Iterator[tuple[str, PaperCost]]:
 
 
 def _shares(points: Decimal, prices: Sequence[Decimal | None]) -> Iterator[Decimal]:
-    """Yield what one deduction cost each of its papers: the usual price, and the last the rest."""
+    """Split one deduction among reprimands: each gets its usual price, the last the rest."""
     for price in prices[:-1]:
         share = min(price or NO_POINTS, points)
         points -= share
@@ -184,7 +187,7 @@ def _shares(points: Decimal, prices: Sequence[Decimal | None]) -> Iterator[Decim
 
 
 def _at_limit(record: ClusterRecord, unit: UnitRecord, lines: Sequence[str]) -> bool:
-    """Return whether these lines, or else the card's penalty lines, can lose no more."""
+    """Return whether `lines`, or else the penalty criteria, can lose no more points."""
     leaves, limit = unit.card.leaves, record.rules.scale.penalty_highest
     penalties = [code for code, leaf in leaves.items() if leaf.type == "penalty"]
     if limit is not None and -sum(unit.lines.get(code, NO_POINTS) for code in penalties) >= limit:

@@ -1,4 +1,4 @@
-"""UNEXPLAINED: changes with neither a reason nor a document."""
+"""The signal UNEXPLAINED: points were changed with neither a reason nor a document."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -18,12 +18,14 @@ UNEXPLAINED = SignalKind(
     rests_on="ABSENCE",
 )
 LEAST = 5
+"""A strong signal needs a net change of at least this many points, on a scale of 1000."""
 
 
 def unexplained_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such changes; strong if enough points decide an award.
 
-    Where most units have them and no change has a reason, the cluster does not enter reasons.
+    If most units have them and no change has a reason, the cluster evidently does not enter
+    reasons, and its signals are weak and routine.
     """
     signals = [*_unit_signals(record)]
     units = record.units.values()

@@ -1,4 +1,10 @@
-"""The types of a signal: its kind, its sentence, its events, its stake and its figures."""
+"""The data types of a signal, a hint for inspectors that is computed from events.
+
+A signal has a kind, a message, the events that it cites, and figures (numbers for a chart). Its
+stake is what would differ without it: an award, a rank (PLACE) or nothing. A mark is an award's
+threshold, and a scenario is the what-if request that shows the stake. A listed signal appears
+on the inspectors' main list, whose sections are called parts.
+"""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -117,9 +123,9 @@ class SignalView:
 
     @property
     def outcome(self) -> object:
-        """A key that is equal for listed signals with the same scenario, however expressed.
+        """A grouping key, equal for listed signals that give a unit the same what-if total.
 
-        Without a scenario, it is equal for the breaches of one award to one unit.
+        Without a scenario, it is equal for signals about the same award of the same unit.
         """
         if self.listed and self.scenario:
             return self.units[0], self.supposed_total
@@ -152,7 +158,7 @@ class Stake(NamedTuple):
 
     @property
     def decides_award(self) -> bool:
-        """Whether that holds, or, without a quota, a grant followed the rank that they changed."""
+        """Whether `is_award`, or, without a quota, a grant followed the changed ranking."""
         return self.is_award or self.rank != NO_AWARD
 
 
@@ -181,9 +187,10 @@ class SignalKind(NamedTuple):
         figures: Iterable[SignalFigure] = (),
         about: Sequence[str] = (),
     ) -> SignalView:
-        """Return a signal of this kind, with the stake's figures after its own.
+        """Create a signal of this kind, and derive its priority from strength and stake.
 
-        `about` are the codes that tell it from others of the kind; by default the first unit.
+        `about` are the codes that make its key unique within the kind; by default the first unit.
+        The stake's figures are appended to `figures`.
         """
         part = UNLISTED
         if strong:
