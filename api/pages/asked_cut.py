@@ -17,14 +17,14 @@ _ACCEPTED = {
     "as_of": "hãy ghi một ngày có thật như 20/12/2024, hoặc số của một sự kiện như 125",
     "valid_on": "hãy ghi một ngày có thật như 31/12/2024",
 }
-"""What to type; the words of the interface for programs name formats that officials do not know."""
+"""The hint for each field. The API's own messages name formats that officials do not know."""
 
 
 class AskedCut(NamedTuple):
-    """What was typed in the two fields, what is wrong there, and the rest of the address.
+    """The two time fields as typed, their error messages, and the rest of the URL.
 
-    `day` is given if a day was asked for by which nothing was recorded yet: what happened up to
-    then may still be known from later.
+    `besides` holds the other query parameters. `day` is set if `as_of` named a day by which
+    nothing had been recorded: events effective by that day may have been recorded later.
     """
 
     path: str

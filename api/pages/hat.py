@@ -1,7 +1,9 @@
 """A hat (tư cách): the role in which a person is working, and the links for that role.
 
 A person may have several roles. Each has its own pages (its "desk", such as `/desk/PC:HEAD`) and
-shortcuts to the pages that it uses most (its "rooms").
+shortcuts to the pages that it uses most (its "rooms"). An "act" is a command, submitted through
+a form. The standing body is the council's secretariat: as "clerk", it may enter commands on
+behalf of other organisations, from their paper documents.
 """
 
 from collections.abc import Mapping
@@ -70,7 +72,7 @@ ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
         ("Nạp năm thi đua từ tệp", "/season-files"),
     ),
 }
-"""What a role does most: the name of the page, and the act that is done there or its address."""
+"""Each role's shortcuts, as pairs of a label and either a command's name or a path."""
 _OF_SEASON = frozenset({"/work", "/own-card", "/session", "/inspections"})
 """Pages that each season has."""
 
@@ -86,9 +88,9 @@ class Hat(NamedTuple):
     season: str | None = None
     """The season that the page is about, if it is one of several: links to other pages keep it."""
     scopes: tuple[Scope, ...] = (Scope(),)
-    """Under what the role works: in the season of the page, or else in each of its seasons."""
+    """The contexts that decide the role's rights: for the page's season, else for each season."""
     is_former: bool = False
-    """Whether another body is the standing body there today; forms for earlier days still open."""
+    """Whether another organisation is now the secretariat. Forms for earlier days still open."""
 
     def rights(self, act: str) -> tuple[Right, ...]:
         """Return who may submit an act here; nobody, if the regulation does not have it."""
@@ -99,7 +101,7 @@ class Hat(NamedTuple):
         return any(right.role is self.actor.role for right in self.rights(act))
 
     def enters(self, act: str) -> bool:
-        """Return whether this role can enter an act here for others, from their paper."""
+        """Return whether this role may enter a command on behalf of others, as their clerk."""
         is_clerk = self.actor.role is Role.STANDING_BODY and not self.is_former
         return is_clerk and bool(entered_rights(TABLE[act], self.rights(act)))
 
@@ -117,7 +119,7 @@ class Hat(NamedTuple):
 
     @property
     def written(self) -> str:
-        """Return the role as addresses have it, such as `PC:HEAD`."""
+        """Return the organisation and role as they appear in URLs, such as `PC:HEAD`."""
         return f"{self.actor.body}:{self.actor.role.value}"
 
     def link(self, path: str = "") -> str:
@@ -146,6 +148,7 @@ class Hat(NamedTuple):
         return tuple((says, self.room(target)) for says, target in rooms if self._has_room(target))
 
     def _has_room(self, target: str) -> bool:
+        """Return whether to show a shortcut: a page always, a command if allowed and usual."""
         act = target.removeprefix("/loads/")
         if act.startswith("/"):
             return True
@@ -164,7 +167,7 @@ class Hat(NamedTuple):
 
     def offer(self, ledger: Ledger, act: str, /, **fields: object) -> str | None:
         """Return the address of an act's form; None if its guard would refuse this role now."""
-        # A clerk who has yet to say for whom is held only to the stage.
+        # Until a clerk says on whose behalf they act, only check that the command is open now.
         will_name = (
             "on_behalf_of" not in fields and self.enters(act) and is_open(ledger, act, fields)
         )

@@ -1,4 +1,8 @@
-"""The menu (mục lục) on top of every page: the season's pages, and the desks of whoever reads."""
+"""The menu (mục lục) at the top of every page: the season's pages and the reader's desks.
+
+A "place" is a tab of the menu bar. A "desk" is the set of pages for one of the reader's roles,
+under a path such as `/desk/PC:HEAD`; its "board" is its list of pending work.
+"""
 
 from collections.abc import Sequence
 from datetime import date
@@ -33,7 +37,7 @@ _PLACES = {
     _AWARDS: ("/awards",),
     "Báo cáo": ("/reports", "/losses"),
 }
-"""The places of the bar after the season's own page, and how the addresses of their pages begin."""
+"""The tabs after the season's overview, each with the path prefixes of its pages."""
 NEXT_SEASON = "/seasons/{season}/next-season"
 """The page of the desk on which the season after one is opened."""
 CASES = ("Hồ sơ kiểm tra", "/cases")
@@ -64,11 +68,11 @@ class Menu(NamedTuple):
     shown: str | None = None
     """The code of the season to which the menu leads."""
     names_season: bool = False
-    """Whether that is another season than the reader gets without asking for one."""
+    """Whether `shown` differs from the reader's default season, so that links must name it."""
 
 
 def season_asked(request: Request) -> str | None:
-    """Return the season that a link has carried to this page; None if it is not a known one."""
+    """Return the `season` query parameter; None if it is missing or not a known season."""
     code = request.query_params.get("season")
     seasons = directory(request.app.state.ledger).seasons if code else ()
     return code if any(entry.season == code for entry in seasons) else None
@@ -123,7 +127,10 @@ def menu_of(
 
 
 def menu_of_error(status: int, caller: Caller | None) -> Menu | None:
-    """Return the menu of an error's page, without asking the database; None if it may not help."""
+    """Return a minimal menu for an error page, without querying the database.
+
+    Return None unless the caller is signed in and the status is 404, 409 or 422.
+    """
     if caller is None or status not in {404, 409, 422}:
         return None
     return Menu((MenuLink("Trang đầu", "/"),), (), "Trang của tôi", None)
@@ -135,7 +142,7 @@ def desk(role: PresentRole) -> str:
 
 
 def checking_role(roles: Sequence[PresentRole]) -> PresentRole:
-    """Return the role in which somebody checks a summary: the one that can keep it, if any."""
+    """Return the role in which to check a summary table: the secretariat's, else the first."""
     return next((role for role in roles if role.role is Role.STANDING_BODY), roles[0])
 
 

@@ -1,7 +1,8 @@
-"""Offers (việc liên quan): links to the commands that apply to what a page shows.
+"""Offers (việc liên quan): links to the commands ("acts") that apply to what a page shows.
 
 The page's path parameters, such as a season and a unit, identify its subject. A command that refers
-to an earlier event is offered on the page of such an event.
+to an earlier event is offered on the page of such an event. A "desk" is the URL prefix of one of
+the reader's roles, and a "body" is an organisation.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -28,7 +29,7 @@ THINGS = frozenset({"season", "cluster", "unit", "dispute", "meeting", "complain
 
 
 class Offer(NamedTuple):
-    """An act with the address of its form, where what the page shows is filled in."""
+    """A command's label, the URL of its prefilled form, and the role that may submit it."""
 
     says: str
     path: str
@@ -43,7 +44,7 @@ def offers(ledger: Ledger, person: str, path_params: Mapping[str, str]) -> list[
 
 
 def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, str]:
-    """Return by body the desk at which a person can put an act today."""
+    """Return the URL of each desk where a person may submit a command today, by organisation."""
     return {
         role.body: desk(role)
         for role in at_work(ledger, person, ledger.today()).roles
@@ -54,7 +55,11 @@ def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, 
 def debt_forms(
     ledger: Ledger, season: str, debt: Debt, roles: Sequence[Actor]
 ) -> Iterator[tuple[str, str]]:
-    """Yield the name and filled form of each way that somebody can take, or enter for its body."""
+    """Yield the label and prefilled form URL of each command by which `roles` can clear a debt.
+
+    A debt is a follow-up that an organisation owes. If none of `roles` owes it, a role in the
+    council's secretariat may enter the command on the debtor's behalf.
+    """
     office = standing_bodies(ledger, ledger.today()).get(council_of(ledger, season))
     clerk = next(
         (actor for actor in roles if (actor.body, actor.role) == (office, Role.STANDING_BODY)), None
@@ -99,9 +104,9 @@ def _offers(ledger: Ledger, person: str, subject: Mapping[str, str]) -> list[Off
                 continue
             if allows(ledger, actor, action.name, codes | query):
                 # A question to the head is answered as head, also after the term.
-                worn = _as_head(role, scope) if is_answer and as_head else role
-                path = f"{desk(worn)}/acts/{action.name}?{urlencode(query)}"
-                allowed_offers.append(Offer(action.says, path, worn.viet))
+                acting_role = _as_head(role, scope) if is_answer and as_head else role
+                path = f"{desk(acting_role)}/acts/{action.name}?{urlencode(query)}"
+                allowed_offers.append(Offer(action.says, path, acting_role.viet))
     return sorted(allowed_offers, key=attrgetter("role"))
 
 
@@ -113,7 +118,10 @@ def _as_head(member: PresentRole, scope: Scope) -> PresentRole:
 def _acts_concerning(
     codes: Mapping[str, str], topic: str
 ) -> Iterator[tuple[Action, dict[str, str]]]:
-    """Yield the acts that concern the thing, with what their forms are to begin with."""
+    """Yield the commands that apply to a page's subject, with the values to prefill.
+
+    `topic` is that of the page's event, or empty if the page is not about an event.
+    """
     for action in ACTIONS.values():
         if not (path := set(action.parameters)) <= codes.keys():
             continue
@@ -138,11 +146,14 @@ def _field_for_topic(action: Action, topic: str) -> str:
 
 
 def objecting_desks(ledger: Ledger, person: str) -> dict[str, str]:
-    """Return by body the desk at which a person objects for it."""
+    """Return, by organisation, the desk where a person may object to entries made for it."""
     return desks_for(ledger, person, "event.object")
 
 
 def desk_to_object(ledger: Ledger, person: str, position: int) -> str | None:
-    """Return where a person objects to an entry made for their body, unless it has objected."""
+    """Return the desk where a person may object to an event entered on their behalf.
+
+    Return None if there is no such desk, or if their organisation has already objected.
+    """
     body = body_yet_to_object(ledger, position)
     return objecting_desks(ledger, person).get(body) if body else None

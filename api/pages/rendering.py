@@ -1,6 +1,11 @@
-"""Rendering: the Jinja environment and the values that every page gets.
+"""Rendering: the Jinja environment, its filters, and the values that every page gets.
 
-All values are escaped, so text that a person wrote can never become markup.
+All values are escaped, so text that a person wrote can never become markup. A page shows the ledger
+at a point in time (a "cut"): as recorded by `as_of`, and as effective on `valid_on`.
+
+`render` stores the page being rendered in the context variable `_DRAWN`, where filters and macros
+find the ledger, the reader and the regulation. Functions named `…_said` turn a code into its
+Vietnamese display name. To "mend" an event is to correct it.
 """
 
 from collections.abc import Mapping, MutableMapping
@@ -108,7 +113,7 @@ class Page(NamedTuple):
     as_of: int | datetime | None = None
     valid_on: date | None = None
     trail: tuple[tuple[str, str], ...] = ()
-    """The way here: (name, address) from the start page on."""
+    """The breadcrumbs, as (name, address) pairs from the start page on."""
     season: str | None = None
     """The season of what the page shows, if its address names none."""
 
@@ -296,7 +301,7 @@ _EVENT_LINK = re.compile(r'(<a (?:class="[^"]*" )?href="/events/(\d+)[?#"].*?)</
 
 
 def _waiting_files(body: str) -> list[list[DroppedFile]]:
-    """Return the files that the reader has dropped as the clerk of a body."""
+    """Return the pending files that the reader uploaded as clerk of an organisation."""
     drawing = _DRAWN.get()
     clerk = drawing.caller and Actor(
         person=drawing.caller.person, body=body, role=Role.STANDING_BODY
@@ -305,7 +310,7 @@ def _waiting_files(body: str) -> list[list[DroppedFile]]:
 
 
 def _desk_for(act: str, **place: str) -> str | None:
-    """Return a desk at which the reader can put an act."""
+    """Return the URL of a desk (a role's pages) where the reader may submit a command, or None."""
     ledger, caller = _DRAWN.get().ledger, _DRAWN.get().caller
     return caller and next(iter(desks_for(ledger, caller.person, act, **place).values()), None)
 
@@ -352,7 +357,10 @@ _VERDICT = re.compile("<!--(verdict|fault) ([0-9a-f]{64})-->")
 
 
 def _with_verdicts(ledger: Ledger, body: str) -> str:
-    """Fill in the macro `file_verdict` last, so that a page's files are read together."""
+    """Replace the placeholders of the macro `file_verdict` with each file's signature verdict.
+
+    This runs after rendering, so that all the files of a page are looked up together.
+    """
     if not (marks := _VERDICT.findall(body)):
         return body
     draw = vars(ENVIRONMENT.get_template("signature_parts.html").module)["verdict_line"]
@@ -387,7 +395,7 @@ def _with_season_named(page: Page, ledger: Ledger, season: str) -> Page:
 def _for_reader(
     request: Request, caller: Caller, season: str | None, day: date | None
 ) -> tuple[Menu | None, list[Offer]]:
-    """Return the menu, and what the reader may do about what the page shows."""
+    """Return the reader's menu, and the commands offered for what the page shows."""
     ledger: Ledger = request.app.state.ledger
     if request.method not in SAFE:  # something may have been recorded since the request came
         ledger.kept.look()
@@ -428,13 +436,13 @@ def rules_of(under: str | None = None) -> Regulation:
 
 
 def season_said(code: str, word: str = "năm") -> str:
-    """Return a season after a word such as «Năm thi đua»; a school year is told by its years."""
+    """Return a season's name after a word such as «Năm thi đua»; a school year shows its years."""
     drawing = _DRAWN.get(None)
     return season_in_words(drawing.ledger, code, word) if drawing else f"{word} {code}"
 
 
 def reports_lacking(season: str, page: Page) -> list[tuple[PaperKind, str | None]]:
-    """Return each periodic report, and why a page cannot offer its draft, if it cannot."""
+    """Return each periodic report with the reason why it cannot be drafted, or with None."""
     ledger = _DRAWN.get().ledger
     day, periods = page.valid_on or ledger.today(), ((k, k.trait.period) for k in PERIODIC_REPORTS)
     return [
@@ -443,7 +451,7 @@ def reports_lacking(season: str, page: Page) -> list[tuple[PaperKind, str | None
 
 
 def layer_said(code: str | None) -> str:
-    """Return the name of a layer of figures under the regulation of the page."""
+    """Return the name of a scoring layer, such as the self-score, under the page's regulation."""
     return name_of_code(code, with_last_layer(layer_names(rules_of().scoring), rules_of()))
 
 
@@ -462,7 +470,7 @@ def award_said(code: str | None, regulation_id: str | None = None) -> str:
 
 
 def award_named(ledger: Ledger, code: str, rules: Regulation) -> str:
-    """Return an award's short name. One that `rules` lacks has it from another regulation."""
+    """Return an award's short name, taken from another regulation if `rules` lacks the award."""
     if code not in rules.rank:
         others = reversed(ledger.regulations.adoptable())
         rules = next((other for other in others if code in other.rank), rules)
@@ -503,7 +511,7 @@ def _clause_anchor(clause: str, regulation_id: str, says: str) -> Markup:
 
 
 def event_clause(event: EventTold, before: str = "") -> Markup:
-    """Return the link to an event's clause after some words; nothing if it has none to show."""
+    """Return `before` and a link to the event's clause; empty if there is no clause to show."""
     rules = rules_of_clause(_DRAWN.get().ledger, event)
     return before + clause_link(event.clause, rules.id) if rules else Markup()
 
@@ -533,7 +541,7 @@ def _query(params: Mapping[str, str]) -> str:
 
 
 def called(code: str | None, names: Mapping[str, str], on: date | None = None) -> str:
-    """Return what a code stands for: a name of the directory, else the code.
+    """Return the display name of a code from `names`, falling back on the code itself.
 
     With a day, return the name that was effective on that day.
     """
@@ -597,7 +605,7 @@ def led(title: str, code: str | None = None, on: date | None = None) -> str:
 
 
 def regulation_title(code: str) -> str:
-    """Return a regulation's title, which tells a correction from the version before."""
+    """Return a regulation's title, worded to distinguish a corrected version from the earlier."""
     drawing = _DRAWN.get(None)
     return drawing.ledger.regulations.title(code) if drawing else rules_of(code).title
 
@@ -629,7 +637,7 @@ def official_said(person: str, *, apart: bool = False) -> str:
 
 
 def reader_inspects() -> bool:
-    """Return whether the page's reader has case files."""
+    """Return whether the page's reader has an inspecting role, and so may keep case files."""
     drawing = _DRAWN.get(None)
     return bool(drawing and drawing.caller and inspecting_as(drawing.ledger, drawing.caller.person))
 
@@ -651,6 +659,8 @@ def mend_link(
         topic, stream, author = origin_of(ledger, position)
     else:
         topic, stream, author = event.topic, event.stream, event.by
+        # The link restores if the event is void with no replacement, or if it is a valid error
+        # declaration that only voided something.
         takes_back = topic == EnteredInError.topic and not meant_by(ledger, position)[1]
         is_void = bool(event.voided_by) and not replacement(ledger, event.voided_by)
         says = "Khôi phục" if is_void != takes_back else says
@@ -678,7 +688,7 @@ def _name_then(unit: str, decision: int) -> tuple[str, int] | None:
 
 
 def debt_links(season: str, debt: Debt) -> list[tuple[str, str]]:
-    """Return the name and address of each form by which the reader can end a debt."""
+    """Return the label and URL of each form by which the reader can do an owed follow-up."""
     drawing = _DRAWN.get()
     if drawing.caller is None or drawing.page.as_of is not None or drawing.page.valid_on:
         return []
@@ -700,7 +710,7 @@ def with_events(text: str) -> Markup:
 
 @dataclass
 class _Drawing:
-    """The page that is being drawn, the ledger that it shows, and the season that it is about."""
+    """The state of the page being rendered, which filters and macros read from `_DRAWN`."""
 
     page: Page
     ledger: Ledger
@@ -711,7 +721,7 @@ class _Drawing:
     about: tuple[str, ...] = ()
     """The unit or the cluster that its address or its event names."""
     shown: set[int] = field(default_factory=set)
-    """The events that it has told or linked to so far."""
+    """The positions of the events that the page has described or linked to so far."""
 
     @cached_property
     def rules(self) -> Regulation:
@@ -723,10 +733,10 @@ _DRAWN: ContextVar[_Drawing] = ContextVar("drawn")
 
 
 class _DrawnPage:
-    """The page that is being drawn, as the macros know it: they are made once for all pages."""
+    """A proxy for the current `Page`. Macros need it because all pages share their globals."""
 
     def __getattr__(self, name: str) -> Any:  # noqa: ANN401 — whatever a page has
-        """Return what that page has."""
+        """Forward the attribute to the page being rendered."""
         return getattr(_DRAWN.get().page, name)
 
 

@@ -45,7 +45,7 @@ def short_names(codes: Iterable[str], names: Mapping[str, str]) -> dict[str, str
 
 
 def _shared_kind(names: Sequence[Sequence[str]]) -> int:
-    """Return how many first words all names share before their proper names begin."""
+    """Count the leading words, such as «UBND phường», that all names share before a proper name."""
     shared_count = 0
     for count in range(1, min(map(len, names)) if len(names) > 1 else 0):
         word = names[0][count - 1]

@@ -25,7 +25,7 @@ _SEARCH_FORM = re.compile(r'(<form(?![^>]*method="post")[^>]*>)(.*?</form>)', re
 _EVENT_LINK = re.compile(r'href="/events/(\d{1,15})[?#"]')
 _TIMELESS = re.compile(r"/(v1|static|tlog|docs)\b|/(regulations/[^/]+/file|evidence/verify\.py)$")
 _OF_THE_PRESENT = re.compile(r"/$|/(desk|summary-check|sign-in)\b|/events/\d+/correction")
-"""Pages on which people work: they record today, whatever day was being read."""
+"""Matches the pages for entering data, which always work in the present."""
 _OWN_SEASON = re.compile(r"/(seasons|cases)/|/overrides$")
 """Pages that know their season, or that take one only as a filter."""
 _LEAVES = ' title="Rời mốc đã chọn, về hôm nay"'
@@ -49,7 +49,7 @@ def day_of(as_of: int | datetime | None) -> date | None:
 
 
 class Viewpoint(NamedTuple):
-    """What the links of a page carry on."""
+    """The season and point in time that a page's links must preserve."""
 
     path: str
     """The page's own address, to which a form without an action is sent."""

@@ -6,15 +6,16 @@ from time import monotonic, sleep
 from ledger.ledger import Ledger
 
 _BUSY = 10
-"""A ledger is busy if so many events are recorded while an answer is worked out."""
+"""The ledger is busy if at least this many events are recorded while a query runs."""
 _PAUSE, _LONGEST_PAUSE = 2, 3.0
-"""Then the next answer waits so many times as long as that one took, up to so many seconds."""
+"""The pause after a query on a busy ledger: a multiple of its duration, and a cap in seconds."""
 
 
 def shared_answer[T](ledger: Ledger, key: Hashable, came: float, ask: Callable[[], T]) -> T:
-    """Return an answer that was begun after a request came, by `time.monotonic`.
+    """Return a result of `ask` whose computation began after the request arrived.
 
-    Such requests wait in the queue `WATCHING`, so those that waited together get the same answer.
+    `came` is the arrival time, by `time.monotonic`. Such requests wait in the queue `WATCHING`, so
+    those that waited together share one result.
     """
     last: dict[Hashable, tuple[T, float, float]] = ledger.kept.cached_result(shared_answer, dict)
     if key in last:

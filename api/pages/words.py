@@ -53,7 +53,10 @@ CONFLICTS: Final = names_of(Conflict)
 
 
 def is_own_decision(event: EventTold) -> bool:
-    """Return whether to warn of a conflict: not for a meeting's choice, a review's end or a cut."""
+    """Return whether to warn that an event's author had a conflict of interest.
+
+    There is no warning for a cluster's joint choice, a completed review, or a loss of own points.
+    """
     is_routine = event.topic == ReviewCompleted.topic or is_clusters_choice(event)
     return bool(event.conflict and not (is_routine or event.is_own_loss))
 

@@ -1,4 +1,9 @@
-"""The working year: calendar of duties, findings, signals, and the feed at a secret address."""
+"""Routes for a season's calendar of duties and for its audit lists, and the iCalendar feed.
+
+A finding is something not done as the rules require. A signal is a pattern that an inspector
+should look at, but that proves nothing. An override is an entry that overrules another party's.
+The feed needs no sign-in: its URL contains a secret.
+"""
 
 from email.utils import format_datetime
 from hashlib import sha256

@@ -285,7 +285,7 @@ def preferred_media_type(accept: str) -> str:
 
     Raises NotServed (406) if the header accepts none of them.
 
-    >>> preferred_media_type("text/csv;q=0.9, application/*;q=0.5"), chosen("*/*")
+    >>> preferred_media_type("text/csv;q=0.9, application/*;q=0.5"), preferred_media_type("*/*")
     ('text/csv', 'application/json')
     """
     qualities = [_quality_of(form, accept.strip() or "*/*") for form in FORMS]

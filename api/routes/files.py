@@ -18,9 +18,9 @@ from ledger.questions.inspecting.signatures import SignaturesView, file_signatur
 from ledger.questions.inspecting.withheld_files import expect_not_withheld
 
 _MAIN_PARTS = {b"word/document": "docx", b"xl/workbook": "xlsx", b"opendocument.spreadsheet": "ods"}
-"""What tells the kinds of zip files apart; a zip file has its names uncompressed."""
+"""Bytes that identify each zip-based format; a zip file stores its member names uncompressed."""
 _MARKS = {"xls": "Workbook".encode("utf-16-le"), "csv": "\r\n".encode("utf-16-le")}
-"""What tells an .xls from a .doc, and a spreadsheet's Unicode text from any bytes."""
+"""Bytes that distinguish an .xls from a .doc, and a UTF-16 CSV file from arbitrary data."""
 _ANY_KIND = "application/octet-stream"
 
 router = api_router("/v1/files", "files")
@@ -59,7 +59,7 @@ async def _paper(request: Request) -> tuple[str, bytes]:
 
 
 def _kind_of(body: bytes) -> str:
-    """Return which of `KINDS` a file is, by its content. NotServed: none (415)."""
+    """Detect a file's media type from its content. Raises NotServed (415) if not in `KINDS`."""
     last = max(_MAIN_PARTS, key=body.rfind)  # a zip file's own names come after what it embeds
     zip_ending = _MAIN_PARTS[last] if last in body else None
     for kind, (ending, begins) in KINDS.items():

@@ -26,7 +26,7 @@ _BYTES = "application/octet-stream"
 _FOREVER = "public, max-age=31536000, immutable"
 _BRIEFLY = "public, max-age=5"
 _OPEN_TO_ALL = {"Access-Control-Allow-Origin": "*", "Cross-Origin-Resource-Policy": "cross-origin"}
-"""What proves the ledger may be read by a verifier that runs in a page of somebody else's."""
+"""CORS headers that let a verifier on any other website read the log's public files."""
 
 router = APIRouter(prefix="/tlog", tags=["log"], route_class=Route)
 proofs = api_router("/v1", "log", Route)

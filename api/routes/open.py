@@ -88,7 +88,10 @@ def readyz(request: Request, ledger: Asked) -> Readiness | Response:
 async def _issued(
     request: Request, regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT
 ) -> Regulation | None:
-    """Return the issued regulation that is asked for. Only those who may read the ledger get it."""
+    """Return the requested regulation if an office issued it and the caller may read the ledger.
+
+    Return None otherwise, including for a regulation that ships with the software.
+    """
 
     def for_a_reader() -> Regulation | None:
         caller, ledger = request.state.caller or caller_on_open_path(request), ledger_of(request)

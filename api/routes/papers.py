@@ -1,4 +1,9 @@
-"""Routes for papers: drafts, papers that were issued to be signed, and offices' letterheads."""
+"""Routes for generated documents ("papers"): drafts, copies issued for signing, letterheads.
+
+A paper often has to be signed before the command ("act") that cites it can be recorded. A request
+may therefore carry that command's body. The command is then run as a dry run (a rehearsal), and the
+paper is generated as if its events had been recorded.
+"""
 
 import json
 from collections.abc import Sequence
@@ -167,7 +172,10 @@ def draft_for_act(
 def _coming(
     ledger: Ledger, season: str, paper_request: WantedPaper, order: PaperOrder, actor: Actor
 ) -> Sequence[AnyRecorded]:
-    """Return the events of the act that an order names; its errors are those of `act`."""
+    """Return the events that the order's command would record; empty if it has no command.
+
+    Errors in the command's fields are reported under the request field `act`.
+    """
     if order.act is None:
         return ()
     model = paper_drafts.citing(paper_request.kind)
@@ -318,7 +326,7 @@ def save_letterhead(
 def paper_file(
     drawing: Drawing, paper_request: WantedPaper, paper: PrintedPaper, as_: Format
 ) -> Response:
-    """Return a paper as a download. Refused: it has no Word file."""
+    """Return a document as a download. Raises Refused if Word is requested for a PDF-only kind."""
     if as_ == "docx" and not paper_request.kind.trait.word:
         raise Refused(f"{paper_request.kind.trait.viet} chỉ có bản PDF", field="format")
     body, kind = (

@@ -1,10 +1,10 @@
-"""Choosing a person without credentials, which only the demo allows.
+"""When a visitor may "choose a person": sign in as anyone without credentials, in the demo only.
 
-Visitors can keep their own tables in the demo, so by default it is for this machine only. A reverse
-proxy connects from this machine too, so a request must show that it came directly, and no setting
-may say that requests come from elsewhere. The choice ends for good with the first account that the
-ledger links to a person, and with the first start under an issuer or a public address. THIDUA_DEMO
-opens the choice to everyone.
+Visitors can store their own tables in the demo, so by default only this machine may choose. A
+reverse proxy connects from this machine too, so a request must show that it came directly, and no
+setting may imply remote requests. Choosing ends permanently once the ledger links an account to a
+person, or once the service starts with an issuer or a public address. THIDUA_DEMO lets everyone
+choose.
 """
 
 from collections.abc import Callable
@@ -53,11 +53,11 @@ class Choosing(NamedTuple):
     barred: str = ""
     """Why a person cannot be chosen, with the missing setting; empty if anyone here may choose."""
     loopback_only: bool = False
-    """Whether the service must have been asked for by a name of this machine."""
+    """Whether the request's Host, Origin and Referer must name this machine."""
     demo_only: Callable[[Ledger], bool] = lambda _: False
     """Returns whether a ledger holds only the demo's seasons, and tables that its visitors kept."""
     tokens: TokenReach = "NO_PROXY"
-    """From where any other ledger takes the demo's tokens, which choose a person too."""
+    """From where a real ledger accepts the demo issuer's tokens, which can also name anyone."""
 
     def takes_token(self, request: Request, ledger: Ledger) -> bool:
         """Return whether a token of the demo's issuer counts in a request."""

@@ -1,7 +1,7 @@
-"""Cookies that a neighbour cannot forge.
+"""Cookies that another host in the same domain cannot forge.
 
 Any host may set a cookie for its whole domain (cookie tossing), and so sign a visitor in as
-somebody else at the host next to it. Only a name that begins with `__Host-` is safe from that.
+somebody else on a sibling host. Only a name that begins with `__Host-` is safe from that.
 """
 
 from collections.abc import Mapping

@@ -57,10 +57,10 @@ class DemoIssuer:
 
 
 def demo_issuer(data: Path, audience: str) -> DemoIssuer:
-    """Return the demo's issuer with the key kept in the data directory, made at the first call.
+    """Return the demo's token issuer, creating its key in the data directory on first use.
 
-    Whoever comes first makes the key; it gets its name when it is whole, and only its owner can
-    read it.
+    If processes race, the first one's key wins. The file appears only when complete, and only its
+    owner can read it.
     """
     file = data / _FILE
     if not file.exists():

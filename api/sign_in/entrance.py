@@ -18,9 +18,9 @@ _OUR_OWN = re.compile(r"/(?![/\\])[^\\\x00-\x20\x7f]*")
 
 
 def own_path(target: str) -> str:
-    r"""Return an address if it is one of our own pages, else the start page.
+    r"""Return a redirect target if it is one of our own pages, else the start page.
 
-    Browsers read a backslash as a slash and drop tabs and line breaks, so none may stand in it.
+    Browsers read a backslash as a slash and drop tabs and line breaks, so those are rejected.
 
     >>> own_path("/seasons/2024?as_of=12"), own_path("//ke-gian.example"), own_path("/\\x")
     ('/seasons/2024?as_of=12', '/', '/')
@@ -34,9 +34,10 @@ def own_path(target: str) -> str:
 def enter(
     request: Request, person: str, to: str = "/", *, chosen: bool = False, id_token: str = ""
 ) -> Response:
-    """Begin a session of a person who has proved who they are, and lead to a page of ours.
+    """Begin a session for an authenticated person, and redirect to our page `to`.
 
-    It has a new id, and the browser's session so far ends: whoever knew that one knows nothing.
+    The session gets a new id and the browser's previous one ends, which prevents session fixation.
+    `chosen` means that the person was picked in the demo, without credentials.
     """
     identity: Identity = request.app.state.identity
     if earlier := session_id(own_cookies(request)):
@@ -64,8 +65,8 @@ def leave(request: Request) -> Response:
     logout_url = provider.leaving(id_token, callback(request)) if provider else None
     answer: Response = RedirectResponse("/", 303)
     if provider and logout_url:
-        # Our policy lets no form lead elsewhere, not even by a redirect; a page may. The address
-        # stands in its text: as a header it would outgrow the 4 kB that nginx keeps for them all.
+        # Our CSP forbids a form to redirect to another site, so a page leads there instead. The URL
+        # is in its body: as a header it would exceed the 4 kB that nginx allows for all headers.
         request.state.caller = None
         page = Page("Đang đăng xuất")
         answer = render(request, "sign_in/leaving.html", page, there=logout_url, host=provider.host)

@@ -1,7 +1,8 @@
-"""The first-run page, at the one-time address that the service prints when it starts.
+"""The first-run page, at the one-time URL that the service prints when it starts.
 
-An empty ledger asks for the office, then its bodies and its first person (mở sổ). A founded ledger
-whose administrators have no account leads one of them to an invitation.
+For an empty ledger it asks for the office, then for its organisations ("bodies") and its first
+person. Recording these "founds" the ledger (mở sổ). If the ledger is already founded but no
+administrator has an account, it leads one of them to an invitation.
 """
 
 from collections.abc import Mapping
@@ -37,7 +38,7 @@ from ledger.operations.first_start.usual_bodies import (
 router = APIRouter(prefix=PATH, include_in_schema=False, route_class=Route)
 
 _WINDING_UP = timedelta(days=90)
-"""So long after New Year, the papers at hand are mostly last year's."""
+"""For this long after New Year, suggest the previous year: most documents still concern it."""
 _USED = (
     "địa chỉ này không dùng được nữa. Nếu đã có tài khoản, hãy đăng nhập; nếu chưa, hãy dùng địa "
     "chỉ mà lệnh mở sổ in ra ở lần chạy gần nhất"
@@ -45,7 +46,7 @@ _USED = (
 
 
 def _expect_unused(request: Request, ledger: Ledger, secret: str) -> None:
-    """Let only the one-time address pass. Unknown: it is another one, or the ledger is founded."""
+    """Raise Unknown unless `secret` is the one-time secret and the ledger is not yet founded."""
     identity: Identity = request.app.state.identity
     if identity.data is None or not opens(ledger, identity.data, secret):
         raise Unknown(_USED)

@@ -1,10 +1,11 @@
-"""The guard: it requires credentials, and sets the security headers of every response.
+"""ASGI middleware that requires credentials and sets the security headers of every response.
 
 Without credentials only the open paths are served. All others, unknown paths included, get status
-401. A reading pass counts only where `pass_opens` says so, an acting pass only under `/v1`.
+401. A "pass" is a program's API key. A reading pass is accepted only where `pass_opens` says so,
+and an acting pass, which may submit commands, only under `/v1`.
 
-A browser's request that changes something must come from our own pages. This follows the algorithm
-of Go's CrossOriginProtection and is stricter for requests with a session.
+Against CSRF, a browser's request that changes something must come from our own pages. This follows
+the algorithm of Go's CrossOriginProtection and is stricter for requests with a session.
 """
 
 from collections.abc import Iterable, Mapping
@@ -34,13 +35,13 @@ OPEN = frozenset(
     {"/", "/sign-in", "/healthz", "/readyz", "/openapi.json", "/docs", "/v1/assessments"}
 )
 OPEN_BELOW = ("/v1/clauses/", "/static/", "/tlog/", "/sign-in/", "/calendars/")
-"""Calendars, and invitations to sign in, ask for the secret in the address itself."""
+"""Path prefixes that need no credentials. Calendars and invitations have a secret in the URL."""
 _TELLING_WHO = frozenset({"/", "/sign-in"})
 """The open paths whose pages say who is signed in."""
 UNSENT = "/sign-in/unsent"
 """The page for what was sent without a session."""
 _TYPED_BELOW = ("/desk/", "/cases")
-"""Where forms are sent that would be hard to type again."""
+"""Path prefixes of long forms, whose input is handed back if the session has expired."""
 SAFE = frozenset({"GET", "HEAD", "OPTIONS"})
 """Methods that record nothing."""
 _BUSY = "Cơ sở dữ liệu đang bận hoặc đang khởi động lại; hãy gửi lại yêu cầu này sau ít giây."
@@ -91,18 +92,18 @@ class Guard:
             return
         request = Request(scope, receive)
         path: str = scope["path"]  # never request.url, which trusts the Host header
-        freely = path in self.open or path.startswith(OPEN_BELOW)
+        is_open_path = path in self.open or path.startswith(OPEN_BELOW)
         caller, refusal = None, _UNNAMED
         # Without credentials no thread is needed; all may be waiting for the database.
-        for_anybody = freely and path not in _TELLING_WHO and request.method in SAFE
+        for_anybody = is_open_path and path not in _TELLING_WHO and request.method in SAFE
         if _names_somebody(request) and (not for_anybody or offers_acting_pass(request)):
             caller, refusal = await run_in_threadpool(self._identify, request, monotonic())
-        away = refusal.status == 503 and request.method in SAFE  # noqa: PLR2004 — as HTTP has it
-        if caller is None and not freely and refusal is _UNNAMED and _opens_page(request):
+        is_unavailable = refusal.status == 503 and request.method in SAFE  # noqa: PLR2004 — as HTTP has it
+        if caller is None and not is_open_path and refusal is _UNNAMED and _opens_page(request):
             await self.app(_signing_in(scope), receive, send)
         elif caller is None and refusal is _UNNAMED and self._sends_form(request):
             await self.app(_holding(scope), receive, send)
-        elif caller is None and (away or not freely):
+        elif caller is None and (is_unavailable or not is_open_path):
             answer = respond(request, problem(refusal.status, refusal.says), refusal.headers)
             if answer.status_code == HTTPStatus.UNAUTHORIZED and _asks_for_pass(request):
                 answer.raw_headers.insert(0, (b"www-authenticate", CHALLENGE.encode()))
@@ -157,7 +158,7 @@ class Guard:
     def _person(
         self, request: Request, ledger: Ledger, authorization: str | None, came: float
     ) -> Caller | None:
-        """Return the person whom an access token or the session names, and whether they read."""
+        """Identify the caller by access token or session, and note whether they may read."""
         caller = self.identity.caller(
             authorization,
             session_id(own_cookies(request)),
@@ -197,9 +198,10 @@ def _names_somebody(request: Request) -> bool:
 
 
 def _program(request: Request, ledger: Ledger, secret: str, came: float) -> Caller | None:
-    """Return the program that shows a pass. Unauthenticated: it opens nothing here.
+    """Return the caller that an API key identifies.
 
-    None: the session decides, since a browser goes on sending a password that it was once given.
+    Raises Unauthenticated if the key is not valid here. But on a reading path with a session
+    cookie, return None so that the session decides: browsers keep resending an old password.
     """
     reading = pass_opens(request.method, request.scope["path"])
     acting = offers_acting_pass(request)
@@ -235,7 +237,7 @@ def _opens_page(request: Request) -> bool:
 
 
 def _signing_in(scope: Scope) -> Scope:
-    """Return the request for the sign-in page in place of a closed page, to which it leads on."""
+    """Rewrite a request for a protected page into one for the sign-in page, which returns there."""
     target = scope.get("raw_path") or quote(scope["path"]).encode()
     if scope["query_string"]:
         target += b"?" + scope["query_string"]
@@ -251,7 +253,7 @@ def _signing_in(scope: Scope) -> Scope:
 
 
 def _holding(scope: Scope) -> Scope:
-    """Return the request for the page that gives back what was sent, to be sent again."""
+    """Rewrite a form submission without a session into a request for the page `UNSENT`."""
     target = quote(scope["path"], safe="/:+")
     state = {**scope.get("state", {}), "caller": None, "unsent_to": target}
     return {**scope, "path": UNSENT, "raw_path": UNSENT.encode(), "state": state}

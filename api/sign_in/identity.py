@@ -1,6 +1,7 @@
 """Identity: the person who sends a request, known by a bearer token or a session.
 
 The request itself names the role in which the person acts. The ledger decides what a role may do.
+In the demo, a visitor may instead "choose" a person without credentials (see `choosing`).
 """
 
 from collections.abc import Callable, Sequence
@@ -155,8 +156,8 @@ class Identity:
     ) -> Caller | None:
         """Return the caller; None if the request has no credentials.
 
-        `person_behind` tells whose account it is, by issuer and subject. Unauthenticated: the
-        credentials prove nothing. NotLinked: they are somebody's whom the ledger does not know.
+        `person_behind` maps an issuer and a subject to a person. Raises Unauthenticated if the
+        credentials are invalid, and NotLinked if they are valid but match no person in the ledger.
         """
         if authorization is not None:
             scheme, _, token = authorization.partition(" ")
@@ -171,12 +172,12 @@ class Identity:
 
 
 def identity(settings: Settings) -> Identity:
-    """Return the identity with the issuers that these settings trust.
+    """Build the `Identity` with the token issuers that these settings trust.
 
-    The demo's issuer is believed when no other is configured and the service listens on a loopback
-    address, or when THIDUA_DEMO says so. An office may name the ledger itself as its issuer: then
-    its people sign in with passwords only. ValueError: nobody would be believed, or an issuer has
-    no keys.
+    The demo's issuer is trusted if no other is configured and the service listens on a loopback
+    address, or if THIDUA_DEMO is set. An office may name the ledger itself as its issuer: then its
+    people sign in with passwords only. Raises ValueError if nobody could sign in, or if an issuer
+    has no keys.
     """
     if settings.client_id and not settings.issuer:
         raise ValueError(

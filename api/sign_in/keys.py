@@ -16,7 +16,7 @@ from joserfc.jwk import Key, KeySet, import_key
 from ledger.log.web import OK, NoAnswer, send_request
 
 CACHE_SECONDS = 120
-"""How long a key that the issuer has withdrawn may still be believed."""
+"""How long keys are cached, and so how long a withdrawn key may still be accepted."""
 REFETCH_SECONDS = 60
 NEW_KEY_SECONDS = 5
 """The shortest time between fetches for unknown key ids. An issuer may start using a new key at any
@@ -24,7 +24,7 @@ moment, but tokens with invented key ids must not cause more fetches than this."
 KEPT_SECONDS = 7 * 24 * 3600
 """How long the last good set stays in use while no newer one is available."""
 FETCH_SECONDS = 5
-"""How long a fetch may take from its first word to its last."""
+"""The time limit for a whole fetch."""
 SET_BYTES = 256 * 1024
 
 OLD_KEYS = "không lấy được khóa mới, dùng tiếp bộ khóa cũ"
@@ -60,10 +60,10 @@ class IssuerKeys:
         """When the issuer's set was last found to lack a key."""
 
     def holding(self, kid: str | None) -> KeySet:
-        """Return the keys, fetched again when they are old or none has that id.
+        """Return the keys, refetching them if they are old or none has the id `kid`.
 
-        KeysAway: there are none, or none that was read within `KEPT_SECONDS`, or the set that may
-        hold this key could not be had.
+        Raises KeysAway if there are no keys, if they are older than `KEPT_SECONDS`, or if `kid` is
+        unknown and the last fetch failed.
         """
         if self._due(kid) and self._fetching.acquire(blocking=not self._knows(kid)):
             try:
@@ -120,10 +120,9 @@ _NO_SET = "nội dung không phải là một bộ khóa (JWK set)"
 
 
 def key_set(content: bytes) -> KeySet:
-    """Return the keys of a JWK set that are understood.
+    """Parse a JWK set and return its usable keys. Raises ValueError if it is not a JWK set.
 
-    RFC 7517, section 5: a key of an unknown type or curve, or one that lacks something, is ignored;
-    the others count. ValueError: it is no JWK set.
+    Incomplete keys, and those of an unknown type or curve, are ignored (RFC 7517, section 5).
     """
     try:
         members = json.loads(content)["keys"]
@@ -150,7 +149,7 @@ def _usable_key(member: object) -> Key | None:
 
 
 def keys_at(address: str) -> IssuerKeys:
-    """Return the keys at an https address or in a file. ValueError: the address is another kind."""
+    """Return the keys at an https URL or in a file. Raises ValueError for any other URL."""
     if "://" not in address:
         return IssuerKeys(Path(address).read_bytes)
     if urlsplit(address).scheme != "https":
@@ -161,9 +160,9 @@ def keys_at(address: str) -> IssuerKeys:
 
 
 def fetch_in_time(address: str) -> bytes:
-    """Return what is at an address. OSError: nothing was answered, or not all of it in time.
+    """Download a URL. Raises OSError if that fails or takes longer than `FETCH_SECONDS`.
 
-    The library's own limit is for each piece that arrives, so the whole is waited for from outside.
+    The HTTP library's timeout applies to each chunk, so the download runs in a thread that we time.
     """
     answers: Queue[bytes | OSError] = Queue()
     until = time.monotonic() + FETCH_SECONDS

@@ -1,6 +1,7 @@
-"""The page on which people see where they are signed in, and end what they do not know.
+"""The page on which people see their open sessions, and end those that they do not recognise.
 
-An administrator sees everybody's sessions, and can end each.
+An administrator sees everybody's sessions, and can end each. Forms refer to a session by its
+"mark" rather than by its secret id.
 """
 
 from typing import Annotated
@@ -30,7 +31,7 @@ _BROWSERS = {
     "Chrome": r"(Chrome|CriOS|Chromium)/",
     "Safari": r"Safari/",
 }
-"""By what a browser says of itself; most also name those after them in this list."""
+"""User-Agent patterns. The order matters: most browsers also name those later in the list."""
 _SYSTEMS = {
     "điện thoại Android": r"Android",
     "iPhone": r"iPhone",

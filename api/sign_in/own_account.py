@@ -1,4 +1,8 @@
-"""The page on which somebody changes their own password, and switches one-time codes on or off."""
+"""The page on which people manage their password, email address and one-time codes.
+
+"Letters" are reminder emails, and an "acting pass" is an API key that may submit commands. The form
+field `now` holds the current password, and `again` repeats the new one.
+"""
 
 from typing import Annotated, Any
 

@@ -1,6 +1,6 @@
-"""The sign-in page (trang đăng nhập), the way to the office's provider, and the way back.
+"""The sign-in page (trang đăng nhập), the redirect to the identity provider, and its callback.
 
-Whoever opens a page without a session gets the sign-in page in its place, and the page afterwards.
+Whoever opens a page without a session gets the sign-in page instead, and that page afterwards.
 """
 
 from typing import Annotated
@@ -103,7 +103,7 @@ def _page(
     unlinked: str = "",
     status: int = 200,
 ) -> Response:
-    """Return the sign-in page; under the address of a closed page it has status 401."""
+    """Return the sign-in page, with status 401 if it replaces a protected page."""
     identity: Identity = request.app.state.identity
     no_choice = identity.no_choice(request, ledger)
     season_list = None if no_choice else directory(ledger)
@@ -139,7 +139,10 @@ def _provider(request: Request) -> Provider:
 
 
 def _keep(request: Request, answer: Response, state: str, attempt: str, seconds: int) -> None:
-    """Let the browser keep an attempt for so long; a cookie with the prefix can have no path."""
+    """Store a sign-in attempt in a cookie; 0 `seconds` deletes it.
+
+    Under TLS its path is `/`, as the `__Host-` prefix requires.
+    """
     secure = over_tls(request)
     answer.set_cookie(
         _cookie(request, state),

@@ -27,7 +27,7 @@ Typed = Annotated[str, Form(max_length=1000)]
 """A field of these pages. It is never cut or cleaned: a password may begin with a space."""
 
 _KNOWN = "thidua-known"
-"""The cookie of a browser in which an account was opened; it opens nothing."""
+"""The cookie that marks a browser in which an account has signed in before. It grants no access."""
 _WRONG = "Tên, mật khẩu hoặc mã xác thực không đúng."
 _USED = (
     "lời mời này không dùng được nữa: mỗi lời mời dùng một lần, trong "

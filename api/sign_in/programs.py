@@ -1,7 +1,8 @@
 """API keys ("passes") for programs: which paths accept them, and how they are sent.
 
-Only the paths that a reading pass opens send the challenge `Basic`, and not to a browser that
-follows a link. Power Query asks for credentials after a 401, but would follow a redirect to a page.
+A reading pass downloads feeds and reports; an acting pass may submit commands. Only the paths for
+reading passes send the challenge `Basic`, and not to a browser that follows a link. Power Query
+asks for credentials after a 401, but would follow a redirect to a page.
 """
 
 from base64 import b64decode

@@ -1,8 +1,9 @@
-"""The office's provider of identities (nơi cấp danh tính), by OpenID Connect: code flow with PKCE.
+"""Sign-in at the office's identity provider, by OpenID Connect's code flow with PKCE.
 
 The browser goes to the provider, where the person signs in, and comes back with a code. The service
-exchanges the code for an ID token, which says who it was. What belongs to one sign-in stands in a
-cookie of the browser that began it, so no other browser can finish it, and strangers fill no table.
+exchanges the code for an ID token, which says who it was. The state of a sign-in (an `Attempt`) is
+kept in a cookie, so no other browser can finish it, and strangers cannot fill a table. The
+provider's "description" is its discovery document.
 
 Our content security policy lets no form redirect to another site, so signing out answers with a
 page that leads on to the provider. The ID token is stored with the session, because the provider
@@ -39,11 +40,11 @@ from api.sign_in.tokens import (
 
 DESCRIPTION = "/.well-known/openid-configuration"
 DESCRIPTION_SECONDS = 3600
-"""How long what the provider says of itself is used before it is asked again."""
+"""How long the discovery document is cached."""
 HINT_LENGTH = 4096
 """The longest ID token that fits into an address; one that lists many groups is longer."""
 _TO_BYTES = 3500
-"""The longest address, as a cookie has it, to go on to; browsers drop a cookie of over 4 kB."""
+"""The longest return URL, once encoded for the cookie; browsers drop a cookie of over 4 kB."""
 
 _LOGGER = logging.getLogger("đăng nhập qua nơi cấp danh tính")
 
@@ -107,9 +108,10 @@ class Provider:
         keys: Keys | None = None,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        """Take its `iss`, and the client's id; without a secret the client is a public one.
+        """Take the provider's `iss` and our client id; without a secret the client is public.
 
-        Without `keys` they are those that the provider names. ValueError: its address is no https.
+        `keys` defaults to those at the provider's `jwks_uri`. Raises ValueError if the issuer's
+        URL is neither https nor on this machine.
         """
         self.issuer = issuer
         self.keys = keys or IssuerKeys(
@@ -127,7 +129,7 @@ class Provider:
         return urlsplit(self.issuer).hostname or self.issuer
 
     def address(self, attempt: Attempt, callback: str, *, again: bool = False) -> str:
-        """Return where the browser goes to sign in; `again`: even who is signed in there."""
+        """Return the provider's sign-in URL. `again` forces a login despite a session there."""
         description = self._usable_description()
         with self._speaking(callback, description) as client:
             address, _ = client.create_authorization_url(
@@ -142,7 +144,10 @@ class Provider:
     def signed_in(
         self, attempt: Attempt, callback: str, answer: Mapping[str, str]
     ) -> ProviderSignIn:
-        """Return whom the provider's answer names. NotSignedIn: nobody. ProviderAway."""
+        """Finish a sign-in from the callback's query parameters, and return who signed in.
+
+        Raises NotSignedIn if nobody did, and ProviderAway if the provider is unavailable.
+        """
         if answer.get("error"):
             raise NotSignedIn(_refusal(answer["error"]))
         if answer.get("iss", self.issuer) != self.issuer:  # RFC 9207
@@ -179,10 +184,10 @@ class Provider:
         return f"{end}{'&' if '?' in end else '?'}{urlencode(params)}"
 
     def _exchange_code(self, code: str, attempt: Attempt, callback: str) -> Mapping[str, Any]:
-        """Return the token endpoint's answer to a code. OAuthError: it is a refusal.
+        """Exchange an authorization code for tokens. Raises OAuthError if that is refused.
 
         In a Basic header, id and secret are form-encoded (RFC 6749, 2.3.1). Some providers do not
-        decode them: one that refuses the client is asked once more, with both as they are.
+        decode them, so if the client is refused, try once more without the encoding.
         """
         description = self._usable_description()
         with self._speaking(callback, description) as client:
@@ -239,13 +244,19 @@ class Provider:
         return Subject(self.issuer, subject)
 
     def _speaking(self, callback: str, description: Mapping[str, Any]) -> OAuth2Client:
-        """Return a client that proves itself as this provider wants it."""
-        ways = description.get("token_endpoint_auth_methods_supported", ["client_secret_basic"])
-        post = "client_secret_post" if "client_secret_basic" not in ways else "client_secret_basic"
+        """Return an OAuth client that authenticates by a method the provider supports."""
+        auth_methods = description.get(
+            "token_endpoint_auth_methods_supported", ["client_secret_basic"]
+        )
+        auth_method = (
+            "client_secret_post"
+            if "client_secret_basic" not in auth_methods
+            else "client_secret_basic"
+        )
         return OAuth2Client(
             self._client,
             self._secret,
-            token_endpoint_auth_method=post if self._secret else "none",
+            token_endpoint_auth_method=auth_method if self._secret else "none",
             scope="openid",
             redirect_uri=callback,
             code_challenge_method="S256",
@@ -254,7 +265,7 @@ class Provider:
         )
 
     def _usable_description(self) -> Mapping[str, Any]:
-        """Return what the provider says of itself. ProviderAway: it says nothing usable."""
+        """Return the discovery document. Raises ProviderAway if there is no usable one."""
         try:
             return self._description()
         except (OSError, ValueError) as error:
@@ -290,7 +301,10 @@ def _refuses_client(error: Exception) -> bool:
 
 
 def _description(content: bytes, issuer: str) -> Mapping[str, Any]:
-    """Return what a provider says of itself. ValueError: it is another, or lacks something."""
+    """Parse a discovery document.
+
+    Raises ValueError if it names another issuer, or if an endpoint is missing or insecure.
+    """
     description = json.loads(content)
     if not isinstance(description, dict) or description.get("issuer") != issuer:
         raise ValueError("nơi cấp danh tính tự xưng tên khác với THIDUA_ISSUER")
@@ -314,7 +328,7 @@ def _refusal(error: str) -> str:
 
 
 def _safe(address: object) -> str:
-    """Return an address of the provider. ValueError: others could read what is sent there."""
+    """Return a URL unchanged. Raises ValueError unless it is https, or http on this machine."""
     if isinstance(address, str) and (
         urlsplit(address).scheme == "https"
         or (urlsplit(address).scheme == "http" and is_loopback(address))

@@ -1,7 +1,7 @@
-"""The address in a letter's `List-Unsubscribe`, at which its reader stops all letters.
+"""The unsubscribe page for emails ("letters"), linked in their `List-Unsubscribe` header.
 
-The secret in the address stands for signing in. Opening it changes nothing, because mail filters
-open links; a POST does, from the page's button or from the mail program (RFC 8058).
+The secret in the URL replaces signing in. A GET changes nothing, because mail filters open links.
+A POST, from the page's button or from the mail program (RFC 8058), stops all emails to the person.
 """
 
 from fastapi import APIRouter

@@ -32,7 +32,7 @@ ALGORITHMS = (
     "Ed25519", "EdDSA", "ES256", "ES384", "ES512",
     "RS256", "RS384", "RS512", "PS256", "PS384", "PS512",
 )  # fmt: skip
-"""The only algorithms that are believed; never `none`, never one with a shared secret."""
+"""The only accepted algorithms; never `none`, never one with a shared secret."""
 
 TYPES = ("at+jwt", "application/at+jwt")
 """The types that only access tokens have."""
@@ -46,7 +46,7 @@ SUBJECT_LENGTH = 255
 """The longest `sub` (OpenID Connect Core, section 2)."""
 
 BELIEVED_MOST = 10_000
-"""How many believed tokens are remembered, so that not every request verifies a signature."""
+"""How many verified tokens are cached, so that not every request verifies a signature."""
 
 _CHECKED_CLAIMS = ("aud", "exp", "nbf", "iat")
 _ONLY_IN_ID_TOKENS = ("nonce", "at_hash", "c_hash", "s_hash")
@@ -68,7 +68,7 @@ class Subject(NamedTuple):
 
 
 class _Believed(NamedTuple):
-    """What is known of a token that was believed."""
+    """The cache entry of a verified token, with the keys that verified it."""
 
     subject: Subject
     kid: str | None
@@ -110,7 +110,7 @@ class Issuer:
         self._believed: dict[bytes, _Believed] = {}
 
     def subject(self, token: str, header: Mapping[str, Any]) -> Subject:
-        """Return the person of a token. Unauthenticated: it is invalid, and the text says why."""
+        """Verify a token and return its subject. Raises Unauthenticated if it is invalid."""
         kid = header.get("kid")
         # Taken before the signature is verified: if new keys come meanwhile, it is verified again.
         keys = self._keys.holding(kid) if isinstance(kid, str | None) else None
@@ -149,7 +149,7 @@ class Issuer:
         return lagging()
 
     def verified_claims(self, token: str, header: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Return the claims of a token that a key of this issuer has signed. Unauthenticated."""
+        """Return a token's claims. Raises Unauthenticated unless this issuer signed it."""
         _refuse_other_algorithms(header)
         kid = header.get("kid")
         if kid is not None and not isinstance(kid, str):
@@ -205,7 +205,7 @@ class Issuer:
 
 
 def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
-    """Return the person of a token. Unauthenticated: no trusted issuer signed it."""
+    """Return a token's subject. Raises Unauthenticated unless it is valid for a trusted issuer."""
     for issuer in issuers:
         if (subject := issuer.again(token)) is not None:
             return subject
@@ -225,7 +225,7 @@ def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
 
 
 def _mark(token: str) -> bytes:
-    """Return what a believed token is known by, so that none is kept itself."""
+    """Return a token's cache key: its hash, so that the token itself is never stored."""
     return sha256(token.encode()).digest()
 
 
@@ -237,7 +237,7 @@ def _refuse_other_algorithms(header: Mapping[str, Any]) -> None:
 
 
 def _type(header: Mapping[str, Any]) -> str | None:
-    """Return the type in lower case: media types are compared so. None: it is no text."""
+    """Return the header's `typ` in lower case, for comparing; None if it is not a string."""
     token_type = header.get("typ", "")
     return token_type.lower() if isinstance(token_type, str) else None
 
@@ -265,8 +265,10 @@ def _refuse_other_kinds(header: Mapping[str, Any], claims: Mapping[str, Any]) ->
     if any(name in claims for name in _ONLY_IN_ID_TOKENS):
         raise Unauthenticated(_FOR_SIGN_IN)
     audience, client = claims.get("aud"), claims.get("client_id")
-    alone = audience in (client, [client])
-    has_scope = "scope" in claims or "scp" in claims or (client is not None and not alone)
+    client_is_only_audience = audience in (client, [client])
+    has_scope = (
+        "scope" in claims or "scp" in claims or (client is not None and not client_is_only_audience)
+    )
     if not has_scope and not _of_a_program(claims):
         raise Unauthenticated(
             "không phân biệt được thẻ này với thẻ định danh (ID token): hãy cho nơi cấp danh tính "
@@ -292,7 +294,7 @@ def _of_a_program(claims: Mapping[str, Any]) -> bool:
 
 
 def unverified_parts(token: str) -> tuple[Mapping[str, Any], Mapping[str, Any]]:
-    """Return header and claims as they stand, to choose the keys by; none of it is believed yet."""
+    """Decode a token's header and claims without verifying them, in order to select the keys."""
     if len(token) > TOKEN_BYTES:
         raise Unauthenticated(
             f"thẻ truy cập dài quá {TOKEN_BYTES // 1024} kB; hãy bớt danh sách nhóm và vai trò mà "

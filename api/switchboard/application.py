@@ -1,4 +1,9 @@
-"""The ASGI application for many ledgers, which routes each request by its host name."""
+"""The ASGI application for many ledgers, which routes each request by its host name.
+
+The "register" is the directory that lists the ledgers, and a "slot" is one ledger's state in this
+process. "Rounds" are the background jobs, which only the first process runs. An "incident" is a
+fault reported to the operator, and a "part" is a component that can fail, such as the database.
+"""
 
 import time
 from asyncio import wait_for, wrap_future
@@ -36,7 +41,7 @@ from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.state import HIDDEN_PARTS, NOT_SERVED, states_of
 
 CONNECTIONS = 80
-"""Of all processes of one service together."""
+"""The limit on database connections, for all processes of one service together."""
 _FOR_ROUNDS, _FEWEST = 12, 8
 
 _UNKNOWN = "Không có sổ nào ở địa chỉ này. Hãy xem lại địa chỉ."
@@ -86,9 +91,10 @@ class Switchboard:
         limits: Limits = Limits(),  # noqa: B008 — it cannot be changed
         operator: Callable[[Register], ASGIApp] = operator_app,
     ) -> None:
-        """Take the register. `operator` makes what answers at the service's own host.
+        """Take the register. `operator` builds the application for the service's own host.
 
-        A worker gives `incidents`; the first process writes the lines and does the background work.
+        A worker process passes `incidents`. The first process passes none: it logs the incidents
+        itself and runs the background jobs.
         """
         acts.routes()  # built once, and before the first request waits for them
         for pages in ("api.pages", "api.sign_in.pages", "api.desk"):
@@ -115,7 +121,7 @@ class Switchboard:
         return self
 
     def __exit__(self, *_: object) -> None:
-        """Sign the last acts, and close all ledgers."""
+        """Bring the transparency logs up to date, and close all ledgers."""
         for threads in (self._looking, self._searching):
             threads.shutdown(wait=False)
         self._entered.close()
@@ -188,7 +194,7 @@ class Switchboard:
         await answer(scope, receive, send)
 
     def _faults(self) -> dict[str, str]:
-        """Return what is wrong; if all ledgers lack a part, only that."""
+        """Return the causes of current incidents by name; a shared fault hides per-ledger ones."""
         if shared_faults := self._parts.faults():  # no other incident is known to be over
             self._was_unwell = True
             return dict.fromkeys(self.incidents.unwell(), "") | shared_faults
@@ -211,7 +217,7 @@ class Switchboard:
             if faults.keys() == {ServicePart.CHECKPOINT} and self._rounds:
                 self._rounds.catch_up(name)  # its events wait for no known reason
             for part, cause in faults.items():
-                # One line for a cause: what keeps a ledger from opening is told when that is tried.
+                # Report each cause once: a failure to open is already reported by the attempt.
                 at_opening = cause == NOT_SERVED or not_opened(name) in causes
                 if part is ServicePart.KEYS:  # a process that has the key may still be recording
                     at_opening = name not in self.ledgers.ever_checked

@@ -1,4 +1,9 @@
-"""The ledgers in one process: checked and opened when needed, and closed when idle."""
+"""The ledgers of one process: checked and opened on demand, and closed when idle.
+
+The "register" is the directory of all ledgers, and a "listing" is one ledger's entry in it. Each
+ledger has a `Slot` here, which is replaced when its listing changes. A "check" is the set of
+start-up checks that a ledger must pass before it is served.
+"""
 
 import gc
 import threading
@@ -33,14 +38,14 @@ class Limits(NamedTuple):
     connections: int = 80
     """For all ledgers together."""
     open: int = 40
-    """Beyond so many open ledgers, those that were unused for longest are closed."""
+    """With more open ledgers than this, the least recently used are closed."""
     idle: float = 600.0
-    """An unused ledger is closed after this time; a check holds as long."""
+    """An unused ledger is closed after this time. A passed check stays valid for as long."""
     idle_connection: float = 60.0
     retry: float = 10.0
     """A ledger that could not be opened is tried again after this time."""
     tick: float = 1.0
-    """How often the register and the ledgers' promises are looked at."""
+    """How often to poll the register, and the ledgers' promise files for new events."""
     visit: float = 120.0
     """How often a ledger without new events is asked for work that is due."""
 
@@ -93,7 +98,10 @@ class OpenLedgers:
         self._thread = threading.Thread(target=self._run, name="ledgers", daemon=True)
 
     def slot(self, name: str) -> Slot:
-        """Return a ledger's slot, a new one if its listing has changed. CannotRun: it has none."""
+        """Return a ledger's slot, a new one if its listing changed.
+
+        Raises CannotRun if the ledger has no listing.
+        """
         listing = self.register.listing(name)
         with self._lock:
             slot = self._slots.get(name)
@@ -116,7 +124,10 @@ class OpenLedgers:
                 slot.users, slot.used_at = slot.users - 1, time.monotonic()
 
     def open(self, slot: Slot) -> ASGIApp:
-        """Return the application of a ledger that is being used, and open it first. NotOpened."""
+        """Return a ledger's application, opening the ledger if necessary.
+
+        Call this within `using`. Raises NotOpened if the ledger cannot be opened.
+        """
         with self._trying(slot):
             if slot.app is None:
                 last_check = slot.checked
@@ -130,7 +141,7 @@ class OpenLedgers:
             return slot.app
 
     def check(self, slot: Slot) -> None:
-        """Check a ledger for background work, without keeping it open. NotOpened."""
+        """Check a ledger for background work and close it. Raises NotOpened if that fails."""
         with self._trying(slot):
             if slot.checked is None:
                 self._open_ledger(slot, None).close()
@@ -168,7 +179,10 @@ class OpenLedgers:
 
     @contextmanager
     def _trying(self, slot: Slot) -> Iterator[None]:
-        """Let one thread at a time try a ledger; tell the operator if it fails, and pause."""
+        """Serialise the attempts to open a ledger.
+
+        On failure, report an incident, delay the next attempt, and raise NotOpened.
+        """
         name = slot.listing.name
         data = self.register.directory / name
         if not slot.opening.acquire(timeout=WAIT_SECONDS):

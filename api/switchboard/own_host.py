@@ -1,4 +1,8 @@
-"""The service's own host: health and metrics of the whole service, and the operator's page."""
+"""The service's own host: health and metrics of the whole service, and the operator's page.
+
+A "part" is a component that can fail, such as the database or the disk; it is then "unwell". The
+"register" is the directory of all ledgers.
+"""
 
 import time
 from collections.abc import Iterator
@@ -36,11 +40,11 @@ from ledger.operations.troubles import trouble_of
 from ledger.proofs.signing.promises import last_promised
 
 FRESH_SECONDS = 2.0
-"""For so long the server is not asked again."""
+"""How long the result of a health check is reused."""
 
 
 class SharedParts:
-    """The health of a whole service: of what all ledgers need, and of each of them."""
+    """Health checks of the components that all ledgers share, and of each ledger."""
 
     def __init__(self, register: Register) -> None:
         """Take the register."""
@@ -53,11 +57,11 @@ class SharedParts:
         """Whether the register could not be read at the last look."""
 
     def faults(self) -> dict[str, str]:
-        """Return the causes of what all ledgers lack, by the name of the part."""
+        """Return the cause of each fault that affects all ledgers, by the part's name."""
         return {part.value: cause for part, cause in self.common_faults().items()}
 
     def common_faults(self) -> Faults:
-        """Return what all ledgers lack; while one thread asks, others get the last answer."""
+        """Return the faults of shared parts. While one thread checks, others get the last ones."""
         if time.monotonic() >= self._fresh_until and self._asking.acquire(blocking=False):
             register = self._register
             try:
@@ -94,7 +98,7 @@ class SharedParts:
 
 
 class OfRegister(Collector):
-    """Metrics of each ledger that its files tell, so none is opened and all processes agree."""
+    """Per-ledger metrics read from files, so no ledger is opened and all processes agree."""
 
     def __init__(self, register: Register, parts: SharedParts | None = None) -> None:
         """Take the register."""

@@ -1,9 +1,12 @@
-"""The background work of all ledgers: their logs, reports and letters, by the first process.
+"""The scheduler of all ledgers' background jobs, which runs in the service's first process.
 
-Whoever records an event, in any process or on any host, appends to the ledger's file of promises.
-So a look at that file's size finds new work without a connection. Each ledger is also visited
-every few minutes. A job has a thread and connections only while it runs. Other hosts do the same
-work; the log's locks, the reports' election and the claims on letters let each thing happen once.
+Each ledger has four jobs: its start-up check, signing new events into its transparency log,
+updating its reports, and sending its emails ("letters").
+
+Whoever records an event, in any process or on any host, appends to the ledger's promise file. So
+polling that file's size finds new work without a connection. Each ledger is also visited every few
+minutes. A job has a thread and connections only while it runs. Other hosts do the same work; the
+log's locks, the reports' leader election and the claims on emails make each thing happen once.
 """
 
 import threading
@@ -45,15 +48,15 @@ from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.promises import last_promised
 
 AT_ONCE, SLOW_AT_ONCE, MOST = 2, 2, 6
-"""Jobs of one kind: new ones, those begun for ledgers that were slow last time, and all."""
+"""Concurrency limits per kind of job: for fast jobs, for those slow last time, and in total."""
 SLOW_SECONDS = 2.0
 """A job that takes longer makes way for others, and its ledger is known as slow."""
 ACTIVE_SECONDS = 20.0
-"""For so long after an event, a ledger keeps what its jobs need."""
+"""How long after an event a ledger's jobs keep their connections and other resources."""
 AGAIN_SECONDS = 15.0
 """The longest pause after a job has failed, so that a repair shows within a minute."""
 LEAVING_SECONDS = 10.0
-"""How long a service that is stopping goes on signing the last acts."""
+"""How long a stopping service keeps signing the latest events into the logs."""
 
 _CHECK, _LOG, _REPORTS = "kiểm tra", ServicePart.LOG.value, ServicePart.REPORTS.value
 _NEVER = float("inf")
@@ -63,7 +66,7 @@ class _Job:
     """One kind of work for one ledger."""
 
     def __init__(self, work: Callable[[], bool], due: float, pause: float) -> None:
-        """Take the work, which says whether it is complete, and its least pause in ticks."""
+        """Take the work, which returns whether it finished, and its minimum pause in ticks."""
         self.work, self.due, self.pause = work, due, pause
         self.began: float | None = None
         self.ended, self.failures, self.slow = -_NEVER, 0, False
@@ -112,7 +115,7 @@ class _Tended:
         with suppress(OSError):
             if not self._promises:
                 return
-            # An act that was answered with an error may be recorded, and has no promise.
+            # A command that returned an error may still have been recorded, without a promise.
             size, last_failure = self._promises.stat().st_size, failed_act(self._promises)
             if (size, last_failure) != (self._size, self._failed):
                 self._size, self._failed, self.active_until = (
@@ -196,7 +199,7 @@ class _Tended:
             self._check_again()
             return False
         job, view = self.jobs[_LOG], log_view(settings)
-        # Only a round takes back what an earlier process, or another host, has complained of.
+        # Only a real run clears a fault that an earlier process or another host has reported.
         unwell = job.failures or view.alarm() or any(in_the_way(view.directory / "status.json", 0))
         with suppress(MerkleError):
             quiet = not (unwell or settings.tsa) and ledger.journal.head()[0] == view.size()
@@ -256,7 +259,7 @@ class Rounds:
         }
 
     def catch_up(self, only: str | None = None) -> None:
-        """Look for unproven events in one ledger, or in all as after a fault that they shared."""
+        """Make the log job due now for the ledger `only`, or for all after a shared fault."""
         for name, ledger in self._tended.items():
             if only in {None, name}:
                 ledger.jobs[_LOG].due = time.monotonic()
@@ -345,6 +348,7 @@ class Rounds:
             due.sort(key=lambda ledger: (ledger.active_until < now, ledger.jobs[kind].due))
             for ledger in due:
                 job = ledger.jobs[kind]
+                # A slow job competes with slow ones; a fast job with those that are still fast.
                 competing = sum(
                     slow if job.slow else not slow and age < SLOW_SECONDS for slow, age in running
                 )

@@ -1,4 +1,8 @@
-"""The progress of a season's awards as a chart: a column per award, a row per stage."""
+"""The progress of a season's awards as a chart: a column per award, a row per stage.
+
+A "step" here is a stage of the award procedure, from nomination to grant. Each cell has a mark:
+done, not required ("needless"), against the rules ("fault"), or still to come ("todo").
+"""
 
 from collections.abc import Sequence
 from itertools import groupby
@@ -32,9 +36,9 @@ _STEP_OF = {
     "NO_BALLOT": "BALLOT", "BALLOT_UNMET": "BALLOT", "NOT_PROPOSED": "PROPOSED",
     "BALLOT_OTHER_SIZE": "BALLOT", "BALLOT_NO_QUORUM": "BALLOT",
 }  # fmt: skip
-"""The step that a contradiction is about. Any other is about conditions and places."""
+"""The stage of each rule violation, by its code. Other codes belong to `CONDITIONS`."""
 _COLUMNS = 48
-"""Beyond so many awards, those that went the same way share a column."""
+"""With more awards than this, those with identical marks share a column."""
 
 
 class AwardColumn(NamedTuple):
@@ -74,8 +78,9 @@ class Pipeline(NamedTuple):
 
 
 def marks_of(award: AwardTold, rules: Regulation, *, files: bool) -> dict[str, Mark]:
-    """Return the mark of each step of an award. `files`: dossiers are asked for."""
+    """Return an award's mark for each stage. `files` says whether a dossier is required."""
     is_granted, is_proposed = award.status == "GRANTED", bool(award.proposed_by)
+    # Per stage: true if passed, False if failed, None if nothing is recorded.
     met = {
         "NOMINATED": award.nominated or None,
         "CONDITIONS": (award.nominated and not award.dropped) or is_proposed or is_granted or None,
@@ -106,7 +111,7 @@ def marks_of(award: AwardTold, rules: Regulation, *, files: bool) -> dict[str, M
 
 
 def pipeline_of(register: AwardRegister, rules: Regulation) -> Pipeline:
-    """Return the chart of a register's awards, the furthest first, without steps that none has."""
+    """Return the chart of a register's awards, most advanced first, omitting unused stages."""
     files = asks_for_files(register, rules)
     award_marks = [(award, marks_of(award, rules, files=files)) for award in register.awards]
     rows = []
@@ -121,15 +126,15 @@ def pipeline_of(register: AwardRegister, rules: Regulation) -> Pipeline:
 
 
 def _columns(award_marks: Sequence[tuple[AwardTold, dict[str, Mark]]]) -> tuple[AwardColumn, ...]:
-    """Return the columns; a single award among hundreds keeps the width that a cross needs."""
+    """Lay out the columns. Even one award among hundreds stays wide enough to draw a cross."""
 
-    def way(pair: tuple[AwardTold, dict[str, Mark]]) -> tuple[int, ...]:
+    def progress_key(pair: tuple[AwardTold, dict[str, Mark]]) -> tuple[int, ...]:
         marks = [*pair[1].values()]
         return (marks.count("todo"), marks.count("fault"), *map(_ORDER.index, reversed(marks)))
 
-    furthest_first = sorted(award_marks, key=way)
+    furthest_first = sorted(award_marks, key=progress_key)
     if len(award_marks) > _COLUMNS:
-        groups = [[*group] for _, group in groupby(furthest_first, way)]
+        groups = [[*group] for _, group in groupby(furthest_first, progress_key)]
     else:
         groups = [[pair] for pair in furthest_first]
     weights = [max(len(group), len(award_marks) / _COLUMNS) for group in groups]

@@ -80,7 +80,7 @@ _TICKS = ("late", "after_notice", "own_unit", "unexplained", "entered")
 
 
 class ListAsked(NamedTuple):
-    """What an address asks of the list: as typed, as read, and what could not be read."""
+    """A parsed query string: the filters as typed and as parsed, sorting, page and errors."""
 
     typed: Mapping[str, str]
     wanted: Wanted
@@ -90,9 +90,9 @@ class ListAsked(NamedTuple):
 
 
 def asked_in(query: Mapping[str, str]) -> ListAsked:
-    """Read an address. Empty fields ask for nothing; a month such as 12/2024 is all its days.
+    """Parse the list's query string. Empty fields are ignored; 12/2024 means that whole month.
 
-    With a month as the first day and no last day, the list ends with that month.
+    If `since` is a month and `until` is missing, the list ends with that month.
     """
     inputs = {name: query[name].strip() for name in FIELDS if query.get(name, "").strip()}
     since = inputs.get("since", "")
@@ -168,7 +168,7 @@ class ListLinks:
         return address(self.path + leaf) + (f"?{urlencode(query)}" if query else "")
 
     def sorted(self, sort_key: str) -> str:
-        """Return the address of the list sorted by something; the other way round if it is now."""
+        """Return the URL that sorts by a key, reversing the order if already sorted by it."""
         descending = not self._sorting.descending if self._sorting.by == sort_key else True
         return self.to(sort=sort_key, order="desc" if descending else "asc")
 
@@ -197,7 +197,7 @@ def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
     path = f"/seasons/{season}/events"
     caller = getattr(request.state, "caller", None)
     choices = _choices(ledger, season_info, names, caller.person if caller else "")
-    # A unit that left may be asked for all the same.
+    # Keep a typed value selectable even if it is no longer an option, such as a unit that left.
     for name in choices.keys() & list_query.typed.keys():
         choices[name].setdefault(
             list_query.typed[name], names.get(list_query.typed[name], list_query.typed[name])
@@ -239,6 +239,10 @@ def events_as_csv(request: Request, ledger: Asked, season: Code, cut: CutAsked) 
 
 
 def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple[Tab, CutTold]:
+    """Return all matching events as a sheet, with its point in time.
+
+    Raises Invalid if a filter cannot be parsed.
+    """
     list_query = asked_in(request.query_params)
     if list_query.faults:
         raise Invalid(
@@ -288,7 +292,7 @@ def _trail(season: str, list_query: ListAsked, names: NamesView) -> tuple[tuple[
 def _choices(
     ledger: Ledger, season: SeasonListed, names: Mapping[str, str], reader: str
 ) -> dict[str, dict[str, str]]:
-    """Return what can be chosen in each field: names by code."""
+    """Return the options of each drop-down filter, as labels by code."""
     clusters = {c.cluster: c.name for c in season.clusters}
     persons = {
         person.person: "; ".join(

@@ -157,7 +157,7 @@ def _unit_page(stream: str, unit: str) -> str:
 
 
 def _moves(facts: Event) -> Iterator[tuple[str, LineMovement]]:
-    """Yield the changes of points that an event makes, each with the name of its line."""
+    """Yield the changes of points that an event makes, each with its criterion's label."""
     figures = (facts, *vars(facts).get("lines", ())) if lines_set(facts) else ()
     groups = {vars(figure)["criterion"] for figure in figures if vars(figure).get("covers")}
     for move in lines_set(facts):

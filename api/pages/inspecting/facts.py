@@ -37,14 +37,14 @@ from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 Kind = Literal["text", "sentence", "number", "code", "event", "paper", "rows", "table", "list"]
 
 _TECHNICAL = re.compile(r"[0-9a-f]{64}|[\w+/]{43}=|R-\d\d")
-"""A digest, or the number of a reading."""
+"""Matches a digest, or the id of an interpretation of the regulation, such as R-17."""
 
 SHOWN_APART = frozenset({"reason", "document", "documents"})
 """Fields that the page of an event shows elsewhere."""
 
 
 class DrawnValue(NamedTuple):
-    """A value to be drawn; what `value` holds goes by `kind`."""
+    """A value for the template to display. `kind` determines the type of `value`."""
 
     kind: Kind
     value: Any
@@ -65,7 +65,7 @@ class Grid(NamedTuple):
 
 
 def event_of(topic: str, facts: Mapping[str, object]) -> Event:
-    """Return the event whose facts an answer carries."""
+    """Rebuild an event object from its topic and the JSON payload in a query result."""
     return TOPICS[topic].model_validate_json(json.dumps(facts))
 
 
@@ -84,7 +84,7 @@ def rows(
 
 
 def _field(kind: type[Value], name: str, value: object, names: Mapping[str, str]) -> DrawnValue:
-    """Return the value of a field; `says` is a sentence of the ledger's own, with codes in it."""
+    """Describe one field's value. A field named `says` is a generated sentence with codes in it."""
     if name == "says":
         return DrawnValue("sentence", value)
     return describe_value(kind.model_fields[name], value, names)
@@ -122,7 +122,7 @@ def describe_value(  # noqa: C901, PLR0911 — one row for each kind of value
 
 
 def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnValue:
-    """Return a code or a stream by its name, a digest in its own type, free text as it is."""
+    """Describe a string: a code or stream by its name, a digest as code, free text unchanged."""
     if codes := next(marks_of(field, Codes), None):
         return DrawnValue("text", codes.named(text))
     if STREAM in marks_of(field, type(STREAM)):

@@ -1,4 +1,8 @@
-"""The page of who gained and who lost in a season, and by which papers."""
+"""The page of which units gained or lost in a season, and which documents caused it.
+
+Each unit's present outcome is compared with a baseline: an earlier state, by default its first
+score. The effect of a document is found by a what-if simulation.
+"""
 
 from starlette.requests import Request
 from starlette.responses import Response
@@ -17,7 +21,7 @@ from ledger.questions.organising.directory import names_in_season
 
 router = page_router()
 _CLUSTERS_AT_ONCE = 12
-"""With more clusters than this, the reader chooses one: each paper of each costs a what-if."""
+"""With more clusters than this, the reader must pick one: every document costs a simulation."""
 
 
 @router.get("/seasons/{season}/outcomes")

@@ -37,7 +37,7 @@ _MAKE = "evidence-bundle.make"
 
 
 class Checked(NamedTuple):
-    """What the verifier found in a file; `own_policy`: by this ledger's own published policy."""
+    """The verifier's findings on a file. `own_policy`: the ledger's published policy was used."""
 
     name: str
     findings: BundleFindings

@@ -39,11 +39,11 @@ HEADINGS = {
     "criterion": "Tiêu chí",
     "reason": "Văn bản chỉ được nêu trong lý do",
 }
-"""The kinds of what is found."""
+"""The heading for each kind of search result."""
 
 
 class Way(NamedTuple):
-    """A page of something that was found."""
+    """A link for a search result: its label, path and query parameters."""
 
     name: str
     path: str
@@ -73,7 +73,7 @@ def search_page(
 
 
 def ways(hit: Hit) -> list[Way]:
-    """Return the pages of what was found, the most useful one first."""
+    """Return the links for a search result, the most useful first."""
     season, code = f"/seasons/{hit.season}", hit.code
     seasonless = {
         "person": [Way("Vai trò và việc đã ghi", f"/persons/{code}")],

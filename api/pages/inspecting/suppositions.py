@@ -1,7 +1,8 @@
-"""Pages of suppositions (giả định): what would follow from another decision. Nothing is recorded.
+"""What-if pages (giả định): simulate another decision and show its effects. Nothing is recorded.
 
-They answer what follows if a disagreement is upheld, from any figure, under another regulation, and
-without some events. Each «Nếu không có …» on another page links to the last of these.
+There are four scenarios: a disagreement is upheld, a criterion gets other points, another
+regulation applies, or some events never happened. Each «Nếu không có …» ("if there were no …")
+on another page links to the last of these.
 """
 
 from typing import Annotated, Any, NamedTuple
@@ -183,10 +184,14 @@ def _simulate(ledger: Ledger, season: str, decision: Supposed, cut: PageCut) -> 
 def _question(
     ledger: Ledger, season: str, unit: str, criterion: str, cut: PageCut, typed_points: str
 ) -> SupposedPoints:
-    """Return the criterion asked about with its present points."""
+    """Return the what-if form's state: the criterion, its current points and the typed ones.
+
+    Raises Refused if the unit's scorecard has no such criterion.
+    """
     line = scored_line(ledger, season, unit, criterion, ledger.cut(*cut)[0])
     if line is None:
         raise Refused(f"phiếu của đơn vị không có tiêu chí {criterion}", field="criterion")
+    # The current points are those of the latest scoring stage that set any.
     layers = (line.council, line.agreed, line.review, line.own)
     now = next((figure for figure in layers if figure is not None), None)
     return SupposedPoints(criterion, line.name, now, typed_points)

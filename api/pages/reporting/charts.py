@@ -1,6 +1,7 @@
-"""The charts of the reports. Each is rows of marks on one axis, so one template draws them all.
+"""The layout of the report charts. Each is rows of marks on one axis, so one template draws all.
 
-As in `dots`, horizontal places are in per cent of the axis and vertical ones in pixels.
+As in `api.pages.scoring.dots`, horizontal positions are in per cent of the axis and vertical ones
+in pixels. Dots that would overlap are spread over "lanes" within their row.
 """
 
 from collections import Counter
@@ -26,7 +27,7 @@ MOST_ROWS = 8
 """A chart shows no more clusters or criteria than this; its table has them all."""
 _MOST_UNITS, _MOST_CRITERIA, _MOST_LANES, _PITCH = 6, 6, 5, 10
 _BLOCKS = 20
-"""Up to so many awards in a cluster, each is a block of its own."""
+"""If no cluster has more awards than this, each award is drawn as a separate block."""
 
 
 class Mark(NamedTuple):
@@ -66,7 +67,10 @@ class ReportChart(NamedTuple):
 
 
 class Measure(NamedTuple):
-    """How totals are shown: as `change` or as they are, and in points of one `scale` or in %."""
+    """How totals are shown: as the change since last season if `change`, else as they are.
+
+    They are in points if the units share one maximum, `scale`, and otherwise in per cent.
+    """
 
     change: bool
     scale: Decimal | None
@@ -200,7 +204,7 @@ class ReportCharts:
         return ReportChart(title, rows, note, [AxisLine(axis.place(base), "", "base")])
 
     def losses(self, rows: Sequence[CriterionLoss]) -> ReportChart:
-        """Return the criterion of each set that costs most, by its share of the set's scale."""
+        """Chart the criterion that lost most points in each criteria set, relative to its scale."""
         worst: dict[tuple[str | None, str], CriterionLoss] = {}
         for row in rows:
             if row.lost:
@@ -245,6 +249,7 @@ class ReportCharts:
         for code in sorted(counts, key=lambda c: (-counts[c][""], -counts[c].total()))[:MOST_ROWS]:
             tally, link = counts[code], self._link(f"{self._at}/awards", cluster=code)
             marks, start = [], Decimal(0)
+            # Unary plus drops the zero counts of a Counter.
             for tone, count in (+tally).items():
                 for size in [1] * count if most <= _BLOCKS else [count]:
                     ends = axis.place(start), axis.place(start + size - Decimal("0.2"))
@@ -312,7 +317,7 @@ def mean_days(rows: Sequence[DisagreementCourse]) -> str:
 
 
 def _ends[T](rows: Sequence[T], most: int) -> list[T]:
-    """Return all rows, or as many of the first as of the last."""
+    """Return at most `most` rows: if there are more, half from the start and half from the end."""
     return [*rows] if len(rows) <= most else [*rows[: most // 2], *rows[-(most // 2) :]]
 
 
@@ -323,7 +328,7 @@ def _around(figures: Sequence[Decimal]) -> BarScale:
 
 
 def _grid(axis: BarScale, measure: Measure) -> list[AxisLine]:
-    """Return lines at round figures, also below zero; that of no change has a name."""
+    """Return grid lines at round values, negative ones too. In a chart of changes, 0 is named."""
     return [
         AxisLine(
             axis.place(value),
@@ -335,11 +340,12 @@ def _grid(axis: BarScale, measure: Measure) -> list[AxisLine]:
 
 
 def _in_lanes(dots: Iterable[Mark]) -> tuple[list[Mark], int]:
-    """Return dots so that few hide each other, and the height of their row."""
+    """Spread dots vertically so that few overlap. Return them and the height of their row."""
     lanes: list[list[tuple[float, float]]] = []
     laid = []
     for dot in dots:
         lane = free_lane(lanes, float(dot.x) - 1.1, float(dot.x) + 1.1) % _MOST_LANES
+        # Lane 0 is the middle of the row; the next lanes alternate below and above it.
         laid.append(dot._replace(y=_PITCH * ((lane + 1) // 2 if lane % 2 else -lane // 2)))
     return laid, max(44, 2 * max(abs(dot.y) for dot in laid) + 18)
 

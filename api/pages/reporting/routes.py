@@ -61,7 +61,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
     basis, measure = reports.basis, reports.measure
 
     def by_cluster(table: str, rows: Sequence[ReportRow], caller: Callable[..., str]) -> Markup:
-        """Draw the rows of a table; those of a cluster only if they have changed."""
+        """Render a table's rows with the macro `caller`, caching each cluster's HTML."""
         parts = []
         for cluster, group in groupby(rows, attrgetter("cluster")):
             cluster_rows, key = [*group], ("report", season, table, cluster)

@@ -1,7 +1,11 @@
 """The chart of a season's totals: a row per cluster, a dot per unit, a tail to its self-score.
 
-Horizontal places are in per cent of the axis and vertical ones in pixels, so that type keeps its
-size at any width. Cards with different scales are drawn in per cent of their own scale.
+Vertical lines mark the thresholds for awards and grades. A unit "fell" if its self-score reached a
+threshold that its present total does not. Dots that would overlap go into separate "lanes" of a
+row. A "scale" is a scorecard's maximum total; if scales differ, totals are drawn in per cent.
+
+Horizontal positions are in per cent of the axis and vertical ones in pixels, so that text keeps
+its size at any width.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -18,7 +22,7 @@ from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
 MANY = 12
 """With more clusters than this, rows are drawn closer and without names beside the dots."""
 _WIDE, _NARROW = 540, 250
-"""The least width of the axis in pixels on a desk and on a telephone."""
+"""The minimum width of the axis in pixels, on a desktop and on a phone."""
 _LETTER = 6.8
 """The width of a letter in pixels, on average."""
 _END = Decimal(100)
@@ -39,7 +43,7 @@ class BarScale(NamedTuple):
         return share.quantize(Decimal("0.01"))
 
     def round_figures(self, least: Decimal = Decimal(0)) -> Iterator[Decimal]:
-        """Yield at most six round figures of the axis, none below `least` or at its very end."""
+        """Yield at most six round tick values, none below `least` or at the axis's very end."""
         span = self.high - self.low
         steps = (digit * Decimal(10) ** power for power in range(-1, 9) for digit in (1, 2, 5))
         step = next(size for size in steps if size * 6 > span)
@@ -50,17 +54,17 @@ class BarScale(NamedTuple):
 
 
 class Threshold(NamedTuple):
-    """The least total of some awards or grades, and what they are called."""
+    """The minimum total for some awards or grades, and a label for them."""
 
     value: Decimal
     name: str
 
 
 class AxisLine(NamedTuple):
-    """A vertical line: a threshold if it has a name.
+    """A vertical line: a threshold if it has a name, otherwise a grid line.
 
-    `named`: `ALWAYS`, `ROOMY` where only a wide axis has room for its name, or `NEVER`.
-    `numbered` says the same of its figure.
+    `named` says when its name is shown: `ALWAYS`, `ROOMY` (only on a wide screen) or `NEVER`.
+    `numbered` says likewise when its value, `says`, is shown.
     """
 
     x: Decimal
@@ -71,10 +75,10 @@ class AxisLine(NamedTuple):
 
 
 class Dot(NamedTuple):
-    """A unit. `tail` is where its self-score lies, if elsewhere; `fell`: below a threshold.
+    """A unit's dot. `tail` is the position of its self-score, or None if that equals its total.
 
-    `label` is the name beside it, `before` if that stands to the left, and `roomy` if a telephone
-    has no room for it.
+    `label` is the name beside the dot, drawn to its left if `before`. `roomy` means that the label
+    fits only on a wide screen.
     """
 
     row: Standing
@@ -90,7 +94,7 @@ class Dot(NamedTuple):
 
     @property
     def placed(self) -> bool:
-        """Whether the unit's place in its cluster gives it an award."""
+        """Whether the unit's rank in its cluster earns it an award."""
         return bool(self.row.place and self.row.place.awards)
 
     @property
@@ -109,9 +113,10 @@ class DotRow(NamedTuple):
 
 
 class DotChart(NamedTuple):
-    """All rows on one axis. `unit` is «điểm» or «%»; `reached` are at or above `top`.
+    """All rows on one axis, whose `unit` is «điểm» (points) or «%».
 
-    The axis fits the scores. `beyond` are the thresholds that lie off it.
+    The axis is fitted to the scores, and `beyond` holds the thresholds outside it. `top` is the
+    highest threshold, and `reached` counts the units at or above it.
     """
 
     rows: tuple[DotRow, ...]
@@ -206,16 +211,17 @@ def _row(cluster: str, rows: tuple[Standing, ...], names: tuple[str, ...], frame
 
 
 def thresholds(rules: Regulation, scale: Decimal | None) -> list[Threshold]:
-    """Return a regulation's thresholds on a scale, the lowest first; for None in per cent.
+    """Return a regulation's thresholds in points out of `scale`, or in per cent, lowest first.
 
-    Several awards with one threshold are called by the words with which they all begin, else by the
-    lowest of them, and without who grants them. Points hold in proportion on any other scale.
+    Awards that share a threshold are labelled by the common start of their names, else by the name
+    of the lowest. Who grants them is left out if the labels stay distinct. A threshold given in
+    points is converted proportionally to any other scale.
     """
     full_marks = scale or Decimal(100)
     total = rules.scale.total if isinstance(rules.scale.total, Decimal) else scale
     names_by_value: dict[Decimal, list[str]] = {}
-    asking: list[AwardRule | GradeRule] = [*rules.awards, *rules.grades]
-    for rule in asking:
+    award_and_grade_rules: list[AwardRule | GradeRule] = [*rules.awards, *rules.grades]
+    for rule in award_and_grade_rules:
         least = [rule.threshold * full_marks / total] if rule.threshold and total else []
         least += [rule.threshold_percent * full_marks / 100] if rule.threshold_percent else []
         if least:
@@ -261,10 +267,14 @@ def _marks(axis: BarScale, limits: Sequence[Threshold]) -> list[AxisLine]:
     """Return the thresholds, each with as much of its label as fits before the next."""
     marks, places = [], [axis.place(limit.value) for limit in limits]
     for limit, place, end in zip(limits, places, [*places[1:], _END], strict=False):
-        says, has = brief(limit.value), float(min(end, _END) - place) / 100
+        says, free_share = brief(limit.value), float(min(end, _END) - place) / 100
         name_fit, figure_fit = (
-            "ALWAYS" if needs < has * _NARROW else "ROOMY" if needs < has * _WIDE else "NEVER"
-            for needs in (_width(f"{says} {limit.name}"), _width(f"{says} %"))
+            "ALWAYS"
+            if label_pixels < free_share * _NARROW
+            else "ROOMY"
+            if label_pixels < free_share * _WIDE
+            else "NEVER"
+            for label_pixels in (_width(f"{says} {limit.name}"), _width(f"{says} %"))
         )
         marks.append(AxisLine(place, says, limit.name, name_fit, figure_fit))
     return marks
@@ -292,31 +302,38 @@ def _width(label: str) -> float:
 def _in_lanes(
     dots: Sequence[Dot], short: Mapping[str, str], *, close: bool, all_named: bool
 ) -> tuple[int, tuple[Dot, ...]]:
-    """Return a row's height, and its dots so that none hides another; named ones are on top."""
+    """Give each dot a vertical position so that none overlap; labelled dots go on top.
+
+    Return the row's height and the dots. `close` is the compact layout, without labels.
+    """
     edge, pitch = (
         (6, 7) if close else (15, 17 if any(dot.placed or dot.tied for dot in dots) else 12)
     )
     most = _MOST_LANES // 2 if close else _MOST_LANES
     named_lanes: list[list[tuple[float, float]]] = []
-    plain: list[list[tuple[float, float]]] = []
+    unlabelled_lanes: list[list[tuple[float, float]]] = []
     above, below = [], []
     for dot in dots:
         first, last = sorted((float(dot.x), float(dot.x if dot.tail is None else dot.tail)))
         if close:  # tails may cross
             first = last = float(dot.x)
         if close or not (dot.fell or all_named):
-            below.append((dot, free_lane(plain, first - (2 if dot.fell else 1), last + 1) % most))
+            below.append(
+                (dot, free_lane(unlabelled_lanes, first - (2 if dot.fell else 1), last + 1) % most)
+            )
             continue
-        needs = (len(short[dot.row.unit]) + (len(dot.says) + 2 if dot.fell else 0)) * _LETTER + 16
-        before = first * _NARROW / 100 > needs or first > 100 - last
-        has = (first if before else 100 - last) / 100
-        label = short[dot.row.unit] if needs < has * _WIDE else ""
-        takes = needs * 100 / _NARROW
-        stretch = (first - takes, last + 3) if before else (first - 5, last + takes)
+        label_pixels = (
+            len(short[dot.row.unit]) + (len(dot.says) + 2 if dot.fell else 0)
+        ) * _LETTER + 16
+        before = first * _NARROW / 100 > label_pixels or first > 100 - last
+        free_share = (first if before else 100 - last) / 100
+        label = short[dot.row.unit] if label_pixels < free_share * _WIDE else ""
+        label_percent = label_pixels * 100 / _NARROW
+        stretch = (first - label_percent, last + 3) if before else (first - 5, last + label_percent)
         lane = free_lane(named_lanes, *((0, 100) if all_named else stretch))
-        roomy = needs > has * _NARROW
+        roomy = label_pixels > free_share * _NARROW
         above.append(dot._replace(y=edge + 17 * lane, label=label, before=before, roomy=roomy))
-    lanes = min(len(plain), most)
+    lanes = min(len(unlabelled_lanes), most)
     used_height = (
         17 * len(named_lanes) + pitch * (lanes - 1) if lanes else 17 * (len(named_lanes) - 1)
     )
@@ -330,7 +347,7 @@ def _in_lanes(
 
 
 def free_lane(lanes: list[list[tuple[float, float]]], first: float, last: float) -> int:
-    """Take a stretch in the first lane where it is free, and return that lane's number."""
+    """Reserve an interval in the first lane where it fits, or a new one. Return the lane index."""
     for number, lane in enumerate(lanes):
         if all(last <= begins or ends <= first for begins, ends in lane):
             lane.append((first, last))

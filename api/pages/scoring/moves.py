@@ -1,4 +1,7 @@
-"""Moves (thay đổi): the changes of a total as they were known, for a unit's timeline."""
+"""The changes ("moves") of a unit's total in the order they were recorded, for its timeline.
+
+A "card" is a scorecard and a "line" one of its criteria. Its `way` lists each step of its total.
+"""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -13,10 +16,10 @@ from ledger.questions.scoring.scorecard import names_of_lines
 
 
 class Move(NamedTuple):
-    """A step that changed the total; `event` says who, when, and on which document.
+    """One change of the total; `event` says who made it, when, and on which document.
 
-    `line` and `name` are those of the criterion; no `line` for a new self-score or a declaration.
-    `after_notice`: the result had been made known before.
+    `line` and `name` describe the criterion. `line` is None for a new self-score or an error
+    declaration. `after_notice` means that the unit had already been notified of its result.
     """
 
     total: TotalStep
@@ -27,18 +30,18 @@ class Move(NamedTuple):
 
 
 def events_of(card: Explanation, others: Iterable[EventTold] = ()) -> dict[int, EventTold]:
-    """Return a card's events by position; `others` supply those of lines that it no longer has."""
+    """Return a scorecard's events by position. `others` adds those of removed criteria."""
     return {event.position: event for event in (*others, *card.other)} | card.events()
 
 
 def moves_of(
     card: Explanation, way: Sequence[TotalStep] = (), others: Iterable[EventTold] = ()
 ) -> tuple[Move, ...]:
-    """Return what changed the total since the first self-score, in the order it was recorded.
+    """Return the changes of the total since the first self-score, in recording order.
 
-    `way` replaces the card's own. A line whose scorer confirmed the unit's own figure moved
-    nothing. What replaces a void figure is dated no earlier than the declaration of error: the two
-    never counted together.
+    `way`, if given, is used instead of `card.way`. A scorer who confirms the unit's own points
+    makes no change. A replacement for voided points is dated no earlier than the error
+    declaration, because the two values never counted at the same time.
     """
     names = names_of_lines(card.lines)
     steps = {(step.position, step.criterion): step for line in card.lines for step in line.steps}

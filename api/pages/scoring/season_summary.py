@@ -1,4 +1,8 @@
-"""The texts of a season's page: its heading, and the things that need attention."""
+"""The texts of a season's page: its heading, and the things that need attention.
+
+Scoring has up to four stages ("steps"): self-score, review, agreement in the cluster, and the
+council's verification. Progress at a stage is a pair: (units that passed it, all units).
+"""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -39,7 +43,10 @@ _STEPS = (
 
 
 class Urgent(NamedTuple):
-    """A thing that needs attention; its act leads to `path`, below the season's address."""
+    """An item that needs attention: its headline, its detail, and a link labelled `act`.
+
+    The link's `path` is relative to the season's URL, and `asked` holds its query parameters.
+    """
 
     says: str
     why: str
@@ -58,12 +65,16 @@ def step_reached(
     clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep]
 ) -> ScoringStep | None:
     """Return the first step that some unit has not taken; None once all have a result."""
+    # A stage is incomplete if the two numbers of its (done, total) pair differ.
     behind = [s for s in steps if len({*progress(clusters, s.layer)}) > 1]
     return behind[0] if steps[-1] in behind else None  # a unit that sent nothing may have a result
 
 
 def awaited_words(step: ScoringStep, clusters: Sequence[ClusterOverview]) -> str:
-    """Return the words for units that lack a step; after grants, no verification is awaited."""
+    """Return the phrase for units that have not passed a stage.
+
+    Once awards have been granted, they are called unverified rather than awaiting verification.
+    """
     lacking = (cluster for cluster in clusters if len({*cluster.progress[step.layer]}) > 1)
     has_grants = any(row.granted for cluster in lacking for row in cluster.rows)
     return UNVERIFIED if step.layer == "COUNCIL" and has_grants else step.awaited
@@ -116,9 +127,9 @@ def _at_step(
     clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep], step: ScoringStep
 ) -> str:
     """Return how many units have taken the first step that is not complete."""
-    behind, total = progress(clusters, step.layer)
-    if behind:
-        return f"{behind} trong {total} đơn vị {step.done}"
+    done_count, total = progress(clusters, step.layer)
+    if done_count:
+        return f"{done_count} trong {total} đơn vị {step.done}"
     if step is steps[0]:
         return f"{total} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"
     lacks = awaited_words(step, clusters)

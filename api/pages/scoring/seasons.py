@@ -1,6 +1,6 @@
-"""Pages of a season: how far it has come, its units, and the standings of each cluster.
+"""Pages of a season: its progress, its units, and the standings of each cluster.
 
-Each asks all its questions for one point in time.
+Each page runs all its queries for one point in time, its "cut"; `(None, None)` is the present.
 """
 
 from collections import Counter
@@ -44,7 +44,11 @@ router = page_router()
 
 
 class _Glance(NamedTuple):
-    """What the page of a season shows, whoever reads it."""
+    """The data of a season's page that is the same for every reader.
+
+    `matters` are the items that deserve an inspector's attention, `way` is the chart of the awards'
+    progress, and `after_notice` counts the changes of points after results were notified.
+    """
 
     answer: SeasonOverview
     names: NamesView
@@ -97,7 +101,10 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
 
 
 def _drawn_once(ledger: Ledger, page: str, cut: PageCut, names: NamesView) -> Callable[..., str]:
-    """Return what a template calls to draw a part again only when what it shows has changed."""
+    """Return a function with which a template caches a fragment until its content changes.
+
+    Only pages about the present are cached.
+    """
 
     def part(key: Hashable, content: object, caller: Callable[[], str]) -> str:
         if cut != (None, None):

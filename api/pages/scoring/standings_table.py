@@ -1,4 +1,8 @@
-"""The table of a cluster's standings: its columns and their words, for the page and its CSV."""
+"""The table of a cluster's standings: its columns and their texts, for the page and its CSV.
+
+A unit's "place" is what its rank in the cluster earns it. A "verdict" says whether the unit meets
+the conditions of one award, and its "tone" classifies it, such as eligible or pending.
+"""
 
 from collections import Counter
 from typing import NamedTuple
@@ -25,7 +29,7 @@ _LAYER_ENDED = {
 
 
 class HighestAward(NamedTuple):
-    """The highest award that is not ruled out for a unit; where all are, why the lowest is."""
+    """A cell with the highest award still open to a unit, or else why even the lowest is not."""
 
     award: str
     tone: str
@@ -58,7 +62,7 @@ class StandingsTable:
         self.outcome_heading = self.highest_heading = ""
         if has_grants or answer.places:
             self.outcome_heading = "Khen thưởng" if has_grants else "Xét theo thứ hạng"
-        # Beside a place or a grant, a unit's own conditions would read as a second answer.
+        # Next to an outcome by rank or a grant, an eligibility column would look like a rival one.
         if self.awards and not has_grants and (by_place or not answer.places):
             name = "Mức không xét theo thứ hạng" if by_place else "Mức cao nhất được xét"
             self.highest_heading = name + " (tạm tính)" * (
@@ -81,7 +85,7 @@ class StandingsTable:
         return stage, count, len(counted_rows)
 
     def outcome(self, row: Standing) -> str:
-        """Return what a unit was granted; then its place, unless that gives exactly the same."""
+        """Describe a unit's granted awards, then what its rank earns unless that is the same."""
         parts, place = [], row.place
         if row.granted:
             award_names = (award_named(self._ledger, code, self.rules) for code in row.granted)

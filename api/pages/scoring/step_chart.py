@@ -12,13 +12,13 @@ from typing import NamedTuple
 from api.pages.scoring.timeline import TimelineDay
 
 TOP, FLOOR, HEIGHT = 44, 214, 256
-"""The pixels of the highest and the lowest figure on the axis, and of the whole chart."""
+"""In pixels: the `y` of the axis's highest and lowest values, and the chart's height."""
 _BEYOND = 248
 """The pixel of a threshold that is too far below to be on the axis."""
 _LINE = 16
 """The height of a label."""
 _NEAR, _LEAST = Decimal("0.05"), Decimal("0.01")
-"""As shares of the scale: how far a threshold on the axis is from the total; the shortest axis."""
+"""As fractions of full marks: how near a threshold must be to join the axis; its least span."""
 
 
 class Tread(NamedTuple):
@@ -42,9 +42,9 @@ class ThresholdLine(NamedTuple):
 
 
 class Claim(NamedTuple):
-    """A disagreement from its day to its end (None: it waits), and the points that it asks more.
+    """A disagreement that asks for `more` points; `ended_on` is None while it is open.
 
-    `stood` is the total when it was raised; without it, the total at the end of that day.
+    `stood` is the unit's total when it was raised. If None, that day's closing total is used.
     """
 
     raised_on: date
@@ -54,7 +54,7 @@ class Claim(NamedTuple):
 
 
 class ClaimBand(NamedTuple):
-    """A claim as drawn: the `total` that it asks for at `y`, the one that stood at `stood`."""
+    """A claim as a band from the actual total (height `stood`) to the claimed one (`y`)."""
 
     x: float
     width: float

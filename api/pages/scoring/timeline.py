@@ -1,6 +1,8 @@
-"""Timeline (diễn biến): a unit's season by month and by day, the changes of its total first.
+"""Timeline (diễn biến): a unit's season as a list by month, and as the days of a chart.
 
-Routine events are counted.
+Changes of the total ("moves") and milestones, such as an award or a dispute, each get a row.
+Routine events are only counted. `grounds` are the positions of the events that count against an
+award. A "declaration" is an `EnteredInError` event, which voids an earlier one.
 """
 
 from collections import defaultdict
@@ -17,7 +19,7 @@ from ledger.questions.inspecting.history import HistoryEntry
 from ledger.questions.scoring.explanation import Explanation, TotalStep
 
 MOST_CHANGES, MOST_MARKS, MOST_DAYS = 25, 25, 10
-"""How many changes and other events stand unfolded, and how many days the chart has."""
+"""The limits on changes and on milestones shown expanded, and on days in the chart."""
 
 
 class Milestone(NamedTuple):
@@ -59,7 +61,7 @@ _MILESTONES = {
     "meeting.held": Milestone("people", "Cuộc họp", listed=False),
     "scorecard.result-notified": Milestone("paper", "Thông báo", listed=False),
 }
-"""By topic without its version; the first gives its name to a day that has several."""
+"""Milestones by topic without its version, in order of priority for labelling a day."""
 _ORDER = {topic: n for n, topic in enumerate(_MILESTONES)}
 _CHANGES = {
     "scorecard.self-score-submitted": Milestone("pen", "Gửi lại"),
@@ -82,15 +84,15 @@ _MEETINGS = {
     MeetingKind.COUNCIL: "Hội đồng họp",
 }
 MeetingKinds = Mapping[str, MeetingKind | None]
-"""By stream."""
+"""The kind of each meeting, by the id of its stream."""
 _DETAILS = re.compile(r"(?:, theo |, tính đến |, thay mức |: hiện |; ).*")
 _NUMBERED = re.compile(r".*? số \S+")
 
 
 class TimelineRow(NamedTuple):
-    """An event that is not routine. The first score and every change have the `total` after it.
+    """An event that is not routine. For the first score and each change, `total` is the new total.
 
-    `voided` is the declaration by which its figure no longer counts.
+    `voided` is the error declaration that voided the event, if any.
     """
 
     event: EventTold
@@ -106,9 +108,9 @@ class TimelineRow(NamedTuple):
 
 
 class TimelineMonth(NamedTuple):
-    """A month, or several in a row that had routine only; the latest row first.
+    """A month, or a run of months that have no visible rows. Rows are ordered latest first.
 
-    `smaller` are the changes and marked events that are folded, `events` all in recorded order.
+    `smaller` holds the collapsed rows, and `events` all events in recording order.
     """
 
     first: date
@@ -147,10 +149,10 @@ def rows_of(
     way: Sequence[TotalStep] = (),
     meetings: MeetingKinds | None = None,
 ) -> list[TimelineRow]:
-    """Return what is not routine, by day.
+    """Return the rows of all events that are not routine, ordered by day.
 
-    `grounds` are the events that stand against an award; `begun` names the first score. `way` has
-    the totals as they were, where those are not the card's own.
+    `grounds` are the events that count against an award, and `begun` labels the first score.
+    `way`, if given, holds the totals as they were known at the time, to use instead of `card.way`.
     """
     rows: list[TimelineRow] = []
     first = date.min  # a change that is dated before the first score counts from that one's day
@@ -191,9 +193,9 @@ def months_of(
 ) -> list[TimelineMonth]:
     """Return the months, the latest first. The largest changes and the gravest events are shown."""
     listed_rows = [row for row in reversed(rows) if row.mark.listed]
-    slips = _same_day_errors(rows)
+    same_day_errors = _same_day_errors(rows)
     changes = [
-        (0 if row.event.position in slips else -abs(row.move.total.delta), index)
+        (0 if row.event.position in same_day_errors else -abs(row.move.total.delta), index)
         for index, row in enumerate(listed_rows)
         if row.move
     ]
@@ -248,11 +250,11 @@ def days_of(
     undoing: Container[int] = (),
     meetings: MeetingKinds | None = None,
 ) -> list[TimelineDay]:
-    """Return the days of the chart from the first score on; none before there is one.
+    """Return the chart's days from the first score on; empty if there is no score yet.
 
-    `later` are the events after the day asked for, whose days can be chosen too. Where there are
-    too many days, the quietest go, and the next day shown carries their change. `undoing` are the
-    declarations that undo a correction.
+    `later` are the events after the requested day; the reader can select their days too. If there
+    are too many days, the least significant are dropped, those in `keep` last, and the next day
+    shown includes their change. `undoing` are the declarations that undo a correction.
     """
     days: dict[date, TimelineDay] = {}
     weights: dict[date, tuple[Decimal, int]] = {}
@@ -261,19 +263,20 @@ def days_of(
         return []
 
     def note(day: TimelineDay, change: Decimal, event: EventTold) -> None:
+        # A day takes its total from its last event, but its label from its weightiest one.
         day = day._replace(mark=_UNDONE) if event.position in undoing else day
         weight = (change, -_ORDER.get(_kind(event), 0))
         if day.on in weights and weights[day.on] >= weight:
             day, weight = day._replace(mark=days[day.on].mark), weights[day.on]
         days[day.on], weights[day.on] = day, weight
 
-    total, position, slips, void_until = None, 0, _same_day_errors(rows), date.min
+    total, position, same_day_errors, void_until = None, 0, _same_day_errors(rows), date.min
     for row in rows:
         change = Decimal(0)
         if row.total is not None:
             total, position = row.total, row.event.position
             change = abs(row.move.total.delta) if row.move else Decimal("Infinity")
-            change = Decimal(0) if position in slips else change
+            change = Decimal(0) if position in same_day_errors else change
         void_until = max(void_until, row.voided.on) if row.voided else void_until
         if (on := _counts_from(row, first_day)) >= first_day and row.mark != _CORRECTED:
             day = TimelineDay(on, row.mark, total, position=position, void=on < void_until)
@@ -320,7 +323,7 @@ def _kind(event: EventTold) -> str:
 
 def _mark(event: EventTold, meetings: MeetingKinds | None) -> Milestone | None:
     if _kind(event) == "fact.entered-in-error" and event.corrects and event.corrects.late:
-        return None  # a step that a late paper took itself was no mistake
+        return None  # voided only to make room for a late document, so not a mistake
     mark = _MILESTONES.get(_kind(event))
     if mark and meetings and _kind(event) == "meeting.held" and (kind := meetings[event.stream]):
         return mark._replace(label=_MEETINGS.get(kind, mark.label))

@@ -1,7 +1,8 @@
-"""A unit's progress through a season (diễn biến của đơn vị), as its pages show it.
+"""A unit's progress through a season (its "course", diễn biến), as its pages show it.
 
 This covers the summary at the top, the chart of the total, and the timeline by month. Each query
-result is cached until an event that it depends on is recorded.
+result is cached until an event that it depends on is recorded. A "card" is a scorecard, and a
+"ground" is an event that counts against the unit's award or grade, such as a disciplinary action.
 """
 
 from collections.abc import Callable, Hashable, Sequence
@@ -80,7 +81,7 @@ class UnitCourse(NamedTuple):
 
     @property
     def has_moved(self) -> bool:
-        """Return whether the total was ever another than the first."""
+        """Return whether the total ever changed after the first score."""
         return any(row.move for month in self.months for row in (*month.rows, *month.smaller))
 
     @property
@@ -109,11 +110,12 @@ def kept_for[T](ledger: Ledger, card: Explanation, key: object, ask: Callable[[]
 def drawn_once(
     ledger: Ledger, card: Explanation, reader: Hashable, cut: PageCut, around: object = ()
 ) -> Drawn:
-    """Return what a template calls to draw a named part of a unit's page once for like readers.
+    """Return a function with which a template caches a named fragment of a unit's page.
 
-    Most of such a page is folded, and drawing it takes longer than reading the card. Only parts
-    about the present are kept, until the next event, or until the card or what is `around` it reads
-    otherwise: what was removed behind the ledger's back must not be shown.
+    Most of the page is collapsed, and rendering it takes longer than reading the scorecard.
+    Readers with an equal `reader` key share the cache. Only fragments about the present are
+    cached: until the next event, or until `card` or `around` (the fragment's other data)
+    differs. So data that was removed directly from the database is never shown from the cache.
     """
     page = card.season, card.unit, reader, ledger.today()
     slot, source = crc32(repr(page).encode()) % _DRAWN_PAGES, (page, card, around)
@@ -127,7 +129,7 @@ def drawn_once(
 
 
 def course_without_card(events: tuple[HistoryEntry, ...]) -> UnitCourse:
-    """Return the course of a unit whose scorecard is missing, or whose surroundings are damaged."""
+    """Return a course from events alone, for when the scorecard is missing or data is damaged."""
     return UnitCourse(months_of(rows_of(None, events, (), ""), events), [])
 
 
@@ -197,8 +199,10 @@ def course_of(
     )
     out_of: Decimal = (verdicts.out_of if verdicts else None) or SCALE
     limits = dict(thresholds(rules, out_of))
-    telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot
-    chart = step_chart(days, limits, out_of, claims) if telling and card.way else None
+    is_worth_charting = days and (
+        limits or claims or len(days) > 1 or days[0].delta
+    )  # more than one dot
+    chart = step_chart(days, limits, out_of, claims) if is_worth_charting and card.way else None
     months = months_of(rows, events, grounds)
     rank = None
     with suppress(Damaged):  # another unit's scorecard
@@ -235,9 +239,9 @@ def _without_typing_errors(history: Sequence[AnyRecorded]) -> Sequence[AnyRecord
 def gravest(
     rows: Sequence[TimelineRow], findings: Sequence[EligibilityFinding]
 ) -> tuple[TimelineRow | None, str]:
-    """Return the last row of those that weigh most against the highest award, and its effect.
+    """Return the latest row with the most severe effect on the highest award, and that effect.
 
-    A row that no finding on that award cites stands against the grade.
+    If no finding on that award cites any row, return the last row, as affecting the grade.
     """
     for effect in AGAINST:
         cited_events = {p for f in findings if f.effect == effect for p in f.positions}
@@ -255,8 +259,8 @@ def _total_when_raised(
     dispute: str, events: Sequence[HistoryEntry], rows: Sequence[TimelineRow]
 ) -> Decimal | None:
     """Return the total before a disagreement's first event; it may change later that day."""
-    of_it = (e for e in events if Dispute.owns(e.stream))
-    first_event = next((e for e in of_it if e.stream.rpartition("/")[2] == dispute), None)
+    dispute_events = (e for e in events if Dispute.owns(e.stream))
+    first_event = next((e for e in dispute_events if e.stream.rpartition("/")[2] == dispute), None)
     if first_event is None:
         return None
     before = (
@@ -270,8 +274,15 @@ def highest(ledger: Ledger, verdicts: Eligibility | None) -> VerdictTold | None:
     if verdicts is None:
         return None
     rules = ledger.regulations.by_id(verdicts.regulation)
-    on = {verdict.requested: verdict for verdict in verdicts.verdicts}
-    return next((on[code] for code in rules.in_order(on) if code not in rules.titles), None)
+    verdict_by_award = {verdict.requested: verdict for verdict in verdicts.verdicts}
+    return next(
+        (
+            verdict_by_award[code]
+            for code in rules.in_order(verdict_by_award)
+            if code not in rules.titles
+        ),
+        None,
+    )
 
 
 def _rank(ledger: Ledger, card: Explanation) -> Rank | None:

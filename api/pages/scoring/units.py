@@ -1,6 +1,9 @@
-"""Pages of a unit in a season: its scorecard, its eligibility and its history.
+"""Pages of a unit in a season: its scorecard ("card"), its eligibility and its history.
 
-Each calls the same queries as its address under /v1, all for one point in time.
+Each runs the same queries as its URL under /v1, all for one point in time. The scorecard's table
+has a "line" per criterion and a column per "layer", which is a stage of scoring: self-score,
+review, agreed, council. A "figure" is a number of points. If points were stated only for a whole
+group or for the total, a remainder line (`rest_of`) holds what the criteria do not account for.
 """
 
 from collections import defaultdict
@@ -57,14 +60,14 @@ router = page_router()
 
 
 Cell = tuple[Decimal | None, int | None, bool]
-"""A line's figure in one layer, the event that gave it, and whether it is another than before."""
+"""A line's points in one layer, the position of their event, and whether they changed there."""
 
 
 class LineShown(NamedTuple):
-    """A line of the card as the table draws it.
+    """A criterion's row in the scorecard's table.
 
-    `changed`: it has another figure than the unit gave itself, or had one for a time, or is to get
-    one. A line whose scorer confirmed the unit's figure is unchanged.
+    `changed`: its points differ from the self-score, once did, or have a change pending. A line
+    whose scorer confirmed the unit's points is unchanged.
     """
 
     cells: tuple[Cell, ...]
@@ -76,13 +79,13 @@ class LineShown(NamedTuple):
 
 @dataclass(frozen=True)
 class OwnDesk:
-    """The desk of somebody who works for the unit shown, and what they can answer on its card."""
+    """The forms by which a reader who works for the unit can respond to its scorecard."""
 
     role: PresentRole
     card: Scorecard
     disagreements: Sequence[DisputeRow]
     form: Callable[..., str | None]
-    """Gives the address of an act's form with what is known filled in, if its guard allows it."""
+    """Returns the URL of a command's prefilled form, or None if the command is not allowed."""
 
     @cached_property
     def lines(self) -> Mapping[str, OwnLine]:
@@ -117,9 +120,10 @@ class OwnDesk:
         }
 
     def answers(self, criterion: str, position: int | None = None) -> Markup:
-        """Return the links by which the unit answers a line; with an event, if that set it last.
+        """Return the links by which the unit disputes or explains a criterion's points.
 
-        A disagreement on a changed line claims the unit's own points.
+        With `position`, there are links only if that event made the last change. For a changed
+        criterion, the dispute form is prefilled with the self-scored points.
         """
         line = self.lines.get(criterion)
         if line is None or position not in {None, line.changed and line.changed.position}:
@@ -273,7 +277,10 @@ def history_page(
 def _result_and_matters(
     ledger: Ledger, card: Explanation, cut: PageCut, *, inspects: bool
 ) -> tuple[UnitResult, UnitMatters | None]:
-    """Return a unit's result; for an inspector also its matters, and those of its rival."""
+    """Return a unit's result and, for inspectors, the matters that deserve their attention.
+
+    Those include the matters of the rival unit, `result.taken_by`.
+    """
     result = result_on_card(ledger, card)
     units = [*filter(None, (card.unit, result.taken_by))]
     if inspects and (result.cluster or card.cluster):
@@ -305,7 +312,7 @@ def _own_desk(
 def raising(
     request: Request, ledger: Ledger, season: str, kind: str, units: Sequence[str]
 ) -> str | None:
-    """Return the form on which the reader's unit disagrees, if it is among some units."""
+    """Return the URL of the form to raise a disagreement, if the reader's unit is in `units`."""
     caller = getattr(request.state, "caller", None)
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     for role in roles:
@@ -317,7 +324,7 @@ def raising(
 
 
 def _objecting(request: Request, ledger: Ledger, card: Explanation) -> str | None:
-    """Return the form on which a standing body enters the unit's disagreement with its points."""
+    """Return the URL at which the secretariat enters a unit's disagreement with its points."""
     role = next((r for r in _roles(request, ledger) if r.role is Role.STANDING_BODY), None)
     if role is None or not card.cluster or not card.way:
         return None
@@ -372,10 +379,11 @@ def line_for_table(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -
 def as_stated(
     lines: Sequence[LineExplained], table_lines: Mapping[str, LineShown], layers: Sequence[str]
 ) -> dict[str, LineShown]:
-    """Return the rows that differ on a card with figures for whole groups or for the total.
+    """Return replacement rows for a scorecard with points stated per group or only as a total.
 
-    Groups get their figures. From the first layer that states one, a criterion that is merely
-    carried over shows no figure, as nobody gave it there; nor does a group under a bare total.
+    Group rows get their points. From the first layer with such a statement, a criterion whose
+    points were merely carried over is blank, since nobody gave them in that layer. A group is
+    blank too if only the total was stated. The result is empty for any other scorecard.
     """
     scored_layers = {
         line.criterion: {s.layer for s in line.steps if s.voided_by is None} for line in lines
@@ -480,5 +488,5 @@ def _page_of(
 
 
 def _roles(request: Request, ledger: Ledger) -> tuple[PresentRole, ...]:
-    """Return the reader's roles, on which it depends what a page offers to correct."""
+    """Return the reader's roles, which determine the correction links that a page offers."""
     return at_work(ledger, caller_of(request).person, ledger.today()).roles

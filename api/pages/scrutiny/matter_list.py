@@ -1,4 +1,10 @@
-"""The page «Cần xem»: a season's one list of matters, and the addresses that open it filtered."""
+"""The page «Cần xem» ("to look at"): a season's list of matters, and its filtered URLs.
+
+A matter is an item that deserves an inspector's attention. It groups remarks from several checks:
+signals (suspicious patterns), findings (breaches of the rules) and overrides (one party overruling
+another's entry). Minor matters belong to a "fold" (`part`), a collapsed section that is only
+counted unless the reader asks for it.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Sequence
@@ -48,7 +54,7 @@ _Short = Annotated[str, Query(max_length=200)]
 
 @dataclass
 class MatterFilter:
-    """What an address asks of the list. `person`, `body` and `event` choose among overrides."""
+    """The list's filters. `why` holds tags; `person`, `body` and `event` select overrides."""
 
     why: list[str] | None = None
     part: str = ""
@@ -59,7 +65,7 @@ class MatterFilter:
     event: int = 0
 
     def has(self, matter: SeasonMatter, cluster: str) -> bool:
-        """Return whether a matter is of the place, the fold and the author asked for."""
+        """Return whether a matter matches the cluster, fold, unit and author filters."""
         return (
             (not cluster or matter.concerns(cluster))
             and self.part in {"", "all", matter.part}
@@ -68,7 +74,7 @@ class MatterFilter:
         )
 
     def means(self, remark: CheckRemark, filters: Narrowed, on: date) -> bool:
-        """Return whether a remark is of the check and the kind asked for."""
+        """Return whether a remark matches the filters on tag, kind, timing and overrides."""
         subject = remark.item
         if remark.label not in (self.why or TAGS):
             return False
@@ -107,7 +113,7 @@ async def _wanted(
     body: Code | None = None,
     event: Annotated[int, Query(ge=0)] = 0,
 ) -> MatterFilter:
-    """Read the filter without taking a thread, as a class would."""
+    """Build the filter. This is async because FastAPI would call a class in a worker thread."""
     return MatterFilter(why, part, unit, author, person, body, event)
 
 
@@ -128,6 +134,7 @@ def matters_page(
     """Return a page of matters. Unlisted ones are only counted, unless they are asked for."""
     page = Page(f"Cần xem, năm {season}" if season else "Ghi đè, mọi năm", *cut)
     ticked_tags = ",".join(wanted.why or ()).split(",")
+    # A path such as /signals or /overrides selects the tag of that name.
     wanted.why = [
         tag for tag in TAGS if tag in ticked_tags or request.url.path.endswith(f"/{tag}s")
     ]
@@ -169,6 +176,7 @@ def matters_page(
         ]
         if wanted.person or wanted.body or wanted.event:
             matters = [wanted.without_other_overrides(matter, asked, on) for matter in matters]
+    # The part "" is the main list. A specific filter merges folds into it.
     open_parts = {"", *(FOLDS if is_pointed or wanted.part else ())}
     open_parts |= {"other"} if wanted.why or wanted.unit or not season else set()
     counts = Counter(

@@ -1,4 +1,9 @@
-"""Matters as one reader sees them: the rows of the season's list, and those of a unit's page."""
+"""Rows that show matters to one reader, in the season's list and on a unit's page.
+
+A matter is an item that deserves an inspector's attention. An inspector can "pin" it to a case
+file. An override is an entry that overrules another party's, which may object. A "fold" is a
+collapsed section of minor matters.
+"""
 
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
@@ -24,10 +29,11 @@ from ledger.questions.organising.directory import names_in_season
 
 
 class MatterRow(NamedTuple):
-    """A matter with its texts.
+    """A matter with what its row displays.
 
-    `overrides` come with the desks from which the reader may object. `pin` is the kind and the
-    subject by which it is pinned. `entered`: the days of cures recorded much later.
+    Each override comes with the URLs of the desks (roles) from which the reader may object. `pin`
+    is the (kind, subject) under which the matter is pinned. `entered` has the recording dates of
+    remedies that were recorded long after their effective date.
     """
 
     matter: SeasonMatter
@@ -40,7 +46,7 @@ class MatterRow(NamedTuple):
 
 
 class UnitMatters(NamedTuple):
-    """The rows about some units, and by fold how many more matters they have."""
+    """The rows about some units, and the number of their other matters in each fold."""
 
     season: str
     units: Sequence[str]
@@ -74,7 +80,7 @@ def matter_rows(
     matters: Sequence[SeasonMatter],
     season: str | None,
 ) -> list[MatterRow]:
-    """Return the rows of some matters; those of several seasons have no `season`."""
+    """Build the rows of some matters for a reader. `season` is None if they span several."""
     overrides = [override for matter in matters for override in matter.of("override")]
     views = iter(override_views(ledger, reckoning, overrides) if overrides else ())
     desks = objecting_desks(ledger, person) if person and overrides and cut.as_of is None else {}
@@ -86,11 +92,12 @@ def matter_rows(
     rows, entry_days = [], entered_late(reckoning, matters)
     for matter in matters:
         keys = [signal.key for signal in pinnable[matter]]
+        # Pin by the first signal, else by an overriding or cancelling event, else by the unit.
         acts = (r.events[0] for r in matter.remarks if r.source in {"override", "cancellation"})
-        plain = next(
+        fallback_pin = next(
             (("EVENT", str(r.position)) for r in acts), ("FIGURE", "".join(matter.units[:1]))
         )
-        pin = ("SIGNAL", keys[0]) if keys else plain
+        pin = ("SIGNAL", keys[0]) if keys else fallback_pin
         tags = (r.tag or TAGS[s] for s in TAGS for r in matter.remarks if r.label == s)
         objecting = (
             bodies_concerned(override) - {r.by.body for r in override.objections}

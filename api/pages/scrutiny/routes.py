@@ -86,7 +86,10 @@ def reprimands_page(
 def _record_and_context(
     ledger: Ledger, season: str, cut: PageCut, cluster: str
 ) -> tuple[SeasonRecord, dict[str, object]]:
-    """Return a season's record, and what every page of it is given. Unknown: no such cluster."""
+    """Return a season's record, and the template variables that these pages share.
+
+    Raises Unknown if there is no such cluster.
+    """
     until, point = ledger.cut(*cut)
     record = read_record(ledger, ledger.reckoning(until), season, cluster or None)
     cards = (unit for unit in record.units.values() if cluster in {"", unit.cluster})

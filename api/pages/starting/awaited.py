@@ -1,7 +1,11 @@
 """Work that other organisations owe (đang chờ nơi khác), as the council's clerk sees it.
 
-When their documents arrive on paper, the clerk enters them on their behalf, so each item links to
+The clerk works for the standing body, the council's secretariat. When the documents ("papers") of
+other organisations ("bodies") arrive, the clerk enters them on their behalf, so each item links to
 the form for that.
+
+A "hat" is the role that the reader works in. A "turn" is a step that waits for a role, a "duty" is
+an obligation in the calendar, and a "debt" is an owed follow-up. "Ways" are (label, URL) links.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -38,13 +42,13 @@ from ledger.questions.working_year.turns import UPWARD, Turn, before_council
 _UNSENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
 _RATE, _DECIDE = "party-rating.record-units", "dispute.decide"
 _FEW_CLUSTERS = 6
-"""With more, the list would bury a receipt or the start page; the board has it in folds."""
+"""The most clusters of a small office. A longer list would swamp a receipt or the start page."""
 
 
 class Awaiting(NamedTuple):
-    """Something that waits for another body; `path` is the form on which its paper is entered.
+    """An item that waits for another organisation; `path` is the form to enter its document.
 
-    Papers that nobody owes have only `ways`.
+    An optional document, which nobody owes, has no `path` and only `ways`.
     """
 
     who: str
@@ -56,12 +60,12 @@ class Awaiting(NamedTuple):
     due: date | None = None
     late: int = 0
     ways: tuple[tuple[str, str], ...] = ()
-    """Shorter ways, such as from a spreadsheet: their words and addresses."""
+    """Shortcuts, such as loading a spreadsheet, as (label, URL) pairs."""
     before_ledger: bool = False
 
 
 def awaited_papers(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awaiting]]:
-    """Return by cluster what a standing body can enter for others; under None what is of none."""
+    """Return what the clerk can enter for others, by cluster; None keys items of no cluster."""
     if hat.actor.role is not Role.STANDING_BODY or hat.is_former:
         return {}
     if not council_of(ledger, season):  # its opening was declared an error
@@ -95,7 +99,7 @@ def keeps_small_office(ledger: Ledger, hat: Hat, season: str) -> bool:
 def papers_to_enter(
     ledger: Ledger, hat: Hat, season: str | None
 ) -> dict[str | None, list[Awaiting]]:
-    """Return by cluster the papers that such a clerk awaits, then those that may come."""
+    """Return by cluster the documents that a small office's clerk awaits, then optional ones."""
     if not season or not keeps_small_office(ledger, hat, season):
         return {}
     papers = {cluster: [*items] for cluster, items in awaited_papers(ledger, hat, season).items()}
@@ -105,7 +109,7 @@ def papers_to_enter(
 
 
 def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
-    """Yield the disagreements, reprimands and ballots that nobody owes, while they can matter."""
+    """Yield links for optional documents while they matter: disagreements, reprimands, ballots."""
     names = names_now(ledger)
     rules = rules_at_hand(ledger, season)
     others = {}
@@ -176,7 +180,10 @@ def _from_file(hat: Hat, act: str, **place: str) -> tuple[tuple[str, str]]:
 def _steps_of_dispute(
     ledger: Ledger, hat: Hat, actor: Actor, season: str, dispute: str
 ) -> tuple[tuple[str, str], ...]:
-    """Return the forms for a head's two answers to a disagreement, and for going on without."""
+    """Return the links to record that a cluster's head settled or escalated a disagreement.
+
+    Another link, where allowed, goes on without the head's report.
+    """
     if not dispute_progress(ledger, season, dispute).is_with_cluster:
         return ()
     form = partial(hat.offer, ledger, season=season, dispute=dispute, on_behalf_of=actor.body)
@@ -199,7 +206,7 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
                 yield from _debt(ledger, hat, season, body_name, turn, debt)
                 continue
             is_review = turn.act == "cluster.adjust"
-            # The clerk's, or the head's.
+            # After a vote the turn is the clerk's own; a review is listed under the head.
             if turn.voted or (is_review and actor.role is Role.DEPUTY):
                 continue
             fields = {"cluster": turn.cluster, **turn.asked}
@@ -246,7 +253,10 @@ def _debt(
 def _form(
     ledger: Ledger, hat: Hat, by: Actor, season: str, act: str | None, asked: Mapping[str, object]
 ) -> str | None:
-    """Return the form on which an act is entered for a body; None if it is the clerk's own work."""
+    """Return the URL of the form to enter a command on behalf of `by`.
+
+    Return None if that is not possible, or if the command is the clerk's own work.
+    """
     if act is None or (by.role is Role.COUNCIL and hat.may(act)):
         return None
     action = ACTIONS[act]
@@ -254,7 +264,7 @@ def _form(
     values = {n: v for n, v in asked.items() if n in field_names}
     place = {"season": season, **{name: str(value) for name, value in values.items() if value}}
     choices: Sequence[str] = [*Choices(ledger, hat.actor, action, place).names("behalf")]
-    stead = next(
+    behalf_code = next(
         (code for code in (by.body, f"{by.body}:{by.role.value}") if code in choices), None
     )
-    return stead and hat.form_of(act, season=season, **values, on_behalf_of=stead)
+    return behalf_code and hat.form_of(act, season=season, **values, on_behalf_of=behalf_code)

@@ -1,7 +1,8 @@
 """The guide for officials (hướng dẫn sử dụng): one short page for each kind of work.
 
-Its texts name no figure, day or body of a regulation. Words in «» stand so on the real pages, which
-tests/demo/test_guide.py checks. `make pictures` makes the pictures.
+Its texts mention no number, date or organisation of any particular regulation. Words in «» must
+appear verbatim on the real pages, which tests/demo/test_guide.py checks. `make pictures` makes the
+pictures.
 """
 
 from typing import NamedTuple

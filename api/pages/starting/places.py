@@ -1,4 +1,9 @@
-"""The start page's overview of each of a person's roles: pending work, and useful links."""
+"""The start page's overview of each of a person's roles: pending work, and useful links.
+
+Pending work consists of duties, which are obligations in a cluster's calendar, and "turns", which
+are steps of a procedure that wait for the role. A "desk" is the URL prefix of a role's pages, and
+the standing body is the council's secretariat.
+"""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date
@@ -30,7 +35,7 @@ from ledger.questions.working_year.turns import Turn
 _OPEN_NEXT = "season.open-next"
 _ON_DISAGREEMENTS = frozenset({Role.COUNCIL, Role.STANDING_BODY, Role.INSPECTOR})
 _ON_TIME = frozenset({Role.STANDING_BODY, Role.INSPECTOR, Role.DISTRICT})
-"""Who looks after disagreements, and after what is late, beyond one cluster."""
+"""The roles that get a link to all clusters' disagreements, and to all overdue duties."""
 
 
 class DutyOfUnits(NamedTuple):
@@ -70,9 +75,9 @@ class RoleOverview(NamedTuple):
 def places(
     ledger: Ledger, present: AtWork, person: str, only: Collection[str] | None = None
 ) -> tuple[RoleOverview, ...]:
-    """Return what each role of a person needs first in each of its seasons, the running first.
+    """Return an overview of each of a person's roles in each of its seasons, the current first.
 
-    `only` names the seasons to look at.
+    `only` limits the seasons.
     """
     seasons = dict.fromkeys([present.season, *(s for role in present.roles for s in role.seasons)])
     working: list[tuple[PresentRole, str | None]] = []
@@ -144,7 +149,7 @@ def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
 
 
 def address_of(turn: Turn, season: str, desk_path: str) -> str:
-    """Return the address at which something that waits for a role is done, from its desk."""
+    """Return the URL where a role deals with a turn; `desk_path` is the role's URL prefix."""
     if turn.debt and not turn.act:
         return page_of_debt(turn.debt, season)
     if turn.own_card:
@@ -196,7 +201,7 @@ def _form(ledger: Ledger, by: Actor, role: PresentRole, season: str | None, duty
 
 
 def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink | None:
-    """Return where a role opens the season after one; None if it may not, or is not to now."""
+    """Return the link to open the next season; None if the role may not, or it is not yet due."""
     if role.role is not Role.STANDING_BODY or season not in role.seasons:
         return None
     path = desk(role) + NEXT_SEASON.format(season=season)

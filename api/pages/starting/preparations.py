@@ -1,4 +1,4 @@
-"""The checklist on the start page (việc chuẩn bị): each line with the place where it is done."""
+"""The start page's checklist for setting up a new ledger (việc chuẩn bị), with a link per item."""
 
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
@@ -27,7 +27,7 @@ _FIRST = frozenset({"rules", "season", "units", "criteria"})
 
 
 class ChecklistLine(NamedTuple):
-    """A preparation, what is missing of it, and where this reader does it, if anywhere yet."""
+    """A setup step and what it still lacks. `path` is None if this reader cannot do it now."""
 
     code: Preparation
     name: str
@@ -72,7 +72,7 @@ def is_under_way(ledger: Ledger, lines: Sequence[ChecklistLine]) -> bool:
 
 
 def next_preparation(ledger: Ledger, person: str) -> list[tuple[str, str]]:
-    """Return the way to what a new ledger needs next before any score, and to its checklist."""
+    """Return links to the next setup step that scoring needs, and to the checklist."""
     lines = preparations(ledger, at_work(ledger, person, ledger.today()).roles)
     left = [] if is_under_way(ledger, lines) else [line for line in lines if line.missing]
     ways = [(line.name, line.path) for line in left[:1] if line.path and line.code in _FIRST]
@@ -82,7 +82,7 @@ def next_preparation(ledger: Ledger, person: str) -> list[tuple[str, str]]:
 def _of_standing_body(
     ledger: Ledger, role: PresentRole, answer: Checklist
 ) -> dict[Preparation, str]:
-    """Return the places of the preparations that the standing body can do now."""
+    """Return the URL of each setup step that the council's secretariat can do now."""
     paths: dict[Preparation, str] = {
         "rules": _desk_address(role, "/regulations"),
         "letterhead": _desk_address(role, f"/letterheads/{answer.council.code(1)}"),

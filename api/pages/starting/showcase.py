@@ -1,4 +1,8 @@
-"""The demo's first page: one card as an example, and a door with a small chart for each tour."""
+"""The demo's first page: an example scorecard, and a "door" for each guided tour.
+
+A door is a tile with a small chart, which starts the tour as a suitable demo person. A tour's
+"cast" names the units and events that it is about.
+"""
 
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
@@ -71,7 +75,7 @@ def _showcase(ledger: Ledger) -> Showcase | None:
 
 
 def _doors(ledger: Ledger) -> Iterator[Door]:
-    """Yield the tours that have something to show; a unit's is about the least disputed line."""
+    """Yield a door for each tour with something to show, preferring an undisputed criterion."""
     persons = people(ledger)
     for name, tour in TOURS.items():
         holders = (
@@ -94,7 +98,11 @@ def _count_disagreements(ledger: Ledger, cast: Cast) -> int:
 
 
 def _figures(ledger: Ledger, cast: Cast) -> list[Decimal]:
-    """Return both sides' points, a move and the threshold that it crossed, or a card's totals."""
+    """Return the values for a door's chart.
+
+    They are both sides' points in a dispute, or a total before and after a change with the
+    threshold that it crossed, or else a scorecard's successive totals.
+    """
     season = cast["season"]
     if "dispute" in cast:
         (row,) = disputes(ledger, season, code=cast["dispute"]).disputes

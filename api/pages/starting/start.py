@@ -1,7 +1,10 @@
 """The start page: what waits for a person in each role, the clusters, and how to sign in.
 
-In the demo a visitor chooses a person here and gets a session. Elsewhere people sign in with the
-office's own service, and this page says so or names the missing setting.
+In the demo a visitor chooses a person in a role (a "seat") here and gets a session. Elsewhere
+people sign in with the office's own service, and this page says so or names the missing setting.
+
+A "body" is an organisation. It may object to commands ("acts") entered on its behalf, and to
+overrides of its entries. "Matters" are the items that deserve an inspector's attention.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -205,7 +208,7 @@ def _matters_context(
 def _entries_on_behalf(
     ledger: Ledger, roles: Sequence[PresentRole], objecting: Collection[str]
 ) -> dict[str, list[EnteredAct]]:
-    """Return by body the latest acts entered for it, for the bodies that the reader objects for."""
+    """Return the latest commands entered on behalf of each organisation in `objecting`."""
     bodies = dict.fromkeys(role.body for role in roles if role.role in REPRESENTABLE)
     return {
         body: acts for body in bodies if body in objecting and (acts := entered_for(ledger, body))

@@ -1,4 +1,9 @@
-"""A person's pending tasks (việc đang chờ), ranked alike on the start page and the board."""
+"""A person's pending tasks (việc đang chờ), in one order for the start page and the work board.
+
+Tasks come from calendar duties, "turns" (steps of a procedure that wait for a role), inspectors'
+questions and objections. A task is "stale" if it is long overdue, and "bygone" if its season is
+over; both are listed apart. A "debt" is an owed follow-up, and an "act" is a command.
+"""
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
@@ -27,7 +32,7 @@ from ledger.questions.working_year.turns import Turn
 FIRST = 3
 """How many tasks are shown before the rest is folded."""
 PRESSING = timedelta(days=7)
-"""What is due within this time comes before what has no day."""
+"""Tasks due within this time rank before tasks without a deadline."""
 
 
 class Task(NamedTuple):
@@ -55,7 +60,10 @@ class Task(NamedTuple):
 
 
 class Agenda(NamedTuple):
-    """Tasks in the order in which to do them, and how many presented forms come before them."""
+    """Tasks in the order in which to do them.
+
+    `presented` counts the forms that colleagues passed on for checking, which come first.
+    """
 
     first: Sequence[Task]
     later: Sequence[Task]
@@ -95,10 +103,10 @@ class Agenda(NamedTuple):
 def agenda(
     tasks: Sequence[Task], on: date, presented_count: int = 0, bygone: Collection[str] = ()
 ) -> Agenda:
-    """Return tasks ranked: late or due soon, then without a day, then the others.
+    """Rank tasks: late or due soon, then those without a deadline, then the others.
 
-    An act that waits both with a day and without one is listed once: with its day, unless stale.
-    The tasks of bygone seasons are kept apart.
+    A command that appears both with and without a deadline is listed once: with its deadline,
+    unless that task is stale. The tasks of bygone seasons are listed separately.
     """
 
     def keys_of(group: Iterable[Task]) -> set[tuple[str, str | None, str]]:
@@ -131,7 +139,7 @@ def agenda(
 
 
 def of_turns(turns: Iterable[tuple[Turn, str]], season: str, today: date) -> list[Task]:
-    """Return the tasks that no calendar has; a disagreement or complaint outlasts its season."""
+    """Convert turns to tasks. Those on a disagreement or complaint outlast their season."""
     drafts = f"/seasons/{season}/papers/dispute-decision"
     tasks = []
     for turn, path in turns:
@@ -179,7 +187,7 @@ def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:
 
 
 def of_objections(ledger: Ledger, actor: Actor, season: str) -> list[Task]:
-    """Return for a standing body its entries that stand though their body has objected."""
+    """Return, for the council's secretariat, a task for each of its entries that is contested."""
     if actor.role is not Role.STANDING_BODY:
         return []
     tasks = []
@@ -196,7 +204,7 @@ def of_objections(ledger: Ledger, actor: Actor, season: str) -> list[Task]:
 
 
 def of_duties(ledger: Ledger, hat: Hat, season: str, own_work: Iterable[WorkView]) -> list[Task]:
-    """Return what a role owes, each with the address of its form; what one form meets is one."""
+    """Convert a role's duties to tasks with form URLs, merging those that one form fulfils."""
     by_form: dict[tuple[object, ...], tuple[WorkView, str | None]] = {}
     for work in own_work:
         form = _form(ledger, hat, season, work)

@@ -54,7 +54,7 @@ class Tour(NamedTuple):
 
 
 class Strip(NamedTuple):
-    """Where a visitor is on a tour: `at` counts from 1, and is 0 on a page off its way."""
+    """A visitor's progress on a tour. `at` is the step from 1, or 0 on a page outside the tour."""
 
     name: str
     at: int
@@ -62,9 +62,10 @@ class Strip(NamedTuple):
 
 
 def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
-    """Return the latest season's first signal about a unit's total, with its figures by part.
+    """Return the inspector's cast: the latest season's first signal about a changed total.
 
-    One that rests on a file which was changed after signing is preferred, as the tour shows that.
+    A signal is a suspicious pattern. One that cites a file altered after signing is preferred,
+    because the tour has a step for that.
     """
     for season in directory(ledger).seasons:
         pdfs = cited_pdfs(ledger, season.season, ledger.cut(None)[0])
@@ -86,14 +87,20 @@ def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
 
 
 def _waiting_matter(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | None:
-    """Return a disagreement that waits for the vote, first one on which an award hangs."""
+    """Return the council's cast: a disagreement, ideally awaiting a vote that affects an award."""
     for season in role.seasons:
         rows = [row for row in disputes(ledger, season).disputes if row.claimed is not None]
         reckoning, waiting = ledger.reckoning(), {r.dispute for r in rows if r.stage == "ESCALATED"}
-        hang = {
+        affecting_awards = {
             code for code, stake in stakes_of(reckoning, season, waiting).items() if stake.awards
         }
-        rows.sort(key=lambda row: (row.dispute not in waiting, row.voted, row.dispute not in hang))
+        rows.sort(
+            key=lambda row: (
+                row.dispute not in waiting,
+                row.voted,
+                row.dispute not in affecting_awards,
+            )
+        )
         if rows:
             meetings = [roll_call.meeting for roll_call in roll_calls(ledger, season, NOBODY)]
             query = f"?{urlencode({'meeting': meetings[-1]})}" if meetings else ""
@@ -102,7 +109,10 @@ def _waiting_matter(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | N
 
 
 def _lowered_line(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | None:
-    """Return a unit's last loss of points, while it can still disagree; an undisputed one first."""
+    """Return a unit's cast: its latest loss of points that it can still dispute.
+
+    A criterion that is not yet disputed is preferred.
+    """
     for season in role.seasons:
         if not any(turn.own_card for turn in turns(ledger, season, actor)):
             continue
@@ -185,7 +195,7 @@ TOURS: Mapping[str, Tour] = {
     )),
 }  # fmt: skip
 _ACTS = "dispute."
-"""How the names of the acts begin that are recorded on a tour."""
+"""The name prefix of the commands that a visitor submits on a tour."""
 
 
 def cast_for(ledger: Ledger, name: str, person: str) -> Cast | None:

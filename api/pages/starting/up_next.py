@@ -1,4 +1,4 @@
-"""What the clerk of a small office can record next (ghi tiếp), as a receipt offers it."""
+"""Suggest what a small office's clerk can record next (ghi tiếp), after a command succeeds."""
 
 from api.pages.hat import Hat
 from api.pages.starting.awaited import Awaiting, keeps_small_office, papers_to_enter

@@ -1,7 +1,8 @@
 """Filters and paging for lists of duties, findings and awards.
 
-A list can be limited to what is late, what falls in this month, or what waits for somebody. The
-filters are query parameters, so a filtered list can be linked to.
+A list can be limited to what is late, what falls in this month, or what waits for somebody (their
+"turn"). The filters are query parameters, so a filtered list can be linked to. A duty is
+`before_ledger` if it was due before the ledger was started, and then does not count as overdue.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -17,16 +18,16 @@ from ledger.questions.working_year.harm import by_harm, kind_of
 from ledger.questions.working_year.season_duties import DutyOfMany
 
 ROWS = 25
-"""So many rows a page shows at most."""
+"""The maximum number of rows on a page."""
 WAITING = frozenset({"MISSING", "NOT_YET_DUE", "OPEN"})
 """The states of duties that somebody still has to carry out."""
 SETTLED = frozenset({"IN_TIME", "DONE"})
-"""The states of duties of which there is nothing to say."""
+"""The states of duties that were carried out properly and need no attention."""
 _LATE = ("MISSING", "LATE")
 
 
 class Narrowed(NamedTuple):
-    """What an address asks for of a list."""
+    """A list's filters and first row, from the query string."""
 
     late: bool
     month: bool
@@ -70,7 +71,7 @@ class PageOfRows[T](NamedTuple):
     of: int
     asked: Narrowed
     turns: Mapping[str, str]
-    """Everybody whose turn it is for anything: what is shown, by code."""
+    """The options of the `turn` filter, as labels by code."""
     size: int = ROWS
 
     @property
@@ -88,9 +89,9 @@ class PageOfRows[T](NamedTuple):
 def duties_shown(
     duties: Iterable[DutyTold], filters: Narrowed, on: date, name_of: Callable[[str], str]
 ) -> tuple[PageOfRows[list[DutyTold]], list[list[DutyTold]], list[list[DutyTold]]]:
-    """Return a page of the duties that need a look, the routine, and those before the ledger.
+    """Return a page of duties that need attention, the settled ones, and those before the ledger.
 
-    Duties that only differ by unit stand together. Somebody's turn is what is still to be done.
+    Duties that differ only by unit are grouped. The `turn` filter matches only pending duties.
     """
     all_duties = list(duties)
     turns = {
@@ -117,7 +118,7 @@ def duties_shown(
 def duties_of_many_shown(
     duties: Iterable[DutyOfMany], filters: Narrowed, on: date, disputes: Iterable[DisputeRow] = ()
 ) -> PageOfRows[DutyOfMany]:
-    """Return a page of the duties that are asked for; `disputes` add whose turn it can be."""
+    """Return a page of the matching duties. `disputes` add options to the `turn` filter."""
     in_ledger = [duty for duty in duties if not duty.before_ledger]
     turns = {row.turn.role: row.turn.role_name for row in disputes if row.turn}
     turns |= {d.owed_by.role: d.owed_by.role_name for d in in_ledger if d.lateness != "LATE"}
@@ -166,7 +167,7 @@ def disputes_asked_for(
 def findings_shown(
     findings: Iterable[DutyFinding], filters: Narrowed, on: date, name_of: Callable[[str], str]
 ) -> PageOfRows[DutyFinding]:
-    """Return the findings that are asked for, the worst first; a turn is what is not mended."""
+    """Return a page of the matching findings, worst first. `turn` matches only unremedied ones."""
     all_findings = list(findings)
     turns = {f.unit: name_of(f.unit) for f in all_findings if f.unit and f.cured_on is None}
 
