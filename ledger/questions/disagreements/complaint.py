@@ -1,4 +1,9 @@
-"""Query: a complaint about an award decision, with the state of every legal deadline on a day."""
+"""Query: a complaint about an award decision, with the state of every legal deadline on a day.
+
+A «clock» is one such deadline, with its start, its due date and the days that it is late.
+An «instance» is the level at which the complaint is heard. A «debt» is a follow-up action
+that somebody still owes.
+"""
 
 from datetime import date
 
@@ -65,7 +70,7 @@ def complaint(
 ) -> ComplaintTold:
     """Return a complaint; its deadlines are as of `valid_on`, which is today by default.
 
-    Unknown: nothing was recorded of it by then.
+    Raises `Unknown` if the complaint did not exist at the requested point in time.
     """
     stream = Complaint.stream_id(season, code)
     histories, cut, moment = ledger.histories([stream], as_of, valid_on, whole=True)

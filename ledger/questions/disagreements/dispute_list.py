@@ -1,8 +1,12 @@
 """Query: the disagreements (ý kiến khác nhau) of a season: what waits, for whom, and since when.
 
-The guidance sets no deadline for a disagreement (A.I.3), so the due date is that of the next
-meeting that needs its result: the preparatory meeting, where the cluster can still settle it
-itself, and then the year-end conference, which nominates by the scores.
+The guidance sets no deadline for a disagreement (A.I.3), so the due date is that of the
+next meeting that needs its result: the preparatory meeting, where the cluster can still
+settle it itself, and then the year-end conference, which nominates by the scores.
+
+The «matter» is what is disputed. A «figure» is the points on a «line» (criterion) of a
+scorecard. A «fact» is a disputed record, such as a party rating or a reprimand, and its
+«body» is the organisation that made it. A «reckoning» is the journal at a point in time.
 """
 
 from collections.abc import Mapping, Sequence
@@ -123,17 +127,17 @@ class DisputeRow:
     """The points that were agreed or decided, while the card does not have them."""
 
     def led(self, text: str) -> str:
-        """Return a text with the leaders called as in its cluster or block."""
+        """Return `text` with the leaders' titles adapted to a cluster or to a block."""
         return leaders_called(text, self.cluster_kind)
 
     @property
     def but_declined(self) -> str:
-        """Return `declined` after a comma, to follow whatever tells the decision; or nothing."""
+        """Return `declined` after a comma, to append to the outcome; empty if it is None."""
         return f", {self.declined}" if self.declined else ""
 
     @property
     def is_unresolved(self) -> bool:
-        """Return whether it has no result yet; one that only waits for its notice has one."""
+        """Return whether it is open and undecided; awaiting only the notice does not count."""
         return self.turn is not None and self.decided_on is None
 
 
@@ -156,7 +160,10 @@ def disputes(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> Disputes:
-    """Return a season's disagreements, or one. Unknown: there was no such season by then."""
+    """Return a season's disagreements that match the filters; `code` selects a single one.
+
+    Raises `Unknown` if the season did not exist at the requested point in time.
+    """
     cut, moment = ledger.cut(as_of, valid_on)
     rows = dispute_rows(ledger, ledger.reckoning(cut), season, code)
     matches = tuple(row for row in rows if _matches_filters(row, state, turn, cluster))
@@ -169,7 +176,7 @@ def disputes(
 def dispute_rows(
     ledger: Ledger, reckoning: Reckoning, season: str, code: str | None = None
 ) -> list[DisputeRow]:
-    """Return the rows of a season's disagreements; the reckoning may hold supposed events."""
+    """Return a row for each disagreement, open ones first; hypothetical events count too."""
     if not reckoning.state(Season, season).version:
         raise unknown_season(ledger, season)
     on = reckoning.valid_on or ledger.today()
@@ -308,7 +315,10 @@ def _next_turn(
 def _parties(
     leaders: Leaders, cluster: str | None, state: Dispute, fact: AnyRecorded | None
 ) -> tuple[OwedTold, ...]:
-    """Return the units concerned, then whoever recorded the disputed fact, or else the head."""
+    """Return the parties: the units concerned, then whoever recorded the disputed points or fact.
+
+    If no such recorder is found, the cluster's reviewer (normally its head) takes that role.
+    """
     raising = state.past[0]
     reckoning = leaders.read
     matter = raising.facts.matter

@@ -1,8 +1,9 @@
-"""What would follow from each figure that the council could decide in a disagreement?
+"""Query: what would follow from each score that the council could decide in a disagreement?
 
-For each figure: the unit's total, its rank, the highest award it could be proposed for, and which
-units of its cluster would gain or lose a rank or an award. Decisions are signed after the session,
-so the points that the council has voted for in the cluster's other disagreements count already.
+For each «figure» (points on the disputed criterion): the unit's total, its rank, the
+highest award it could be proposed for, and the «shifts»: which units of its cluster would
+gain or lose a rank or an award. Decisions are signed after the session, so the points that
+the council has voted for in the cluster's other disagreements count already.
 """
 
 from collections.abc import Sequence
@@ -133,12 +134,16 @@ def options_in(
 
 
 def _result_with(cluster: SupposedCluster, lines: Lines) -> ClusterResult:
+    """Return the cluster's result with the hypothetical points in `lines` applied."""
     members = {unit: cluster.member(unit, lines) for unit, _ in lines}
     return replace(cluster.result, units={**cluster.result.units, **members})
 
 
 class _Case:
-    """A unit with some lines supposed: the `award` in its reach, and what its verdict `says`."""
+    """A unit's outcome if some criteria had the hypothetical points in `lines`.
+
+    `award` is the highest award that it could get, and `says` describes that verdict.
+    """
 
     def __init__(self, cluster: SupposedCluster, unit: str, lines: Lines) -> None:
         rules = cluster.rules
@@ -164,6 +169,6 @@ class _Case:
 
 
 def _hindrances(cases: Sequence[_Case]) -> tuple[EligibilityFinding, ...]:
-    """Return what hinders the highest award in every case."""
+    """Return the findings that block the highest award in every one of `cases`."""
     by_case = [{f.says: f for f in case.findings} for case in cases]
     return tuple(f for says, f in by_case[0].items() if all(says in other for other in by_case))

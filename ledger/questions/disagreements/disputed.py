@@ -1,8 +1,13 @@
-"""Which recorded fact is a disagreement (ý kiến khác nhau) about?
+"""Finds the event that a disagreement disputes, and what its decision has left undone.
 
-If only one fact fits when a disagreement is raised, its position is stored. Otherwise the subject
-is inferred: the points that were valid at that time or, if the disagreement is on eligibility and
-the unit has no record of conduct, a party rating below the highest.
+The subject is either points on a «line» (criterion) of a scorecard, or an «outside fact»:
+a party rating, reprimand or conduct case that a «body» (organisation) recorded. The council
+cannot change another body's record, so it «refers» it to that body, which replies or
+revises it.
+
+If only one fact fits when a disagreement is raised, its position is stored. Otherwise the
+subject is inferred: the points that were valid at that time or, if the disagreement is on
+eligibility and the unit has no record of conduct, a party rating below the highest.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -38,12 +43,17 @@ from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.unitemised import codes_below
 
 RATED = ("level", "after")
-"""The field with the level, in a first and in a revised rating."""
+"""The names of the field that holds the level, in a first party rating and in a revised one."""
 _DEFERRING = {"OPEN", "REMEDIATION_PENDING"}
+"""The statuses in which an inspection still counts against a unit."""
 
 
 def disputed_event(raising: AnyRecorded, card: Sequence[AnyRecorded]) -> int | None:
-    """Return the event of the card that a disagreement is about; None: it is about no figure."""
+    """Return the position of the scorecard event that set the disputed points.
+
+    `raising` is the event that raised the disagreement, and `card` the scorecard's history.
+    Returns None if no criterion is disputed, or no earlier event set its points.
+    """
     facts = raising.facts
     if not isinstance(facts, DisagreementRaised) or facts.matter.criterion is None:
         return None
@@ -61,7 +71,7 @@ def disputed_event(raising: AnyRecorded, card: Sequence[AnyRecorded]) -> int | N
 
 
 def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyRecorded | None:
-    """Return the rating or document of another body that is disputed, as it reads now.
+    """Return the current version of the disputed rating, reprimand or conduct event, or None.
 
     `below` returns the histories of the streams that begin with a prefix.
     """
@@ -114,7 +124,11 @@ def ratings_of(reckoning: Reckoning, season: str, units: Collection[str]) -> lis
 
 
 def only_fact(reckoning: Reckoning, season: str, unit: str, on: date) -> AnyRecorded | None:
-    """Return the one thing that stood against a unit on a day: a case of conduct, or a rating."""
+    """Return the only conduct case or lower party rating that counts against a unit.
+
+    Returns None if there is none or several, if it is dated after `on`, or if the unit also has
+    a reprimand that is not withdrawn.
+    """
     ratings = (r for r in ratings_of(reckoning, season, [unit]) if not _is_highest(r))
     fitting = [*adverse_facts(reckoning, season, [unit]), *ratings]
     is_reprimanded = any(p.withdrawal is None for p in reprimands_in(reckoning, season, {unit}))
@@ -135,13 +149,13 @@ def stands_against(reckoning: Reckoning, season: str, unit: str, fact: AnyRecord
 
 
 def is_applied(dispute: Dispute) -> bool:
-    """Return whether the last decision, of whichever round, applied the fact that a rival cited."""
+    """Return whether the latest decision, in any round, upheld a fact that a rival unit cited."""
     decisions = [r.facts for r in dispute.past if type(r.facts) is CouncilDecisionIssued]
     return any(decision.applies_fact for decision in decisions[-1:])
 
 
 def is_referred(reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
-    """Return whether a fact's body has neither answered the council's decision, nor changed it."""
+    """Return whether a referral is open: the body has neither replied nor changed `fact`."""
     if not (dispute.awaits and dispute.matter) or is_applied(dispute):
         return False
     code = vars(fact.facts).get("code")
@@ -155,7 +169,7 @@ def is_referred(reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bo
 def returned_papers(
     reckoning: Reckoning, dispute: Dispute, effects: Sequence[Effect]
 ) -> Iterator[ReprimandTold]:
-    """Yield the reprimands that stand, though a decision gave back all that they cost."""
+    """Yield the reprimands still in force although the decision refunded their whole deduction."""
     season = dispute.code(1)
     gaining_units = {e.unit for e in effects if (e.before or 0) < e.after}
     for paper in reprimands_in(reckoning, season, gaining_units) if gaining_units else ():
@@ -197,7 +211,10 @@ _KEPT_FACTS = {
 
 
 class KeptLine(NamedTuple):
-    """A line that the council kept, the points that it should have, and the adjustments since."""
+    """A criterion whose points the council left unchanged, but which the cluster then adjusted.
+
+    `kept` is the points that it should have; `positions` are those of the later adjustments.
+    """
 
     card: Scorecard
     criterion: str
@@ -206,7 +223,11 @@ class KeptLine(NamedTuple):
 
 
 def adjusted_after_keeping(reckoning: Reckoning, dispute: Dispute) -> KeptLine | None:
-    """Return the disputed line, if a decision without points kept it and the cluster moved it."""
+    """Return the disputed criterion if the cluster adjusted it after the council let it stand.
+
+    Returns None if the decision set points, the adjustments cancel out, or the council has
+    determined that criterion's points itself.
+    """
     matter = dispute.matter
     decision = dispute.decision if dispute.is_decided else None
     if not (decision and matter and matter.unit and (code := matter.criterion)):
@@ -232,7 +253,7 @@ def adjusted_after_keeping(reckoning: Reckoning, dispute: Dispute) -> KeptLine |
 
 @reckoned
 def keeping_decisions(reckoning: Reckoning, season: str) -> tuple[Dispute, ...]:
-    """Return a season's disagreements on points that the council decided without naming any."""
+    """Return a season's decided disagreements whose decision set no points."""
     disputes = (d for d in reckoning.states(Dispute, season).values() if d.is_decided)
     return tuple(d for d in disputes if d.decision and not d.decision.effects)
 
@@ -240,9 +261,10 @@ def keeping_decisions(reckoning: Reckoning, season: str) -> tuple[Dispute, ...]:
 def unapplied_lines(
     reckoning: Reckoning, dispute: Dispute
 ) -> Iterator[tuple[Scorecard, str, Decimal]]:
-    """Yield the points that were agreed or decided, unless their line has them or was set anew.
+    """Yield (scorecard, criterion, points) for agreed or decided points that a scorecard lacks.
 
-    Points that the council kept without naming them are owed again once the cluster adjusts them.
+    A criterion that was set again after the disagreement ended is skipped. But points that the
+    council let stand without naming them are due again once the cluster adjusts them.
     """
     if line := adjusted_after_keeping(reckoning, dispute):
         yield line.card, line.criterion, line.kept
@@ -267,7 +289,7 @@ def unapplied_lines(
 
 
 def is_ruled_in_words(reckoning: Reckoning, season: str, unit: str, level: str) -> bool:
-    """Return whether a nomination awaits action on a decision that chose no unit, only in text."""
+    """Return whether a nomination awaits action on a free-text decision that chose no unit."""
     decisions = (d.decision for d in reckoning.states(Dispute, season).values() if d.awaits)
     return any(
         (ruling.matter.unit, ruling.matter.level, ruling.outcome, ruling.chosen)
@@ -287,7 +309,7 @@ class Referral(Value):
 
 @reckoned
 def referrals(reckoning: Reckoning, season: str) -> Mapping[str, tuple[Referral, ...]]:
-    """Return by unit the referrals that are not answered."""
+    """Return the season's unanswered referrals, by the unit that they concern."""
     by_unit: dict[str, tuple[Referral, ...]] = {}
     for code, dispute in reckoning.states(Dispute, season).items():
         unit, body = dispute.matter and dispute.matter.unit, dispute.awaits
@@ -301,7 +323,7 @@ def referrals(reckoning: Reckoning, season: str) -> Mapping[str, tuple[Referral,
 def disagreements_about(
     ledger: Ledger, position: int, card: Sequence[AnyRecorded]
 ) -> Iterator[AnyRecorded]:
-    """Yield the disagreements about a figure that an event of this card gave."""
+    """Yield the events that raised a disagreement on the points set at `position` in `card`."""
     _, season, unit = card[0].stream.split("/")
     streams = ledger.journal.streams(Dispute.stream_prefix(season))
     for history in ledger.journal.histories(streams).values():
@@ -313,7 +335,11 @@ def disagreements_about(
 
 
 def figure_of(ledger: Ledger, raising: AnyRecorded) -> int | None:
-    """Return the event that gave the figure a disagreement is about, read from the journal."""
+    """Return the position of the event that set the disputed points, or None.
+
+    Like `disputed_event`, but loads the scorecard's history as it was when `raising` was
+    recorded.
+    """
     matter = getattr(raising.facts, "matter", None)
     if not isinstance(raising.facts, DisagreementRaised) or matter is None or not matter.unit:
         return None

@@ -1,4 +1,8 @@
-"""How a disagreement ended, and with which points on the disputed line."""
+"""Works out how a disagreement ended, and the points on the disputed criterion (its «line»).
+
+A disagreement is settled in the cluster, withdrawn, or decided by the council. Reopening it
+starts a new «round», which is open again.
+"""
 
 from collections.abc import Iterable
 from datetime import date
@@ -35,9 +39,9 @@ ENDINGS = {
 
 
 class DisputeEnding(NamedTuple):
-    """One of `ENDINGS`, with the disputed line's `points` after it.
+    """How a disagreement ended: a key of `ENDINGS`, the date, and the resulting `points`.
 
-    `stood` is what the card had just before the ending; while there is none, what it has now.
+    `stood` is the criterion's points just before the ending, or its current points while open.
     """
 
     code: str
@@ -80,10 +84,11 @@ def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
 
 
 def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dict[str, Decimal]:
-    """Return by stream what each ended disagreement added to its line, counting no point twice.
+    """Map the stream of each ended disagreement on one criterion to the points that it gained.
 
-    Disagreements that were open at the same time share one gain, measured from the figure of the
-    first. Each gets what had come by its ending and not by an earlier one.
+    No point is counted twice. Disagreements that were open at the same time share one gain,
+    measured from the points when the first was raised. Each is credited with the gain at its own
+    ending, less what those that ended earlier were credited with.
     """
     gains: list[_Gain] = []
     for state in on_one_line:
@@ -97,6 +102,7 @@ def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dic
     by_stream: dict[str, Decimal] = {}
     counted_gains: list[_Gain] = []
     for gain in sorted(gains, key=attrgetter("ended")):
+        # Merge with the earlier gains that ended after this disagreement was raised.
         overlaps = []
         while counted_gains and counted_gains[-1].ended > gain.raised:
             overlaps.append(counted_gains.pop())

@@ -1,9 +1,11 @@
-"""The awards that a council's decision moves between units, and who must then act.
+"""Works out which awards a council's decision moves between units, and who must then act.
 
-A decision changes points and ranks, but no nomination, proposal or grant. If it puts another unit
-first, the cluster must nominate again, or the grantor is asked to review its award.
+A decision changes points and ranks, but no nomination, proposal or grant. If it puts
+another unit first, the cluster must nominate again, or the grantor is asked to review its
+award. A «shift» is one unit's rank and awards before and after the decision. A «level» is
+an award's code, and a «slot» is one of the awards that its quota allows.
 
-The sentences have the codes of units and bodies; whoever shows them puts in the names.
+The messages contain the codes of units and organisations; the caller replaces them by names.
 """
 
 from collections.abc import Container, Iterator, Mapping, Sequence
@@ -46,7 +48,7 @@ class FollowUp:
 def handovers(
     unit_shifts: Sequence[Shift], after: Placing, rules: Regulation
 ) -> Iterator[Handover]:
-    """Yield the awards that some shifts move, the highest first."""
+    """Yield each award that changes hands in `unit_shifts`, the highest award first."""
     for level in (award.code for award in rules.awards):
         gained_by = tuple(shift.unit for shift in unit_shifts if level in shift.gains)
         losses = [
@@ -152,7 +154,7 @@ def _nominations(
     *,
     broken_ties: Container[str],
 ) -> Iterator[str]:
-    """Yield which awards the cluster nominates again, and what that waits for.
+    """Yield requests that the cluster nominate again, each with the condition to wait for.
 
     `lost_slots` are the units and awards whose nomination, proposal or grant lost its slot.
     `under_review` are those of them that another body must review before the slot is free.

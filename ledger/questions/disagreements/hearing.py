@@ -1,8 +1,12 @@
-"""The hearing file of a disagreement, computed from the events, to freeze it and to verify it.
+"""Builds a disagreement's hearing file from events, both to freeze it and to verify it later.
 
-It depends only on the streams that concern the matter. So a frozen file can be computed again from
-the journal up to the position before the report, and compared by its SHA-256. Its findings on
-procedure are those of the cluster's year, up to the position and day that they name.
+The file is the evidence that the council sees. It is frozen (sealed) with its SHA-256 when
+the cluster escalates the disagreement (the «report»). It depends only on the streams that
+concern the «matter» (what is disputed), so it can be rebuilt from the journal up to the
+position before the report, and the hashes compared.
+
+The file also holds findings on procedure from the cluster's year, as of the position and
+day that they name. `READING` is the version of the rules that compute those findings.
 """
 
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
@@ -67,7 +71,7 @@ from ledger.rulebook.unitemised import rest_of
 
 Read = Callable[[Sequence[str]], Histories]
 Readings = Callable[[Cut], DossierSources]
-"""Where the journal is read up to a cut."""
+"""Returns a reader of the journal as of a point in time."""
 
 _DISTRICTS = re.compile("(UBND|Hội đồng TĐKT) quận")
 
@@ -119,10 +123,10 @@ def prepare_hearing(
 def procedure_heard(
     stream: str, readings: Readings, cluster: str, position: int, on: date
 ) -> ProcedureHeard | None:
-    """Return the findings that concern a disagreement, as of a position and a day.
+    """Return the findings on procedure that concern a disagreement, as of a position and a day.
 
-    None where nothing was in dispute, or there was no such year of the cluster, by then: a report
-    may bear an earlier day than what it is about.
+    Returns None if the disagreement or the cluster's year did not exist by then. That can
+    happen because an escalation may be dated earlier than the events it is about.
     """
     season = stream.split("/")[1]
     try:
@@ -152,7 +156,7 @@ def procedure_heard(
 
 
 def as_frozen(recorded: Recorded[HearingFileFrozen]) -> HearingFileFrozen:
-    """Return a frozen file with the position that its report had before any correction."""
+    """Return the event's data, pointing to the escalation's position before any correction."""
     if recorded.corrects is None:
         return recorded.facts
     return recorded.facts.model_copy(update={"escalated": recorded.stands_at - 1})
@@ -161,10 +165,10 @@ def as_frozen(recorded: Recorded[HearingFileFrozen]) -> HearingFileFrozen:
 def reproduce_hearing(
     stream: str, frozen: HearingFileFrozen, readings: Readings
 ) -> Prepared | None:
-    """Return a frozen file as computed again from the journal; None if that is impossible.
+    """Rebuild a frozen hearing file from the journal; return None if that is impossible.
 
-    Findings that were worked out by another reading than today's are not computed again: they
-    stand as they were frozen, and only the file's SHA-256 speaks for them.
+    Findings computed under another version of the rules (`READING`) are copied from the frozen
+    file rather than recomputed, so only the file's SHA-256 vouches for them.
     """
     part = frozen.file.procedure
     if part is not None and part.at >= frozen.escalated:
@@ -185,9 +189,10 @@ def reproduce_hearing(
 
 
 def _with_frozen_names(procedure: ProcedureHeard, frozen: ProcedureHeard) -> ProcedureHeard:
-    """Accept «UBND quận» and «Hội đồng TĐKT quận» where a finding has the shorter names.
+    """Return `procedure` with the frozen wording of findings that differ only by «quận».
 
-    Files that earlier versions froze call the two bodies so.
+    Files that earlier versions froze say «UBND quận» and «Hội đồng TĐKT quận» where findings
+    now have the shorter names. Their hashes must still match.
     """
     old_texts = {_DISTRICTS.sub(r"\1", finding.says): finding.says for finding in frozen.findings}
     findings = (
@@ -200,7 +205,10 @@ def _with_frozen_names(procedure: ProcedureHeard, frozen: ProcedureHeard) -> Pro
 
 
 def _with_frozen_flags(procedure: ProcedureHeard, frozen: ProcedureHeard) -> ProcedureHeard:
-    """Accept a flag on an award as not yet closed: earlier versions closed none."""
+    """Return `procedure` with the closing date and event of award flags as they were frozen.
+
+    Earlier versions never marked these findings as closed, and their hashes must still match.
+    """
     flags = {
         finding.positions: finding
         for finding in frozen.findings
@@ -216,9 +224,10 @@ def _with_frozen_flags(procedure: ProcedureHeard, frozen: ProcedureHeard) -> Pro
 
 
 def _with_frozen_stage(rebuilt_file: Prepared, frozen: CardHeard | None) -> Prepared:
-    """Accept the stage VERIFIED for a card on which the council had only determined lines.
+    """Return the rebuilt file with the scorecard's stage VERIFIED if it was frozen that way.
 
-    Files that earlier versions froze call such a card so.
+    Earlier versions used that stage for an agreed scorecard on which the council had only set
+    some points. Their hashes must still match.
     """
     card = rebuilt_file.file.card
     if not (card and frozen) or (card.stage, frozen.stage) != ("AGREED", "VERIFIED"):
@@ -262,7 +271,7 @@ def _sessions(
 
 
 def _parts_of(code: str | None, card: Scorecard, read_histories: Read) -> set[str]:
-    """Return the criteria and smaller groups within a group or the total; none for a criterion."""
+    """Return the criteria and subgroups within the group or total `code`; empty for a criterion."""
     if not (code and card.leaves) or code in card.leaves:
         return set()
     if code == TOTAL_LINE:
@@ -277,6 +286,7 @@ def _parts_of(code: str | None, card: Scorecard, read_histories: Read) -> set[st
 def _file(
     stream: str, matter: DisputeMatter, histories: Histories, parts: set[str], *, all_rounds: bool
 ) -> HearingFile:
+    """Assemble the hearing file, still without findings on procedure and attributions."""
     dispute = [
         event
         for event in standing(histories[stream])
@@ -310,6 +320,7 @@ def _file(
 
 
 def _card(card: Scorecard) -> CardHeard | None:
+    """Return a scorecard's points by criterion and scoring layer; None if it has no events."""
     if not card.version:
         return None
     by_layer = {layer.value.lower(): card.figures(layer) for layer in _layers_reached(card)}
@@ -341,7 +352,7 @@ def _card(card: Scorecard) -> CardHeard | None:
 
 
 def _layers_reached(card: Scorecard) -> list[Layer]:
-    """Return the layers that the card has reached."""
+    """Return the scoring layers (self, review, agreed, council) that a scorecard has reached."""
     stage = card.closed_from or card.stage
     layers = [Layer.SELF]
     if stage not in OPEN_FOR_UNIT:
@@ -380,7 +391,7 @@ def _evidence(events: Sequence[AnyRecorded], criterion: str | None) -> Iterator[
 
 
 def papers(facts: object, criterion: str | None) -> tuple[DocumentRef, ...]:
-    """Return the documents that an event presents for a line or for a party, in order."""
+    """Return the documents that an event cites as evidence on `criterion` or for a party."""
     match facts:
         case SelfScoreSubmitted(lines=lines):
             return tuple(d for ln in lines if ln.criterion == criterion for d in ln.evidence)
@@ -397,6 +408,7 @@ def papers(facts: object, criterion: str | None) -> tuple[DocumentRef, ...]:
 
 
 def _sides(dispute: Sequence[AnyRecorded]) -> Iterator[SideHeard]:
+    """Yield each statement or procedural step of a disagreement, with the party that made it."""
     for event in dispute:
         match event.facts:
             case DisagreementRaised(matter=matter):
@@ -463,7 +475,7 @@ def _open_matters(
     award: Sequence[AnyRecorded],
     criterion: str | None,
 ) -> Iterator[OpenHeard]:
-    """Yield the requests for explanation, and the flags on the line or award, still open."""
+    """Yield the open explanation requests and flags on the criterion, and open award reviews."""
     for position, asked_line in Scorecard.folded(stream, card).open_requests.items():
         if asked_line == criterion:
             yield OpenHeard(position=position, topic=ExplanationRequested.topic)
@@ -485,7 +497,7 @@ def _open_matters(
 def _pending_recomputation(
     stream: str, card: Sequence[AnyRecorded], criterion: str | None
 ) -> AnyRecorded | None:
-    """Return the flag that the locked line would be computed otherwise, while it still waits."""
+    """Return the unresolved flag that a locked criterion's formula now gives other points."""
     flags = [
         event
         for event in card

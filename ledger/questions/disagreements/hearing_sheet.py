@@ -1,7 +1,13 @@
 """Query: the hearing sheet (phiếu xét), with all that the council needs to decide a disagreement.
 
-The stake, all sides with their documents, like cases before, what follows from each figure, and
-how the council voted. Unlike the hearing file it is not frozen: it answers for any point in time.
+It shows the «stake» (which awards depend on the decision), each side with its documents
+(«papers»), similar earlier cases, the consequences of each proposed score («figure»), and
+how the council voted. Unlike the hearing file it is not frozen, and can be computed for any
+point in time.
+
+The «matter» is what is disputed, a «line» is a criterion on a scorecard, and the «report»
+is the cluster's escalation to the council. The «course» is the procedural events of all
+rounds. A «debt» is a follow-up action that somebody still owes.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -211,7 +217,7 @@ class HearingSheet(Answer):
 
     @property
     def ruling_supposes(self) -> str:
-        """Return in Vietnamese what the `ruling` of an undecided matter supposes."""
+        """Return a Vietnamese caption for what `ruling` assumes: the vote, or acceptance."""
         is_voted = self.ruling and self.ruling.outcome != "ACCEPTED"
         return "Theo kết quả biểu quyết" if is_voted else "Nếu chấp nhận ý kiến"
 
@@ -223,12 +229,12 @@ class HearingSheet(Answer):
 
     @property
     def is_in_words(self) -> bool:
-        """Return whether only a decision's own words can say what it decides."""
+        """Return whether the matter can be decided only in free text."""
         return self.matter.kind in {"CRITERION", "ELIGIBILITY", "OTHER"} and not self.fact
 
     @property
     def request(self) -> str | None:
-        """Return the words with which it was raised."""
+        """Return the reason that the unit gave when it raised the disagreement."""
         statements = (statement for side in self.sides for statement in side.statements)
         return next(
             (
@@ -247,7 +253,7 @@ class HearingSheet(Answer):
 
     @property
     def earlier(self) -> tuple[EventTold, ...]:
-        """Return the course before the present decision, unless that is only a report."""
+        """Return the procedural events before the decision; none if all are escalations."""
         before = [e for e in self.course if not self.decision or e.order < self.decision.order]
         return tuple(before) if any(e.topic != DisagreementEscalated.topic for e in before) else ()
 
@@ -266,9 +272,9 @@ def hearing_sheet(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> HearingSheet:
-    """Return the sheet of a disagreement; `tried` is one more figure to suppose.
+    """Return the hearing sheet of a disagreement; `tried` is one more score to evaluate.
 
-    Unknown: there was no such disagreement by then.
+    Raises `Unknown` if the disagreement did not exist at the requested point in time.
     """
     cut, moment = ledger.cut(as_of, valid_on)
     return sheet_in(ledger, ledger.reckoning(cut), moment, season, code, tried)
@@ -282,9 +288,9 @@ def sheet_in(
     code: str,
     trial_points: Decimal | None = None,
 ) -> HearingSheet:
-    """Build a hearing sheet from a reckoning, which may hold supposed events.
+    """Build a hearing sheet from `reckoning`, a view of the journal at a point in time.
 
-    Supposed events count for the matter, the ballot and the decision.
+    It may include hypothetical events, which count for the matter, the ballot and the decision.
     """
     if not (rows := dispute_rows(ledger, reckoning, season, code)):
         raise Unknown(
@@ -435,7 +441,7 @@ def _head(ledger: Ledger, season: Season, row: DisputeRow, cut: Cut) -> str | No
 
 
 def _side_of(recorded: AnyRecorded, head: str | None) -> tuple[str, Role]:
-    """Return for whom an event speaks, whoever entered it."""
+    """Return the organisation and role that an event is attributed to, whoever entered it."""
     if isinstance(recorded.facts, SelfScoreSubmitted) and not recorded.facts.unsent:
         return recorded.stream.rpartition("/")[2], Role.MEMBER
     if isinstance(recorded.facts, LineRecomputed) and head:
@@ -552,7 +558,7 @@ def _last_event_view(events: Sequence[AnyRecorded], kind: type) -> EventTold | N
 def _ballot(
     reckoning: Reckoning, state: Dispute, events: Sequence[AnyRecorded]
 ) -> BallotView | None:
-    """Return the ballot of the present round; a decision without one may hold its count."""
+    """Return the current round's ballot, or else the vote count in its decision, or None."""
     vote = state.ballot or state.decision
     if vote is None or vote.ballot is None:
         return None

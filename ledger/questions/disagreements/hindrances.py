@@ -1,4 +1,7 @@
-"""What a disagreement still waits for, and from whom, before the council can decide it."""
+"""Lists the steps that must be taken before the council can decide a disagreement.
+
+There is one such step: the cluster must escalate it, if the regulation requires that.
+"""
 
 from dataclasses import dataclass
 

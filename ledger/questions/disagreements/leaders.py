@@ -1,4 +1,8 @@
-"""Who acts on a disagreement for a cluster and for the council, and by when."""
+"""Looks up who must act on a disagreement for a cluster or for the council, and by when.
+
+A cluster (or «block») of units is led by a head unit. Under a regulation without heads, the
+«standing body» (the council's secretariat) does the head's work.
+"""
 
 from collections.abc import Mapping
 from datetime import date
@@ -29,7 +33,7 @@ class Leaders:
     """Who acts for the clusters and the council of a season on a day, and their deadlines."""
 
     def __init__(self, reckoning: Reckoning, season: Season, on: date) -> None:
-        """Read no cluster until one is asked for."""
+        """Resolve the regulation in force on `on`; clusters are loaded on first use."""
         self.read, self._season, self.on = reckoning, season, on
         self.rules = reckoning.regulations.of(season, season.within(on))
         self.has_heads = self.rules.scoring.review
@@ -45,7 +49,7 @@ class Leaders:
         return next((code for code, c in self._clusters.items() if unit in c.roster(on)), None)
 
     def owes(self, role: Role, cluster: str | None) -> OwedTold:
-        """Return who acts for a cluster, or the council, on the day that is asked about."""
+        """Return the organisation that holds `role`, for the cluster or the council."""
         code: str | None = self._season.council
         if role is Role.STANDING_BODY:
             council = self.read.state(Council, self._season.council)
@@ -65,7 +69,7 @@ class Leaders:
         return (self._clusters[cluster].kind or "") if cluster else ""
 
     def title(self, role: Role, cluster: str | None) -> str:
-        """Return what a role is called: the head of a block is not that of a cluster."""
+        """Return a role's Vietnamese title; a head's differs between clusters and blocks."""
         if role is Role.HEAD and not self.has_heads:
             return Role.STANDING_BODY.viet
         if role is not Role.HEAD or cluster is None:
@@ -73,7 +77,10 @@ class Leaders:
         return "Khối trưởng" if self._clusters[cluster].kind == "KHOI" else "Cụm trưởng"
 
     def deadline(self, cluster: str | None, stage: DisputeStage) -> DisputeDeadline | None:
-        """Return for what a disagreement of a cluster has to be ready, and by when."""
+        """Return the due date of a disagreement, and the meeting that needs its result.
+
+        Returns None without a cluster, or unless the stage is RAISED or ESCALATED.
+        """
         if cluster is None or stage not in {DisputeStage.RAISED, DisputeStage.ESCALATED}:
             return None
         schedule = meeting_days(self.read, self._season.code(1), cluster, self.on)

@@ -1,4 +1,4 @@
-"""Was there a like case (vụ tương tự) before? Earlier disagreements about the same criterion."""
+"""Query: precedents (vụ tương tự): earlier disagreements of the same kind and criterion."""
 
 from dataclasses import dataclass
 from datetime import date

@@ -1,8 +1,12 @@
 """Query: the nominations, proposals and grants that lost their award slot, and the cause.
 
-A slot (a «place») is lost if the unit holds none today, but held one at a step of its award, either
-as the ledger knew it then or by the dates of the documents. A nomination that never had a slot
-loses none: clusters vote, and may nominate such a unit.
+Quotas limit each award («level») to a few slots («places»), which go to the best-ranked
+units. For example, a nominee loses its slot when the council gives a rival more points.
+
+A slot is lost if the unit holds none today, but held one at a step of its award
+(nomination, proposal or grant), either as the ledger knew it then or by the dates of the
+documents. A nomination that never had a slot loses none: clusters vote, and may nominate
+such a unit.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -28,11 +32,11 @@ from ledger.questions.disagreements.disputed import is_referred, outside_fact
 from ledger.rulebook.placing import AwardPlaces
 
 OUTSIDE = ("party-rating", "reprimand", "conduct")
-"""The kinds of streams whose facts a decision refers to their bodies."""
+"""The kinds of streams whose records a decision refers back to the organisation that made them."""
 
 
 class MovedPlace(NamedTuple):
-    """A step that changed a unit's places, and the decision that it carried out, if any."""
+    """A change in a unit's award slots, and the council's decision that caused it, if any."""
 
     unit: str
     step: OutcomeStep
@@ -40,21 +44,22 @@ class MovedPlace(NamedTuple):
 
     @property
     def lost(self) -> set[str]:
-        """The awards whose place it had, or whose tie it has now lost."""
+        """The awards for which the unit held a slot or was tied, and is now out."""
         before, after = self.step.before, self.step.after
         return {*before.inside, *({*before.tied} - {*after.tied})} - {*after.inside}
 
     @property
     def won(self) -> set[str]:
-        """The awards whose place it has now."""
+        """The awards for which the unit gained a slot."""
         return {*self.step.after.inside} - {*self.step.before.inside}
 
 
 class LostPlace(NamedTuple):
-    """An award that has come to a `step`, though it has lost its place or its nomination.
+    """An award in progress or granted that has lost its slot or its nomination.
 
-    `cause` is the event that took it, or the `decision` on a disagreement that led to that event.
-    `is_unfit`: with no such decision, the unit has ceased to qualify for the award.
+    `step` is its latest nomination, proposal or grant. `cause` is the event that took the slot,
+    or the `decision` on a disagreement that led to that event. `is_unfit` means that there was
+    no such decision, and the unit has ceased to qualify for the award.
     """
 
     unit: str
@@ -69,7 +74,10 @@ class LostPlace(NamedTuple):
 def carries_out(  # noqa: PLR0911 — one for each kind of step
     decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecorded
 ) -> bool:
-    """Return whether a step is of a kind by which the council's decision takes effect."""
+    """Return whether the event `step` is of a kind that implements the council's decision.
+
+    `stream` is the stream of the decided disagreement.
+    """
     matter, facts, body = decision.matter, step.facts, decision.referred_to
     if decision.applies_fact and not isinstance(facts, dispute.PositionStated):
         return bool(body) and type(facts) is award.AwardCancelled and matter.unit in units_of(step)
@@ -95,7 +103,7 @@ def carries_out(  # noqa: PLR0911 — one for each kind of step
 
 
 def answers_referral(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
-    """Return whether a step is a body's first change to the very fact referred to it."""
+    """Return whether `step` is an organisation's first change to a record referred back to it."""
     if kind_of(step.stream) not in OUTSIDE or step.corrects:
         return False
     earlier = reckoning.at((step.act_from or step.position) - 1)
@@ -115,7 +123,7 @@ def answers_referral(reckoning: Reckoning, season: str, step: AnyRecorded) -> bo
 
 @reckoned
 def decisions_in(reckoning: Reckoning, season: str, cluster: str) -> Sequence[AnyRecorded]:
-    """Return the decisions on a cluster's disagreements that did not let the matter stand."""
+    """Return in order the decisions on a cluster's disagreements whose outcome is not STANDS."""
     streams = (
         bearing_on(reckoning, cluster, dispute.Dispute.stream_prefix(season)) if cluster else ()
     )
@@ -134,7 +142,7 @@ def moved_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[Mo
 
 @reckoned
 def _moves(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
-    """Return every change of a place in a cluster. This replays its year, so ask for it last."""
+    """Return every change of award slots in a cluster. Slow: it replays the cluster's year."""
     decisions = decisions_in(reckoning, season, cluster)
     on = reckoning.valid_on or reckoning.state(Season, season).ends_on or date.max
     return [
@@ -146,7 +154,7 @@ def _moves(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPla
 
 
 def _causes(decisions: Sequence[AnyRecorded], act: Sequence[AnyRecorded]) -> list[AnyRecorded]:
-    """Return the decision that an act is a part of, or else those that it obeys."""
+    """Return the decisions recorded with the events `act`, or else those that they carry out."""
     begins = {r.act_from for r in act} - {None}
     containing = [
         ruling
@@ -170,7 +178,11 @@ def _obeys(decision: AnyRecorded, step: AnyRecorded) -> bool:
 
 @reckoned
 def lost_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[LostPlace]:
-    """Return a cluster's lost slots, until the step ends, the slot returns or a review keeps it."""
+    """Return a cluster's awards that have lost their slot and still need attention.
+
+    A loss is no longer listed once the nomination, proposal or grant ends, the slot is regained
+    or a review upholds the award.
+    """
     if not cluster:
         return ()
     full_result = cluster_result(reckoning, season, cluster)
@@ -207,7 +219,7 @@ def due_instead(result: ClusterResult, unit: str, lost_level: str) -> str | None
 def _losses(
     reckoning: Reckoning, result: ClusterResult, awards: award.Award, level: str
 ) -> Iterator[tuple[int, LostPlace]]:
-    """Yield each time that an award lost its place or its nomination, with the position."""
+    """Yield (position, loss) for each loss of an award's slot or nomination."""
     season, unit = awards.code(1), awards.code(2)
     steps = awards.verdict_events(level)
     if by_rank := _loss_by_rank(reckoning, result, awards, level):
@@ -225,7 +237,7 @@ def _losses(
 def _loss_by_rank(
     reckoning: Reckoning, result: ClusterResult, awards: award.Award, level: str
 ) -> tuple[int, LostPlace] | None:
-    """Return when and how an award lost its place; None if it has it, or never had it."""
+    """Return (position, loss) if an award lost its slot; None if it has one, or never had one."""
     season, unit, cluster = awards.code(1), awards.code(2), result.cluster
     places = result.placing.awards.get(level) if result.has_places else None
     if not places or unit in places.inside:
@@ -237,19 +249,20 @@ def _loss_by_rank(
         return None
     moments = (moment for step in reversed(steps) for moment in (_typed_at(step), step.on))
     earlier = (_places_at(reckoning, season, cluster, moment).get(level) for moment in moments)
-    # A tie that was open at the step, and still is, has taken nothing.
+    # A unit that was tied for the slot then, and still is, has lost nothing.
     if not any(
         unit in past_places.inside or unit in {*past_places.contending} - {*places.contending}
         for past_places in filter(None, earlier)
     ):
         return None
     losses = [m for m in _moves(reckoning, season, cluster) if m.unit == unit and level in m.lost]
-    # The replay has no loss if the paper that gave the place was typed after the one that took it.
+    # The replay shows no loss if the document that gave the slot was entered after the one that
+    # took it away.
     if not losses:
         loss = LostPlace(unit, level, steps[-1], steps[-1], None, is_by_rank=True)
         return (_typed_at(steps[0]), loss) if is_overtaken else None
     _, move, decision = losses[-1]
-    # A vote or a grant that moves a place is the offices' own choice, not news to them.
+    # Ignore award events: a vote or grant that moves a slot is deliberate and needs no warning.
     grounds = [r for r in move.events if not award.Award.owns(r.stream)]
     if not (decision or ((is_overtaken or is_unfit) and grounds)):
         return None
@@ -280,9 +293,9 @@ def _is_overtaken(result: ClusterResult, unit: str, level: str) -> bool:
 def _places_at(
     reckoning: Reckoning, season: str, cluster: str, moment: int | date
 ) -> Mapping[str, AwardPlaces]:
-    """Return the places as known at a position, or by the papers up to a day.
+    """Return the slots by award, as recorded up to a position or as dated up to a day.
 
-    They have today's members and ceilings, so that only points and facts differ.
+    Today's members and quotas are used, so that only points and facts differ from today's.
     """
     today = cluster_result(reckoning, season, cluster).as_asked
     histories = histories_of(reckoning, season, cluster, today.members)
@@ -306,7 +319,7 @@ def _places_at(
 
 
 def _is_declaration(event: AnyRecorded) -> bool:
-    """Return whether an event voids another, which it does from the start, whatever its own day."""
+    """Return whether an event voids another; that is retroactive, whatever its own date."""
     return type(event.facts) is EnteredInError
 
 

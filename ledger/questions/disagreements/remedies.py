@@ -1,11 +1,14 @@
-"""Remedies: what upholding each kind of matter records, and who follows up.
+"""Defines, for each kind of disagreement, what the council's decision records and who follows up.
 
-`dispute.decide` records a remedy's `parts`. The stake supposes the same parts, the decision's paper
-words them, and what is left to another body is that body's task.
+The «matter» is what is disputed, and each kind has a remedy class (table in docs/rules.md).
+Its «parts» are the commands that `dispute.decide` runs with the decision; previews simulate
+them, and the decision's document describes them. What remains is referred to a «body»
+(organisation), which then has a «debt» (open task) with «ways» (commands that discharge it).
 
-docs/rules.md has the table. Only ACCEPTED carries out a remedy, or a decision with `chosen` or
-`chosen_level`. STANDS changes nothing; in a later round it preserves what the first round did. A
-decision binds the standing body, the cluster and its units. Other bodies can only be asked.
+Only ACCEPTED carries out a remedy, or a decision with `chosen` or `chosen_level`. STANDS
+changes nothing; in a later round it preserves what the first round did. A decision binds
+the standing body (the council's secretariat, or «clerk»), the cluster and its units. Other
+bodies can only be asked.
 """
 
 from abc import ABC, abstractmethod
@@ -56,7 +59,7 @@ ACCEPTED_IN_PART = "chấp nhận một phần ý kiến"
 _KEEP = "hoặc trả lời là giữ nguyên"
 Parts = list[Act[Any]]
 NewDebt = Callable[..., Debt]
-"""Makes a referral's debt from what it says, its step and its ways."""
+"""Builds the `Debt` of a referral from its description, next step and discharging commands."""
 
 
 class Ruling(NamedTuple):
@@ -74,15 +77,16 @@ class Ruling(NamedTuple):
 
     @property
     def is_in_words(self) -> bool:
-        """Whether it departs from both sides, and only its words say how."""
+        """Whether it follows neither side, and says what to do only in free text."""
         specifics = self.effects or self.order or self.chosen or self.level
         return self.outcome == "OTHERWISE" and not specifics
 
 
 class Upheld(NamedTuple):
-    """What would be otherwise if a matter were upheld, and its body obeyed.
+    """The hypothetical changes if a matter were upheld and the body concerned complied.
 
-    `returned` are points by criterion. The `winner` would come first in its open tie.
+    `parts` are commands to simulate, and `without` are events to leave out. `returned` are
+    refunded points by criterion. The `winner` would come first in its open tie.
     """
 
     label: str
@@ -94,7 +98,7 @@ class Upheld(NamedTuple):
 
 @dataclass(frozen=True)
 class DisputeRemedy:
-    """The remedy of a matter that is upheld in words, and leaves nothing to anybody."""
+    """The base remedy: the decision is only text, records nothing more and needs no follow-up."""
 
     leaders: Leaders
     cluster: str | None
@@ -105,12 +109,12 @@ class DisputeRemedy:
     applies_fact: ClassVar[bool] = False
 
     def parts(self, ruling: Ruling) -> Parts:
-        """Return the council's own acts that carry out a ruling, besides setting points."""
+        """Return the commands that carry out a ruling, apart from setting points."""
         del ruling
         return []
 
     def declares(self, ruling: Ruling) -> Iterator[str]:
-        """Yield what a ruling settles that no part records."""
+        """Yield sentences for what a ruling decides but none of its `parts` records."""
         del ruling
         return iter(())
 
@@ -120,7 +124,7 @@ class DisputeRemedy:
         return None
 
     def request(self, ruling: Ruling) -> str:
-        """Return what that body is asked to do."""
+        """Return the text of the request to the body that must follow up."""
         del ruling
         return phrase("thực hiện kết luận của Hội đồng")
 
@@ -138,16 +142,16 @@ class DisputeRemedy:
         return next((office for office in (self.head, self.clerk) if office.code == body), former)
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
-        """Yield what that body owes."""
+        """Yield the open tasks of `body`, to which the decision was referred."""
         del debt, body
         return iter(())
 
     def upheld(self) -> Upheld | None:
-        """Return what to suppose for the stake; None if no rank or award can follow from it."""
+        """Return the changes to simulate for upholding; None if no rank or award can change."""
         return None
 
     def award_then(self, unit: str) -> Award:
-        """Return a unit's awards when the council decided, so that its paper keeps its words."""
+        """Return a unit's awards as of the decision, so that its document's text is stable."""
         now = self.read.state(Award, self.season, unit)
         if not self.state.decision:
             return now
@@ -232,9 +236,10 @@ class DisputeRemedy:
         return {e.criterion: e.after - e.before for e in on_unit if e.before is not None}
 
     def _refunds(self, effects: Sequence[Effect]) -> Iterator[tuple[Decimal, list[LineCost]]]:
-        """Yield the points given back and the costs, for each reprimand that a unit contests.
+        """Yield (points refunded, deductions) for each contested reprimand with a refund.
 
-        Unless the unit named one, it contests those on the disputed criterion, or else any.
+        Unless the unit named a reprimand, it contests those on the disputed criterion, or
+        all of them if no criterion is disputed.
         """
         matter, gains = self.matter, self._gains(effects)
         is_on_line = matter.kind == "SCORE" and self.state.figure is not None
@@ -273,7 +278,7 @@ class DisputeRemedy:
 
     @property
     def read(self) -> Reckoning:
-        """The events that count."""
+        """The view of the journal from which the remedy is computed."""
         return self.leaders.read
 
     @property
@@ -283,7 +288,7 @@ class DisputeRemedy:
 
     @property
     def unit(self) -> str:
-        """The unit that it is about, or else that raised it."""
+        """The unit that the disagreement is about, or else the one that raised it."""
         return self.matter.unit or self.matter.raised_by
 
     @property
@@ -293,7 +298,7 @@ class DisputeRemedy:
 
     @property
     def clerk(self) -> OwedTold:
-        """The standing body."""
+        """The standing body, which is the council's secretariat."""
         return self.leaders.owes(Role.STANDING_BODY, None)
 
     @property
@@ -308,18 +313,22 @@ class DisputeRemedy:
 
     @property
     def last_ruling(self) -> Ruling:
-        """What that decision ruled."""
+        """The latest decision, as a `Ruling`."""
         facts = self.decision.facts
         return Ruling(facts.outcome, facts.effects, chosen=facts.chosen, level=facts.chosen_level)
 
     @property
     def _is_fact_void(self) -> bool:
+        """Whether the disagreement named a rating, reprimand or conduct event.
+
+        Callers use this only when no valid `fact` was found, so that event was voided.
+        """
         position = self.state.past[0].facts.disputed
         return bool(position and self.read.chosen([position])[0].topic.startswith(OUTSIDE_FACTS))
 
 
 class PointsRemedy(DisputeRemedy):
-    """The decision sets the points. If it gives back all that a reprimand cost, it is referred."""
+    """The decision sets points. A reprimand that it fully refunds is referred to its sender."""
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the body that forwarded a reprimand whose whole cost the ruling gives back."""
@@ -327,7 +336,7 @@ class PointsRemedy(DisputeRemedy):
         return next((r.whose for r in self.read.chosen([p.forwarded for p in papers])), None)
 
     def request(self, ruling: Ruling) -> str:
-        """Ask it to look at the reprimand again."""
+        """Return a request to reconsider the refunded reprimands."""
         titles = ", ".join(f"«{paper.printed}»" for paper in self.reprimands(ruling))
         papers = titles or both("văn bản phê bình, nhắc nhở", "the reprimand")
         return phrase("xem xét lại {papers} đã làm căn cứ trừ điểm", papers=papers)
@@ -347,7 +356,7 @@ class PointsRemedy(DisputeRemedy):
         return [paper.document for paper in papers if paper.ended in positions]
 
     def awaited(self) -> OwedTold | None:
-        """Return that body, while the reprimand stands."""
+        """Return the body that forwarded a refunded reprimand, while that is in force."""
         if not self.state.awaits or self._is_fact_void:
             return None
         papers = returned_papers(self.read, self.state, self.decision.facts.effects)
@@ -369,7 +378,10 @@ class PointsRemedy(DisputeRemedy):
 
 
 class AnsweredRemedy(DisputeRemedy, ABC):
-    """A matter that no act of the council carries out: somebody does that, and then answers."""
+    """A remedy that another body may have to carry out, and then confirm to the council.
+
+    `undone` names, in Vietnamese, what the decision does not change by itself.
+    """
 
     undone: ClassVar[str] = "kết quả xét"
 
@@ -379,7 +391,7 @@ class AnsweredRemedy(DisputeRemedy, ABC):
         return None if ruling.effects else self.head.code or self.clerk.code
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
-        """Yield the answer, with the acts that may have to come before it."""
+        """Yield the task of replying to the council, with commands that may be needed first."""
         yield debt(
             says=f"Hội đồng đã quyết định về {self.matter.subject}, {self.undone} chưa tự đổi theo",
             step="thực hiện xong mới trả lời Hội đồng",
@@ -392,7 +404,7 @@ class AnsweredRemedy(DisputeRemedy, ABC):
 
 
 class CriterionRemedy(AnsweredRemedy):
-    """The reading of a criterion is given in words, and the head scores by it."""
+    """The council interprets a criterion in free text, and the head rescores accordingly."""
 
     undone = "điểm"
 
@@ -405,7 +417,7 @@ class CriterionRemedy(AnsweredRemedy):
         )
 
     def ways(self, body: OwedTold) -> Iterator[OwedAct]:
-        """Yield new criteria, and an adjustment while the card is open."""
+        """Yield the commands to reissue the criteria, and to change the unit's points."""
         if body == self.head:
             yield OwedAct("criteria.issue", {"cluster": self.cluster or ""})
         line = {"unit": self.unit, "criterion": self.matter.criterion or ""}
@@ -460,7 +472,7 @@ class TieRemedy(AnsweredRemedy):
         return open_levels(self.result, self.matter)
 
     def parts(self, ruling: Ruling) -> Parts:
-        """Return the order, for each award whose tie it breaks."""
+        """Return the command that records the ruling's order for each tied award."""
         orders = orders_by_award(self.result, ruling.order) if self.result and ruling.order else {}
         tie = partial(
             Guidance.decide_tie, cluster=self.cluster or "", meeting=ruling.meeting,
@@ -501,7 +513,7 @@ _REVISED_BY = {
     "conduct.inspection-concluded": ("conduct.complete-remediation", "inspection"),
     "conduct.prosecution-recorded": ("conduct.end-prosecution", "prosecution"),
 }
-"""For each of `OUTSIDE_FACTS`: the act by which its body changes it, and what that act calls it."""
+"""Maps an event's topic to the command that revises it, and the argument that identifies it."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -511,12 +523,12 @@ class ReferralRemedy(DisputeRemedy):
     fact: AnyRecorded
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
-        """Return whose fact it is."""
+        """Return the body that is responsible for the disputed record."""
         del ruling, after
         return self.fact.by.body if self._is_clerks else self.fact.whose
 
     def request(self, ruling: Ruling) -> str:
-        """Ask it to look at the fact again."""
+        """Return a request to reconsider the disputed record."""
         del ruling
         return phrase("xem xét lại {fact} đối với {unit}", fact=self._fact_name, unit=self.unit)
 
@@ -526,12 +538,12 @@ class ReferralRemedy(DisputeRemedy):
         return [paper.document for paper in self._papers]
 
     def awaited(self) -> OwedTold | None:
-        """Return that body, until it answers or changes the fact."""
+        """Return the body that was asked, until it replies or changes the record."""
         is_open = is_referred(self.read, self.state, self.fact)
         return replace(body_of(self.fact), code=self.state.awaits) if is_open else None
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
-        """Yield the change of the fact, or else the answer."""
+        """Yield the task of revising the record, or else replying that it stays."""
         debtor = self.clerk if self._is_clerks else body
         yield debt(
             says=f"Hội đồng đề nghị xem xét lại {self._fact_name}", step=f"xem xét lại, {_KEEP}",
@@ -540,7 +552,10 @@ class ReferralRemedy(DisputeRemedy):
         )  # fmt: skip
 
     def upheld(self) -> Upheld | None:
-        """Suppose the fact gone. A unit's own rating becomes the highest, a rival's one lower."""
+        """Return the changes to simulate if the disputed record were withdrawn or revised.
+
+        A unit's own party rating becomes the highest; a rival's drops by one level.
+        """
         fact, facts = self.fact, vars(self.fact.facts)
         if self._is_on_reprimand:
             papers = reprimands_in(self.read, self.season, {self.unit})
@@ -559,6 +574,7 @@ class ReferralRemedy(DisputeRemedy):
         levels = [*PARTY_LEVELS]
         level, label = levels[0], "nếu được xếp loại cao nhất"
         if self.unit != self.matter.raised_by:
+            # The next lower level; the slice keeps the lowest level as it is.
             level, label = levels[: levels.index(facts[name]) + 2][-1], "nếu bị hạ một mức xếp loại"
         rating = fact.facts.model_copy(update={name: level})
         return Upheld(label, [Act(PartyRating, fact.stream, lambda _: rating)], without=[fact])
@@ -577,10 +593,11 @@ class ReferralRemedy(DisputeRemedy):
 
     @property
     def _is_clerks(self) -> bool:
-        """Whether only the standing body can change it, whoever signed its paper."""
+        """Whether only the standing body can change the record, whoever signed its source."""
         return Conduct.owns(self.fact.stream) and self.fact.author.role is Role.STANDING_BODY
 
     def _revision_act(self) -> OwedAct:
+        """Return the command, with its arguments, that revises the disputed record."""
         fact, facts = self.fact, vars(self.fact.facts)
         act, name = _REVISED_BY[fact.topic.rpartition(".")[0]]
         stream_code = fact.stream.split("/")[-1]
@@ -596,7 +613,10 @@ class ReferralRemedy(DisputeRemedy):
 
 
 class ShortcomingRemedy(ReferralRemedy):
-    """The council withdraws its own finding. If it decides otherwise, that is left to it."""
+    """If it upholds the matter, the council withdraws its own finding of a shortcoming.
+
+    Otherwise the finding is referred like any other record.
+    """
 
     def parts(self, ruling: Ruling) -> Parts:
         """Return the withdrawal."""
@@ -639,7 +659,7 @@ class RivalRemedy(ReferralRemedy):
         return self.clerk.code if ruling.is_in_words else None
 
     def request(self, ruling: Ruling) -> str:
-        """Ask it to look at the award again."""
+        """Return a request to reconsider the unit's nomination, proposal or grant."""
         if not (step := self._contested_step(ruling)):
             return DisputeRemedy.request(self, ruling)
         status = self._award.status(level := step.facts.level)
@@ -651,7 +671,7 @@ class RivalRemedy(ReferralRemedy):
         )  # fmt: skip
 
     def awaited(self) -> OwedTold | None:
-        """Return that body, until it answers or the award ends."""
+        """Return the body that was asked, until it replies or the award ends."""
         if not (self.state.awaits and is_applied(self.state)):
             return super().awaited()  # an earlier round may have referred the fact
         if not (step := self._contested_step(self.last_ruling)):
@@ -663,7 +683,7 @@ class RivalRemedy(ReferralRemedy):
         return replace(grantor_of(self.leaders, step)[0], code=self.state.awaits)
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
-        """Yield the cancellation of a grant, or else the answer."""
+        """Yield the task of cancelling the grant, or else replying to the council."""
         if not is_applied(self.state):
             yield from super().debts(debt, body)
             return
@@ -681,7 +701,7 @@ class RivalRemedy(ReferralRemedy):
         )  # fmt: skip
 
     def upheld(self) -> None:
-        """Suppose nothing: the places already go by the fact."""
+        """Return None: the allocation of awards already takes the cited fact into account."""
 
     @cached_property
     def _award(self) -> Award:
@@ -720,7 +740,7 @@ class NominationRemedy(ChoiceRemedy):
     """The decision ends a nomination. The head nominates another unit, or for another award."""
 
     def parts(self, ruling: Ruling) -> Parts:
-        """Return the end of the old nomination; in a later round, also of its replacement."""
+        """Return commands that end the old nomination and any earlier round's replacement."""
         matter, level, rules = self.matter, self.matter.level or "", self.leaders.rules
         if not (ruling.outcome == "ACCEPTED" or ruling.chosen or ruling.level):
             return []
@@ -762,7 +782,7 @@ class NominationRemedy(ChoiceRemedy):
         return super().awaited() if is_open else None
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
-        """Yield the nominations."""
+        """Yield a task for each requested nomination that has not been made yet."""
         if self.last_ruling.is_in_words:
             yield from super().debts(debt, body)
         for unit, level in self._missing_nominations:
@@ -803,7 +823,7 @@ class LeaderRemedy(ChoiceRemedy):
     """The decision assigns next year's head or deputy."""
 
     def parts(self, ruling: Ruling) -> Parts:
-        """Return the assignment, after the end of any term in its way."""
+        """Return the command that ends conflicting terms and assigns the chosen unit."""
         # Imported here because «thidua explain» loads this module, and must start quickly.
         from ledger.questions.organising.coming_season import days_after  # noqa: PLC0415
 
@@ -860,13 +880,16 @@ REMEDIES: Mapping[str, type[DisputeRemedy]] = {
     "CRITERION": CriterionRemedy,
     "OTHER": DisputeRemedy,
 }
-"""By the kind of a matter. One that is about a recorded fact goes by that fact."""
+"""Remedy classes by kind of matter. `remedy_of` derives the kind from a disputed fact, if any."""
 
 
 def remedy_of(
     leaders: Leaders, cluster: str | None, state: Dispute, matter: DisputeMatter
 ) -> DisputeRemedy:
-    """Return the remedy of a disagreement. A rival's word on a finding does not ask to end it."""
+    """Return the remedy that fits a disagreement.
+
+    A rival that cites a finding against a unit wants it applied, not withdrawn.
+    """
     kind: str = matter.kind
     if fact := outside_fact(state, leaders.read.below):
         is_own = type(fact.facts) is ShortcomingFound and matter.unit == matter.raised_by
@@ -886,7 +909,10 @@ def body_of(fact: AnyRecorded) -> OwedTold:
 
 
 def grantor_of(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedTold, dict[str, str]]:
-    """Return who records the next decision; the standing body does for one that has no role."""
+    """Return who can revise the award `decision`, and extra arguments for that command.
+
+    The standing body acts on behalf of a grantor that has no role in the ledger.
+    """
     if (authority := decision.facts.authority) in {Role.CITY, Role.DISTRICT}:
         return OwedTold(role=authority, role_name=Role(authority).viet, code=decision.whose), {}
     return leaders.owes(Role.STANDING_BODY, None), {"on_behalf_of": decision.on_behalf_of or ""}

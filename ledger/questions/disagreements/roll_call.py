@@ -69,7 +69,7 @@ class RollCall:
 
     @property
     def seats(self) -> tuple[Attendee, ...]:
-        """Return the members, and after them a secretary who is none."""
+        """Return the members, followed by the secretary if that is not a member."""
         besides = self.secretary if self.secretary not in self.members else None
         return (*self.members, besides) if besides else self.members
 
@@ -84,7 +84,8 @@ def roll_calls(
 ) -> tuple[RollCall, ...]:
     """Return the council's sessions in a season, the earliest first.
 
-    `named_at` is the position of a vote. Its names are then given, each with a later one if any.
+    If `named_at` (the position of a vote) is given, names are those recorded then, each
+    followed by its later correction, if any.
     """
     streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
     events = chain.from_iterable(map(standing, ledger.journal.histories(streams, cut).values()))
@@ -105,7 +106,7 @@ def roll_call(
     *,
     named_at: int | None = None,
 ) -> RollCall:
-    """Return one session of the council. Unknown: it was not held by then."""
+    """Return one session of the council. Raises `Unknown` if it was not held by `cut`."""
     for session in roll_calls(ledger, season, viewer, cut, named_at=named_at):
         if session.meeting == meeting:
             return session

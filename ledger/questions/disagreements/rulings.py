@@ -1,6 +1,10 @@
-"""Query: what a decision on a disagreement does, as recorded or as supposed.
+"""Query: the effects of a council's decision on a disagreement, recorded or hypothetical.
 
-The sentences have the codes of units and bodies; whoever shows them puts in the names.
+A «ruling» is the content of a decision, and its «parts» are the commands or events that
+carry it out. The view shows how ranks and awards change («shifts»), which awards go to
+other units («handovers»), and what other organisations («bodies») are asked to do.
+
+The messages contain the codes of units and organisations; the caller replaces them by names.
 """
 
 from collections.abc import Iterable, Sequence
@@ -106,7 +110,7 @@ def decided_words(reckoning: Reckoning, state: Dispute) -> str | None:
 
 
 def supposed_parts(reckoning: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyRecorded]:
-    """Return the events that some parts would record; none of a part that would be refused."""
+    """Simulate the commands `parts` and return their events, skipping any that is refused."""
     events: list[tuple[str, Any]] = []
     for part in parts:
         with suppress(LedgerError):
@@ -125,9 +129,10 @@ def supposed_parts(reckoning: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyR
 def ruling_of(
     ledger: Ledger, reckoning: Reckoning, state: Dispute, cluster: SupposedCluster
 ) -> RulingView | None:
-    """Return what the decision did, or the carried motion would do; without either, upholding.
+    """Return the effects of the decision, or else of the carried motion, or else of upholding.
 
-    None: it has ended otherwise, or it is about points and no figure is carried.
+    Returns None if the disagreement ended without a decision, if the motion changes nothing
+    (STANDS), or if it is only about points and no motion with points was carried.
     """
     if not (matter := state.matter) or (state.is_closed and not state.decision):
         return None
@@ -163,6 +168,7 @@ def decided_ruling(ledger: Ledger, season: str, code: str, cut: Cut) -> RulingVi
 
 
 def _recorded_ruling(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
+    """Return the effects of a decision, by comparing the cluster with and without its events."""
     reckoning, decision, result = remedy.read, remedy.decision, cluster.result
     histories = {
         **histories_of(reckoning, remedy.season, result.cluster, result.members),
@@ -177,7 +183,7 @@ def _recorded_ruling(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedClu
         or (vars(event.facts).get("dispute") == decision.stream and event.order > decision.order)
     ]
     before, after = cluster, cluster
-    if parts and decision.position > reckoning.cut.position:  # it is only rehearsed
+    if parts and decision.position > reckoning.cut.position:  # a dry run, not yet stored
         before = SupposedCluster(reckoning.supposing(), remedy.season, remedy.unit)
     elif parts:
         at_decision = ledger.reckoning(Cut(parts[-1].position, reckoning.valid_on))

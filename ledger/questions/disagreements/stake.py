@@ -1,12 +1,14 @@
-"""What hangs on a disagreement (điều được, mất): who gets which award at each figure.
+"""Query: the stake of a disagreement (điều được, mất): who gets which award at each score.
 
-Other claims of points in the cluster are pending too. So there are two suppositions: all of them
-end at their best for the disputed unit, or all at their worst. One that the council has voted on
-counts at that figure in both.
+A «figure» is the points on the disputed criterion («line»). A «band» is a range of figures
+with the same award winners, and a «tip» is the figure at which a new band starts. Tips are
+found by bisection, to 0.01, among the points that the parties named, or over the
+criterion's whole range if nobody claimed any.
 
-If the unit wins in one supposition and loses in the other, its award counts as at stake. The points
-at which the result changes are found by bisection, to 0.01. The search covers the points that the
-parties named, or the criterion's whole range if nobody claimed any.
+Other disagreements in the cluster are pending too, so there are two scenarios
+(«suppositions»): all end at their best for the disputed unit, or all at their worst. One
+that the council has voted on counts at that figure in both. If the unit wins in one
+scenario and loses in the other, its award counts as at stake.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -117,7 +119,7 @@ class DisputeStake(Value):
 
 
 def figures_spoken_of(dispute: Dispute, standing: Decimal) -> Iterator[tuple[Decimal, str]]:
-    """Yield the figures that somebody has named, each with why."""
+    """Yield each score named in a disagreement, with a label; `standing` is the current score."""
     motion = dispute.ballot.motion if dispute.ballot else None
     statements = (r for r in dispute.past if dispute.arose and r.order > dispute.arose.order)
     proposals = {r.facts.stated_by: r.facts.points for r in statements if _proposes(r)}
@@ -220,7 +222,7 @@ def stake_of(
 def _two_ends(
     reckoning: Reckoning, remedy: DisputeRemedy, upheld: Upheld, cluster: SupposedCluster
 ) -> Callable[[Lines], Bands]:
-    """Return the bands of a matter without a figure: it is rejected, or upheld."""
+    """Return a function that gives two bands, rejected and upheld, for a matter without points."""
     unit = remedy.unit
     coming = supposed_parts(reckoning, upheld.parts)
     if_upheld = SupposedCluster(reckoning, remedy.season, unit, coming, upheld.without)
@@ -268,9 +270,10 @@ def _holdings(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]
 
 
 def agenda_order(stakes: dict[str, DisputeStake]) -> list[str]:
-    """Return disagreements as the council hears them, given in the order of their waiting.
+    """Return the codes of disagreements in the order in which the council should hear them.
 
-    Those of one cluster are linked, and stand together. What an award hangs on comes first.
+    `stakes` must be ordered by longest wait. Those on which an award depends come first, and
+    linked disagreements of one cluster stay together.
     """
     sort_keys = {code: (not stake.awards, n) for n, (code, stake) in enumerate(stakes.items())}
 
@@ -289,7 +292,7 @@ def _proposes(event: AnyRecorded) -> bool:
 
 
 def _voted_for(dispute: Dispute, figure: Decimal | None) -> Decimal | None:
-    """Return the points that a carried motion gives a line which now has some figure."""
+    """Return the points that a carried motion gives, or None; `figure` is the current score."""
     if not (dispute.ballot and dispute.ballot.ballot.carried and (motion := dispute.ballot.motion)):
         return None
     return {"STANDS": figure, "ACCEPTED": dispute.claimed}.get(motion.outcome or "", motion.points)
@@ -298,7 +301,7 @@ def _voted_for(dispute: Dispute, figure: Decimal | None) -> Decimal | None:
 def _allowed_points(
     cluster: SupposedCluster, unit: str, criterion: str, figures: Iterable[Decimal | None]
 ) -> list[Decimal]:
-    """Return those figures that a line can have; its maximum stands in for a higher one."""
+    """Clamp `figures` to plus or minus the criterion's maximum, and drop those that are invalid."""
     maximum = cluster.card(unit, criterion).leaf_or_group(criterion).max
     clamped_points = (
         max(-maximum, min(points, maximum)) for points in figures if points is not None
@@ -307,7 +310,10 @@ def _allowed_points(
 
 
 def _lines(claims: Sequence[PendingClaim], case: Case, unit: str) -> dict[tuple[str, str], Decimal]:
-    """Return the lines of some claims in a case; of several on one line, the furthest counts."""
+    """Return the points by (unit, criterion) if `claims` end in the best or worst way for `unit`.
+
+    Of several claims on one criterion, the most extreme counts.
+    """
     lines: dict[tuple[str, str], Decimal] = {}
     for claim in claims:
         points = claim.best if case == "BEST" else claim.worst
@@ -341,7 +347,10 @@ def _describe_case(
 def _bands(
     cluster: SupposedCluster, line: tuple[str, str], figures: Sequence[Decimal], others: Lines
 ) -> Bands:
-    """Return the bands between a line's figures, by halving; more points never undo a change."""
+    """Split the range of `figures` into bands with the same award winners, by bisection.
+
+    This relies on monotonicity: more points never undo a change of winners.
+    """
     lowest = min(figures)
     highest = max(figures)
     placing_at = cache(lambda points: cluster.placing({**others, line: points}))
@@ -379,9 +388,10 @@ def _with_differences(
     claims: tuple[PendingClaim, ...],
     unit: str,
 ) -> DisputeStake:
-    """Return the stake, with what differs between bands.
+    """Build the stake: the awards and units that differ between bands, and a text for each band.
 
-    A unit may win in one supposition and lose in the other. Then the figure can decide in between.
+    If `unit` wins in one scenario and loses in the other, its award is at stake too, because
+    the decided points can matter when the other claims end somewhere in between.
     """
 
     def at_stake(bands: Sequence[StakeBand]) -> set[tuple[str, str]]:
@@ -392,6 +402,7 @@ def _with_differences(
 
     groups = [case.bands for case in suppositions]
     all_bands = (*chain(*groups),)
+    # Unless only one score is possible, also compare across scenarios if that affects `unit`.
     if all_bands[2:] or all_bands[0].lowest != all_bands[0].highest:
         groups += [all_bands] * any(code == unit for _, code in at_stake(all_bands))
     differing = {pair for bands in groups for pair in at_stake(bands)}

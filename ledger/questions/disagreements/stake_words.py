@@ -1,6 +1,10 @@
-"""The stake of a disagreement in a few words, alike on the page, the agenda and the paper.
+"""Short Vietnamese summaries of a disagreement's stake, for pages, agendas and documents.
 
-The sentences have the codes of units and clusters; whoever shows them puts in the names.
+The «stake» is the awards that depend on the decision. A «band» is a range of points with
+the same winners, and a «supposition» is the best or worst outcome of the cluster's other
+open disagreements.
+
+The messages contain the codes of units and clusters; the caller replaces them by names.
 """
 
 from decimal import Decimal
@@ -34,7 +38,7 @@ def question_of(sheet: HearingSheet) -> str | None:
 
 
 def answer_of(sheet: HearingSheet) -> str:
-    """Describe the points at which `question_of` tips, and count the claims without points."""
+    """Return the answer to `question_of`: the deciding score, and what it leaves out."""
     says = _tipping(sheet.stake) if sheet.stake.suppositions else ""
     if sheet.stake.awards and sheet.stake.unrated:
         says = f"{says} Tạm tính: đơn vị chưa có xếp loại tổ chức đảng.".lstrip()
@@ -43,7 +47,10 @@ def answer_of(sheet: HearingSheet) -> str:
 
 
 def _tipping(stake: DisputeStake) -> str:
-    """Return «không đổi» only if nothing changes in both suppositions."""
+    """Describe from which score the top award is certain, or that it depends on other claims.
+
+    It says «không đổi» (unchanged) only if nothing changes in either supposition.
+    """
     if not stake.awards:
         band = stake.suppositions[0].bands[-1]
         return f"{band.label.capitalize()}, kết quả xét của các đơn vị không đổi."
@@ -60,7 +67,7 @@ def _tipping(stake: DisputeStake) -> str:
 
 
 def at_figure(stake: DisputeStake, points: Decimal) -> str:
-    """Return who gets the highest award at stake if a figure is decided; empty if none hangs."""
+    """Describe who gets the top award at stake if `points` are decided; empty if there is none."""
     if not (stake.awards and stake.suppositions):
         return ""
     bands = (b for case in stake.suppositions for b in case.bands if b.highest is not None)

@@ -1,4 +1,9 @@
-"""A unit's cluster with other points on some lines, reckoned as the standings are (ADR 56)."""
+"""What-if calculations: a cluster's ranks and awards if some criteria had other points.
+
+They use the same code as the real ranking (ADR 56), on a view of the journal («reckoning»)
+with hypothetical events added. A «line» is a criterion, group or total on a unit's
+scorecard, and a «figure» is its points. A «placing» is the ranks, grades and awards.
+"""
 
 from collections.abc import Mapping, Sequence
 from datetime import date
@@ -24,7 +29,7 @@ from ledger.rulebook.unitemised import inner_first
 Lines = Mapping[tuple[str, str], Decimal]
 """Points by unit and criterion."""
 _HAIR = Decimal("1e-12")
-"""A share of the scale that parts equal totals and no others."""
+"""A fraction of the scale, so small that adding it breaks a tie but reorders no other totals."""
 
 
 class SupposedCluster:
@@ -38,7 +43,7 @@ class SupposedCluster:
         coming: Sequence[AnyRecorded] = (),
         without: Sequence[AnyRecorded] = (),
     ) -> None:
-        """Read the cluster; `coming` and `without` are supposed throughout."""
+        """Load the cluster, with the events `coming` added and those in `without` left out."""
         self._read, self._season, self._coming, self._without = reckoning, season, coming, without
         self.rules = reckoning.regulations.of(
             reckoning.state(Season, season), reckoning.valid_on or date.max
@@ -72,7 +77,7 @@ class SupposedCluster:
         return None
 
     def member(self, unit: str, lines: Lines) -> MemberResult:
-        """Return a member as it would be if the council set its lines so."""
+        """Return a unit's result if the council set its points as in `lines`."""
         figures = tuple(
             Figure(criterion=criterion, before=before, after=points)
             for (owner, criterion), points in sorted(lines.items())
@@ -89,7 +94,10 @@ class SupposedCluster:
         return self._members.get((unit, figures), self.result.units[unit])
 
     def _decision(self, card: Scorecard, figures: Sequence[Figure]) -> CouncilScoreDetermined:
-        """Return one decision for separate claims: that on a group adds to those on its lines."""
+        """Combine separate claims into one hypothetical decision of the council.
+
+        A change to a group is added on top of the changes to the criteria within it.
+        """
         for figure in figures:
             card = with_group(self._read, card, figure.criterion)
         if not card.groups:
@@ -107,7 +115,7 @@ class SupposedCluster:
         return supposed_decision(card, decided_figures)
 
     def placing(self, lines: Lines) -> Placing:
-        """Return the ranks, grades and awards that would follow."""
+        """Return the ranks, grades and awards that would follow from the points in `lines`."""
         return self.result.placing_with({u: self.member(u, lines).entrant for u, _ in lines})
 
     def tie_broken(self, lines: Lines, unit: str, *, wins: bool) -> Placing:
@@ -120,6 +128,8 @@ class SupposedCluster:
                 break
         else:
             return placing
+        # Nudge the totals to force this order: units that already have a slot, `unit` if it wins,
+        # its tied rivals, `unit` if it loses, everyone else.
         leads = dict.fromkeys(ahead, 2) | dict.fromkeys(places.contending, 0)
         leads[unit] = 1 if wins else -1
         entrants = {code: self.member(code, lines).entrant for code in placing.ranks}

@@ -1,4 +1,8 @@
-"""The tie for a last place (ngang nhau ở suất cuối) that a disagreement on a ranking is about."""
+"""Finds the tie (ngang nhau ở suất cuối) that a disagreement on a ranking is about.
+
+When units are tied for the last slot of an award («level»), the council breaks the tie by
+putting them in order. The «matter» is what is disputed.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -14,7 +18,8 @@ from ledger.projections.cluster_result import ClusterResult, result_around
 def tied_units(result: ClusterResult | None, matter: DisputeMatter | None) -> tuple[str, ...]:
     """Return the units that the council has to order, or has ordered; empty without such a tie.
 
-    It is the highest tie of a party; else the cluster's highest, if the matter names no unit.
+    This is the tie for the highest award that involves a party. If there is none and the matter
+    names no unit, it is the cluster's highest tie.
     """
     if not (result and matter and matter.kind == "RANKING"):
         return ()
@@ -47,7 +52,10 @@ def has_open_tie(reckoning: Reckoning, season: str, code: str) -> bool:
 
 
 def orders_by_award(result: ClusterResult, order: tuple[str, ...]) -> dict[str, tuple[str, ...]]:
-    """Return the ties that an order breaks: its losers may tie again for the next award."""
+    """Map each award whose tie `order` breaks to the resulting order of units.
+
+    There can be several, because the losers of one tie may tie again for the next award.
+    """
     everywhere = {(result.cluster, award.code): order for award in result.rules.awards}
     others = {key: units for key, units in result.guidance.ties.items() if not {*units} & {*order}}
     ordered_result = replace(
@@ -61,5 +69,5 @@ def orders_by_award(result: ClusterResult, order: tuple[str, ...]) -> dict[str, 
 
 
 def outcome_by_order(matter: DisputeMatter, order: Sequence[str]) -> Outcome:
-    """Return the outcome of a decision that orders a tie and names none."""
+    """Infer a tie-break's outcome: ACCEPTED if the unit that raised the matter comes first."""
     return "ACCEPTED" if order[0] == matter.raised_by else "OTHERWISE"

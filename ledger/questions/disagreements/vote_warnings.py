@@ -1,6 +1,8 @@
-"""Query: where events that are not yet recorded disagree with the council's attendance or vote.
+"""Query: warnings where new events conflict with the council's attendance or vote.
 
-All are warnings for whoever records them: what happened can always be recorded.
+`coming` are the events that a command is about to record. Each function yields Vietnamese
+messages for the person entering them. Nothing is refused: what happened can always be
+recorded.
 """
 
 from collections.abc import Iterator, Sequence
@@ -22,9 +24,9 @@ _AT_SESSION = (CouncilBallotRecorded, CouncilDecisionIssued, AwardBallotRecorded
 
 
 def absent_voters(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator[str]:
-    """Yield a sentence for each absent member with a vote, and one on those present without.
+    """Yield a warning for each absent member who voted, and one for those present who did not.
 
-    The sentences have the members' names: only the council and its standing body record these acts.
+    The warnings may name members, since only the council and its secretariat run these commands.
     """
     for recorded in coming:
         facts = recorded.facts

@@ -1,4 +1,8 @@
-"""Query: which person of the ledger belongs to an account at an issuer?"""
+"""Query: which person in the ledger does an account at an identity provider («issuer») belong to?
+
+An account is an issuer and a subject, and is stored outside the journal. It counts as linked
+only if the journal links its «mark», which stands for the account in events, to the person.
+"""
 
 from collections.abc import Sequence
 
@@ -17,7 +21,11 @@ STARTED = "ledger.start"
 
 
 def opens_by_code(ledger: Ledger, person: str) -> bool:
-    """Return whether `thidua token` can name this person; never if the first page was used."""
+    """Return whether `thidua token` may identify this person by their code.
+
+    The person must have had a role. It is never allowed in a ledger that was founded through
+    its first web page and has had linked accounts.
+    """
     has_accounts = ledger.kept.cached_result("ever linked", lambda: ever_linked(ledger))
     return is_known(ledger, person) and not (has_accounts and started_by_page(ledger))
 
@@ -66,7 +74,7 @@ def is_known(ledger: Ledger, person: str) -> bool:
 
 
 def _only_linked(ledger: Ledger, accounts: Sequence[IssuerAccount]) -> list[IssuerAccount]:
-    """Return the accounts whose mark is linked in the journal; any other row proves nothing."""
+    """Return the accounts that the journal confirms as linked; a database row alone is no proof."""
     streams = {account.person: STREAM.format(person=account.person) for account in accounts}
     histories = ledger.journal.histories(sorted(streams.values())) if streams else {}
     marks = {p: set(Accounts.folded(s, histories[s]).linked) for p, s in streams.items()}

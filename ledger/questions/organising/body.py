@@ -1,4 +1,7 @@
-"""Query: what is a unit, office, council or cluster called, and who has worked there?"""
+"""Query: the profile of an organisation («body»): a unit, office, council or cluster.
+
+It lists the organisation's names, people, cluster memberships and terms of leadership.
+"""
 
 from collections.abc import Collection, Sequence
 from datetime import date
@@ -84,7 +87,7 @@ class BodyView(Answer):
 
 
 def body(ledger: Ledger, code: str) -> BodyView:
-    """Return what is recorded of a body up to now. Unknown: there is none with this code."""
+    """Return an organisation's current profile. Raises `Unknown` if none has this code."""
     _, moment = ledger.cut(None)
     with ledger.reading() as connection:
         name_rows = connection.execute(_NAMED, (code,)).fetchall()
@@ -98,7 +101,7 @@ def body(ledger: Ledger, code: str) -> BodyView:
     history = ledger.journal.history(f"{name_rows[0][0]}/{code}")
     given_names = spellings(history)
     ends = (r for r in standing(history) if isinstance(r.facts, Dissolved | ClusterDissolved))
-    # What was registered in error bears no name, and is shown under the last one recorded.
+    # If the registration was voided there is no valid name, so show the last one recorded.
     names = [(spelling.name, spelling.position) for spelling in given_names] or [name_rows[-1][1:]]
     rosters = ledger.journal.histories([Cluster.stream_id(member.cluster) for member in clusters])
     return BodyView(

@@ -1,4 +1,8 @@
-"""Query: the text of a clause, and the regulation in whose words something is shown."""
+"""Query: the text and citation of a regulation's clauses, and which regulation to cite.
+
+Events and errors refer to clauses by id. A «shipped» regulation is built into the program;
+an office may issue its own instead, with other clauses and terminology.
+"""
 
 from collections.abc import Collection
 from datetime import date
@@ -28,7 +32,10 @@ class ClauseTold(Value):
 
 
 def clause(id: str, under: str | Regulation = DEFAULT) -> ClauseTold:  # noqa: A002 — the word that fits
-    """Return a clause of a regulation, or of a shipped one by its id. Unknown: there is none."""
+    """Return a clause of `under`, which is a regulation or the id of a built-in one.
+
+    Raises `Unknown` if there is no such clause.
+    """
     rules = regulation(under) if isinstance(under, str) else under
     entry = rules.clause(id)
     construction = rules.construction
@@ -44,12 +51,12 @@ def clause(id: str, under: str | Regulation = DEFAULT) -> ClauseTold:  # noqa: A
 
 
 def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = None) -> Regulation:
-    """Return the regulation whose words are used: a season's, else that of the nearest season."""
+    """Return the regulation to use for wording: that of `season`, else that of the nearest one."""
     on = day or ledger.today()
 
     def looked_up() -> Regulation:
         state = ledger.state(Season, season) if season else None
-        if state and state.starts_on:  # one that adopted none is under the default, like its acts
+        if state and state.starts_on:  # if it adopted no regulation, the default one applies
             return ledger.regulations.of(state, state.within(on))
         return ledger.regulations.nearest(None, on)
 
@@ -57,10 +64,10 @@ def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = 
 
 
 def rules_of_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> Regulation | None:
-    """Return the regulation that has an event's clause; None if no clause is to be shown.
+    """Return the regulation that contains an event's clause; None if no clause is to be shown.
 
-    An event that names no regulation has a clause of the shipped ones, which says nothing in an
-    office that works under its own.
+    An event that names no regulation cites a built-in one. That clause is hidden in an office
+    that works under its own regulation, where it would be meaningless.
     """
     if event.clause is None:
         return None
@@ -71,13 +78,13 @@ def rules_of_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> Regulatio
 
 
 def event_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> str | None:
-    """Return what people call an event's clause; None if it has none to show."""
+    """Return the human-readable citation of an event's clause; None if it has none to show."""
     rules = rules_of_clause(ledger, event)
     return rules.cited(event.clause) if rules else None
 
 
 def event_clauses(ledger: Ledger, events: Collection[EventTold]) -> dict[int, str]:
-    """Return what people call the clauses of events, by position; only those that are shown."""
+    """Map the positions of events to the citations of their clauses, where one is to be shown."""
     keys = {e.position: (e.clause, e.regulation or e.on) for e in events if e.clause}
     one_of_each = {keys[e.position]: e for e in events if e.clause}
     citations = {key: event_clause(ledger, event) for key, event in one_of_each.items()}
@@ -85,7 +92,7 @@ def event_clauses(ledger: Ledger, events: Collection[EventTold]) -> dict[int, st
 
 
 def cite_refusal(ledger: Ledger, answer: LedgerError, season: str | None = None) -> None:
-    """Give a refusal its regulation, and each of its errors the clause of that one."""
+    """Attach the applicable regulation and its clause citations to the error `answer`, in place."""
     if answer.rules or not any(error.under for error in answer.errors):
         return
     if answer.regulation:

@@ -1,4 +1,8 @@
-"""Query: what the next season (năm sau) takes over from this one, unless somebody changes it."""
+"""Query: the defaults for opening the next season (năm sau), carried over from this one.
+
+They cover its code, dates, regulation, clusters, leaders and criteria. A unit is
+«introduced» when a cluster's members nominate it as next season's head or deputy.
+"""
 
 from collections.abc import Iterator, Mapping
 from datetime import date, timedelta
@@ -78,7 +82,7 @@ def awaits_next(ledger: Ledger, season: str) -> bool:
 
 
 def days_after(this: Season) -> tuple[date, date]:
-    """Return the usual first and last day of the season after one."""
+    """Return the default first and last day of the season that follows `this`."""
     after = (this.ends_on or date.min) + ONE_DAY
     anniversary = years_later(this.starts_on or date.min, 1)
     return max(after, anniversary) if this.kind == "SCHOOL" else after, years_later(
@@ -87,7 +91,7 @@ def days_after(this: Season) -> tuple[date, date]:
 
 
 def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) -> ComingSeason:
-    """Return the next season, by default a year after this one. Unknown: there is no such one."""
+    """Return the defaults for the season after `season`. Raises `Unknown` if that is unknown."""
     seasons = _seasons(ledger)
     this = seasons.get(season)
     if this is None or this.starts_on is None or this.ends_on is None:
@@ -137,7 +141,10 @@ def _seasons(ledger: Ledger) -> dict[str, Season]:
 def _leaders(
     cluster: Cluster, this: Season, code: str, first: date
 ) -> tuple[dict[Leads, str], tuple[Leads, ...]]:
-    """Return who is assigned already, or was introduced, or else leads now; and the last roles."""
+    """Return the proposed leaders of the season `code`, and the roles that are merely carried over.
+
+    Each role goes to the unit already assigned, else the one nominated, else its current holder.
+    """
     members = cluster.roster(first)
     season = this.code(1)
     nominees: dict[Leads, str] = {}
@@ -176,7 +183,7 @@ def _regulation(ledger: Ledger, this: Season, first: date) -> str | None:
 
 
 def _successor(ledger: Ledger, rules: Regulation, council: str) -> Regulation | None:
-    """Return what replaces a regulation: the office's own, also of a shipped one, comes first."""
+    """Return the regulation that replaces `rules`, or None; one the office issued is preferred."""
     for state in reversed(ledger.regulations.issued_regulations()):
         if state.issued and state.issued.replaces == rules.id and state.council in {None, council}:
             return ledger.regulations.by_id(state.code(1))
@@ -187,7 +194,7 @@ def _successor(ledger: Ledger, rules: Regulation, council: str) -> Regulation | 
 def regulation_remarks(
     ledger: Ledger, this: Season, regulation: str | None, ends_on: date
 ) -> Iterator[str]:
-    """Yield in Vietnamese that the next season's regulation is another, or ends before it does."""
+    """Yield Vietnamese warnings if next season's regulation is missing, different or expiring."""
     if regulation is None:
         yield "năm nay chưa áp dụng quy định nào, nên năm sau cũng chưa có quy định"
         return
@@ -199,7 +206,7 @@ def regulation_remarks(
 
 
 def first_year(first: date) -> dict[str, str]:
-    """Return the fields of the season that begins on a day; not on New Year, it is a school's."""
+    """Return form values for a one-year season from `first`; a school year unless on 1 January."""
     last = date(first.year + 1, first.month, 1) + timedelta(days=first.day - 2)
     one_year = first.year == last.year
     return {
@@ -211,7 +218,7 @@ def first_year(first: date) -> dict[str, str]:
 
 
 def free_season_code(ledger: Ledger, starts_on: str) -> str:
-    """Return the year of a typed day, numbered if a season has that code already."""
+    """Return an unused season code: the year in the text `starts_on`, with a suffix if taken."""
     match = re.search(r"[0-9]{4}", starts_on)
     year = match[0] if match else str(ledger.today().year)
     streams = ledger.journal.streams(Season.stream_prefix())

@@ -1,8 +1,11 @@
-"""The council's size (số thành viên Hội đồng), and the sessions and ballots that do not fit it.
+"""Works out the council's size (số thành viên Hội đồng), and finds counts that contradict it.
 
-The size on a day comes from the latest roll call that cites a decision appointing the members.
-Without one, it comes from the season's first roll call; before that, from the last one of another
-season. Where only numbers were entered, the season's first ballot gives the size.
+Each session's roll call and each ballot states how many members the council has. It is a
+«fault» if that differs from the «baseline» count, or if there was no quorum.
+
+The baseline on a day is the latest roll call that cites a decision appointing the members.
+Without one, it is the season's first roll call; before that, the last one of another
+season. Where only numbers were entered, the season's first ballot is the baseline.
 """
 
 from collections.abc import Iterator, Sequence
@@ -56,7 +59,8 @@ def head_count(event: AnyRecorded) -> HeadCount | None:
     if kind is AwardBallotRecorded and facts.voters == "COUNCIL":
         return HeadCount(event, event.on, facts.members, facts.present)
     if kind in {CouncilBallotRecorded, CouncilDecisionIssued} and facts.ballot:
-        # These count votes, not heads: a session knows better who came.
+        # These record votes, not attendance. If they cite a session, assume full attendance here,
+        # so that the session's roll call decides the quorum.
         came = facts.ballot.members if facts.meeting else facts.ballot.most_votes
         return HeadCount(
             event, event.on, facts.ballot.members, came - (facts.ballot.in_writing or 0)
@@ -123,6 +127,7 @@ def _faults(reckoning: Reckoning, season: str, counts: Sequence[HeadCount]) -> I
             rolls = [c for c in rolls if _in_time(c) <= _in_time(session)]
         baseline = _baseline_count(rolls, earlier_rolls, first, session.on)
         if baseline is count and count.is_roll and not event.facts.appointment:
+            # Without an appointment, a roll call cannot be its own baseline: use earlier counts.
             baseline = _baseline_count((), earlier_rolls, first, session.on)
         if baseline and baseline.members != count.members:
             says = phrase(
@@ -153,7 +158,10 @@ def _baseline_count(
     first: HeadCount | None,
     on: date,
 ) -> HeadCount | None:
-    """Return what gives the size on a day; `rolls` are the season's own until then."""
+    """Return the count that defines the council's size on a day, or None.
+
+    `rolls` are the season's roll calls up to that day; `earlier_rolls` are from other seasons.
+    """
     return (
         max((c for c in rolls if c.event.facts.appointment), key=_in_time, default=None)
         or next(iter(rolls), None)
@@ -163,7 +171,7 @@ def _baseline_count(
 
 
 def _first_count(counts: Sequence[HeadCount]) -> HeadCount | None:
-    """Return the first count of the days before any decision on the members."""
+    """Return the first count dated before any roll call that cites an appointment, or None."""
     first_change = min(
         (c.on for c in counts if c.is_roll and c.event.facts.appointment), default=date.max
     )
@@ -173,9 +181,9 @@ def _first_count(counts: Sequence[HeadCount]) -> HeadCount | None:
 def _rolls_of_other_seasons(
     reckoning: Reckoning, season: str, counts: Sequence[HeadCount]
 ) -> list[HeadCount]:
-    """Return the roll calls that had entered members in other seasons when this one began to count.
+    """Return other seasons' roll calls that set the membership, from before this one's first count.
 
-    Later ones are left out: they would remove findings from outside the season, unseen.
+    Later ones are left out, so that an entry in another season cannot silently clear a fault.
     """
     seasons = reckoning.states(Season)
     council = reckoning.state(Season, season).council

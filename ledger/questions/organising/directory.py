@@ -1,4 +1,9 @@
-"""Queries: the seasons and clusters, the people with their roles, and the name behind each code."""
+"""Queries: the seasons and clusters, the people with their roles, and the name behind each code.
+
+Events and messages refer to organisations by code; `NamesView` replaces codes with the names
+valid on a day. A «unit» is an organisation that competes, and a «body» is an office or
+authority. A council's «standing body» is its secretariat.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
@@ -113,7 +118,7 @@ def _list_seasons(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed
 
 
 def season_listed(ledger: Ledger, season: str) -> SeasonListed:
-    """Return one season with its present clusters. Unknown: there is none of this code."""
+    """Return one season with its current clusters. Raises `Unknown` if there is no such season."""
     seasons = _list_seasons(ledger, season)
     if not seasons:
         raise no_season(ledger, season)
@@ -121,14 +126,15 @@ def season_listed(ledger: Ledger, season: str) -> SeasonListed:
 
 
 def season_called(ledger: Ledger, season: str) -> str:
-    """Return what papers call a season: «năm 2026», under own rules also «năm học 2026-2027»."""
+    """Return a season's name for documents, such as «năm 2026» or «năm học 2026-2027»."""
     return season_in_words(ledger, season_listed(ledger, season).season)
 
 
 def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
-    """Return a season's code after a word such as «Năm thi đua», or else its years.
+    """Return `word`, such as «Năm thi đua», followed by the season's code or its years.
 
-    Under an office's own rules, a school year and a code without a digit are told by their years.
+    The years are used under an office's own regulation, for a school year or a code without a
+    digit.
     """
 
     def by_years() -> dict[str, tuple[bool, str]]:
@@ -175,7 +181,7 @@ def names_now(ledger: Ledger) -> NamesView:
 
 
 _CODE = re.compile(r"(?<![\w/.-])(\w+(?:[.-]\w+)*)(?![\w/])")
-"""What may be a code in a sentence; a part of a document's number is none."""
+"""Matches a word that could be a code, but not a part of a document number such as 3/GM-PA."""
 _TOTAL = re.compile(f"(?:điểm )?tiêu chí {TOTAL_LINE}")
 _MEETING = re.compile(r"cuộc họp ([\w.-]*\w)(?:, năm \w+)?")
 """A meeting in a sentence, which names it by its code."""
@@ -192,7 +198,9 @@ class MeetingNames:
         self.ledger = ledger
         self._until = until
         self._held: dict[str, list[tuple[date, str]]] = {}
-        note([all_under(Meeting.stream_prefix())])  # it reads them later, when it may be cached
+        note(
+            [all_under(Meeting.stream_prefix())]
+        )  # declare the cache dependency now: reads are lazy
 
     def on(self, code: str, day: date | None) -> str | None:
         """Return the name of the last meeting with this code up to a day; None if none was held.
@@ -241,7 +249,7 @@ class NamesView(dict[str, str]):
         borne: dict[str, Names],
         meetings: MeetingNames | None = None,
     ) -> None:
-        """Take the names to show by default, those borne by date, and those of meetings."""
+        """Take the default names, each code's name history (`borne`), and meeting names."""
         super().__init__(names)
         self.borne = borne
         self.meetings = meetings
@@ -270,6 +278,7 @@ class NamesView(dict[str, str]):
         if TOTAL_LINE in text:
             text = _TOTAL.sub("tổng điểm", text)
         pieces = _CODE.split(_MEETING.sub(lambda match: self._meeting_name(match, day), text))
+        # `split` puts the captured words, the possible codes, at the odd indexes.
         pieces[1::2] = [
             self._name_of(word, day) if word in self else member_called(word) or word
             for word in pieces[1::2]
@@ -286,7 +295,7 @@ class NamesView(dict[str, str]):
 
     @cached_property
     def _words(self) -> frozenset[str]:
-        """Return the words of all names: a code that is one of them may be a part of a name."""
+        """The words of all names. A code among them is not replaced: it may be in a name."""
         return frozenset(word for name in self.values() for word in re.findall(r"[\w-]+", name))
 
 
@@ -316,9 +325,9 @@ def names_in_season(
     *,
     known: Season | None = None,
 ) -> NamesView:
-    """Return the names known at a point in time: those of the season's end, and all by date.
+    """Return the names known at a point in time, by default as they were at the season's end.
 
-    `known` is the season as of then, if it was read already.
+    `known` is the season's state at that point, if the caller has already loaded it.
     """
     if as_of is None and valid_on is None:
         return ledger.kept.cached_result(
@@ -333,7 +342,7 @@ def _in_season(
 ) -> NamesView:
     view = names_over_time(ledger, as_of, valid_on)
     year = season_state or _season(ledger, season, as_of)
-    note([year.stream])  # the caller may have read it
+    note([year.stream])  # declare the cache dependency, in case the caller loaded the season
     if year.ends_on is None:
         return view
     day = min(year.ends_on, valid_on or year.ends_on)
@@ -411,13 +420,16 @@ def bodies_of_kinds(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, st
 
 
 def body_above(ledger: Ledger) -> str:
-    """Return the code of the body above the councils, in whose stead clusters are changed."""
+    """Return the code of the authority above the councils, on whose behalf clusters are changed."""
     above = bodies_of_kinds(ledger, [BodyKind.CITY])
     return next(iter(above)) if len(above) == 1 else CITY
 
 
 def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
-    """Return the names of the units at which somebody was given the role of such an office."""
+    """Return the names, by code, of units that double as an office of one of `kinds`.
+
+    A unit does so if somebody was ever given that office's role at it.
+    """
     roles = {role for role in ALSO_OF_UNITS if role.value in kinds}
     persons = ledger.remembered("people", lambda: people(ledger)) if roles else ()
     places = {r.body for person in persons for r in person.roles if r.role in roles}
@@ -437,7 +449,7 @@ def roles_of(ledger: Ledger, person: str) -> RoleBinding:
 
 
 def usable_roles(ledger: Ledger, person: str, on: date) -> tuple[Held, ...]:
-    """Return the roles that count for the caller: with an acting pass, only the pass's own."""
+    """Return a person's roles on a day; under an acting pass, only the role that it is for."""
     roles = roles_of(ledger, person).held(on)
     if (acting_pass := PASS_IN_USE.get()) is None:
         return roles
@@ -461,7 +473,7 @@ def councils_served(
 
 
 def is_former_standing_body(ledger: Ledger, actor: Actor, season: str) -> bool:
-    """Return whether somebody has that role, but a season's council has another body today."""
+    """Return whether `actor` acts as a standing body that is not the season's council's today."""
     if actor.role is not Role.STANDING_BODY:
         return False
     council = ledger.state(Council, ledger.state(Season, season).council)

@@ -10,9 +10,10 @@ from ledger.rulebook.validity import OutOfDate, out_of_date
 
 
 class Stretch(NamedTuple):
-    """Days of a season on which its regulation is no longer in force.
+    """A period of a season in which its regulation is no longer in force.
 
-    `adopted_from` tells which adoption it is, `from_day` is the first such day.
+    `adopted_from` is the day from which the season adopted that regulation. `from_day` is the
+    first day of the period.
     """
 
     adopted_from: date

@@ -1,6 +1,9 @@
-"""Guess which body issued a document (cơ quan ban hành), from its symbol and its letterhead.
+"""Guess which organisation issued a document (cơ quan ban hành), from its symbol and letterhead.
 
-The result is a guess, not a fact: callers that record it must show it and let the user change it.
+The «symbol» is the letters in a document's number: in «2/HD-HĐTĐKT», HD is the kind of
+document and HĐTĐKT is the issuer's initials.
+
+The result is a guess: callers that record it must show it and let the user change it.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -10,9 +13,9 @@ from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks, printed_number
 
 _KIND = 3
-"""The most letters of a kind of paper in a symbol, such as QĐ or TTr."""
+"""The maximum length of the abbreviation for a kind of document, such as QĐ or TTr."""
 _LINES = 2
-"""The first lines of a paper, which name its issuer and the body above that."""
+"""How many lines at the top of a letterhead name the issuer and its parent organisation."""
 _SHORT = {"ubnd": "ủy ban nhân dân", "hđnd": "hội đồng nhân dân", "tđkt": "thi đua khen thưởng"}
 
 
@@ -49,7 +52,10 @@ def is_namesake(issuer: str, name: str) -> bool:
 
 
 def _spelling(name: str) -> tuple[str, ...]:
-    """Return the words of a name in full, each with its marks last, as «ủy» is also «uỷ»."""
+    """Return a name's words, normalised for comparison, with abbreviations expanded.
+
+    Diacritics move to the end of each word, so that «ủy» and «uỷ» compare equal.
+    """
     words = re.findall(r"\w+", normalize("NFC", name).casefold())
     full_name = normalize("NFD", " ".join(_SHORT.get(word, word) for word in words))
     return tuple("".join(sorted(word, key=combining)) for word in full_name.split())

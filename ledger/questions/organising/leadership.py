@@ -99,9 +99,9 @@ class ClusterLeadership(Answer):
 def leadership(
     ledger: Ledger, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> ClusterLeadership:
-    """Return who led a cluster and when. Unknown: there was no such cluster by then.
+    """Return who led a cluster and when. Raises `Unknown` if the cluster did not exist yet.
 
-    Vacancies are told up to the day asked for with `valid_on`, else up to the day of the cut.
+    Vacancies are listed up to `valid_on`, or else up to the day of the requested point in time.
     """
     cut, moment = ledger.cut(as_of, valid_on)
     stream = Cluster.stream_id(cluster)
@@ -231,7 +231,7 @@ def _vacant_periods(
 
 
 def _days_in(state: Cluster, season: Season, last: date) -> tuple[date | None, date | None]:
-    """Return the first and the last day on which the cluster stood and the season ran."""
+    """Return the overlap of the season and the cluster's lifetime, cut off at `last`."""
     if season.starts_on is None or season.ends_on is None or state.from_day is None:
         return None, None
     ends = [day for day in (season.ends_on, state.to_day, last) if day is not None]
@@ -239,7 +239,7 @@ def _days_in(state: Cluster, season: Season, last: date) -> tuple[date | None, d
 
 
 def _stretches(state: Cluster, first: date, end: date) -> list[tuple[date, date]]:
-    """Return the days divided where a term or membership begins or ends; no part has a change."""
+    """Split `first` to `end` into periods within which no term or membership begins or ends."""
     bound = [*state.leadership.terms, *state.members]
     cuts = {first, end + ONE_DAY}
     for binding in bound:
@@ -300,7 +300,10 @@ def _names(ledger: Ledger, state: Cluster, cut: Cut) -> dict[str, Names]:
 
 
 def term_ahead(ledger: Ledger, actor: Actor, place: Mapping[str, str]) -> str:
-    """Return in Vietnamese when a leader's term at a place begins, if it has not begun yet."""
+    """Return a Vietnamese suffix that says when the actor's future term begins; empty if none.
+
+    `place` gives the cluster and the season.
+    """
     terms = ledger.state(Cluster, place.get("cluster")).leadership.terms
     leader_keys = {(actor.body, actor.role.value, season) for season in (place.get("season"), None)}
     ahead = [

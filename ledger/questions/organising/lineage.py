@@ -1,7 +1,8 @@
-"""Query: the predecessors and successors of a unit or body, and what is still open after it ended.
+"""Query: an organisation's predecessors and successors through mergers, splits and dissolutions.
 
-Each has the name that it had on the day of the reorganisation. What is still open is only listed
-here; ending it takes an act of someone with the right to it.
+The organisation is a competing «unit» or another «body». Each is shown under the name it had
+on the day of the reorganisation. For those that have ended, the result also lists what is
+still open, such as memberships and roles; an authorised person must end each separately.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -68,7 +69,7 @@ class Lineage(Answer):
 
 @dataclass
 class _Arrow:
-    """One arrow of succession as the events on both of its ends tell it."""
+    """An edge from a predecessor to a successor, merged from the events of both."""
 
     part: str | None
     document: DocumentRef
@@ -76,13 +77,13 @@ class _Arrow:
 
 
 Arrows = Mapping[tuple[str, str, date], _Arrow]
-"""By predecessor, successor, and the predecessor's last day with what it gave."""
+"""Edges by (predecessor, successor, the last day before the transfer)."""
 
 
 def lineage(
     ledger: Ledger, code: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Lineage:
-    """Return the lineage of a unit or body. Unknown: neither had this code by then."""
+    """Return the lineage of a unit or body. Raises `Unknown` if neither had this code yet."""
     cut, _ = ledger.cut(as_of, valid_on)
     if ledger.journal.history(Unit.stream_id(code), cut):
         return unit_lineage(ledger, code, as_of=as_of, valid_on=valid_on)
@@ -92,14 +93,14 @@ def lineage(
 def unit_lineage(
     ledger: Ledger, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Lineage:
-    """Return a unit's lineage. Unknown: there was no such unit by then."""
+    """Return a unit's lineage. Raises `Unknown` if the unit did not exist yet."""
     return _lineage(ledger, Unit, unit, as_of, valid_on)
 
 
 def body_lineage(
     ledger: Ledger, body: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Lineage:
-    """Return a body's lineage. Unknown: there was no such body by then."""
+    """Return a body's lineage. Raises `Unknown` if the body did not exist yet."""
     return _lineage(ledger, Body, body, as_of, valid_on)
 
 
@@ -180,7 +181,10 @@ def _arrows_of(
 def _walk(
     states: Mapping[str, Organisation], arrows: Arrows, start: str, *, back: bool
 ) -> Iterator[LineageStep]:
-    """Return steps by distance; each succession once, so that circular ones end."""
+    """Yield successions breadth-first from `start`, towards predecessors if `back`.
+
+    Each edge is visited once, so a cycle cannot loop forever.
+    """
     frontier = {start}
     visited_keys: set[tuple[str, str, date]] = set()
     distance = 0

@@ -84,7 +84,7 @@ class CriteriaList(Answer):
 def cluster_list(
     ledger: Ledger, season: str | None = None, *, as_of: Moment = None, valid_on: date | None = None
 ) -> ClusterList:
-    """Return all clusters, or those with members in a season. Unknown: no such season."""
+    """Return all clusters, or those with members in `season`; raises `Unknown` if it is unknown."""
     cut, moment = ledger.cut(as_of, valid_on)
     clusters, _ = _clusters(ledger, season, cut, ledger.day_asked(as_of, valid_on))
     return ClusterList(as_of=cut_view(moment), valid_on=valid_on, clusters=clusters)
@@ -93,7 +93,7 @@ def cluster_list(
 def unit_list(
     ledger: Ledger, season: str | None = None, *, as_of: Moment = None, valid_on: date | None = None
 ) -> UnitList:
-    """Return all units, or the members of clusters in a season. Unknown: no such season."""
+    """Return all units, or the cluster members in `season`; raises `Unknown` if it is unknown."""
     cut, moment = ledger.cut(as_of, valid_on)
     clusters, day = _clusters(ledger, season, cut, ledger.day_asked(as_of, valid_on))
     by_unit: dict[str, list[MembershipListed]] = {}
@@ -144,7 +144,7 @@ def _clusters(
 def criteria_list(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> CriteriaList:
-    """Return a cluster's criteria sets in a season. Unknown: no such season or cluster."""
+    """Return a cluster's criteria sets in a season. Raises `Unknown` if either does not exist."""
     cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     if ledger.state(Cluster, cluster, until=Cut(cut.position)).from_day is None:

@@ -1,4 +1,4 @@
-"""Query: is a new unit or cluster one that the ledger has, written in another way (ghi trùng)?"""
+"""Query: does a new unit or cluster duplicate one with a similar name (ghi trùng)?"""
 
 from collections.abc import Collection, Sequence
 from datetime import date
@@ -32,9 +32,10 @@ def names_in_use(ledger: Ledger, kind: str, day: date, councils: Collection[str]
 
 
 def namesakes_made(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
-    """Return in Vietnamese which units or clusters of an act may be there already.
+    """Return a Vietnamese warning for each unit or cluster in `events` that may be a duplicate.
 
-    The events may be recorded or only rehearsed. A unit that the act ends is no duplicate.
+    The events are those of one command, recorded or from a dry run. A unit that the same
+    command dissolves is not compared.
     """
     new = [
         event for event in events if isinstance(event.facts, UnitRegistered | ClusterEstablished)

@@ -1,4 +1,8 @@
-"""Query: what are the people who hold roles (cán bộ) called, and who may see that (ADR 14)?"""
+"""Query: how to display an official (cán bộ), a person with a role, to a given reader (ADR 14).
+
+Events hold only a person's code. Names are personal data, so a reader who may not see one
+gets a description instead, such as the official's role and workplace («place»).
+"""
 
 from collections import defaultdict
 from collections.abc import Mapping
@@ -44,13 +48,14 @@ def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
 
 
 def official_called(ledger: Ledger, person: str, reader: str) -> str:
-    """Return what a reader is told in place of an official's code; nothing if they had no role.
+    """Return the text that `reader` sees instead of an official's code; empty if they had no role.
 
-    Administrators, colleagues and those who see the council's names get the name. All others get
-    the official's place of work. Whoever has no stored name is told by role and place.
+    Administrators, colleagues and those who may see the council's names get the name. All others
+    get the official's workplace. An official without a stored name is shown by role and
+    workplace.
 
-    Everybody reads the code in a discipline or a criminal case. So a name that belongs to one is
-    shown only to its bearer and to those who see the council's names.
+    Codes in disciplinary and criminal cases are visible to everybody. So the name of a person in
+    such a case is shown only to that person and to those who may see the council's names.
     """
     official = official_names(ledger).get(person)
     if official is None:
@@ -67,6 +72,8 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
 
 
 def _in_conduct(ledger: Ledger) -> frozenset[str]:
+    """Return the codes of the persons named in conduct records, such as disciplinary cases."""
+
     def ask() -> frozenset[str]:
         with ledger.glancing() as connection:
             return persons_in_conduct(connection)
@@ -75,7 +82,7 @@ def _in_conduct(ledger: Ledger) -> frozenset[str]:
 
 
 def _by_role(ledger: Ledger) -> Mapping[str, str]:
-    """Return each official's latest role with its place; those who read alike are numbered."""
+    """Label each unnamed official by latest role and workplace, numbering identical labels."""
 
     def ask() -> dict[str, str]:
         names = names_now(ledger)

@@ -34,7 +34,10 @@ class PersonView(Answer):
 def person(
     ledger: Ledger, person_code: str, *, as_of: Moment = None, to: Seer = NOBODY
 ) -> PersonView:
-    """Return what is recorded of a person. Unknown: nothing was by the point in time."""
+    """Return a person's roles and the events that name them; the name only if `to` may see it.
+
+    Raises `Unknown` if nothing was recorded about the person by `as_of`.
+    """
     cut, moment = ledger.cut(as_of)
     stream = RoleBinding.stream_id(code(person_code))
     history = ledger.journal.history(stream, Cut(cut.position))

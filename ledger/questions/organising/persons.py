@@ -19,7 +19,7 @@ from ledger.questions.organising.directory import standing_bodies, usable_roles
 
 @dataclass(frozen=True)
 class Seer:
-    """Whose names somebody may see: of these councils, or of all (`all_councils`)."""
+    """A viewer's permission to see personal names: those of `councils`, or of all councils."""
 
     councils: frozenset[str] = frozenset()
     all_councils: bool = False
@@ -34,7 +34,7 @@ NOBODY = Seer()
 
 
 def seer(ledger: Ledger, person: str, on: date) -> Seer:
-    """Return what a person may see by the roles bound to them that day."""
+    """Return which councils' personal names a person may see, given their roles on a day."""
     roles = usable_roles(ledger, person, on)
     councils = {grant.body for grant in roles if grant.role is Role.COUNCIL}
     if any(grant.role is Role.STANDING_BODY for grant in roles):
@@ -52,10 +52,10 @@ def reference(recorded: AnyRecorded) -> str | None:
 
 
 def names_of(ledger: Ledger, events: Iterable[AnyRecorded], viewer: Seer) -> dict[int, str]:
-    """Return the name behind each event's reference that may be seen, by the event's position.
+    """Map each event's position to the name of the person it refers to, if `viewer` may see it.
 
-    `ERASED` where it was erased. Events without a reference, references without a name, and all
-    that may not be seen are left out.
+    An erased name is given as `ERASED`. Events that refer to nobody, or to a person without a
+    stored name, are left out.
     """
     if viewer == NOBODY:
         return {}

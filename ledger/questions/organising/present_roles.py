@@ -1,6 +1,7 @@
-"""Query: in which roles and seasons can a person work today, and what is each body called?
+"""Query: the roles in which a person can act today, at which organisations, and in which seasons.
 
-The open seasons of a council are worked on side by side. If it has none, its latest one stands in.
+A member of a unit also acts as head or deputy of any cluster that the unit leads. All open
+seasons of a council are active at once; if it has none, its latest season is used.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -19,7 +20,7 @@ from ledger.rulebook.leadership import Leads, leaders_called
 from ledger.rulebook.regulation import BODIES
 
 STALE = timedelta(days=90)
-"""What ended or was due longer ago than this is no longer the first thing to do."""
+"""Seasons and tasks that ended or fell due longer ago than this lose their priority."""
 
 _LEADS: dict[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
 
@@ -56,7 +57,7 @@ class PresentRole(NamedTuple):
 
     @property
     def viet(self) -> str:
-        """Return the role as people say it, with the body, whose name may say it already."""
+        """Return the Vietnamese title and organisation; only the latter if it has the title."""
         is_in_name = self.role is Role.COUNCIL or self.title in self.name
         return self.name if is_in_name else f"{self.title}, {self.name}"
 
@@ -73,7 +74,7 @@ class AtWork(NamedTuple):
 
 
 NOWHERE = AtWork((), None)
-"""What is known of somebody without a role."""
+"""The result for a person without any role."""
 
 
 def at_work(ledger: Ledger, person: str, on: date, season: str | None = None) -> AtWork:

@@ -1,4 +1,8 @@
-"""Queries: what differs between two regulations, and what a change in mid-season would move."""
+"""Queries: a diff of two regulations, and a preview of adopting another one in mid-season.
+
+The preview shows which rules, deadlines and «verdicts» (units' award outcomes) would change,
+and which scorecards and awards would no longer fit.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
@@ -99,9 +103,10 @@ class RegulationChange(NamedTuple):
 
 
 def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> RegulationChange | None:
-    """Return what an adoption that is not recorded yet would move.
+    """Return what would change if the unrecorded `events` adopted another regulation.
 
-    None: the events are no adoption, or the season has neither a regulation nor a scorecard yet.
+    Returns None if they are no adoption, the regulation stays the same, or the season has
+    neither a regulation nor a scorecard yet.
     """
     if not events or not isinstance(adoption := events[0].facts, RegulationAdopted):
         return None
@@ -162,7 +167,7 @@ def _last_days(season: Season, rules: Regulation, other: Regulation) -> _Sentenc
 def _verdicts_moved(
     ledger: Ledger, season: Season, adoption: RegulationAdopted
 ) -> Iterator[SubjectCompared]:
-    """Yield the units whose outcome would differ on the adopted regulation's last day."""
+    """Yield the units whose outcome would change, as of the last day that the adoption covers."""
     later = [
         period.from_day for period in season.regulations if period.from_day > adoption.from_day
     ]

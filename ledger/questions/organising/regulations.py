@@ -1,4 +1,9 @@
-"""Which regulations does the ledger know, what does it make of one, and is a file sound?"""
+"""Queries: list the regulations, summarise one's rules in words, and validate a regulation file.
+
+A «shipped» regulation is built into the program; an «issued» one was recorded by an office.
+A file is «sound» if it passes validation. Its «worked cases» are examples with expected
+results, which are run against its rules.
+"""
 
 from datetime import date
 from typing import Annotated
@@ -110,7 +115,7 @@ def regulation_list(ledger: Ledger) -> RegulationList:
 
 
 def regulation_view(ledger: Ledger, id: str) -> RegulationView:  # noqa: A002 — the word that fits
-    """Return one regulation, also one that was declared an error. Unknown: there is none."""
+    """Return one regulation, even a voided one. Raises `Unknown` if there is no such id."""
     _, moment = ledger.cut(None)
     rules = ledger.regulations.by_id(id)
     return RegulationView(
@@ -170,4 +175,5 @@ def _listing(ledger: Ledger, rules: Regulation) -> RegulationListed:
 
 
 def _declares(facts: object, position: int) -> bool:
+    """Return whether `facts` voids the event at `position`."""
     return isinstance(facts, EnteredInError) and facts.position == position

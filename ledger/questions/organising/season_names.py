@@ -1,4 +1,7 @@
-"""Query: the names by which the files of a season call its units (tên trong năm thi đua)."""
+"""Query: the unit names and years that may appear in a season's files (tên trong năm thi đua).
+
+A unit can be renamed during a season, so a file may use any name that it had then.
+"""
 
 from collections.abc import Iterable
 from datetime import date

@@ -1,4 +1,8 @@
-"""All streams of a season and of the registers, divided among its clusters; void ones too."""
+"""Groups the event streams that concern a season by cluster, including voided streams.
+
+These are the season's own streams and the «registers»: streams that outlast seasons, such as
+those of units. A stream that concerns several clusters appears under each of them.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Mapping
@@ -16,8 +20,9 @@ from ledger.projections.projection import kind_of
 from ledger.projections.rosters import places
 
 ELSEWHERE = ""
-"""Stands for a cluster, and has the streams that no cluster has."""
+"""The code of a pseudo-cluster for the streams that belong to no cluster."""
 _NAMING_UNITS = ("complaint", "dispute", "meeting", "party-rating", "reprimand")
+"""The kinds of streams whose cluster or units are found in their events, not in the stream id."""
 
 
 def season_of(stream: str) -> str | None:
@@ -29,7 +34,7 @@ def season_of(stream: str) -> str | None:
 def parts_of(
     reckoning: Reckoning, season: str, streams: Collection[str] | None = None
 ) -> list[str]:
-    """Return the season's clusters and `ELSEWHERE`, or those of them that have some streams."""
+    """Return the season's clusters and `ELSEWHERE`; with `streams`, only those that have any."""
     by_cluster = _streams_by_cluster(reckoning, season)
     if streams is None:
         return [*by_cluster, ELSEWHERE]
@@ -59,6 +64,10 @@ def streams_of(reckoning: Reckoning, season: str, cluster: str) -> tuple[str, ..
 
 @reckoned
 def _streams_by_cluster(reckoning: Reckoning, season: str) -> Mapping[str, set[str]]:
+    """Map each cluster to its own streams, its units' streams, and the streams that name either.
+
+    Streams that name no cluster or unit, and the council's stream, go to every cluster.
+    """
     naming: dict[str | None, set[str]] = defaultdict(set)
     for kind in _NAMING_UNITS:
         for stream, history in reckoning.below(STREAMS[kind].stream_prefix(season)).items():

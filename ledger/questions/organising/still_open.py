@@ -45,7 +45,10 @@ class StillOpen(Value):
 def standing_open(
     ledger: Ledger, organisations: Sequence[Organisation], last_days: Mapping[str, date], cut: Cut
 ) -> Iterator[tuple[str, StillOpen]]:
-    """Return what is still open of units and bodies that ended, each with its owner."""
+    """Yield (organisation code, item) for everything still open after that organisation ended.
+
+    `last_days` maps the code of each ended organisation to its last day.
+    """
     if not last_days:
         return
     for cluster in _states(ledger, Cluster, Cluster.stream_prefix(), cut):
@@ -152,7 +155,10 @@ def _open_in_cluster(
 def _beyond[W: Hashable](
     bindings: Iterable[Binding[W]], last_days: Mapping[str, date], owner_of: Callable[[W], str]
 ) -> Iterator[Binding[W]]:
-    """Return the bindings that continue after the last day of their unit or body."""
+    """Yield the bindings (dated relations) that continue after their organisation's last day.
+
+    `owner_of` returns the organisation's code from a binding's value; `str` if it is the code.
+    """
     for binding in bindings:
         last = last_days.get(owner_of(binding.what))
         if last is not None and (binding.to_day is None or binding.to_day > last):

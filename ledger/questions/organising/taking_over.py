@@ -1,4 +1,9 @@
-"""Taking over (tiếp nhận): which published regulations are offered, and under which own names."""
+"""Queries for «taking over» (tiếp nhận): importing a regulation that another office published.
+
+They list the publications on offer, and propose this office's own names for the organisations
+(«bodies») that the regulation mentions. A «correction» is a publication that replaces an
+earlier one.
+"""
 
 from pathlib import Path
 from typing import NamedTuple
@@ -33,7 +38,11 @@ class OfferedRegulations(NamedTuple):
 
 
 def offered_regulations(ledger: Ledger, directory: Path | None) -> OfferedRegulations:
-    """Return the next correction of each regulation taken over, and the latest of the others."""
+    """Return the publications that this ledger can import, and the ids of damaged ones.
+
+    Of a regulation already imported, only the next correction is offered. Of any other, only
+    the latest version is.
+    """
     if not (catalogue := publications(directory)):
         return OfferedRegulations([], [])
     used_ids = regulation_ids(ledger)
@@ -44,6 +53,7 @@ def offered_regulations(ledger: Ledger, directory: Path | None) -> OfferedRegula
     def is_next(id_: str) -> bool:
         if earlier[id_] in taken_ids:
             return True
+        # Follow the chain of replacements back, to see whether any ancestor was imported.
         first, visited_ids = earlier[id_], {id_}
         while first in earlier and first not in visited_ids | taken_ids:
             visited_ids.add(first)
@@ -61,7 +71,7 @@ def offered_regulations(ledger: Ledger, directory: Path | None) -> OfferedRegula
 
 
 def publication_of(directory: Path | None, id: str) -> Publication:  # noqa: A002 — the word that fits
-    """Return a published regulation. Unknown: there is none. Refused: it is damaged."""
+    """Return a published regulation. Raises `Unknown` if it is missing, `Refused` if damaged."""
     catalogue = publications(directory)
     if id not in catalogue:
         ids = ", ".join(catalogue) or "chưa có"
@@ -86,9 +96,10 @@ def registered_names(ledger: Ledger, council: Council | None) -> dict[NamedBody,
 
 
 def proposed_names(ledger: Ledger, rules: Regulation, council: str | None) -> OwnNames:
-    """Return the office's names for a regulation of another: as it has called its bodies so far.
+    """Propose this office's names for the organisations in another office's regulation.
 
-    Of the file's own names only that of the body above is kept, if the ledger knows none.
+    They come from its registered organisations and its latest own regulation. Of the names in
+    `rules`, only the higher authority's (CITY) can be kept, if the ledger knows none.
     """
     councils = [*ledger.states(Council).values()]
     matches = [candidate for candidate in councils if council in {None, candidate.code(1)}]

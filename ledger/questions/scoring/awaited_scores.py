@@ -44,7 +44,7 @@ def stages_in(reckoning: Reckoning, season: str, cluster: str) -> Mapping[str, C
 def awaited_scores(
     cards: Iterable[Scorecard], actor: Actor, rules: Regulation | None = None
 ) -> list[AwaitedScore]:
-    """Return what somebody has to score on some cards, criterion by criterion."""
+    """Return the criteria that `actor` has yet to score on `cards`, grouped by criterion."""
     scores = [
         AwaitedScore(card.code(2), code, card.own.get(code), card.leaves[code].rule is not None)
         for card in cards
@@ -55,7 +55,7 @@ def awaited_scores(
 
 
 def stages_after(ledger: Ledger, events: Iterable[AnyRecorded]) -> set[CardStage]:
-    """Return the present stages of the cards on which some events stand."""
+    """Return the current stages of the scorecards that `events` belong to."""
     cards = sorted({event.stream for event in events if Scorecard.owns(event.stream)})
     return {card.stage for card in ledger.states_of(Scorecard, cards)}
 

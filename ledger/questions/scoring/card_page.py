@@ -1,6 +1,8 @@
-"""Query: a scorecard with what stands around it: reprimands, disagreements, awards, and names.
+"""Query: the data for a scorecard's page: its points, reprimands, disagreements, awards and names.
 
-A page shows them together, so they are read together: in few round trips, for one point in time.
+They are read together, in few round trips and for one point in time. «Papers» are reprimand
+documents, a «level» is an award's code, and «verdicts» say which awards a unit is eligible
+for. «Charges» are the deductions that the regulation's fixed tariffs propose.
 """
 
 from collections.abc import Mapping, Sequence
@@ -101,7 +103,7 @@ class CardPage(NamedTuple):
     """The card's own events."""
 
     def scorecard(self) -> Scorecard:
-        """Return the state that those events give."""
+        """Return the scorecard's state, folded from `history`."""
         stream = Scorecard.stream_id(self.explained.season, self.explained.unit)
         return Scorecard.folded(stream, self.history)
 
@@ -109,7 +111,7 @@ class CardPage(NamedTuple):
 def card_page(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> CardPage:
-    """Return a card with what stands around it. Unknown: there was no card by then."""
+    """Return a scorecard with its related records. Raises `Unknown` if it did not exist yet."""
     reading = card(ledger, season, unit, as_of, valid_on, whole=True)
     season_stream = Season.stream_id(season)
     award_stream = Award.stream_id(season, unit)
@@ -156,7 +158,7 @@ def card_page(
 def card_alone(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> CardPage:
-    """Return a card without what stands around it, for when one of those streams is damaged."""
+    """Return the page without related records, as a fallback when their streams are damaged."""
     view = explanation(ledger, season, unit, as_of=as_of, valid_on=valid_on)
     return CardPage(view, (), (), (), names_in_season(ledger, season, as_of, valid_on))
 
@@ -249,7 +251,7 @@ _STEP_TO: dict[str, type] = {"NOMINATED": AwardNominated, "PROPOSED": AwardPropo
 
 
 def recorded_of_unit(ledger: Ledger, season: str, unit: str) -> tuple[bool, bool]:
-    """Return whether a unit has a scorecard in a season, and whether it has anything to judge."""
+    """Return whether a unit has a scorecard in a season, and whether it has data for a verdict."""
     card = Scorecard.stream_id(season, unit)
     has_card = card in ledger.journal.streams(card)
     with ledger.glancing() as connection:

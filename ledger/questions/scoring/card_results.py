@@ -59,7 +59,7 @@ def card_results(
 
 
 def _changes(versions: FactVersions) -> tuple[PointsChange, ...]:
-    """Return the changes that count: a self-score sent again leaves only the council's."""
+    """Return the valid changes of points; a new self-score drops all but the council's."""
     changes: list[PointsChange] = []
     for row in statement([*versions.events.values()]):
         if row.criterion is None:

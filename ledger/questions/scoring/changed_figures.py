@@ -1,4 +1,4 @@
-"""Query: which points did others than the unit itself change between two journal positions?"""
+"""Query: the points («figures») that others changed on a unit's scorecard between two positions."""
 
 from collections.abc import Iterator
 from decimal import Decimal
@@ -52,7 +52,7 @@ def _changed_figures(
 ) -> Iterator[ChangedFigure]:
     now = Scorecard.folded(stream, history)
     earlier = Scorecard.folded(stream, [r for r in history if r.position <= after])
-    # A self-score sent meanwhile is the unit's own change: others changed what it says.
+    # A self-score submitted meanwhile is the unit's own change, so it becomes the baseline.
     sort_positions = {r.position: r.stands_at for r in history}
     is_resubmitted = sort_positions.get(earlier.submitted_at) != sort_positions.get(
         now.submitted_at

@@ -18,7 +18,7 @@ from ledger.rulebook.total_line import TOTAL_LINE
 def score_changes(
     ledger: Ledger, season: str, cluster: str | None, *, as_of: Moment, valid_on: date | None
 ) -> EventList:
-    """Return all events that changed points. Unknown: there is no such season or cluster."""
+    """Return all events that changed points. Raises `Unknown` for an unknown season or cluster."""
     if cluster is not None and not ledger.state(Cluster, cluster).version:
         raise no_cluster(cluster, "cluster")
     filters = Wanted(change="ANY", cluster=cluster)

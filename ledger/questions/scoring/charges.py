@@ -1,4 +1,7 @@
-"""Query: which points do the regulation's tariffs propose for a unit, and what has its card?"""
+"""Query: the deductions that a regulation's tariffs propose for a unit, beside its scorecard.
+
+A «tariff» is a fixed deduction for a kind of fault, and a «charge» is one case of it.
+"""
 
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger

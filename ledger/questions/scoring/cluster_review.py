@@ -1,8 +1,11 @@
-"""Query: the review (rà soát điểm) of a cluster, with all its units side by side.
+"""Query: the review (rà soát điểm) of a cluster's scorecards, with all its units side by side.
 
-Points are compared across units, so one criterion is read over the whole cluster, with what each
-unit gave as its result and its evidence. What has to be looked at first is worked out from what was
-recorded; nobody has to keep a list of it.
+The cluster's head checks the units' self-scores one criterion at a time, comparing each
+unit's result and evidence. The reviewer's to-do list (`Awaited`) is derived from the events.
+
+A «figure» is a number of points, and an «act» is a command. An «issue» is a version of a
+criteria table. Points may be stated for a whole group of criteria; the «rest» is the
+difference between those points and the sum of the group's criteria.
 """
 
 from collections import defaultdict
@@ -121,7 +124,7 @@ class ClusterReview(Answer):
     """By name and unit, what the figures stated for groups differ by from their criteria."""
 
     def beside(self, step: int) -> str | None:
-        """Return the criterion so many steps after the open one; None at either end."""
+        """Return the criterion `step` rows from the selected one; None beyond either end."""
         leaves = [row.criterion.code for row in self.rows if not row.heading]
         if self.criterion is None or self.criterion.code not in leaves:
             return None
@@ -132,7 +135,10 @@ class ClusterReview(Answer):
 def cluster_review(
     ledger: Ledger, season: str, cluster: str, criterion: str | None = None
 ) -> ClusterReview:
-    """Return a cluster's review as it stands now. Unknown: there is no such thing."""
+    """Return a cluster's current review, with each unit's details on `criterion` if given.
+
+    Raises `Unknown` if there is no such season, cluster or criterion.
+    """
     cut, moment = ledger.cut(None)
     year = season_at(ledger, season, cut)
     state = ledger.state(Cluster, cluster, until=cut)
@@ -195,10 +201,10 @@ def _cards(ledger: Ledger, season: str, members: Sequence[str], cut: Cut) -> dic
 def _tables(
     ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard], cut: Cut
 ) -> tuple[_Table, dict[str, _Table]]:
-    """Return the criteria on which any unit is scored, and by unit those of each card.
+    """Return all criteria on which any unit is scored, and each unit's own criteria table.
 
-    A card keeps the issue under which it was sent, and a later issue may give its codes to other
-    criteria. Where cards differ, a code has the meaning of the latest issue that a card has.
+    A scorecard keeps the table version under which it was submitted, and a later version may
+    reuse codes for other criteria. On a conflict, the latest version in use defines the code.
     """
     sets = [*ledger.states(CriteriaSet, season, cluster, until=cut).values()]
     elsewhere = {c.criteria for c in cards.values() if c.criteria} - {s.stream for s in sets}
@@ -228,7 +234,7 @@ def _tables(
 
 
 def _with_group(card: Scorecard, group: str, table: _Table) -> Scorecard:
-    """Return a card that can give the figure of a heading of its criteria, or of its total."""
+    """Return a copy of `card` that knows which criteria make up `group`, a heading or the total."""
     if group in card.leaves:
         return card
     below = {*codes_under({code: row.parent for code, row in table.items()}, group)}
@@ -236,6 +242,7 @@ def _with_group(card: Scorecard, group: str, table: _Table) -> Scorecard:
 
 
 def _leads(cluster: Cluster, unit: str, today: date, season: str) -> str | None:
+    """Return the Vietnamese title of the unit's leading role in the cluster, or None."""
     return next(
         (says for role, says in VIET_LEADS.items() if cluster.holder(role, today, season) == unit),
         None,
@@ -265,7 +272,7 @@ def _row(
 def _open_tasks(
     ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
 ) -> Iterator[Awaited]:
-    """Yield what has to be looked at first, in the order in which a review goes."""
+    """Yield the reviewer's open tasks, in the order of the review procedure."""
     scoring = rules_at_hand(ledger, season).scoring
     if scoring.self:
         yield from _not_sent(ledger, season, cluster, cards)
@@ -307,7 +314,7 @@ def days_to_send(ledger: Ledger, season: str, cluster: str) -> dict[str | None, 
 def _not_sent(
     ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
 ) -> Iterator[Awaited]:
-    """Yield the units without a self-score; only after the last day is it recorded as missing."""
+    """Yield a task for each missing self-score; it can be marked missed only after its deadline."""
     last_days = days_to_send(ledger, season, cluster)
     for unit, card in cards.items():
         if card.stage in _NOT_SENT:
@@ -427,7 +434,7 @@ def _units_on_criterion(
 
 
 def _submission(card: Scorecard) -> AnyRecorded | None:
-    """Return the self-score that counts."""
+    """Return the event of the scorecard's latest self-score, or None."""
     submissions = (r for r in reversed(card.past) if isinstance(r.facts, SelfScoreSubmitted))
     return next(submissions, None)
 

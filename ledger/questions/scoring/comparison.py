@@ -30,7 +30,7 @@ from ledger.rulebook.notation import notation
 from ledger.rulebook.scale import SHIPPED_SCALE
 
 LAST_VERSION = 100_000
-"""More than the number of times that any set is issued."""
+"""An upper bound on the version numbers of criteria sets."""
 
 FIELDS = {
     "name": phrase("tên"),
@@ -94,7 +94,8 @@ def comparison(
 ) -> Comparison:
     """Return the differences between two versions of a criteria set.
 
-    The earlier may be of another season. Unknown: one of them was not issued by then.
+    `key` is (season, cluster, group). The earlier version may be from `from_season`. Raises
+    `Unknown` if either version had not been issued by the requested point in time.
     """
     season, cluster, group = key
     old_stream, new_stream = (
@@ -210,6 +211,7 @@ def _compare_criterion(
 def _reordered_codes(before: list[str], after: list[str]) -> set[str]:
     """Return the fewest codes whose change of place explains the new order."""
     old_index = {code: n for n, code in enumerate(before)}
+    # Find the longest subsequence that kept its order; every other code counts as moved.
     best: list[list[str]] = []
     none: list[str] = []
     for code in after:

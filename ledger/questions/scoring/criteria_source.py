@@ -1,4 +1,7 @@
-"""Query: the table from which a criteria set (bộ tiêu chí) is written: the last one there is."""
+"""Query: the most recent criteria table, from which to draft a new criteria set (bộ tiêu chí).
+
+A cluster can issue separate tables for different «groups» of its units.
+"""
 
 from typing import NamedTuple
 
@@ -15,9 +18,9 @@ class CriteriaSource(NamedTuple):
 
 
 def criteria_source(ledger: Ledger, season: str, cluster: str, group: str) -> CriteriaSource | None:
-    """Return the latest table of a group, or else that of the latest season before; None: none.
+    """Return a group's latest table in `season`, or else the cluster's latest from an earlier one.
 
-    Of that season it is the table of the same group, if there is one.
+    In an earlier season, the same group's table is preferred. Returns None if there is no table.
     """
     before = ledger.column(
         "select season from reading.season where starts_on is not null and starts_on <"

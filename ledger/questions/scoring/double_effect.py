@@ -58,9 +58,9 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> DoubleEffect:
-    """Return what a finding based on a reprimand would add to the points it has already cost.
+    """Simulate a finding based on a reprimand, and return its effect beside the points lost.
 
-    Unknown: there is no such season or unit, or no such document that names it.
+    Raises `Unknown` if there is no such season or unit, or no such reprimand that names the unit.
     """
     listing = reprimands(ledger, season, unit=unit, as_of=as_of, valid_on=valid_on)
     key = (batch_season or season, batch, document)

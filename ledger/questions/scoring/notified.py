@@ -1,4 +1,8 @@
-"""The total that a unit was notified of (điểm đã thông báo), and what has changed it since."""
+"""Query: the total that a unit was notified of (điểm đã thông báo), and what has changed it since.
+
+A «notice» is the event that told a unit its result. Points can change afterwards through a
+new event, or through a correction that replaces an earlier event with a new version.
+"""
 
 from collections.abc import Sequence
 from decimal import Decimal
@@ -15,7 +19,7 @@ from ledger.projections.versions import FactVersions, is_soon, went_by_paper
 
 
 class ToldTotal(NamedTuple):
-    """The last notice or agreement on a card, the total that it first had, and the present one."""
+    """A scorecard's last notice or agreement, the total it first stated, and the current total."""
 
     event: AnyRecorded
     told: Decimal
@@ -24,7 +28,7 @@ class ToldTotal(NamedTuple):
 
 @reckoned
 def outdated_notice(reckoning: Reckoning, season: str, unit: str) -> ToldTotal | None:
-    """Return what a unit was told last, if its total is another now."""
+    """Return a unit's last notice or agreement if its total has changed since; else None."""
     stream = Scorecard.stream_id(season, unit)
     card = reckoning.histories([stream])[stream]
     notices = [r for r in standing(card) if type(r.facts) in {ResultNotified, ScoresAgreed}]
@@ -38,9 +42,10 @@ def outdated_notice(reckoning: Reckoning, season: str, unit: str) -> ToldTotal |
 def changed_after_notice(
     card: Sequence[AnyRecorded], effective_events: Sequence[AnyRecorded]
 ) -> list[int]:
-    """Return the steps that changed points after a card's first notice, by correction too.
+    """Return the positions of the events that changed points after a scorecard's first notice.
 
-    `effective_events` are those of its events that had taken effect by the day asked for.
+    An earlier event counts if its points were corrected after the notice. `card` is the whole
+    history, and `effective_events` are those that had taken effect by the requested day.
     """
     notice = next((r.stands_at for r in standing(card) if type(r.facts) is ResultNotified), None)
     if notice is None:
@@ -77,12 +82,13 @@ def corrected_after(notice: AnyRecorded, card: Sequence[AnyRecorded]) -> list[An
 
 
 def _corrections(step: AnyRecorded, versions: FactVersions) -> list[AnyRecorded]:
-    """Return the versions that gave a step's lines other points on its card, or took them away."""
+    """Return the corrections that changed or removed the points that the event `step` set."""
 
     def points(event: AnyRecorded | None) -> dict[str, Decimal]:
         return {line.criterion: line.after for line in lines_set(event.facts)} if event else {}
 
     copies = versions.of(step)
+    # Pair each version with its predecessor. The first counts only if a correction inserted it.
     pairs = [*zip((None, *copies), copies, strict=False)][0 if copies[0].corrects else 1 :]
     voider = versions.events.get(versions.voiders.get(step.position, 0))
     pairs += [(step, voider)] if voider and voider.corrects else []

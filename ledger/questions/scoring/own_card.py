@@ -144,7 +144,7 @@ def _describe_outcome(row: DisputeRow, waits: str) -> str:
 
 
 def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
-    """Return a unit's own card as it is now. Unknown: there is no such season."""
+    """Return a unit's current view of its scorecard. Raises `Unknown` for an unknown season."""
     cut, moment = ledger.cut(None)
     season_at(ledger, season, cut)
     stream = Scorecard.stream_id(season, unit)
@@ -184,7 +184,10 @@ def _names(ledger: Ledger, card: Scorecard) -> Mapping[str, str]:
 def own_lines(
     card: Scorecard, disputes: Sequence[DisputeRow], names: Mapping[str, str]
 ) -> list[OwnLine]:
-    """Return a card's lines as its unit reads them; `disputes` are the unit's disagreements."""
+    """Return each criterion's self-score and current points, and the event that changed them.
+
+    `disputes` are the unit's disagreements, and `names` maps criterion codes to names.
+    """
     unit = card.code(2)
     open_now = {
         row.criterion: row.dispute for row in disputes if row.turn and row.raised_by == unit

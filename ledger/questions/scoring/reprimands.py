@@ -1,7 +1,11 @@
 """Query: the state of each reprimand of a season, and who has to act on it (C.3-2, R-28).
 
-A document belongs to the season of its own date, whatever batch brought it. It is listed once for
-each unit that it names. If two batches bring it, the later ones are duplicates.
+A reprimand («paper») is a document that costs units points, and is forwarded in a batch. It
+belongs to the season of its own date, whatever batch brought it. It is listed once for each
+unit that it names. If several batches bring it, the later ones are duplicates.
+
+A «finding» is the council's conclusion that a unit had a shortcoming. If it is based on a
+reprimand that already cost points, that reprimand has a «double effect».
 """
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -51,10 +55,10 @@ def reprimands(
 ) -> Reprimands:
     """Return the reprimands of a season, a cluster or a unit.
 
-    Unknown: there is no such season, cluster or unit by that cut.
+    Raises `Unknown` if the season, cluster or unit did not exist at the requested point in time.
     """
     cut, moment = ledger.cut(as_of, valid_on)
-    # Cards of all seasons are read, which would crowd the present one out of the shared memory.
+    # Bypass the shared cache: reading scorecards of all seasons would evict the current season.
     reckoning = Reckoning(ledger.journal, ledger.regulations, cut)
     year = reckoning.states(Season, undated=True).get(season)
     if year is None or year.starts_on is None:
@@ -81,7 +85,7 @@ def unapplied_reprimands(
 def reprimands_in(
     reckoning: Reckoning, season: str, only_units: Collection[str] | None = None
 ) -> tuple[ReprimandTold, ...]:
-    """Return the documents of a season that exists, on some units or on all."""
+    """Return a season's reprimands, for `only_units` or for all units. The season must exist."""
     seasons = reckoning.states(Season, undated=True)
     council_seasons = {
         code: state for code, state in seasons.items() if state.council == seasons[season].council
@@ -102,9 +106,9 @@ def reprimands_in(
 def _of_season(
     season: str, states: Iterable[ReprimandTold], damages: Mapping[str, Damaged]
 ) -> tuple[ReprimandTold, ...]:
-    """Return the documents of a season. Damaged: one of them may have changed a damaged scorecard.
+    """Return the reprimands among `states` that belong to `season` or came in its batches.
 
-    A damaged scorecard of another season does not stop this one otherwise.
+    Raises `Damaged` only if one of them may have changed a damaged scorecard.
     """
     documents = tuple(r for r in states if season in {r.belongs_to, r.season})
     for document in documents if damages else ():
@@ -122,11 +126,11 @@ def reprimands_of_card(
     around: Mapping[str, Sequence[AnyRecorded]],
     cut: Cut,
 ) -> tuple[ReprimandTold, ...]:
-    """Return the same as `reprimands` for one unit, from histories that were read already.
+    """Return one unit's reprimands in a season, reusing histories that are already loaded.
 
-    `card` is the unit's in this season up to the cut; `around` are all seasons, and the batches of
-    this season, as they were known then. Another read is needed only if the council has had other
-    seasons, because a document may come in a batch of the next one.
+    `card` is the history of the unit's scorecard up to `cut`. `around` has the histories of all
+    seasons and of this season's batches. The journal is read again only if the council has
+    other seasons, because a document may come in a batch of the next one.
     """
     seasons = {
         stream.partition("/")[2]: Season.folded(stream, history)
@@ -185,9 +189,9 @@ def _requested_units(
 def double_effects(
     ledger: Ledger, season: str, unit: str, cut: Cut, only_findings: Collection[int] | None = None
 ) -> Mapping[int, tuple[int, ...]]:
-    """Return, by the position of each finding, where its reprimands had cost the unit points.
+    """Map each finding's position to the positions of deductions for the reprimands it cites.
 
-    `only_findings`: of these findings only.
+    `only_findings` limits the result to the findings at these positions.
     """
     journal = ledger.journal
     undated_cut = Cut(cut.position)
@@ -236,10 +240,10 @@ def already_cost(
     card: Scorecard,
     seasons: Mapping[str, Season] | None = None,
 ) -> tuple[int, ...]:
-    """Return where reprimands that a finding is drawn from had cost points on a card (R-20).
+    """Return the positions of the deductions for the reprimands that a finding is based on (R-20).
 
-    `grounds` are the events that the finding names, `document` its own document. A paper whose
-    points have come back costs nothing.
+    `grounds` are the events that the finding cites, and `document` is its own document.
+    Deductions that were refunded are left out.
     """
     unit = card.code(2)
     histories = {batch.stream: batch.past for batch in batches}
@@ -256,7 +260,7 @@ def already_cost(
 
 
 def forwarded_at(ledger: Ledger, facts: Event) -> int | None:
-    """Return the position of the entry of the reprimand for which an event takes points."""
+    """Return the position of the event that forwarded the reprimand `facts` applies, or None."""
     if isinstance(facts, ReprimandApplied):
         for event in standing(ledger.journal.history(facts.reprimand)):
             if any(

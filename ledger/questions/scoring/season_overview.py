@@ -1,4 +1,8 @@
-"""Query: the standings of all clusters of a season at once, and how far each has come."""
+"""Query: the rankings of all clusters of a season at once, and the progress of their scoring.
+
+A scorecard passes four «layers» of scoring: the unit's self-score, the head's review, the
+cluster's agreement and the council's verification.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -23,7 +27,7 @@ _PAST = {
     "AGREED": {"AGREED", "VERIFIED", "CLOSED"},
     "COUNCIL": {"VERIFIED", "CLOSED"},
 }
-"""The stages in which a card has a layer of scoring behind it."""
+"""For each layer of scoring, the stages in which a scorecard has completed it."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -40,7 +44,7 @@ class ClusterOverview:
 
     @cached_property
     def progress(self) -> Mapping[str, tuple[int, int]]:
-        """By layer, how many units have it behind them, and of how many it is awaited."""
+        """By layer: how many units have completed it, and how many are expected to."""
         rows = [row for row in self.rows if not is_left_out(row)]
         counts = {layer: (sum(is_past(row, layer) for row in rows), len(rows)) for layer in _PAST}
         verified_count, expected_count = counts["COUNCIL"]
@@ -74,7 +78,7 @@ class SeasonOverview(Answer):
 def season_overview(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> SeasonOverview:
-    """Return the standings of every cluster. Unknown: there was no such season by then."""
+    """Return the ranking of every cluster. Raises `Unknown` if the season did not exist yet."""
     cut, moment = ledger.cut(as_of, valid_on)
     reckoning = ledger.reckoning(cut)
     year = reckoning.state(Season, season, undated=True)
@@ -132,7 +136,7 @@ def cluster_overview(reckoning: Reckoning, season: str, code: str) -> ClusterOve
 
 
 def changes_after_notice(reckoning: Reckoning, season: str) -> int:
-    """Return how many events changed points after their card's first notice, as its list has it."""
+    """Count the season's events that changed points after the unit was notified of its result."""
     return sum(
         _after_notice(reckoning, season, cluster)
         for cluster in _cards_by_cluster(reckoning, season)
@@ -160,7 +164,7 @@ def _after_notice(reckoning: Reckoning, season: str, cluster: str | None) -> int
 
 
 def is_past(row: Standing, layer: str) -> bool:
-    """Return whether a unit's card has a layer of scoring behind it."""
+    """Return whether a unit's scorecard has completed a layer of scoring."""
     has_points = row.own is not None or (layer != "SELF" and row.figure is not None)
     return row.stage in _PAST[layer] and has_points
 
@@ -172,6 +176,6 @@ def is_left_out(row: Standing) -> bool:
 
 
 def progress(clusters: Sequence[ClusterOverview], layer: str) -> tuple[int, int]:
-    """Return the `progress` of some clusters together."""
+    """Return how many units of `clusters` have completed `layer`, and how many are expected to."""
     each = [cluster.progress[layer] for cluster in clusters]
     return sum(count for count, _ in each), sum(total for _, total in each)

@@ -1,6 +1,7 @@
-"""Query: what a unit should have before its eyes when it scores itself (tự chấm điểm).
+"""Query: the reference information for a unit that is filling in its self-score (tự chấm điểm).
 
-Last year's figures, what others already recorded about the unit, and until when the card is due.
+That is last year's points, the evidence and reprimands that others have recorded about the
+unit, its «duties» (tasks with a deadline), and when the self-score is due.
 """
 
 from collections.abc import Mapping
@@ -60,7 +61,7 @@ class SelfScoring(Answer):
 
 
 def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
-    """Return what is known for a unit's self-score now. Unknown: there is no such season."""
+    """Return the context for a unit's self-score. Raises `Unknown` for an unknown season."""
     cut, moment = ledger.cut(None)
     seasons = ledger.states(Season, until=cut)
     if season not in seasons or seasons[season].starts_on is None:

@@ -61,7 +61,10 @@ def side_by_side(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> SideBySide:
-    """Return two cards side by side. Unknown: one of them does not exist at the point in time."""
+    """Compare two scorecards, each given as (season, unit), criterion by criterion.
+
+    Raises `Unknown` if either did not exist at the requested point in time.
+    """
     first_card = explanation(ledger, *first, as_of=as_of, valid_on=valid_on)
     second_card = explanation(ledger, *second, as_of=first_card.as_of.position, valid_on=valid_on)
     left, right = _figures(first_card), _figures(second_card)

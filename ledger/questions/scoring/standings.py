@@ -115,7 +115,10 @@ def standings(
 def rankings(
     ledger: Ledger, season: str, cluster: str | None, as_of: Moment, valid_on: date | None
 ) -> list[Standings]:
-    """Return the ranking of one cluster, or of each that has units. Unknown: as `standings`."""
+    """Return the ranking of `cluster` or, if it is None, of each cluster that has units.
+
+    Raises `Unknown` if the season or cluster did not exist at the requested point in time.
+    """
     if cluster:
         return [standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)]
     cut, moment = ledger.cut(as_of, valid_on)

@@ -29,7 +29,10 @@ class UnitCriteria(NamedTuple):
 
 
 def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
-    """Return a unit's criteria. Unknown: no such season or unit, or no criteria issued for it."""
+    """Return a unit's criteria set, preferring one that names it to one for the whole cluster.
+
+    Raises `Unknown` if there is no such season, the unit is in no cluster, or no set covers it.
+    """
     cut, moment = ledger.cut(None)
     season_at(ledger, season, cut)
     with ledger.reading() as connection:
