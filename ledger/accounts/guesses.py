@@ -1,9 +1,9 @@
-"""Slows down whoever guesses passwords, in all processes that serve the ledger together.
+"""Rate-limit password attempts, across all processes that serve the ledger.
 
-Each try is counted by the name that was typed before its password is looked at. So nobody learns
-whether an account has that name, and many tries at once count as many. Tries from a browser in
-which the account was opened before are counted apart: whoever types wrong passwords for a colleague
-does not keep that colleague out.
+Each attempt is counted under the login name that was typed, before the password is checked.
+So nobody learns whether that account exists, and concurrent attempts all count. Attempts
+from a browser that has signed in to the account before are counted separately, so an
+attacker cannot lock the owner out.
 """
 
 import secrets
@@ -12,11 +12,11 @@ from hashlib import sha256
 from ledger.ledger import Ledger
 
 FREE = 5
-"""So many tries have no waiting time between them."""
+"""The number of attempts allowed before any delay."""
 FIRST_WAIT, LONGEST_WAIT = 5, 60
 """Seconds before the next try; doubled each time. At most some 65 tries an hour are possible."""
 FORGOTTEN = "1 hour"
-"""After so long without a try, counting begins again."""
+"""The count is reset after this long without an attempt."""
 
 _WAIT = (
     f"case when g.failed < {FREE} then 0"
@@ -36,7 +36,7 @@ _LEFT = (
     " from desk.guesses g where name = %s"
 )
 KNOWN_DAYS = 365
-"""So long does a browser count as one in which an account was opened."""
+"""How many days a browser is remembered after a successful sign-in."""
 _KNOWN = (
     "select from desk.known_browsers b join ledger.local_accounts a on a.id = b.account"
     " where b.id = %s and a.name = %s"
@@ -60,7 +60,7 @@ class TooSoon(Exception):  # noqa: N818 — an answer, as those of the ledger
 
 
 def count(ledger: Ledger, name: str) -> None:
-    """Count a try for a name. TooSoon: it must wait, and its password must not be looked at."""
+    """Count an attempt for a name. If this raises `TooSoon`, do not check the password."""
     key = _hash(name)
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
@@ -75,7 +75,7 @@ def forget(ledger: Ledger, name: str) -> None:
 
 
 def know(ledger: Ledger, account: str, before: str = "") -> str:
-    """Return a new id for a browser in which an account was opened; it replaces the one before."""
+    """Remember a browser that signed in, and return its new ID, which replaces `before`."""
     id = secrets.token_urlsafe(32)  # noqa: A001 — the word that fits
     with ledger.glancing() as connection:
         connection.execute(_UNKNOW, (_hash(before),))
@@ -84,7 +84,7 @@ def know(ledger: Ledger, account: str, before: str = "") -> str:
 
 
 def counted_as(ledger: Ledger, name: str, browser: str) -> str:
-    """Return what tries for a name are counted by: apart, from a browser that knows the account."""
+    """Return the rate-limit key: the name, plus the browser ID if it signed in to that account."""
     known_browsers = ledger.rows(_KNOWN, (_hash(browser), name))
     return f"{name}\n{browser}" if known_browsers else name
 

@@ -1,9 +1,12 @@
-"""Local accounts (tài khoản tại chỗ): names and passwords that the ledger itself checks.
+"""Local accounts (tài khoản tại chỗ): login names and passwords that the ledger itself checks.
 
-An account begins with an invitation: an ADMIN links a new account to a person, as the journal
-records, and gives that person a link. Whoever opens it first chooses a name and a password. A lost
-password is a new invitation, which ends the account before it. One-time codes stay on, and the
-invitation asks for one, unless the ADMIN states that the telephone is lost.
+An account begins with an invitation: an ADMIN links a new account to a person, which the
+journal records, and gives that person a URL. Whoever opens it first chooses a name and a
+password. A lost password is handled by a new invitation, which ends the previous account.
+One-time codes (TOTP) stay on, and the invitation asks for one, unless the ADMIN states that
+the phone is lost.
+
+The parameter `now` is the current password, and `again` is the new one repeated.
 """
 
 import secrets
@@ -98,7 +101,7 @@ _KEY_LOST = both(
 
 
 class LocalAccount(NamedTuple):
-    """A local account as pages show it: never with what opens it."""
+    """A local account as pages show it, without its password hash or other secrets."""
 
     id: str
     name: str | None
@@ -112,7 +115,7 @@ class LocalAccount(NamedTuple):
 
 
 class SignedIn(NamedTuple):
-    """Who has signed in, and what their browser is to hold until the next time."""
+    """The person who signed in, and the ID that their browser keeps for the next sign-in."""
 
     person: str
     browser: str
@@ -134,12 +137,12 @@ class Invitation(NamedTuple):
 
 
 def invite(ledger: Ledger, person: str, *, by: Actor, phone_lost: bool = False) -> Invitation:
-    """Invite a person of the ledger to choose a name and a password.
+    """Create an invitation for a person to choose a login name and a password.
 
-    The person's local account so far ends, and keeps its name and address for the next. It keeps
-    its one-time codes too, unless `phone_lost`, or the ledger can no longer check them. The first
-    account of a ledger also ends every session: until then, anybody may have been anybody.
-    NotAllowed: only an ADMIN may. Refused: the ledger knows no such person.
+    Their previous local account ends; its name and email address pass to the new one. So do
+    its one-time codes, unless `phone_lost` or their key cannot be decrypted. A ledger's first
+    account also ends every session, because until then anybody could act as anybody.
+    Raises `NotAllowed` unless `by` is an ADMIN, and `Refused` if the person is unknown.
     """
     is_first = not ever_linked(ledger)
     earlier = own(ledger, person)
@@ -186,7 +189,7 @@ def invitations_for(
 
 
 def unreachable(address: str) -> str:
-    """Return a warning if invitations to an address open on the server alone; else nothing.
+    """Return a warning if `address` works only on the server itself, or else "".
 
     >>> bool(unreachable("http://127.0.0.1:8000")), unreachable("https://thidua.example.vn")
     (True, '')
@@ -206,7 +209,7 @@ def unreachable(address: str) -> str:
 
 
 def invited_person(ledger: Ledger, account: LocalAccount) -> str:
-    """Return whom an invitation is for; nobody if its account has ended."""
+    """Return the code of the invited person, or "" if the account has ended."""
     link = account_of(ledger, LOCAL, account.id)
     return link.person if link else ""
 
@@ -228,10 +231,10 @@ def accept(
     code: str = "",
     clock: Callable[[], float] = time.time,
 ) -> str | None:
-    """Use an invitation and return its person; None if it was used meanwhile.
+    """Redeem an invitation and return its person's code; None if it is no longer valid.
 
-    Refused: with everything that is wrong with the name, the password or the address; then, if the
-    one-time code is wrong. TooSoon: too many codes were tried.
+    Raises `Refused` with all errors in the name, password and email address, or after that if
+    the one-time code is wrong. Raises `TooSoon` if too many codes were tried.
     """
     faults = Faults()
     login = known_as(name)
@@ -242,7 +245,7 @@ def accept(
         return None
     code_key, _ = _stored_codes(ledger, [guest.id])
     if code_key:
-        guesses.count(ledger, f"\n{guest.id}")  # apart from every name
+        guesses.count(ledger, f"\n{guest.id}")  # No login name has a newline.
         step = _step_of(ledger, code_key, code, clock())
         is_right = step is not None and _first_use(ledger, guest.id, step)
         faults.check(is_right, "không đúng hoặc đã dùng: hãy nhập mã mới", field="code")
@@ -264,9 +267,10 @@ def accept(
 def with_password(
     faults: Faults, person: str, *, name: str, password: str, again: str, email: str
 ) -> tuple[str, list[Write]]:
-    """Return a ready account: the mark for the event that links it, and the rows written with it.
+    """Prepare an account that needs no invitation.
 
-    Refused: with the faults given, and all that is wrong with the name, password or address.
+    Return its identifier ("mark") for the linking event, and the rows to write with that event.
+    Raises `Refused` with the errors in `faults` and those in the name, password and address.
     """
     login = known_as(name)
     email = email.strip()
@@ -300,9 +304,10 @@ def signed_in(
     browser: str = "",
     clock: Callable[[], float] = time.time,
 ) -> SignedIn | None:
-    """Return who signs in; None if name, password or code is wrong, never which.
+    """Check credentials and return who signed in, or None without revealing what was wrong.
 
-    `browser` is what a browser holds of its last sign-in. TooSoon: too many were tried.
+    `browser` is the ID that the browser got at its last sign-in. Raises `TooSoon` after too
+    many attempts.
     """
     login = known_as(name)
     guess_key = guesses.counted_as(ledger, login, browser)
@@ -356,7 +361,7 @@ def local_accounts(ledger: Ledger) -> dict[str, LocalAccount]:
 def change_password(ledger: Ledger, person: str, *, now: str, password: str, again: str) -> None:
     """Change a person's password, and end all their sessions.
 
-    Refused: with everything that is wrong. TooSoon: too many were tried.
+    Raises `Refused` with all validation errors, or `TooSoon` after too many attempts.
     """
     account, faults = _check_password(ledger, person, now)
     passwords.check_new(faults, password, again, account.name or "")
@@ -374,11 +379,9 @@ def ask_codes(
     code: str,
     clock: Callable[[], float] = time.time,
 ) -> None:
-    """Ask this person for one-time codes from now on, made with a key that their app has.
+    """Turn on one-time codes with the `key` in the person's app, and end all their sessions.
 
-    All their sessions end.
-
-    Refused: the password is wrong, or the app makes other codes. TooSoon: too many were tried.
+    Raises `Refused` if the password or `code` is wrong, or `TooSoon` after too many attempts.
     """
     account, faults = _check_password(ledger, person, now)
     step = one_time_codes.step_of(key, code, clock())
@@ -394,9 +397,9 @@ def ask_codes(
 
 
 def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
-    """Ask this person for no more codes, and end all their sessions.
+    """Turn off a person's one-time codes, and end all their sessions.
 
-    Refused: the password is wrong. TooSoon: too many were tried.
+    Raises `Refused` if the password is wrong, or `TooSoon` after too many attempts.
     """
     account, faults = _check_password(ledger, person, now)
     faults.refuse()
@@ -405,7 +408,10 @@ def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
 
 
 def with_unreadable_codes(ledger: Ledger) -> set[str]:
-    """Return the ids of the accounts that a lost application key shuts until a new invitation."""
+    """Return the IDs of accounts whose one-time code key cannot be decrypted.
+
+    The application key is lost, so they are locked out until they get a new invitation.
+    """
     with ledger.glancing() as connection:
         encrypted_keys = code_keys.stored_keys(connection)
     app_keys = ledger.journal.recorder.entries.available_keys()
@@ -432,9 +438,9 @@ def emails(ledger: Ledger) -> dict[str, str]:
 
 
 def change_email(ledger: Ledger, person: str, *, now: str, email: str) -> None:
-    """Change the address for letters, or remove it.
+    """Change or remove a person's email address.
 
-    Refused: with everything that is wrong. TooSoon: too many passwords were tried.
+    Raises `Refused` with all validation errors, or `TooSoon` after too many password attempts.
     """
     account, faults = _check_password(ledger, person, now)
     _check_email(faults, email.strip())
@@ -452,7 +458,7 @@ def known_as(name: str) -> str:
 
 
 def is_email(text: str) -> bool:
-    """Return whether a text is an address that letters from another machine can reach."""
+    """Return whether `text` is a valid email address with a dot in its domain."""
     return mail_addresses.is_mail_address(text) and "." in text.partition("@")[2]
 
 
@@ -473,7 +479,7 @@ def _check_password(ledger: Ledger, person: str, password: str) -> tuple[LocalAc
     faults.refuse()
     if account is None or account.name is None:
         raise AssertionError("an account without a name has no password")
-    guess_key = f"{account.name}\n"  # apart from those who are not signed in
+    guess_key = f"{account.name}\n"  # Counted separately from sign-in attempts.
     guesses.count(ledger, guess_key)
     row = ledger.row(_BY_NAME, (account.name,))
     is_right = passwords.matches(row[1] if row else None, password)
@@ -513,7 +519,7 @@ def _step_of(ledger: Ledger, code_key: bytes, code: str, seconds: float) -> int 
 
 
 def _first_use(ledger: Ledger, id: str, step: int) -> bool:  # noqa: A002 — the word that fits
-    """Return whether a code, of which each is good once, was not used before; it is from now on."""
+    """Mark a one-time code's time step as used; return False if it or a later one already was."""
     return ledger.execute(_USE_CODE, (step, id, step)) == 1
 
 

@@ -1,6 +1,6 @@
-"""One-time codes (mã xác thực) of an app on a telephone, after RFC 6238.
+"""Time-based one-time codes (TOTP, RFC 6238; mã xác thực) from an authenticator app.
 
-Six digits of an HMAC-SHA-1 over the present half minute: what every such app makes.
+A code is six digits of an HMAC-SHA-1 over the current 30-second "step", as in all such apps.
 """
 
 import hmac
@@ -17,7 +17,7 @@ DIGITS = 6
 _ISSUER = "Thidua"
 """What the app shows beside the code; short, so that the QR code stays coarse."""
 _STEPS_OFF = 1
-"""So many steps may the clock of the telephone be ahead or behind (RFC 6238, 5.2)."""
+"""How many time steps the phone's clock may be ahead or behind (RFC 6238, 5.2)."""
 
 
 def new_key() -> bytes:
@@ -56,7 +56,7 @@ def format_key(key: bytes) -> str:
 
 
 def read_key(text: str) -> bytes | None:
-    """Return the key in a text; None if it is none."""
+    """Parse a base32 key, ignoring spaces and case; None if it is invalid."""
     try:
         key = b32decode("".join(text.split()), casefold=True)
     except ValueError:

@@ -1,6 +1,6 @@
-"""Passwords (mật khẩu): which ones are accepted, after NIST SP 800-63B, and how they are stored.
+"""Validate and hash passwords (mật khẩu), following NIST SP 800-63B.
 
-Length counts, and that nobody guesses it first; no kind of letter or sign is asked for.
+A password must be long and hard to guess; no particular character classes are required.
 """
 
 import unicodedata
@@ -15,9 +15,9 @@ from ledger.kernel.refusals import Faults
 SHORTEST, LONGEST = 15, 200
 """NIST SP 800-63B-4, 3.1.1.2, asks for 15 where the password alone lets somebody in."""
 _HARD_TO_GUESS = 4
-"""The library's best mark: more than ten thousand million guesses."""
+"""The highest zxcvbn score: more than ten thousand million guesses."""
 _JUDGED_LENGTH = 72
-"""What comes after is not judged: the time that takes grows faster than the length."""
+"""Only this many characters are scored, because zxcvbn's time grows faster than the length."""
 _NEAR = ("matkhau", "thidua", "khenthuong", "thiduakhenthuong", "socai", "anhyeuem", "emyeuanh")
 """Words that are guessed first here, besides those that the library knows."""
 
@@ -59,7 +59,7 @@ def hash_password(password: str) -> str:
 
 
 def matches(password_hash: str | None, password: str) -> bool:
-    """Return whether a password is the stored one; None takes as long, and is never matched."""
+    """Return whether a password matches the hash. A None hash takes as long, and never matches."""
     try:
         _HASHER.verify(password_hash or _dummy_hash(), plain(password))
     except VerificationError:

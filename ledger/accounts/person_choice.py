@@ -1,6 +1,7 @@
-"""Choosing a person without credentials: it ends for good once people come in another way.
+"""Track whether trial mode has ended, in which users just pick a person, without credentials.
 
-Else a setting that was lost, or an account that was removed, would let anybody be anybody again.
+It ends permanently once people sign in another way. Otherwise a lost setting or a removed
+account would let anybody act as anybody again.
 """
 
 from ledger.aggregates.season import Season
@@ -8,14 +9,14 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.accounts import ever_linked
 
 TRIAL = "trial-keep-"
-"""Command id prefix of a table that a visitor of the demo kept; that ends no trial."""
+"""The command ID prefix for a table that a demo visitor saved, which does not end trial mode."""
 
 _END = "insert into desk.choice_ended default values on conflict do nothing"
 _ENDED = "select from desk.choice_ended"
 
 
 def end(ledger: Ledger) -> None:
-    """Let nobody be chosen in this ledger any more."""
+    """End trial mode permanently."""
     if not has_ended(ledger):
         ledger.execute(_END)
 

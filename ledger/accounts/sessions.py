@@ -15,11 +15,11 @@ from ledger.ledger import Ledger
 IDLE_HOURS = 2
 """After so many hours without a request a session ends."""
 LIFE_HOURS = 12
-"""So long does a session last at most."""
+"""The maximum lifetime of a session, even if it is in use."""
 MOST = 10_000
-"""How many sessions there can be; the ones unused for longest end then."""
+"""The maximum number of sessions; beyond it, the least recently used ones end."""
 SEEN_SECONDS = 60
-"""How often it is written at most that a session is in use."""
+"""The minimum interval between updates of a session's last-used time."""
 _BROWSER_LENGTH = 200
 
 _OPEN = (
@@ -54,7 +54,7 @@ class Holder(NamedTuple):
 
 
 class OpenSession(NamedTuple):
-    """An open session; `mark` names it without being of use to anybody else."""
+    """An open session. `mark` is the hash of its ID, which is safe to show."""
 
     mark: str
     person: str
@@ -66,9 +66,9 @@ class OpenSession(NamedTuple):
 def begin(
     ledger: Ledger, person: str, browser: str = "", *, chosen: bool = False, id_token: str = ""
 ) -> str:
-    """Return the id of a new session of a person, and remove those that have ended.
+    """Start a session and return its ID; also delete expired sessions.
 
-    `id_token` is what the provider gave who signed them in, for signing out there as well.
+    `id_token` is the identity provider's token, kept for signing out there as well.
     """
     id = secrets.token_urlsafe(32)  # noqa: A001 — the word that fits
     with ledger.glancing() as connection:
@@ -127,7 +127,7 @@ def mark_of(id: str) -> str:  # noqa: A002 — the word that fits
 
 def _end(ledger: Ledger, key: bytes) -> str:
     row = ledger.row(_END, (key,))
-    if row is None:  # an earlier try may have ended it without the standbys' word
+    if row is None:  # An earlier attempt may have deleted it, without being replicated yet.
         ledger.journal.wait_replicated()
     return str(row[0]) if row else ""
 

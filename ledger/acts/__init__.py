@@ -18,5 +18,6 @@ _LISTED = """
 """The order of command modules in pages and reference documents; unlisted modules come last."""
 
 _SUBJECTS = {file.stem: file.parent.name for file in Path(__file__).parent.glob("*/[a-z]*.py")}
+# Importing a module registers its commands, so the import order is the order of the registry.
 for _module in (*_LISTED.split(), *sorted(_SUBJECTS)):
     import_module(f"{__name__}.{_SUBJECTS[_module]}.{_module}")

@@ -183,7 +183,7 @@ class Desk(ActContext):
                 raise _stale(moved.stream) from None
             raise
         except Refused, Conflict:
-            if len(acts) > 1:
+            if len(acts) > 1:  # Run them all again, to report the errors of every decision.
                 run_decisions(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
             raise
 
@@ -505,9 +505,10 @@ def carry_out(
 ) -> Receipt:
     """Check a command's preconditions, then call its handler and return the receipt.
 
-    `path_values` holds the path parameters, `fields` the request body, and `version` the If-Match
-    value. Raises `Stale` on a version mismatch, and `WrongStage` if the command is unavailable (see
-    `Action.barred`). The handler's refusals are raised together with those in `desk.faults`.
+    `path_values` holds the path parameters, `fields` the request body, and `version` the
+    If-Match value. Raises `Stale` on a version mismatch, and `WrongStage` if the command is
+    unavailable (see `Action.unavailable_error`). The handler's refusals are raised together
+    with those in `desk.faults`.
     """
     ledger, mandate, scope, faults = desk.ledger, desk.mandate, desk.scope, desk.faults
     versions = versions_seen(action, ledger, path_values, version)

@@ -1,4 +1,8 @@
-"""The list of acts and the help of each act, made from the table of acts and its JSON schemas."""
+"""Generate the command line's help for `thidua act`: the list of commands, and a page for each.
+
+An "act" is a command. The text comes from the command registry and the JSON schemas of the
+request bodies. Each line exists in Vietnamese and English (`phrase`, `both`).
+"""
 
 import shlex
 from collections.abc import Iterator, Mapping
@@ -16,7 +20,7 @@ from ledger.kernel.fields import Called, marks_in
 from ledger.kernel.json_input import Schema
 
 SAMPLE_CLERK = "import:PNV:STANDING_BODY"
-"""Who records on a ledger that `thidua load` has founded."""
+"""The author (person:organisation:role) to use on a ledger that `thidua load` has created."""
 SAMPLE_EXAMPLES = {
     "scorecard.submit": (
         "--season 2024 --unit DOGWOOD --lines criterion=A,points=480 --lines criterion=B,points=290"
@@ -54,7 +58,7 @@ SAMPLE_EXAMPLES = {
         " --document 'Decision 5' --attach document=signed/decision-5.txt"
     ),
 }
-"""The acts that are listed first, with options that run on the loaded sample, in its folder."""
+"""The commands listed first, each with example options that work in the loaded sample's folder."""
 _SUBJECTS = {
     "disagreements": phrase("Ý kiến khác nhau và khiếu nại"),
     "scoring": phrase("Tiêu chí, điểm và phê bình"),
@@ -127,7 +131,7 @@ def help_of(action: Action) -> Iterator[str]:
 
 
 def example_of(action: Action) -> str:
-    """Return a command for an act: one for the sample, or else with its fields' own examples."""
+    """Return an example command line, from `SAMPLE_EXAMPLES` or else the schema's examples."""
     if options := SAMPLE_EXAMPLES.get(action.name):
         return f"thidua act {action.name} {options} --as {SAMPLE_CLERK}"
     schema, words = body_schema(action.name), ["thidua act", action.name]
@@ -144,7 +148,10 @@ def example_of(action: Action) -> str:
 
 
 def next_steps(action: Action, path: Mapping[str, str], receipt: Receipt) -> Iterator[str]:
-    """Yield the beginning of each command that usually follows a recorded act, with its codes."""
+    """Yield the start of a command line for each command that usually follows a recorded one.
+
+    Path parameters are filled in from `path` and from the stream of the receipt's first event.
+    """
     stream = receipt.events[0].stream if receipt.events else ""
     for following in (ACTIONS[name] for name in action.then):
         in_stream = path_from(following, [(name, stream) for name in following.parameters[-1:]])
@@ -156,7 +163,7 @@ def next_steps(action: Action, path: Mapping[str, str], receipt: Receipt) -> Ite
 
 
 def _as_option_value(field: Schema, example: object) -> str:
-    """Return a JSON example as an option's value. In English, a label stands for a free text."""
+    """Format a JSON example as an option's value. In English, free text becomes its label."""
     match example:
         case [first, *_]:
             return _as_option_value(field["items"] | {"title": field["title"]}, first)
@@ -199,7 +206,7 @@ def _describe_field(field: Schema) -> str:
 
 
 def _help_row(name: str, says: str) -> str:
-    """Return a row of two columns, whose second is wrapped in each language."""
+    """Format an option and its description in two columns, wrapping each language separately."""
     first = f"  {name:<22} "
     vietnamese, english = (
         fill(text, _WIDTH, initial_indent=first, subsequent_indent=" " * 25, break_on_hyphens=False)

@@ -1,4 +1,10 @@
-"""Find who could submit an act that was denied, and for whom the secretariat must enter one."""
+"""Suggest on the command line how a command that was denied could be submitted.
+
+There are three remedies: submit it as another person (`--as`), have a clerk of the
+council's secretariat (`STANDING_BODY`) enter it on behalf of an organisation, or have an
+administrator grant the missing role. A "body" is an organisation, except in the parameter
+`body`, which is the request body.
+"""
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
@@ -32,9 +38,10 @@ def remedies(
     denied_actor: Actor,
     command: Callable[..., str],
 ) -> Iterator[str]:
-    """Yield the options, or the grant of a role, that would give the right to a denied act.
+    """Yield a message for each way to get permission for a denied command.
 
-    Only rights are judged, not the act's other rules. `command` makes a command from its words.
+    Only permissions are checked, not the command's other rules. `command` builds a command
+    line from its arguments.
     """
     path_values = action.parse_path(path)
     today = ledger.today()
@@ -76,9 +83,11 @@ def remedies(
 def _role_to_grant(
     ledger: Ledger, may: tuple[Right, ...], denied_actor: Actor, day: date, scope: Scope
 ) -> Actor | None:
-    """Return the denied person in a role that has the right, and that they only need to be given.
+    """Return an organisation and role that would permit the denied person's command, or None.
 
-    The body and the role that they named are tried first, then the act's unit, head and council.
+    The result is an `Actor` for that person, in a role that they do not hold yet. The
+    organisation and role that they named are tried first, then the command's unit, its
+    cluster's head and its council.
     """
     credentials = Credentials.of(ledger, denied_actor, day)
     fits = fitting(may, denied_actor, day, scope, credentials.standing, credentials.serves)
@@ -104,7 +113,7 @@ def _as_option_value(actor: Actor) -> str:
 
 
 def _actors_today(ledger: Ledger) -> Iterator[Actor]:
-    """Yield each person in each role held today; a unit's member also as its head and deputy."""
+    """Yield every person in each role they hold today; a unit's member also as head and deputy."""
     for person, roles in ledger.states(RoleBinding).items():
         for held_role in roles.held(ledger.today()):
             for role in (held_role.role, *(LEADS if held_role.role is Role.MEMBER else ())):
@@ -112,7 +121,11 @@ def _actors_today(ledger: Ledger) -> Iterator[Actor]:
 
 
 def only_body_to_name(ledger: Ledger, action: Action, role: Role) -> str | None:
-    """Return the body for which a role must enter an act, if the ledger has exactly one such."""
+    """Return the default for `on_behalf_of`, or None.
+
+    There is one if `role` must name an organisation of certain kinds for this command, and
+    exactly one such organisation is registered.
+    """
     match [right.behalf for right in action.may if right.role is role]:
         case [behalf] if behalf and behalf.required and behalf.kinds and not behalf.council:
             bodies = [*bodies_of_kinds(ledger, behalf.kinds)]

@@ -62,6 +62,7 @@ class Gathering(Overlay):
         run = dry_run(self, acts, under)
         read_versions = {stream: len(history) for stream, history in run.histories.items()}
         for stream, version in {**read_versions, **(relies_on or {})}.items():
+            # Subtract the buffered events, to get the version that the real journal has.
             self.relies_on.setdefault(stream, version - len(self.appended.get(stream, ())))
         self.acts += [
             replace(
@@ -89,7 +90,7 @@ class Combined:
 
     @contextmanager
     def part(self, *path: str | int) -> Iterator[Desk]:
-        """Return the context of one part; its errors are about what is at `path` in the body."""
+        """Yield the context for one part; its errors are reported under `path` in the body."""
         desk = replace(self._desk, ledger=self._ledger, versions={}, faults=Faults())
         with self._desk.faults.at(*path):
             try:
@@ -102,7 +103,10 @@ class Combined:
 
     @contextmanager
     def clerks_part(self, *path: str | int) -> Iterator[Desk]:
-        """Yield the context of a part that a clerk records in her own name, without a source."""
+        """Yield the context for a part that a secretariat clerk records in their own name.
+
+        It is not on anyone's behalf, and cites no source document.
+        """
         mandate, first = self._desk.mandate, len(self._journal.acts)
         if (author := mandate.clerk or mandate.by).role is Role.STANDING_BODY:
             mandate = replace(
@@ -150,9 +154,9 @@ class Combined:
 
     @contextmanager
     def stand_in_part(self) -> Iterator[Desk]:
-        """Return the context of a part that stands in for a refused one: its errors do not count.
+        """Yield the context for a placeholder for a refused part; its errors are ignored.
 
-        So what depends on it is checked too. The act is refused in any case.
+        This lets the parts that depend on it be validated too. The command is refused in any case.
         """
         with suppress(Refused, Conflict):
             yield replace(self._desk, ledger=self._ledger, versions={}, faults=Faults())

@@ -57,6 +57,7 @@ def consequences(
             return [], reliance | versions(cards)
 
     lines = lines_after(desk, acts, cards, criteria)
+    # Map each award stream to the changed streams that it may depend on.
     grounds = defaultdict[str, set[str]](set)
     for act in (*acts, *lines.acts):
         if kind_of(act.stream) in CAUSES:

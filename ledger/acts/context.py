@@ -13,7 +13,7 @@ from ledger.ledger import Ledger
 
 @dataclass(frozen=True, slots=True)
 class ActContext:
-    """The ledger, the command's metadata, and what the act concerns."""
+    """The ledger, the command's metadata (`mandate`), and its target (`scope`)."""
 
     ledger: Ledger
     mandate: Mandate
@@ -21,7 +21,11 @@ class ActContext:
 
     @property
     def in_office(self) -> tuple[Actor, date]:
-        """Return who must hold a right, and when: a clerk today, an author on the act's day."""
+        """Return whose permissions to check, and as of which date.
+
+        That is the clerk as of today if a clerk enters the command for someone else, and
+        otherwise the author as of the command's effective date.
+        """
         clerk = self.mandate.clerk
         return (clerk, self.ledger.today()) if clerk else (self.mandate.by, self.mandate.on)
 

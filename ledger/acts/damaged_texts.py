@@ -13,7 +13,7 @@ from ledger.text.damage import damage_typed
 
 
 def damaged_texts(body: BaseModel) -> list[Refused]:
-    """Return a refusal for each text of a request body that is damaged, with its place."""
+    """Return an error, with its field path, for each garbled string in a request body."""
     return [
         Refused(says, path=path) for path, text in _texts(body, ()) if (says := damage_typed(text))
     ]

@@ -1,9 +1,13 @@
-"""Refuse impossible dates (ngày): in the future, or before something that must come first.
+"""Validate a command's dates (ngày): not in the future, and in order with earlier events.
 
-Every date that an act takes is a `PastDay` or an `EffectiveDay`; otherwise the program fails at
-import. An event lists in `follows` the kinds of events that cannot happen after it. A date that was
-filled in automatically says when an event was entered, not when it happened, so it is not compared.
-Nor does an event replace what one of a later day has set (ADR 66).
+Every date field is a `PastDay` or an `EffectiveDay`; otherwise the program fails at import.
+An event type lists in `follows` the event types that must not be dated after it. A date
+that was filled in automatically (`dated` is false) says when an event was entered, not
+when it happened, so it is not compared.
+
+An event must also not replace a value that a later-dated event has set (ADR 66). Such a
+pair, recorded in the opposite order to its dates, is an "inversion". A "step" is a stored
+event, a "card" a scorecard, and a "line" one of its criteria.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -32,7 +36,7 @@ _NEVER = datetime.max.replace(tzinfo=UTC)
 
 
 class DayField(NamedTuple):
-    """A date field of a body: its path without list indexes, and its mark."""
+    """A date field of a request body: its path without list indexes, and its `DayMark`."""
 
     path: tuple[str, ...]
     mark: DayMark | None
@@ -54,7 +58,7 @@ def _date_marks(
     hint: Any,  # noqa: ANN401 — any annotation
     marks: tuple[object, ...] = (),
 ) -> Iterator[tuple[DayMark | None, type[BaseModel] | None]]:
-    """Yield the mark of each date in an annotation, and each model that may contain dates."""
+    """Yield (mark, None) for each date in a type annotation, and (None, model) for each model."""
     if get_origin(hint) is Annotated:
         inner, *metadata = get_args(hint)
         yield from _date_marks(inner, (*marks, *metadata))
@@ -77,7 +81,7 @@ def _past_date_fields(model: type[BaseModel]) -> tuple[str, ...]:
 
 
 def after(last: date, body: BaseModel, path: Path = ()) -> Iterator[tuple[Path, date]]:
-    """Yield the dates in a body that must be past but are after `last`, with their places."""
+    """Yield (field path, date) for each date in a body that must be past but is after `last`."""
     for name in _past_date_fields(type(body)):
         yield from _dates_after(last, getattr(body, name), (*path, name))
 
@@ -133,10 +137,10 @@ def is_later(step: AnyRecorded, day: date) -> bool:
 
 
 def later_reprimands(event: Event, past: Sequence[AnyRecorded], day: date) -> list[AnyRecorded]:
-    """Return the reprimands of later days, stated or not, from whose points a reprimand starts.
+    """Return the later-dated reprimand events whose points the reprimand `event` starts from.
 
-    The list is empty if any other later step set the criterion, since its points may or may not
-    include this reprimand.
+    They count even if their date was filled in automatically. The list is empty if any other
+    later event set the criterion, since its points may or may not include this reprimand.
     """
     kinds = ReprimandApplied, ReprimandReversed
     if not isinstance(event, kinds):
@@ -174,18 +178,20 @@ def overruling_nothing[S: State](
         try:
             events = decision(state)
         except Refused as refused:
-            is_card = Scorecard.owns(state.stream)  # it takes a late paper at its own day
+            # If later-dated events caused the refusal, add advice on reordering. Scorecards need
+            # none, because a late document can be inserted into their history at its own date.
+            is_card = Scorecard.owns(state.stream)
             if (
                 mandate.dated
                 and not is_card
                 and (later := _blocking_later_events(decision, state, mandate.on))
             ):
                 *others, last = refused.errors
-                path = both(
+                advice = both(
                     f". {_reordering_advice(later)}",
                     f"Event {later[-1].position}, of a later day, is in the way.",
                 )
-                refused.tell([*others, last._replace(says=extend_message(last.says, after=path))])
+                refused.tell([*others, last._replace(says=extend_message(last.says, after=advice))])
             raise
         for event in events_of(events):
             if type(event) is EnteredInError:
@@ -193,6 +199,7 @@ def overruling_nothing[S: State](
             elif any(not setting.is_line for setting in event.sets) and (
                 mandate.dated or event.happened
             ):
+                # Pretend that the event is the stream's last, and look for inversions with it.
                 new = AnyRecorded(
                     stream=state.stream,
                     position=LAST_POSITION,
@@ -234,7 +241,7 @@ def overrules(inversion: Inversion) -> Refused:
 def _blocking_later_events[S: State](
     decision: Callable[[S], object], state: S, day: date
 ) -> list[AnyRecorded]:
-    """Return a stream's events of later days, if a refused decision could be made without them."""
+    """Return the events dated after `day` if the decision succeeds without them, else []."""
     later = [step for step in state.past if (stated_day(step) or day) > day]
     try:
         if later and "season" in state.stream_key:  # registers go by periods
@@ -279,7 +286,7 @@ def _must_follow(event: Event, past: Sequence[AnyRecorded], on: date, *, is_date
 
 
 def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
-    """Refuse a day before that of an earlier event of any stream, if that day is known."""
+    """Raise `Refused` if `day` is before the stated date of `earlier`, an event of any stream."""
     before = stated_day(earlier)
     if before is not None and day < before:
         raise Refused(
@@ -334,7 +341,11 @@ def _moves_lines(event: Event) -> bool:
 
 
 def _predecessors(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
-    """Yield the last event of each kind that an event follows, and those it names by position."""
+    """Yield the events that `event` must come after.
+
+    These are the latest event of each type that it follows, on the same subject, and the
+    events that it refers to by position.
+    """
     for kind in event.comes_after():
         matches = (
             step
@@ -356,7 +367,7 @@ def _occurrence_day(event: Event, on: date, *, is_dated: bool) -> date | None:
 
 
 def _have_same_subject(event: Event, other: Event) -> bool:
-    """Return whether two events are about the same thing, as far as both name it."""
+    """Return whether two events agree on all the identity fields that they have in common."""
     return all(
         getattr(event, name) == getattr(other, name)
         for name in other.identity

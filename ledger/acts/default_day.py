@@ -1,7 +1,9 @@
-"""The day of an act that states none (ngày của việc): that of its document, or else today.
+"""Choose the effective date (`on`, ngày của việc) of a command that does not state one.
 
-A vote and the council's roll take their session's day rather than their document's. `put` applies
-this to every new act. The forms use the same functions to show the day before it is recorded.
+It is the date of the source document ("paper") that the command records, or else today. A
+vote and a council session's attendance take the session's date rather than the document's.
+`put` applies this to every new command. Web forms use the same functions to show the date
+in advance.
 """
 
 from collections.abc import Iterable, Mapping
@@ -20,15 +22,15 @@ from ledger.kernel.values import DocumentRef, printed_day, viet_day
 from ledger.ledger import Ledger
 
 _PAPERS = ("source", "replacement", "letter", "recall", "minutes", "document", "certificate")
-"""Fields for the paper that an act records, the strongest first. Lists of papers are evidence."""
+"""Fields that can hold the source document, by priority. Lists of documents are only evidence."""
 OWN_DAYS = ("sent_on", "held_on", "adopted_on", "registered_on", "received_on")
-"""Fields that say when a duty was met."""
+"""Fields with the date on which something was actually done, such as sending a report."""
 _MINUTES = re.compile(r"(?i)biên bản (?!.*(?:kiểm tra|thanh tra|vi phạm|làm việc))")
-"""Among the papers that a review cites, the minutes of its own meeting."""
+"""Matches the title of meeting minutes, but not of an inspection, violation or working record."""
 
 
 class PaperDay(NamedTuple):
-    """The day that an act takes from a paper, and that paper as it is printed."""
+    """The date and printed title of a source document, and the command's resulting date."""
 
     day: date
     paper: str
@@ -54,9 +56,10 @@ def recorded_papers(act: str) -> tuple[str, ...]:
 
 
 def paper_day(act: str, body: BaseModel, *, reads_titles: bool = False) -> PaperDay | None:
-    """Return the day of the paper that an act records; of a batch of papers, the last one's.
+    """Return the date of the command's source document, or None. For a batch, use the latest.
 
-    With `reads_titles`, a paper without `date` has the day in its title. Forms copy it.
+    With `reads_titles`, a document without `date` gets the date written in its title. Web
+    forms copy that date into `date`.
     """
 
     def day_of(paper: DocumentRef) -> date | None:
@@ -79,14 +82,14 @@ def paper_day(act: str, body: BaseModel, *, reads_titles: bool = False) -> Paper
 
 
 def own_days(body: BaseModel) -> list[date]:
-    """Return the days on which a request says that a duty was met."""
+    """Return the values of the `OWN_DAYS` fields that the request fills in."""
     return [day for name in OWN_DAYS if (day := getattr(body, name, None))]
 
 
 def session_day(
     ledger: Ledger, act: str, path_values: Mapping[str, Any], body: BaseModel
 ) -> date | None:
-    """Return the day of the session whose roll an act records, or at which its vote was taken."""
+    """Return the date of the session whose attendance or vote the command records, or None."""
     fields = dict(body)
     if act.endswith(".record-ballot") and fields["meeting"]:
         return ledger.state(Meeting, path_values["season"], fields["meeting"]).held_on

@@ -1,4 +1,10 @@
-"""Explain why a person may not submit an act (vì sao không có quyền)."""
+"""Explain why a person may not submit a command (vì sao không có quyền).
+
+The checks go from general to specific: the person lacks the role on that date, their unit
+does not lead the cluster, the role has no right to this command, or the target is outside
+the right's scope. `may` lists the command's rights, a "body" is an organisation, and
+`standing` maps each council to its secretariat. Messages are in Vietnamese and English.
+"""
 
 from collections.abc import Mapping
 from datetime import date
@@ -39,7 +45,7 @@ def why_not(
 
 
 def giving_act(actor: Actor, on: date, scope: Scope, roles: RoleBinding) -> str | None:
-    """Return the act that would give a person the role they act in, if it is still to come."""
+    """Return the name of the command that would give the actor the role they lack, or None."""
     if not roles.holds(actor.body, granted_role(actor.role), on):
         return "role.grant"
     lead, cluster = LEADS.get(actor.role), scope.cluster_state

@@ -54,7 +54,7 @@ def placed_at(field: str, places: Sequence[Path]) -> Iterator[None]:
 def of_part[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], *way: str | int
 ) -> Callable[[S], Decided | Sequence[Decided]]:
-    """Return a decision on one part of a body, whose errors include the path to that part."""
+    """Wrap a decision so that the path of each of its errors is prefixed with `way`."""
 
     def decide(state: S) -> Decided | Sequence[Decided]:
         try:
@@ -105,11 +105,11 @@ def lacking(body: BaseModel) -> Iterator[Fault]:
 def locate_faults(
     body: BaseModel, faults: Iterable[Fault], address: Sequence[str] = ()
 ) -> tuple[Fault, ...]:
-    """Return errors with the places in the body or the path that they are about.
+    """Map the errors' paths to fields of the request body or URL, and drop duplicates.
 
-    A decision on one line may name a field that the act has once for all lines. It may also call
-    `code` what the last parameter of the path names. An omitted field is reported once, even if
-    several decisions require it.
+    `address` holds the names of the URL parameters. A decision on one line may name a field
+    that the request has once for all lines. It may also use `code` for the last URL parameter.
+    An omitted field is reported once, even if several decisions require it.
     """
     unique_faults: dict[tuple[Path, str], Fault] = {}
     for fault in faults:
@@ -139,7 +139,7 @@ def _requirement_if_omitted(part: object, path: Path) -> Needed | NeededWhen | N
 
 
 def _existing_subpath(model: type[BaseModel], path: Path) -> Path:
-    """Return the part of a path that exists in the body, or the whole path if no part does."""
+    """Return the longest suffix, or else prefix, of `path` that `model` has, or else `path`."""
     shorter = [path[n:] for n in range(len(path))]
     shorter += [path[:n] for n in range(len(path) - 1, 0, -1)]
     return next((way for way in shorter if part_of(model, way) is not None), path)

@@ -1,8 +1,11 @@
 """Predict whether role, membership and stage allow a command, without its request body.
 
-Links, work lists and bulk commands use this to decide what to offer. A "place" here is the set of
-codes in a command's path. The command itself also calls `Credentials.right` and `Action.barred`.
-A wrong stage is refused by its decision, with which its `Offering` must agree.
+Links, work lists and bulk commands use this to decide what to offer. A "place" is the set
+of codes in a command's URL path. A "matter" is a case with its own life cycle, such as a
+dispute, complaint or meeting (see `MATTERS`). A "card" is a unit's scorecard.
+
+When submitted, the command calls `Credentials.right` and `Action.unavailable_error` too. A
+wrong stage is refused by its decision, with which its `Offering` must agree.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping
@@ -35,18 +38,18 @@ from ledger.questions.disagreements.moved_places import lost_places
 from ledger.rulebook.regulation import Regulation
 
 GuardedPlace = Mapping[str, Any]
-"""Codes by the names in an act's path; what is missing or empty is still to be chosen.
+"""Maps a command's path parameters to codes. The user has yet to choose any missing or empty one.
 
 It may also have `on_behalf_of`, and the `units` that a bulk act is meant for."""
 
 
 class MatterKind(NamedTuple):
-    """A kind of matter, as an act's path names it."""
+    """How to load one kind of matter, and how to tell that it has ended."""
 
     state: type[State]
     is_ended: Callable[[Any], object]
     among: str = ""
-    """Where the state has it by code, if one stream holds several."""
+    """If one stream holds several matters, the state's attribute that maps codes to them."""
 
 
 MATTERS: Mapping[str, MatterKind] = {
@@ -87,14 +90,14 @@ def allows(ledger: Ledger, actor: Actor, act: str, place: GuardedPlace) -> bool:
 
 
 def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
-    """Return whether regulation, season and stage allow an act today, whoever puts it."""
+    """Return whether regulation, season and stage allow a command today, whoever submits it."""
     action, offer = ACTIONS[act], ACTIONS[act].offer
     if (scope := _scope(ledger, action, place)) is None or action.unavailable_error(ledger, scope):
         return False
     if (matter := matter_at(ledger, action, place)) is not None:
         return matter_takes(action, matter, scope.rules)
     if offer.follows_award and scope.season and scope.unit:
-        if place.get("complaint"):  # its ruling is answered on any grant, flagged or not
+        if place.get("complaint"):  # a ruling can affect any granted award, flagged or not
             offer = offer._replace(levels=Award.granted)
         debtor_cluster = scope.cluster if offer.as_debtors else None
         lost_slots = (
@@ -130,13 +133,13 @@ def _any_card_ready(
 
 
 def card_takes(act: str, card: Scorecard, rules: Regulation) -> bool:
-    """Return whether a card is ready for an act."""
+    """Return whether a scorecard's stage and state allow the command named `act`."""
     stages, is_ready = stages_in(rules, act, ACTIONS[act].stages), ACTIONS[act].offer.cards
     return (not stages or card.stage in stages) and bool(not is_ready or is_ready(card, rules))
 
 
 def matter_takes(action: Action, matter: object, rules: Regulation) -> bool:
-    """Return whether the stage of the matter with which an act's path ends allows the act."""
+    """Return whether the current stage of `matter`, the command's target, allows the command."""
     offer, name = action.offer, action.parameters[-1]
     if offer.when_under:
         return bool(offer.when_under(matter, rules))
@@ -146,7 +149,7 @@ def matter_takes(action: Action, matter: object, rules: Regulation) -> bool:
 
 
 def matter_at(ledger: Ledger, action: Action, place: GuardedPlace) -> Any:  # noqa: ANN401 — any kind
-    """Return the matter with which an act's path ends; None if the place names none."""
+    """Load the matter named by the command's last path parameter; None if `place` names none."""
     name = action.parameters[-1] if action.parameters else ""
     if name not in MATTERS or not all(map(place.get, action.parameters)):
         return None
@@ -156,16 +159,16 @@ def matter_at(ledger: Ledger, action: Action, place: GuardedPlace) -> Any:  # no
 
 
 def _scope_names(action: Action, place: GuardedPlace) -> Collection[str]:
-    """Return the names that say what an act concerns.
+    """Return the keys of `place` that identify the command's target.
 
-    Until the path is whole, the place's other codes say where the rest will be chosen.
+    While the path is incomplete, all scope keys count: they narrow down the remaining choice.
     """
     is_whole = all(map(place.get, action.parameters))
     return IN_SCOPE & {*action.parameters, *action.names} if is_whole else IN_SCOPE
 
 
 def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
-    """Return what an act would concern; None if something that the place names does not exist."""
+    """Resolve the command's target; None if something that `place` names does not exist."""
     codes = {
         name: str(place[name]) for name in sorted(_scope_names(action, place)) if place.get(name)
     }
@@ -180,6 +183,7 @@ def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
 
 
 def _has_right(ledger: Ledger, actor: Actor, represented_body: str, on: date, scope: Scope) -> bool:
+    """Return whether the actor has a right to the command, directly or for `represented_body`."""
     act = str(scope.act)
     may = holders(scope, act)
     credentials = ledger.kept.cached_result(
@@ -196,7 +200,7 @@ def _has_right(ledger: Ledger, actor: Actor, represented_body: str, on: date, sc
         if represented_body and credentials.right((REGISTRY,), scope)
         else ()
     )
-    # Its form proposes a day of the season, on which the body must have had the right.
+    # The form proposes a date within the season, so check the organisation's right on that date.
     return bool(
         proxy_rights
         and rights_of(ledger, proxy_rights, actor.person, represented_body, scope.day(on), scope)
@@ -204,7 +208,7 @@ def _has_right(ledger: Ledger, actor: Actor, represented_body: str, on: date, sc
 
 
 def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterator[Scorecard]:
-    """Yield the unit's card, or those that the cluster handles."""
+    """Yield the target unit's scorecard, or else all scorecards that the target cluster handles."""
     if scope.unit and "unit" in action.parameters:
         stream = Scorecard.stream_id(season, scope.unit)
         fold = partial(ledger.state, Scorecard, season, scope.unit)

@@ -1,4 +1,10 @@
-"""Check an act (xét thử): run its decisions without recording anything."""
+"""Dry-run a command (xét thử): run its decisions without recording anything.
+
+The handler runs unchanged, on a ledger whose journal is replaced. "Judging" only
+validates: it ends with the command's errors, or with `Sound` if there are none.
+"Rehearsing" previews: it returns the events that the command would record. An `Act` is one
+decision (a function from state to events) bound to its stream.
+"""
 
 from collections.abc import Mapping, Sequence
 from datetime import timedelta
@@ -34,7 +40,7 @@ class Rehearsing(Judging):
     """A journal that records nothing, and returns the events that it would have recorded."""
 
     marks: Sequence[str] = ()
-    """The marks of what the last act decided, see `mark`."""
+    """The fingerprint of each decision of the last command; see `mark`."""
 
     def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **_: object) -> Receipt:  # type: ignore[override] # as Journal has it
         """Run the decisions; return their events with the positions that they would get now."""
@@ -43,12 +49,12 @@ class Rehearsing(Judging):
         return Receipt(tuple(run.events))
 
     def begin_entries(self, *_: object, **__: object) -> Receipt:
-        """Refuse: this is not a decision on a stream, and cannot be tried without doing it."""
+        """Raise `NotRehearsed`: this is not a decision on a stream, so it has no dry run."""
         raise NotRehearsed
 
 
 class NotRehearsed(Exception):  # noqa: N818 — it says what is so
-    """The act records in a way of its own, so nobody can see beforehand what it will record."""
+    """Raised for a command that cannot be previewed, because it does not record decisions."""
 
 
 def judging(ledger: Ledger) -> Ledger:
@@ -62,7 +68,11 @@ def rehearsing(ledger: Ledger) -> Ledger:
 
 
 def events_of(outcome: Decided | Sequence[Decided]) -> list[Event]:
-    """Return the events of a decision as if its transaction began at position 1."""
+    """Return a decision's outcome as a list of events.
+
+    An event that refers to another in its transaction is given as a function of the
+    transaction's first position. Here that position is taken to be 1.
+    """
     several = outcome if isinstance(outcome, Sequence) else (outcome,)
     return [event if isinstance(event, Event) else event(1) for event in several]
 
@@ -83,7 +93,7 @@ def mark(act: Act[Any], base_mandate: Mandate, outcome: Decided | Sequence[Decid
 
 
 class DryRun(NamedTuple):
-    """What each act decides, the events that this would record, and the histories before them."""
+    """Each decision's outcome, the events as they would be stored, and the prior histories."""
 
     decided: list[Sequence[Decided]]
     events: list[AnyRecorded]
@@ -137,7 +147,7 @@ def dry_run(journal: Journal, acts: Sequence[Act[Any]], base_mandate: Mandate) -
 def run_decisions(
     acts: Sequence[Act[Any]], histories: Mapping[str, Sequence[AnyRecorded]]
 ) -> list[Sequence[Decided]]:
-    """Return what each act decides on its stream; all refusals are raised together."""
+    """Run each decision on its stream and return the outcomes; raise all errors together."""
     faults = Faults()
     outcomes: list[Sequence[Decided]] = []
     for act in acts:

@@ -16,7 +16,7 @@ from ledger.ledger import Ledger
 
 
 class NamedFile(NamedTuple):
-    """A file that an act names: its place in the body, its SHA-256 and its document."""
+    """A file that a request refers to: its field path, SHA-256 and document title."""
 
     path: Path
     address: str

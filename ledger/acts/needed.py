@@ -83,7 +83,7 @@ Seen = Annotated[
     Called("Điểm đã xem", "Số điểm đang có của tiêu chí.", "20.00"),
     NeededWhen("khi tiêu chí đã có điểm: ghi điểm mà người quyết định đã xem"),
 ]
-"""The figure that the author of an act saw on a line."""
+"""The points that the author saw on a criterion, for optimistic concurrency."""
 Paper = Annotated[
     Document | None,
     Needed(both("phải dẫn văn bản", "This act must cite a document."), Unjustified.code),

@@ -1,7 +1,12 @@
 """Build the notices (warnings) that come with a command's receipt.
 
-They report conflicts that the command causes or meets, documents that may have been entered twice,
-and values that were assumed. A notice never blocks the command.
+They report conflicts that the command causes or meets, documents that may have been entered
+twice, and values that were assumed. A notice never blocks the command.
+
+A `Reckoning` is a read-only view of the ledger at one point in time; for a dry run it
+includes the unrecorded events. A unit's "grounds" are the facts that its awards depend on.
+An "inversion" is a pair of events recorded in the opposite order to their dates. A "paper"
+is a source document, a "card" a scorecard, and a "line" one of its criteria.
 """
 
 from collections import defaultdict
@@ -54,9 +59,9 @@ from ledger.questions.disagreements.disputed import adjusted_after_keeping, keep
 
 _OF_ANY_SEASON = {"party-organisation", "paper", "conduct", "matter", "reprimand"}
 _MAX_NOTICES = 5
-"""How many notices an act gets on what it brings: one recall can touch every unit."""
+"""The limit on conflict notices per command: recalling one document can affect every unit."""
 _REPORT_ALL_CONFLICTS = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredInError}
-"""Their authors hear of all open conflicts of their units."""
+"""Event types whose author is told of all the unit's open conflicts, not only the new ones."""
 _CLUSTER_CHANGES = {CriterionScored, CriterionAdjusted, ReprimandApplied, ReprimandReversed}
 _EFFECTS = {
     "EXCLUDES": "excludes the unit",
@@ -64,11 +69,11 @@ _EFFECTS = {
     "DEFERS": "defers the award",
     "LOWERS": "lowers the award",
 }
-"""The effects by which a finding stands against an award, in English."""
+"""English wording for each way in which a finding can count against an award."""
 
 
 def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
-    """Return the notices on the events of one act, which are stored or only rehearsed."""
+    """Return the notices for one command's events, which may be stored or come from a dry run."""
     try:
         return _notices(ledger, events)
     except Damaged as damage:  # the act may be recorded already, so it must not seem refused
@@ -108,6 +113,7 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
         for unit in units_of(event)
     }
     for season, units in _units_by_season(get_reckoning, relevant_events).items():
+        # Take what the read model already knows, and compute only the remaining units.
         conflicts_by_unit = dict[str, tuple[GroundConflict, ...]]()
         if are_stored:
             with ledger.glancing() as connection:
@@ -140,7 +146,10 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
 
 
 def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
-    """Return which rules a grant breaks. Its event stores the verdict, but not the reasons."""
+    """Return a notice that lists the rules that a granted award breaks.
+
+    The event stores the verdict but not the reasons, so the unit's case is assessed again.
+    """
     season, unit = (Award.part(grant.stream, part) for part in ("season", "unit"))
     level, verdict = grant.facts.level, grant.facts.verdict
     ratings = reckoning.streams(PartyRating.stream_prefix(season))
@@ -167,7 +176,7 @@ def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
 
 
 def _on_noted_papers(events: Sequence[AnyRecorded]) -> Iterator[str]:
-    """Yield the documents that the ledger has read from the notes of self-scores."""
+    """Yield a notice for each document that a self-score's notes seem to cite for a deduction."""
     for event in events:
         if isinstance(facts := event.facts, SelfScoreSubmitted) and facts.noted_papers:
             leaves, points = (
@@ -183,7 +192,10 @@ def _on_noted_papers(events: Sequence[AnyRecorded]) -> Iterator[str]:
 
 
 def on_assumed_values(events: Sequence[AnyRecorded]) -> Iterator[str]:
-    """Yield what events mark as assumed. Corrections and a season's load name their own marks."""
+    """Yield a notice that lists the details that a document omitted, and that were assumed.
+
+    Corrections and season imports are skipped, because they report their own assumptions.
+    """
     new_events = (
         event for event in events if not event.corrects and "on" not in event.facts.stand_ins
     )
@@ -224,7 +236,7 @@ def _on_downgrade(get_reckoning: Callable[[], Reckoning], event: AnyRecorded) ->
 def _against_council(
     get_reckoning: Callable[[], Reckoning], events: Sequence[AnyRecorded]
 ) -> Iterator[str]:
-    """Yield the lines that some events change although the council has decided or kept them."""
+    """Yield a notice for each criterion that `events` change after the council set or upheld it."""
     changes = defaultdict[str, list[AnyRecorded]](list)
     for event in events:
         is_resent = type(event.facts) is SelfScoreSubmitted and event.facts.submission > 1
@@ -291,7 +303,7 @@ def _remainder_rows(card: Sequence[AnyRecorded]) -> list[tuple[str | None, Decim
 def _units_by_season(
     get_reckoning: Callable[[], Reckoning], events: Sequence[AnyRecorded]
 ) -> dict[str, set[str]]:
-    """Return the units whose grounds some events bear on."""
+    """Return, per season, the units whose award eligibility `events` may affect."""
     season_units = defaultdict[str, set[str]](set)
     for event in events:
         kind, own_season, *codes = event.stream.split("/")
@@ -316,6 +328,7 @@ def _units_by_season(
 def _criteria_conflicts(
     get_reckoning: Callable[[], Reckoning], event: AnyRecorded
 ) -> Iterator[GroundConflict]:
+    """Yield conflicts over the criteria version that a self-score used, for a revised set."""
     if type(event.facts) is SelfScoreSubmitted and event.facts.criteria_version > 1:
         yield from on_other_criteria(get_reckoning(), [event])
     elif type(event.facts) is CriteriaSetIssued and event.facts.version > 1:
@@ -335,7 +348,11 @@ def _may_conflict(event: AnyRecorded) -> bool:
 
 
 def _on_stream_conflicts(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
-    """Yield new inversions, a replaced event whose day nobody gave, and a paper entered twice."""
+    """Yield notices about one stream's new events, which are those from position `first` on.
+
+    They report an event dated out of order, an event that replaces one with no stated date, and
+    a document that seems to be entered twice.
+    """
     stream_inversions = inversions(valid)
     for inversion in stream_inversions:
         if inversion.older.position >= first and not inversion.ended_by:

@@ -1,6 +1,10 @@
-"""When pages offer an act, and what its form may name: `@act(…, offer=Offering(…))`.
+"""Declare when web pages offer a command, and what its form lists: `@act(…, offer=Offering(…))`.
 
-`guard.py` asks the conditions. Give it the property of the aggregate that the decision asks too.
+`guard.py` evaluates the conditions. Use the same property of the aggregate that the
+command's decision checks, so that a page never offers what would be refused.
+
+An "act" is a command, and a "card" a unit's scorecard. A "matter" is the case that the URL
+path ends with, such as a dispute or a meeting. A "level" is a kind of award.
 """
 
 from collections.abc import Callable, Collection
@@ -15,7 +19,7 @@ from ledger.rulebook.steps import has_meeting
 
 
 class OptionalStep(NamedTuple):
-    """A step that only some regulations have, and what to say of one that lacks it."""
+    """A stage that only some regulations have: a message for its absence, and a test for it."""
 
     lacking: str
     is_in: Callable[[Regulation], object]
@@ -37,59 +41,59 @@ AT_ANY_MEETING = frozenset(MeetingKind) - IN_SESSION
 
 
 class Offering(NamedTuple):
-    """How an act is offered; by default always, and to one person at a time."""
+    """The conditions for offering a command (by default none), and options for its form."""
 
     when: Callable[[Any], object] | None = None
-    """Whether the matter that its path ends with allows it.
+    """Tests whether the target matter's state allows the command.
 
     By default a meeting always does, and another matter until it has ended.
     """
     when_under: Callable[[Any, Regulation], object] | None = None
     """In place of `when`, if the answer depends on the regulation too."""
     left_to: Callable[[Any, str, str, Regulation], object] | None = None
-    """Who may do it, given matter or award, body, role (empty if not named) and regulation."""
+    """Tests an author, given the matter or award, organisation, role (or "") and regulation."""
     levels: Callable[[Award, Level], object] | None = None
-    """For which of a unit's awards it is possible."""
+    """Tests whether the command is possible for one award level of a unit."""
     as_debtors: Collection[str] = ()
-    """The roles to which only a debt of theirs offers it."""
+    """The roles that are offered the command only through an outstanding duty of theirs."""
     takes_back: bool = False
-    """Whether it also takes an award that was recorded under an earlier regulation."""
+    """Whether the command also accepts an award that was recorded under an earlier regulation."""
     stages: Callable[[Regulation], Collection[str]] | None = None
     """The stages of a card in which it is possible, where they depend on the regulation."""
     cards: Callable[[Scorecard, Regulation], object] | None = None
-    """Whether a card is ready for it, where its stage does not say all."""
+    """Tests whether a scorecard is ready for the command, if the stage alone does not decide."""
     until_agreed: bool = False
-    """Whether it is on all cards of a cluster, until that has agreed its scores."""
+    """Whether the command covers a whole cluster, and is offered until the scores are agreed."""
     until_closed: bool = False
-    """The season's own decision refuses it once the season is closed."""
+    """Whether the season aggregate itself refuses the command once the season is closed."""
     ends_cluster: bool = False
     """Whether it is refused as soon as the cluster has a last day, even one that is to come."""
     needs: tuple[OptionalStep, ...] = ()
-    """A regulation without these does not have the act."""
+    """The optional stages that a regulation must have for the command to exist."""
     asked: Callable[[Regulation], object] | None = None
-    """Whether an issued regulation leads people to it; it can be recorded all the same."""
+    """Tests whether an issued regulation calls for the command. If not, it is still accepted."""
     usual: Callable[[Regulation], object] = lambda _: True
     """Whether it is everyday work under a regulation, and so may stand in a role's menu."""
     then_at: Collection[str] = ()
-    """What follows it is offered only if it leaves a card in one of these stages."""
+    """Follow-up commands are offered only if this one leaves a scorecard in one of these stages."""
     holds_meeting: bool = False
-    """Whether it records a new meeting, to which the desk gives a code that nobody sees."""
+    """Whether the command records a new meeting, whose code is generated and never shown."""
     meetings: frozenset[MeetingKind] = frozenset()
     """The kinds of meetings at which it is done; its form lists those that were held."""
     before_meeting: bool = False
     """Whether it is about a meeting that was not held yet."""
     done_now: bool = False
-    """Whether it is done in the ledger itself, so that its paper allows it but gives it no day."""
+    """Whether the action happens in the ledger, so its document authorises but does not date it."""
     shared: bool = False
     """Whether colleagues fill in one form together."""
     creates: tuple[str, ...] = ()
-    """The kinds of things or events that it makes; a form that lacks one leads here."""
+    """The kinds of things or events that it creates; a form that needs one links to this form."""
     numbered: str = ""
-    """How the code begins that its form proposes for the first of those, such as TT for TT-01."""
+    """The prefix of the code that the form proposes for `creates[0]`, such as TT for TT-01."""
     outsiders: bool = False
     """Whether an act on a cluster names other units too: a new member, or guests."""
     latest_criteria: bool = False
-    """Whether its lines are those of the latest criteria, rather than those that a card has."""
+    """Whether the form lists the latest criteria, rather than those already on the scorecard."""
 
     @property
     def follows_award(self) -> bool:
@@ -97,15 +101,15 @@ class Offering(NamedTuple):
         return self.levels not in {None, Award.is_open}
 
     def has_level(self, award: Award) -> bool:
-        """Return whether it is possible for one of the awards on which a unit has a step."""
+        """Return whether the command is possible for any level in the unit's award events."""
         return any(self.levels and self.levels(award, step.facts.level) for step in award.past)
 
 
 ALWAYS = Offering()
 OFFERS: dict[str, Offering] = {}
-"""By the name of the act; filled by `act`."""
+"""Maps command names to their conditions; the `act` decorator fills it."""
 
 
 def offer_of(act: str) -> Offering:
-    """Return how an act is offered; one that only a command puts has no conditions."""
+    """Return a command's conditions; an unregistered one (command line only) has none."""
     return OFFERS.get(act, ALWAYS)

@@ -1,4 +1,9 @@
-"""Record with an act what was overruled in the file that it was read from, and find it again."""
+"""Record where a person overruled the reading of an imported file, and look that up again.
+
+A "ruling" is a line of text that describes one such override, for example what a column
+means or a missing date. The rulings are stored as a `ReadingOverruled` event, in the same
+transaction as the command that imported the file.
+"""
 
 from collections.abc import Sequence
 from textwrap import wrap
@@ -13,9 +18,10 @@ from ledger.ledger import Ledger
 
 
 def noting_rulings(actor: Actor, rulings: Sequence[str]) -> list[Act[Overrulings]]:
-    """Return the decision to put after those of an act; none without rulings.
+    """Return the decision that records `rulings`, to append to a command's own; [] if none.
 
-    Names of files and sheets can be anything, and must not get the act refused.
+    The text is cleaned and wrapped, because it quotes arbitrary file and sheet names, which
+    must not get the command refused.
     """
     printable = ("".join(c if c.isprintable() else " " for c in says) for says in rulings)
     lines = tuple(line for says in printable for line in wrap(normalize("NFC", says), TEXT_LENGTH))
@@ -26,9 +32,9 @@ def noting_rulings(actor: Actor, rulings: Sequence[str]) -> list[Act[Overrulings
 
 
 def overruled_with(ledger: Ledger, position: int) -> AnyRecorded | None:
-    """Return what was overruled in the act of an event, with its text; None if nothing was.
+    """Return the `ReadingOverruled` event recorded with the event at `position`, or None.
 
-    A copy that a correction made still cites the file of the act that first entered it.
+    For a copy made by a correction, the original command counts too: it cites the same file.
     """
     journal = ledger.journal
     if not (streams := journal.streams(Overrulings.stream_prefix())):

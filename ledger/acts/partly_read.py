@@ -35,10 +35,10 @@ def refused_besides(
     *,
     by: Actor,
 ) -> Refused | Conflict | None:
-    """Return the errors in an act of whose body the parts `unread` cannot be read.
+    """Return the further errors in a request whose fields at the paths `unread` failed to parse.
 
-    If too little is left to check the rules, these are the required fields that were omitted.
-    None: there are none, or the author may not submit the act.
+    If too little is left to check the rules, only omitted required fields are reported. Return
+    None if there are no further errors, or the author may not submit the command.
     """
     if len(unread) > SLIPS:
         return None
@@ -90,9 +90,10 @@ def bases(model: type[BaseModel]) -> frozenset[str | int]:
 def _readable(
     model: type[BaseModel], sent: object, left_out: set[Path]
 ) -> tuple[BaseModel | None, set[Path]]:
-    """Return a body without what cannot be read, and everything that had to be left out.
+    """Parse a body without the paths `left_out`; return it, and all paths that had to be dropped.
 
-    If a required field was left out, so is the object that contains it. None: nothing is left.
+    Dropping a required field drops the object that contains it. The body is None if nothing is
+    left.
     """
     while () not in left_out:
         rest = _without(sent, left_out)
@@ -137,23 +138,25 @@ def _as_sent(path: Path, left_out: set[Path]) -> Path:
     """
     way: Path = ()
     for step in path:
-        place = step
-        if isinstance(place, int):
+        sent_step = step
+        if isinstance(sent_step, int):
             for omitted_index in sorted(
                 omitted_path[-1]
                 for omitted_path in left_out
                 if omitted_path[:-1] == way and isinstance(omitted_path[-1], int)
             ):
-                place += omitted_index <= place
-        way = (*way, place)
+                sent_step += (
+                    omitted_index <= sent_step
+                )  # Each dropped item before it shifts it by one.
+        way = (*way, sent_step)
     return way
 
 
 def _is_sure(model: type[BaseModel], raw_body: object, path: Path, left_out: set[Path]) -> bool:
-    """Return whether an error applies whatever the omitted parts were meant to say.
+    """Return whether the error at `path` holds, whatever the dropped parts were meant to say.
 
-    That is so if its part was sent and read completely, or if it asks for an always required field.
-    For whom an act can be entered depends on its other fields.
+    That is so if its field was sent and parsed completely, or is always required. Errors about
+    `on_behalf_of` and `represented` never count, because they depend on the other fields.
     """
     if not path or path[0] not in model.model_fields.keys() - {"on_behalf_of", "represented"}:
         return False

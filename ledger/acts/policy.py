@@ -1,9 +1,12 @@
-"""The policy table: who may submit which act, and whether a person holds a right on a day.
+"""Authorisation: the table of who may submit which command, and the checks against it.
 
-Acts are denied by default: on the act's date, the author must hold one of the rights in its row. A
-HEAD or DEPUTY is a member of the unit that leads the cluster; every other role is granted to the
-person by an event. A body that serves councils acts only in their affairs. `right_held` decides
-from given facts; `require` reads the facts and calls it.
+Commands ("acts") are denied by default: on the effective date, the author must hold one of
+the rights (`may`) in the command's row. A HEAD or DEPUTY is a member of the unit that leads
+the cluster; every other role is granted to the person by an event. `right_held` decides
+from given facts; `require` loads the facts and calls it.
+
+A "body" is an organisation. A council's "standing body" is its secretariat. A body that is
+attached to ("serves") certain councils acts only in their affairs.
 """
 
 from collections.abc import Collection, Mapping
@@ -51,7 +54,10 @@ NO_BODIES = frozenset({*LEADS, Role.MEMBER, Role.COUNCIL})
 """Roles of units and councils; all other roles are those of bodies."""
 
 Entering = Literal["PAPER", "FILE", "NEVER"]
-"""What the standing body needs to enter an act for its holder: their paper, or its file too."""
+"""What the secretariat needs to enter a command for somebody else.
+
+PAPER: a citation of their document. FILE: its signed copy too. NEVER: it may not do so.
+"""
 
 
 class PolicyRow(NamedTuple):
@@ -140,7 +146,10 @@ def fitting(
     standing: Mapping[str, str],
     serves: Collection[str],
 ) -> Right | None:
-    """Return the right that a role of a body has, whether or not the person was given the role."""
+    """Return the first right in `may` that the actor's role and body would have, or None.
+
+    Unlike `right_held`, this does not check that the person was granted the role.
+    """
     if not _leads_if_required(actor, on, scope):
         return None
     if _is_other_council(scope, serves) and not _is_council_event(scope):
@@ -217,7 +226,7 @@ def _in_cluster(right: Right, actor: Actor, on: date, scope: Scope) -> bool:
 
 
 class Credentials(NamedTuple):
-    """The facts by which somebody holds rights in a role on a day; see `right_held`."""
+    """The facts needed to check one actor's rights on one date; see `right_held`."""
 
     by: Actor
     on: date
@@ -229,7 +238,7 @@ class Credentials(NamedTuple):
 
     @classmethod
     def of(cls, ledger: Ledger, actor: Actor, on: date) -> Credentials:
-        """Read the facts."""
+        """Load an actor's credentials as of the date `on`."""
         standing = {} if actor.role in NO_BODIES else standing_bodies(ledger, on)
         serves = (
             () if actor.role in NO_BODIES else councils_served(ledger, actor.body, on, standing)
@@ -252,7 +261,7 @@ def require(
     on: date,
     scope: Scope,
 ) -> Right:
-    """Return the right by which the person submits the act. NotAllowed says who may submit it."""
+    """Return the right that permits the command, or raise `NotAllowed` saying who may submit it."""
     _, _, roles, standing, serves, is_void = credentials = Credentials.of(ledger, actor, on)
     if right := credentials.right(may, scope):
         return right
@@ -335,11 +344,11 @@ def _act_title(act: str) -> str:
 def in_whose_stead(
     ledger: Ledger, right: Right, actor: Actor, on: date, scope: Scope, named_body: str | None
 ) -> str | None:
-    """Return on whose behalf an act is submitted under a right.
+    """Return the code of the body on whose behalf a command is submitted, or None.
 
-    A Deputy who acts by delegation acts for the Head. Refused: the right does not allow acting for
-    others; or it requires this and no body is named; or the body is unknown, of the wrong kind, or
-    of another council.
+    A Deputy who acts by delegation acts for the Head. Raises `Refused` if `named_body` is given
+    but the right does not allow acting for others, is required but missing, or is unknown, of
+    the wrong kind or of another council.
     """
     if right.delegated and scope.cluster_state is not None:
         return next(
@@ -389,7 +398,7 @@ def in_whose_stead(
 
 
 def _require_body_kind(ledger: Ledger, code: str, behalf: Behalf, whom: str) -> None:
-    """Refuse a code that is no body of the kinds asked for, nor a unit that is such an office."""
+    """Raise `Refused` unless `code` is a body of an allowed kind, or a unit that acts as one."""
     body, council = ledger.state(Body, code), ledger.state(Council, code)
     if body.kind is None and not council.name:
         if code in units_as_offices(ledger, behalf.kinds or tuple(BodyKind)):
@@ -421,10 +430,10 @@ def _body_choices_hint(ledger: Ledger, behalf: Behalf) -> str:
 
 
 def must_work_there(ledger: Ledger, actor: Actor) -> None:
-    """Refuse an author who has no role of their body any more, whatever day the act is dated.
+    """Raise `NotAllowed` unless the author still holds some role in their body today.
 
-    Otherwise a former official could still record acts of the days on which they had one.
-    A role that was ended at once is lost for all days, even if its holder keeps another one there.
+    Otherwise a former official could backdate commands to when they had a role. A role that was
+    ended with immediate effect is lost for all dates, even if its holder keeps another there.
     """
     roles = ledger.state(RoleBinding, actor.person)
     role = Held(actor.body, granted_role(actor.role))
@@ -454,17 +463,17 @@ def may_read(ledger: Ledger, person: str, on: date) -> bool:
 
 
 def acts_as(ledger: Ledger, actor: Actor, on: date) -> bool:
-    """Return whether a person holds a role on a day in which acts can be submitted for a body.
+    """Return whether the actor holds their role on that date, and it is not a reader's role.
 
-    This is for what concerns no season and no cluster, such as storing a document. A HEAD or DEPUTY
-    then only needs to be a member of the unit.
+    This is for actions outside any season or cluster, such as storing a document. A HEAD or
+    DEPUTY then only needs to be a member of the unit.
     """
     return actor.role not in {Role.INSPECTOR, Role.FEED_CONSUMER} and holds_role(ledger, actor, on)
 
 
 def holds_role(ledger: Ledger, actor: Actor, on: date) -> bool:
-    """Return whether a person holds a role for a body on a day, also one that almost only reads.
+    """Return whether the actor holds their role on that date; readers' roles count too.
 
-    A HEAD or DEPUTY then only needs to be a member of the unit.
+    A HEAD or DEPUTY only needs to be a member of the unit.
     """
     return roles_of(ledger, actor.person).holds(actor.body, granted_role(actor.role), on)

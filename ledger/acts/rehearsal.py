@@ -1,10 +1,11 @@
-"""Rehearse an act (xem trước): see its events beforehand, then record these events and no others.
+"""Preview a command's events (xem trước), then record exactly those events or nothing.
 
-    seen = rehearse(ledger, "scorecard.adjust", place, body, by=head)
-    record_as_seen(ledger, "scorecard.adjust", place, body, by=head, command=id, marks=seen.marks)
+    seen = rehearse(ledger, "scorecard.adjust", path, body, by=head)
+    record_as_seen(ledger, "scorecard.adjust", path, body, by=head, command=id, marks=seen.marks)
 
-Between the two, somebody may record something that changes what this act would record. It is then
-refused as a conflict, so that its author looks again.
+A "rehearsal" is the dry run, and a "mark" is the hash of one decision's events. If somebody
+records something in between that changes those events, the command raises `Conflict`, so
+that its author looks again.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -28,12 +29,12 @@ __all__ = ["NotRehearsed", "PlanBasis", "Rehearsal", "record_as_seen", "rehearse
 
 
 class Rehearsal(NamedTuple):
-    """The events that an act would record now, and what it would tell its author."""
+    """The events that a command would record now, and the notices for its author."""
 
     events: Sequence[AnyRecorded]
     notices: Sequence[str]
     marks: Sequence[str]
-    """What identifies the events, for `record_as_seen`."""
+    """A hash of each decision's events, to pass to `record_as_seen`."""
 
 
 class PlanBasis(NamedTuple):
@@ -72,7 +73,7 @@ class RecordingAsSeen(Overlay):
         relies_on: Mapping[str, int] | None = None,
         writes: Sequence[Write] = (),
     ) -> Receipt:
-        """Record the acts. Conflict: they would give other events than their author saw."""
+        """Record the decisions; raise `Conflict` if their events differ from the preview."""
         if len(acts) != len(self._marks):
             raise _changed_error()
         as_seen = [
@@ -103,10 +104,10 @@ def rehearse(
     by: Actor,
     until: int | None = None,
 ) -> Rehearsal:
-    """Return what an act would record now; it is refused exactly as `put` would refuse it.
+    """Return what a command would record now, raising the same errors as `put`.
 
-    `until` is an earlier position: what would the act have recorded then? NotRehearsed: it cannot
-    be tried without doing it.
+    With `until`, the command runs on the ledger as of that earlier position. Raises
+    `NotRehearsed` if the command has no dry run.
     """
     journal = Rehearsing(ledger.journal, None if until is None else Cut(until))
     receipt = put(ledger.over(journal), name, path, body, by=by)
@@ -126,10 +127,10 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
     along: Sequence[Act[Any]] = (),
     plan_basis: PlanBasis | None = None,
 ) -> Receipt:
-    """Record an act and `extra_writes` in one transaction, if its events are those of `marks`.
+    """Record a command and `extra_writes` in one transaction, if its events match `marks`.
 
-    `along` are decisions on other streams, whose events follow those of the act.
-    Conflict: it would record other events now, or its plan is outdated; nothing was recorded.
+    `along` holds decisions on other streams, whose events follow the command's. Raises
+    `Conflict`, recording nothing, if the events differ or `plan_basis` is outdated.
     """
     journal = RecordingAsSeen(ledger.journal, marks, extra_writes, along, plan_basis)
     return put(ledger.over(journal), name, path, body, by=by, command=command)

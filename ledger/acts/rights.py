@@ -1,4 +1,9 @@
-"""Rights: the roles that may submit acts, what these must belong to, and for whom they may act."""
+"""The rights that commands list in `may`: a role, its scope, and for whom it may act.
+
+For example, `HEAD` is the head of the command's own cluster, and `FOR_CITY` is the council's
+secretariat ("standing body") recording a decision of the City. A "body" is an organisation,
+and an "act" a command. `policy.py` checks these rights.
+"""
 
 from collections.abc import Mapping
 from typing import Any, Literal, NamedTuple
@@ -8,16 +13,18 @@ from ledger.kernel.actors import Role
 from ledger.rulebook.leadership import Leads
 
 Of = Literal["council", "cluster", "unit", "ledger", "registry", "recorder", "roles"]
-"""What the role must belong to.
+"""The scope of a right: what the author's role must belong to.
 
-It is the act's council, cluster or unit; the whole ledger; the council of a register's entry, or
-any council if the entry has none; the recorder of the event that the act is about, and the author
-of the event that this one voids; or the administration of roles.
+- council, cluster, unit: the one that the command targets.
+- ledger: no restriction.
+- registry: the council of the target register entry, or any council if the entry has none.
+- recorder: whoever recorded the target event, or authored the event that it voids.
+- roles: only commands that target an event about roles.
 """
 
 
 class Behalf(NamedTuple):
-    """For whom an act may be submitted: bodies of these kinds, or any body if it is empty."""
+    """On whose behalf a command may be submitted: bodies of these `kinds`, or any if empty."""
 
     kinds: tuple[BodyKind, ...] = ()
     required: bool = True
@@ -47,7 +54,7 @@ def granted_role(role: Role) -> Role:
 
 
 class Right(NamedTuple):
-    """A role and what it must belong to; the role is None if it must be the recorder's own."""
+    """A role and its scope. The role is None for the right of whoever recorded the event."""
 
     role: Role | None
     of: Of

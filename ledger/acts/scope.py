@@ -1,4 +1,12 @@
-"""Scope: what an act concerns according to its path and body: season, council, cluster, unit."""
+"""Resolve a command's target ("scope"): its season, council, cluster, unit and regulation.
+
+A request names only some of these, and the rest are looked up. For example, a season and a
+unit give the unit's cluster, the season's council, and the regulation in force on the date.
+Permissions are checked against the scope.
+
+An "act" is a command. A "declaration" is an `EnteredInError` event, which voids another.
+The "registers" hold the seasons, units, councils, bodies and party organisations.
+"""
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -30,7 +38,7 @@ from ledger.rulebook.regulation import regulation as shipped
 
 @dataclass(frozen=True, slots=True)
 class Scope:
-    """What an act concerns."""
+    """A command's target, with the loaded season and cluster and the regulation in force."""
 
     season: str | None = None
     council: str | None = None
@@ -48,7 +56,7 @@ class Scope:
     of_commune: bool = False
     """Whether the council is a ward's or a commune's; known only outside seasons."""
     voided: AnyRecorded | None = None
-    """The event that its author gets back by declaring `recorded` an error."""
+    """If `recorded` is an error declaration, the event that voiding it would restore."""
 
     @property
     def founds_clusters(self) -> bool:
@@ -65,28 +73,28 @@ class Scope:
         return tuple(dict.fromkeys(b.what for b in of_season))
 
     def day(self, on: date) -> date:
-        """Return the season's nearest day, for matters that stay with their season."""
+        """Return `on` clamped to the season's dates; unchanged if there is no season."""
         season = self.season_state
         return on if season is None else season.within(on)
 
 
 def resolve(ledger: Ledger, codes: Mapping[str, str], on: date, *, strict: bool = True) -> Scope:
-    """Return what an act concerns on its date, from what its path or body names.
+    """Build a command's scope as of the date `on`, from the codes in its path or body.
 
-    Unknown, if `strict`: something named does not exist, or belongs to another council than the
-    season. For a season, a unit that has left its cluster still belongs to the last one it had in
-    it.
+    Within a season, a unit that has left its cluster still belongs to its last one. If
+    `strict`, raises `Unknown` when a code does not exist, or the cluster belongs to another
+    council than the season.
     """
-    state = _ScopeLoader(ledger, codes, strict=strict)
-    season = state.season()
-    unit = state.unit()
+    loader = _ScopeLoader(ledger, codes, strict=strict)
+    season = loader.season()
+    unit = loader.unit()
     cluster_code = codes.get("cluster")
-    state.registers()
+    loader.registers()
     if cluster_code is None and unit is None:
-        unit, cluster_code = state.of_stream()
+        unit, cluster_code = loader.of_stream()
     if unit is not None and cluster_code is None:
         cluster_code = cluster_of(ledger, unit, on, season)
-    cluster = state.cluster(cluster_code)
+    cluster = loader.cluster(cluster_code)
     if strict and season and cluster and cluster.council != season.council:
         raise Unknown(
             both(
@@ -118,9 +126,10 @@ def _is_of_commune(ledger: Ledger, council: str) -> bool:
 
 
 def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
-    """Return what an act concerns that is about an event: the same as the event's stream.
+    """Return the scope of a command that targets an event: the scope of the event's stream.
 
-    This includes registrations that were declared errors. An overruling concerns what its act does.
+    This works for voided registrations too. An event of `Overrulings` has the scope of the
+    command that it was recorded with.
     """
     if Overrulings.owns(recorded.stream) and (
         earlier := getattr(recorded.facts, "position", recorded.causation)
@@ -137,7 +146,10 @@ def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
 
 
 def taken_away(ledger: Ledger, declaration: AnyRecorded) -> AnyRecorded | None:
-    """Return the event that a declaration voids, unless it is derived or another took its place."""
+    """Return the event that an error declaration voids.
+
+    Return None if `declaration` is not one, or the event is derived or was replaced.
+    """
     if not isinstance(declaration.facts, EnteredInError) or declaration.corrects:
         return None
     journal = ledger.journal
@@ -151,7 +163,11 @@ def taken_away(ledger: Ledger, declaration: AnyRecorded) -> AnyRecorded | None:
 
 
 def is_author(body: str, role: Role, event: AnyRecorded | None) -> bool:
-    """Return whether an event is a role's own act, whoever typed it; some entries name no role."""
+    """Return whether this body and role authored `event`, even if a clerk entered it for them.
+
+    If the event names no represented role, any of the body's roles except ADMIN and
+    FEED_CONSUMER counts.
+    """
     if event and event.entered_for and not event.represented:
         return body == event.entered_for and role not in {Role.ADMIN, Role.FEED_CONSUMER}
     return event is not None and (event.author.body, event.author.role) == (body, role)
@@ -175,7 +191,7 @@ IN_SCOPE = frozenset({"season", "council", "cluster", "unit", "dispute", "compla
 
 
 class _ScopeLoader:
-    """Reads the states of everything named. Unknown: one of them does not exist."""
+    """Loads the aggregates that a request names. If strict, raises `Unknown` for a missing one."""
 
     def __init__(self, ledger: Ledger, codes: Mapping[str, str], *, strict: bool) -> None:
         self._ledger = ledger

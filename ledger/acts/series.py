@@ -1,6 +1,8 @@
-"""A series of acts (loạt việc), each with its own day, author and paper, recorded all or none.
+"""Run a series of commands (loạt việc) in memory, then record all of them or none.
 
-Each act is put as if it were alone, and sees those before it, even a new regulation or season.
+Each command has its own date, author and source document. It is validated as if it were
+submitted alone, and sees the events of those before it, even a new regulation or season.
+`rulings` are notes on how an imported file was read; see `overrulings.py`.
 """
 
 from collections.abc import Sequence
@@ -27,7 +29,7 @@ from ledger.ledger import Ledger
 
 
 class ActSeries(Gathering):
-    """The acts so far; `ledger` is as they would leave it, but for its read models."""
+    """The commands buffered so far. `ledger` shows their effects, except in read models."""
 
     def __init__(self, ledger: Ledger, actor: Actor, correlation: str | None = None) -> None:
         """Begin a series of one author, which sees nothing that others record from now on.
@@ -43,7 +45,7 @@ class ActSeries(Gathering):
         self.ledger.kept = Kept(self.recorder)
 
     def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **options: Any) -> Receipt:  # noqa: ANN401
-        """Gather the acts, each with its whole mandate."""
+        """Buffer the decisions, each with its own copy of the command's metadata."""
         mandated_acts = [
             replace(act, mandate=replace(act.under(under), correlation=self._correlation))
             for act in acts
@@ -80,16 +82,17 @@ class ActSeries(Gathering):
     def record_all(
         self, rulings: Sequence[str], extra_writes: Sequence[Write], command: str | None = None
     ) -> Receipt:
-        """Record the series and what was overruled in its file. Conflict: the ledger changed."""
+        """Commit the series and `rulings`. Raises `Conflict` if the ledger has changed."""
         acts = [*self.acts, *noting_rulings(self._under.by, rulings)]
-        if self.gathered:  # They name each other by position, and were compared with one state.
+        # The events refer to each other by position, and were validated against one snapshot.
+        if self.gathered:
             acts[0] = _only_at(self.gathered[0].position, acts[0])
         desk = replace(self._desk, mandate=replace(self._under, command=command))
         return desk.record(acts, relies_on=self.relies_on, beside=extra_writes, gathered=True)
 
 
 def _only_at(position: int, act: Act[Any]) -> Act[Any]:
-    """Return a gathered act that is a Conflict unless its transaction begins at a position."""
+    """Wrap a buffered decision to raise `Conflict` unless its transaction starts at `position`."""
     events = act.decision(act.kind(stream=act.stream))
     first_event, *others = events if isinstance(events, Sequence) else (events,)
 

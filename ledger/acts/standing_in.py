@@ -1,7 +1,9 @@
-"""Standing in (ghi thay): the standing body enters another body's act from that body's paper.
+"""Authorise a command, including one that a clerk enters on another body's behalf (ghi thay).
 
-This is one rule for all acts (ADR 53). The act is decided as if the represented body had put it, so
-rights, locks and conflicts of interest are that body's. Its envelope names the clerk too.
+The council's secretariat ("standing body") can enter another organisation's ("body's")
+command from that organisation's document ("paper"). This is one rule for all commands
+(ADR 53). The command is decided as if the represented body had submitted it, so rights,
+locks and conflicts of interest are that body's. The metadata (`Mandate`) also names the clerk.
 """
 
 from collections.abc import Mapping, Sequence
@@ -37,20 +39,20 @@ REPRESENTABLE = frozenset(Role) - {
     Role.ADMIN, Role.INSPECTOR, Role.FEED_CONSUMER, Role.STANDING_BODY,
 }  # fmt: skip
 OWN_PAPERS = ("minutes", "document")
-"""The fields in which an act may name its own paper; the first that does stands for `source`."""
+"""Request fields that can cite a document; the first one filled in is the default `source`."""
 
 
 def entered_rights(row: PolicyRow, may: Sequence[Right]) -> tuple[Right, ...]:
-    """Return those of an act's rights under which the standing body may enter it for others."""
+    """Return the rights in `may` that the secretariat can exercise on their holders' behalf."""
     return () if row.entering == "NEVER" else tuple(r for r in may if r.role in REPRESENTABLE)
 
 
 def rights_of(
     ledger: Ledger, may: tuple[Right, ...], person: str, body: str, on: date, scope: Scope
 ) -> dict[Role, Right]:
-    """Return by role the rights by which somebody of a body could submit an act on a day.
+    """Map each role in which `body` could submit the command on that date to its right.
 
-    Being a scorer counts only for a body that has no other of these rights.
+    SCORER is included only if the body has no other role with such a right.
     """
     standing = standing_bodies(ledger, on)
     serves = councils_served(ledger, body, on, standing)
@@ -86,10 +88,12 @@ def authorise(
     scope: Scope,
     fields: Mapping[str, Any],
 ) -> Mandate:
-    """Return the mandate under which an act is decided. NotAllowed says who may submit it.
+    """Check the author's permission, and return the metadata under which the command runs.
 
-    The author's own right comes first, also one to record for certain bodies, which needs no paper.
-    Refused: the body or role that is represented does not fit, or the paper is missing.
+    The author's own right is tried first. That includes a right to record for certain bodies,
+    which needs no source document. Failing that, a secretariat clerk acts as the named body.
+    Raises `NotAllowed`, saying who may submit the command, or `Refused` if the represented body
+    or role does not fit. `check_paper` checks the source document.
     """
     submitter, on, named_body = mandate.by, mandate.on, mandate.on_behalf_of
     proxy_rights = entered_rights(row, may) if submitter.role is Role.STANDING_BODY else ()
@@ -222,9 +226,10 @@ def _represented_mandate(
 def check_paper(
     faults: Faults, row: PolicyRow, mandate: Mandate, fields: Mapping[str, Any]
 ) -> None:
-    """Add a fault if an act is entered without its paper, or without a file where one is needed.
+    """Add an error if a clerk enters a command for others without the required source document.
 
-    The council's acts and what a deputy confirms need the file: nobody else has looked at them.
+    The council's commands and a deputy's confirmations also need the signed file, because
+    nobody else has reviewed them.
     """
     if mandate.clerk is None:
         return

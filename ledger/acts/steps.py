@@ -1,7 +1,10 @@
-"""Rights under an office's own regulation: which acts it does not have, and who stands in.
+"""Adapt commands and rights to a regulation that an office has issued for itself.
 
-The policy table states the rights under the shipped regulations. `rights_in` is the one place that
-says how they differ elsewhere; the policy and the pages both ask it.
+The policy table states the rights under the built-in ("shipped") regulations. A custom one
+may lack a stage of the procedure ("step"), so that its commands ("acts") do not exist, or
+give a task to another role. For example, without cluster heads, the council's secretariat
+("standing body") gets their rights. `rights_in` is the one place that says how rights
+differ; authorisation and the web pages both use it.
 """
 
 from collections.abc import Collection, Iterable
@@ -33,9 +36,12 @@ _FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=
 """Who founds an office's own clusters: its committee, or the standing body."""
 _FOR_ANY = standing_body(BodyKind.DISTRICT, required=False, council=True)
 _ISSUERS = (_FOR_ANY, DISTRICT, COUNCIL)
-"""Who else issues an office's criteria; the standing body does so for the head, if for no other."""
+"""The additional rights to issue criteria under a custom regulation.
+
+If the secretariat names no other body, it issues them for the head.
+"""
 _PROPOSING = frozenset({"award.propose", "award.propose-all"})
-"""In an office, the standing body may submit the Tờ trình in its own name."""
+"""Under a custom regulation, the secretariat may make these proposals (Tờ trình) itself."""
 _FOR_ITSELF_OR_OFFICE = standing_body(BodyKind.OFFICE, required=False)
 """Who records reprimands where the regulation names no office that forwards them."""
 _OTHER_SCORERS = tuple(
@@ -50,13 +56,16 @@ def lacks(rules: Regulation, act: str) -> str | None:
 
 
 def is_asked(rules: Regulation, act: str) -> bool:
-    """Return whether an act is a step of a regulation, to which people are led."""
+    """Return whether the regulation calls for a command, so that pages should lead users to it."""
     is_step = offer_of(act).asked
     return not lacks(rules, act) and (rules.is_shipped or is_step is None or bool(is_step(rules)))
 
 
 def needs_first_points(scope: Scope, act: str) -> bool:
-    """Return whether an act is on a card that the reviewer, not the unit, must have begun."""
+    """Return whether a command needs a scorecard that a reviewer has already filled in.
+
+    That is so for most scorecard commands if the regulation has no self-scoring.
+    """
     on_card = act.startswith("scorecard.") and act not in {"scorecard.enter", "scorecard.close"}
     return on_card and not scope.rules.scoring.self
 
@@ -80,7 +89,8 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     if act == "criteria.issue" and not rules.is_shipped:
         may = (*may, *_ISSUERS)
     if not rules.scoring.review:
-        # Nobody's in their stead.
+        # There are no heads or deputies. Their rights pass to the secretariat, except those about
+        # their own unit, which are dropped.
         remaining_rights = (right for right in may if right.role not in LEADS or right.of != "unit")
         substitute = _FOR_ANY if _FOR_ANY in may else STANDING_BODY
         may = tuple(

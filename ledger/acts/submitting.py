@@ -276,9 +276,9 @@ def _decide(request: _Request, desk: Desk) -> Receipt:
 
 
 def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed) -> None:
-    """Name the date as the fault, if it is outside the season and the author may act within it.
+    """Blame the date for a denial, if it is outside the season and the author may act within it.
 
-    Roles begin with their season, so a slip in a document's year would look like a missing right.
+    Roles begin with their season, so a typo in a document's year would look like a missing right.
     """
     season, mandate, name = desk.scope.season_state, desk.mandate, request.action.name
     if season is None or not mandate.dated or (nearest := season.within(mandate.on)) == mandate.on:

@@ -1,8 +1,9 @@
-"""Read an act's fields from options, such as `--points 445`, guided by its JSON schema.
+"""Parse command-line options, such as `--points 445`, into a command's JSON request.
 
-A document is given by its title, a record as `name=value,name=value`, and a list by repeating its
-option. A code may be written as answers print it: `2024/2024-11-1`, `dispute/2024/YK-01`, `TOTAL`.
-This module only builds the request; `judged` validates it like any other.
+The command's JSON schema guides the parsing. A document is given by its title, a record as
+`name=value,name=value`, and a list by repeating its option. A code may be written as query
+results print it: `2024/2024-11-1`, `dispute/2024/YK-01`, `TOTAL`. This module only builds
+the request, which is then validated like any other.
 """
 
 import json
@@ -34,10 +35,10 @@ class TypedRequest(NamedTuple):
 def typed_request(
     action: Action, words: Sequence[str], path_pairs: Sequence[tuple[str, str]]
 ) -> TypedRequest:
-    """Return the request in the words after an act's name, and in the pairs of `--in`.
+    """Build a request from the arguments after the command's name, and the pairs of `--in`.
 
-    Invalid: an option is unknown or given twice, a parameter of the path is missing, or fields come
-    both as options and in a file.
+    Raises `Invalid` if an option is unknown or repeated, a path parameter is missing, or fields
+    are given both as options and in a file.
     """
     files, options = _split_words(action, words)
     codes = [*path_pairs, *(option for option in options if option[0] in action.parameters)]
@@ -64,7 +65,7 @@ def typed_request(
 
 
 def at_options(answer: LedgerError) -> LedgerError:
-    """Return a refusal whose errors each begin with the option that they are about."""
+    """Prefix each of the exception's errors with the option that it is about, and return it."""
     answer.errors = tuple(_at_option(fault) if fault.path else fault for fault in answer.errors)
     return answer
 
@@ -79,7 +80,7 @@ def _at_option(fault: Fault) -> Fault:
 
 
 def action_named(name: str) -> Action:
-    """Return an act of the table. Invalid: there is none; the message names similar ones."""
+    """Look up a command by name. Raises `Invalid`, suggesting similar names, if there is none."""
     if name not in ACTIONS:
         says = phrase(
             "không có việc {name}; «thidua act» kê các việc", name=printable_excerpt(name)
@@ -115,9 +116,9 @@ def option_of(field: str) -> str:
 
 
 def _split_words(action: Action, words: Sequence[str]) -> tuple[list[str], list[tuple[str, str]]]:
-    """Return the words that are no options, and each option's field and value.
+    """Split arguments into the positional ones and a (field, value) pair for each option.
 
-    Invalid: the act has no such field, or an option lacks its value.
+    Raises `Invalid` if the command has no such field, or an option lacks its value.
     """
     fields, rest = body_schema(action.name)["properties"], [*words]
     arguments: list[str] = []
@@ -145,7 +146,7 @@ def _split_words(action: Action, words: Sequence[str]) -> tuple[list[str], list[
 
 
 def path_from(action: Action, pairs: Iterable[tuple[str, str]]) -> dict[str, str]:
-    """Return the path parameters that some codes give. Invalid: two codes contradict each other.
+    """Expand (name, code) pairs into path parameters. Raises `Invalid` if two codes conflict.
 
     >>> path_from(ACTIONS["dispute.decide"], [("dispute", "dispute/2024/YK-01")])
     {'season': '2024', 'dispute': 'YK-01'}
@@ -161,7 +162,7 @@ def path_from(action: Action, pairs: Iterable[tuple[str, str]]) -> dict[str, str
 
 
 def _parts_of(name: str, text: str) -> dict[str, str]:
-    """Return by name the codes in a stream's id, or in `SEASON/CODE`; any other text is a code."""
+    """Split a stream ID or `SEASON/CODE` into named codes. Any other text gives {name: text}."""
     first, *codes = text.split("/")
     if first in STREAMS and codes:
         keys = [key.strip("{}") for key in STREAMS[first].stream_template.split("/")[1:]]
@@ -173,6 +174,11 @@ def _parts_of(name: str, text: str) -> dict[str, str]:
 
 
 def _record(schema: Schema, pairs: Iterable[tuple[str, str]], season: str | None) -> dict[str, Any]:
+    """Build a JSON object from (field, text) pairs.
+
+    If a code names a season other than `season`, that season goes into the object's
+    `<field>_season` or `season` field. Raises `Invalid` if values conflict.
+    """
     record, fields = dict[str, Any](), schema["properties"]
     seasons: list[tuple[str, str | None]] = []
     for name, raw_text in pairs:
@@ -204,7 +210,7 @@ def _is_stream(text: str) -> bool:
 
 
 def _no_season(name: str, text: str) -> Invalid:
-    """Return the refusal of `SEASON/CODE` where no season is taken: a part would be dropped."""
+    """Return the error for `SEASON/CODE` given to an option that accepts no season."""
     says = phrase(
         "{option}: mã «{code}» không được có dấu /",
         option=option_of(name),
@@ -220,7 +226,7 @@ def _items(name: str, item: Schema, text: str, season: str | None) -> Iterator[o
 
 
 def _value(name: str, field: Schema, text: str, season: str | None) -> object:
-    """Return a text as the type of its field; unchanged if it is none, for `judged` to refuse."""
+    """Convert text to its field's type. If it does not fit, leave it for validation to refuse."""
     if members := field["properties"]:
         before, *pairs = re.split(rf"(?:^|,\s*)({'|'.join(members)})=", text)
         if before and ("printed" not in members or re.search(r"(?:^|,\s*)[a-z_]+=", before)):

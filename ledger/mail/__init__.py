@@ -1,1 +1,1 @@
-"""Letters to people: their queue, their delivery, and reminders."""
+"""Emails ("letters") to users: their queue, their delivery, and reminders."""

@@ -1,4 +1,8 @@
-"""Delivery (gửi thư): hand the letters of the queue to the office's mail server, or to a file."""
+"""Send the queued emails ("letters"; gửi thư) to the office's SMTP server, or to a file.
+
+`delivering` runs a background thread that queues reminders and sends what is due, once a
+minute. `letters.py` explains how each email is sent at most once.
+"""
 
 import smtplib
 import ssl
@@ -29,7 +33,7 @@ from ledger.questions.organising.directory import people
 from ledger.settings import Settings
 
 EVERY_SECONDS = 60.0
-"""How often it is looked whether letters are due."""
+"""The interval between checks for letters that are due."""
 ANSWER_SECONDS, LAST_ANSWER_SECONDS = 300.0, 600.0
 """How long the mail server may take for a reply, and for the one that follows a letter's text
 (RFC 5321, 4.5.3.2)."""
@@ -54,13 +58,13 @@ class MailUnusable(ValueError):  # noqa: N818 — an answer to the operator, not
 
 
 class MailConnection(Protocol):
-    """An open connection to what takes letters."""
+    """An open connection to a destination for letters: an SMTP server or a file."""
 
     def begin(self, recipient: str) -> None:
-        """Name the recipient of the next letter. SMTPResponseException: they are refused."""
+        """Name the next letter's recipient. Raises `SMTPResponseException` if refused."""
 
     def hand_over(self, message: EmailMessage) -> None:
-        """Hand over the letter itself. SMTPResponseException: it was refused, and not kept."""
+        """Send the message. Raises `SMTPResponseException` if it was definitely refused."""
 
 
 class MailServer(NamedTuple):
@@ -75,7 +79,7 @@ class MailServer(NamedTuple):
 
     @contextmanager
     def opened(self) -> Iterator[MailConnection]:
-        """Connect and sign in. OSError, which smtplib's errors are: it was not possible."""
+        """Connect and sign in. Raises `OSError`, which includes smtplib's errors."""
         local_hostname = self.sender.rpartition("@")[2]
         context = None if self.scheme == "plain" else ssl.create_default_context()
         if self.scheme == "smtps":
@@ -87,7 +91,7 @@ class MailServer(NamedTuple):
         try:
             if self.scheme == "smtp":
                 smtp.starttls(context=context)
-            smtp.ehlo_or_helo_if_needed()  # here, so that its refusal is laid to no letter
+            smtp.ehlo_or_helo_if_needed()  # Now, so that no letter is blamed for a refusal.
             if self.user:
                 smtp.login(self.user, self.password or "")
             yield _SmtpLine(smtp, self.sender)
@@ -141,13 +145,13 @@ class MailFile(NamedTuple):
         """Take any recipient."""
 
     def hand_over(self, message: EmailMessage) -> None:
-        """Append the letter as people read it; a new file is its owner's alone, for invitations."""
+        """Append the letter as readable text. A new file is private: it may hold invitations."""
         self.path.touch(0o600)
         durable.append_lines(self.path, message.as_bytes(policy=_IN_A_FILE) + b"\n\n")
 
 
 class Mail(NamedTuple):
-    """What letters need: where they go, who sends them, and the public address for their links."""
+    """The mail configuration: destination, sender's name and email, and base URL for links."""
 
     way: MailServer | MailFile
     sender: str
@@ -156,7 +160,7 @@ class Mail(NamedTuple):
 
     @classmethod
     def by(cls, settings: Settings) -> Self | None:
-        """Return what the settings say; None: no letters. MailUnusable: they are wrong."""
+        """Read the settings; None if mail is off. Raises `MailUnusable` if they are invalid."""
         sender, email = parseaddr(settings.mail_from or _BY_DEFAULT)
         if not is_mail_address(email) or len(sender.splitlines()) > 1:
             raise MailUnusable(
@@ -172,7 +176,7 @@ class Mail(NamedTuple):
         return cls(_server(settings, email), *identity)
 
     def addresses(self, ledger: Ledger) -> dict[str, str]:
-        """Return the address of everybody who can get letters; a file takes them for anybody."""
+        """Map each recipient to their email address. With a file, everybody gets a dummy one."""
         emails = local_accounts.emails(ledger)
         if isinstance(self.way, MailFile):
             return {
@@ -181,7 +185,7 @@ class Mail(NamedTuple):
         return emails
 
     def message(self, letter: QueuedLetter, recipient: str) -> EmailMessage:
-        """Return a letter as it is sent. ValueError, and others: the address cannot be written."""
+        """Build the email. Raises `ValueError`, among others, if the address is malformed."""
         message = EmailMessage()
         message["From"] = Address(self.sender, addr_spec=self.email)
         message["To"] = Address(addr_spec=recipient)
@@ -230,11 +234,11 @@ def _is_here(host: str) -> bool:
 
 
 def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda: False) -> None:
-    """Send the letters that are due. What is wrong with one of them keeps no other waiting.
+    """Send the letters that are due. A problem with one letter does not hold up the others.
 
-    OSError: the mail server did not answer as it should, or takes nothing from this sender at
-    present; what it did not get is tried again later. Any other error is a fault of the program at
-    one letter, raised after the others were sent.
+    `is_leaving` returns True when the service is stopping. Raises `OSError` if the server fails
+    or currently refuses this sender; unsent letters are retried later. Any other exception is a
+    bug triggered by one letter, and is raised after the others were sent.
     """
     waiting = letters.due(ledger)
     if not waiting:
@@ -271,9 +275,9 @@ def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda:
 def _send(
     ledger: Ledger, mail: Mail, connection: MailConnection, letter: QueuedLetter, recipient: str
 ) -> Exception | None:
-    """Send one letter, or note why it was not taken; return the program's fault, if it was one.
+    """Send one letter, or record why that failed. Return the exception if the cause was a bug.
 
-    OSError: no further letter can be sent over this connection.
+    Raises `OSError` if no further letter can be sent over this connection.
     """
     is_claimed = False
     try:
@@ -334,7 +338,7 @@ def cause(error: OSError) -> str:
 def post(
     ledger: Ledger, mail: Mail, failed: Callable[[Exception], None], is_leaving: Callable[[], bool]
 ) -> None:
-    """Queue the reminders that are due, and send all letters that are; `failed` gets the errors."""
+    """Queue the due reminders, then send all due letters. Errors are passed to `failed`."""
 
     def queue() -> None:
         queue_due(

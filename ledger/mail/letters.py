@@ -1,15 +1,13 @@
-"""The queue of letters (thư): each is handed over at most once, and none is lost unnoticed.
+"""The queue of emails ("letters"; thư): each is sent at most once, and none is lost unnoticed.
 
-A letter is marked as handed over just before the mail server gets its text, and the mark is taken
-back only if the server refuses it. So whatever crashes at that moment, nobody sends the letter
-again; whether it arrived is then unknown, and the board says so.
+A letter is claimed (`handed`) just before the mail server gets its text, and released only
+if the server refuses it. So after a crash at that moment it is not sent again; whether it
+arrived is then unknown, and the work board says so. SMTP cannot tell afterwards, and people
+who get the same warning twice stop reading warnings. For the same reason backups leave out
+the queue, and an empty queue's first "round" (daily or weekly batch) only sets a baseline.
 
-SMTP cannot tell afterwards whether a server took a letter, and people who get the same warning
-twice stop reading warnings. For the same reason backups leave out the queue, and the first round of
-an empty queue only marks where letters begin.
-
-A letter stores no address: that is read from the person's account when the letter is sent. People
-who sign in at an identity provider get no letters, because the ledger has no address for them.
+A letter stores no address: that is read from the person's account on sending. People who
+sign in at an identity provider get no letters, because the ledger has no address for them.
 """
 
 from collections.abc import Sequence
@@ -22,11 +20,11 @@ from ledger.journal.statements import Write, columns
 from ledger.ledger import Ledger
 
 PAUSES_MINUTES = (5, 30, 120, 480, 1440)
-"""How long it is waited after each try that failed; the one after the last pause is the last."""
+"""The delay before each retry. If the last retry fails, the letter is given up."""
 UNTRIED_DAYS = 4
 """How long a letter waits for a mail server that cannot be reached (RFC 5321, 4.5.4.1)."""
 HANDING_MINUTES = 10
-"""A letter that was handed over for so long without an answer was interrupted."""
+"""A letter that has been claimed for this long without an outcome counts as interrupted."""
 SHOWN_DAYS, KEPT_DAYS = 14, 60
 """How long a letter that was not sent is shown, and how long any letter is kept without its text.
 """
@@ -121,7 +119,7 @@ class UnsentLetter(NamedTuple):
 
 
 class Round(NamedTuple):
-    """The latest day for which letters of a kind were queued, and the position that they know."""
+    """One batch of reminders: its date, and the last journal position that it covers."""
 
     day: date
     upto: int
@@ -152,10 +150,10 @@ def due(ledger: Ledger) -> list[QueuedLetter]:
 
 
 def claim(ledger: Ledger, letter: int) -> bool:
-    """Mark a letter as handed over; False if another process did, or the person stopped letters.
+    """Mark a letter as being sent; False if another process did, or the person unsubscribed.
 
-    The mark is replicated when this returns, and so is all that the letter tells of. NotReplicated:
-    it is not; the letter stays due.
+    On return, the claim and all events that the letter reports are replicated. Otherwise this
+    raises `NotReplicated`, and the letter stays due.
     """
     is_claimed = False
     try:
@@ -193,10 +191,11 @@ def put_off(ledger: Ledger, ids: Sequence[int], fault: str, *, was_refused: bool
 
 
 def hold(ledger: Ledger, ids: Sequence[int], fault: str, *, away: bool = False) -> None:
-    """Note why letters were not tried; they keep all their tries, and stay due.
+    """Record why letters could not be attempted, without using up any of their retries.
 
-    `away`: the server cannot be reached or lets nobody in. Then they pause as long as they have
-    waited, from 5 minutes to 2 hours, and are given up after `UNTRIED_DAYS`.
+    They stay due, unless `away`: the server is unreachable or refuses the login. Then they are
+    delayed for as long as they have already waited, from 5 minutes to 2 hours, and are given
+    up after `UNTRIED_DAYS`.
     """
     with ledger.glancing() as connection:
         connection.execute(_HOLD, {"ids": ids, "fault": fault, "away": away})
@@ -205,9 +204,9 @@ def hold(ledger: Ledger, ids: Sequence[int], fault: str, *, away: bool = False) 
 
 
 def unsent(ledger: Ledger, *, waiting: bool = False) -> list[UnsentLetter]:
-    """Return the letters of late that were not sent, or of which nobody knows whether they were.
+    """Return the recent letters that failed, or whose outcome is unknown.
 
-    `waiting`: also those that will be tried again after a failure.
+    With `waiting`, also include failed letters that will be retried.
     """
     parameters = {
         "unknown": UNKNOWN,
@@ -240,7 +239,7 @@ def drop(ledger: Ledger, person: str) -> None:
 
 
 def choose(ledger: Ledger, person: str, *, wanted: bool) -> None:
-    """Send letters to a person from now on, or none, not even those that wait."""
+    """Subscribe or unsubscribe a person. Unsubscribing also drops their queued letters."""
     ledger.execute(_WANT if wanted else _STOP, (person,))
     if not wanted:
         drop(ledger, person)

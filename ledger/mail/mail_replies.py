@@ -1,8 +1,8 @@
-"""A mail server's refusals (RFC 5321, 4.2): whom each concerns, and its words for people.
+"""Classify an SMTP refusal (RFC 5321, 4.2) as about the sender or one email, and quote it.
 
-Neither the code nor the command tells it alone: Postfix refuses a sender in its reply to RCPT, and
-Gmail's daily quota has the 550 of an unknown mailbox. So the enhanced status (RFC 3463) and the
-words are read too. A refusal that is wrongly laid to the sender only delays letters.
+Neither the code nor the SMTP command is enough: Postfix refuses a sender in its reply to
+RCPT, and Gmail's daily quota has the 550 of an unknown mailbox. So the enhanced status
+(RFC 3463) and the text are read too. Wrongly blaming the sender only delays emails.
 """
 
 import smtplib

@@ -1,6 +1,8 @@
-"""Reminders (thư nhắc việc): what people owe, once a week, and what others changed, once a day.
+"""Write and queue reminder emails ("letters"; thư nhắc việc).
 
-Letters are written from events that are recorded, and name nobody.
+There are two kinds. `OWED` is weekly, and lists a person's upcoming and overdue duties.
+`FIGURES` is daily, and reports points that others changed and entries that they overrode.
+Letters are written from recorded events, and name no person.
 """
 
 from collections import defaultdict
@@ -24,11 +26,11 @@ from ledger.questions.working_year.board import WorkView, boards
 from ledger.rulebook.unitemised import UNITEMISED, line_called
 
 FROM_HOUR = time(7)
-"""From when on letters of a day are written, in Vietnam."""
+"""The earliest time of day, in Vietnam, at which letters are queued."""
 AHEAD = timedelta(days=14)
 """How far ahead a letter reminds of a duty."""
 LATE_DAYS = 60
-"""For so long a letter reminds of a late duty; after that only the board shows it."""
+"""How many days letters mention an overdue duty; after that only the work board shows it."""
 LINES_MOST = 30
 
 OWED, FIGURES = "OWED", "FIGURES"
@@ -55,11 +57,12 @@ def queue_due(
     sender: str,
     trial: bool = False,
 ) -> None:
-    """Queue the letters of this week and of this day, unless they are queued already.
+    """Queue this week's and today's letters, unless they are queued already.
 
-    `readers` returns the persons who can get letters, `address` is the service's public one. The
-    first round of a new queue only marks where letters begin, so that nobody is told of the past,
-    and no letter comes again after a restore. A `trial` writes at any hour, of all that is past.
+    `readers` returns the persons who can get letters, and `address` is the service's public
+    URL. A new queue's first batch only sets a baseline, so that nobody is told of old events
+    and no letter is repeated after a restore. With `trial`, letters are written at any hour
+    and cover the whole past.
     """
     local = now.astimezone(VIETNAM)
     if local.time() < FROM_HOUR and not trial:
@@ -97,7 +100,7 @@ def _duty_letters(
     ending: str,
     oldest_due: date,
 ) -> Iterator[NewLetter]:
-    """Yield a letter to each person whose roles owe something that was due on a day or later."""
+    """Yield a letter for each person with duties due between `oldest_due` and `day + AHEAD`."""
     roles_by_person = {person: at_work(ledger, person, day).roles for person in sorted(recipients)}
     parts: dict[str, list[str]] = defaultdict(list)
     for season in sorted(
@@ -157,7 +160,10 @@ def _change_letters(
     since: int,
     upto: int,
 ) -> Iterator[NewLetter]:
-    """Yield a letter to the people of each body whose figures others changed, or overrode."""
+    """Yield a letter for each person whose organisation had points changed or entries overridden.
+
+    Only events after position `since`, up to `upto`, are reported.
+    """
     cards: dict[str, list[ChangedCard]] = defaultdict(list)
     for card in changed_cards(ledger, since, upto):
         cards[card.unit].append(card)
@@ -216,7 +222,7 @@ def _figure_line(figure: ChangedFigure) -> str:
 
 
 def _bullet_list(lines: Sequence[str]) -> list[str]:
-    """Return lines of a list, and how many more there are than a letter names."""
+    """Format up to `LINES_MOST` lines as bullets, followed by a count of the rest."""
     bullets = [f"- {line}" for line in lines[:LINES_MOST]]
     omitted_count = len(lines) - len(bullets)
     return [*bullets, f"- và {omitted_count} mục khác"] if omitted_count else bullets

@@ -1,4 +1,8 @@
-"""The passes that somebody sees and may revoke: all for an administrator, else their own."""
+"""List and revoke API keys ("passes"): an administrator sees all, and others see their own.
+
+An "acting" pass is a write key, which acts as one person in one role. It "lapses" when they
+lose that role or an account; see `tenure.py`.
+"""
 
 from datetime import date, datetime
 
@@ -37,7 +41,7 @@ class ListedPass(Value):
 
 
 def list_passes(ledger: Ledger, *, by: Actor) -> list[ListedPass]:
-    """Return every pass, the latest first. NotAllowed: the person is no administrator."""
+    """Return every pass, the latest first. Raises `NotAllowed` unless `by` is an administrator."""
     require(ledger, "Xem các khóa đọc số liệu", None, (ADMIN,), by, ledger.today(), Scope())
     return _rows(ledger)
 
@@ -48,7 +52,7 @@ def own_passes(ledger: Ledger, person: str) -> list[ListedPass]:
 
 
 def revoke_own(ledger: Ledger, number: int, person: str) -> None:
-    """Revoke an acting pass, unless that was done before. NotAllowed: it is not the person's."""
+    """Revoke an acting pass if not yet revoked. Raises `NotAllowed` if it is not the person's."""
     row = next((row for row in own_passes(ledger, person) if row.number == number), None)
     if row is None or row.acts_as is None:
         raise NotAllowed(phrase("anh/chị không có khóa ghi sổ số {number}", number=number))

@@ -1,4 +1,7 @@
-"""The secret of a pass: made here, shown once, and recognised by its hash."""
+"""Issue and authenticate API keys ("passes"). The secret is shown once; only its hash is stored.
+
+A reading pass only reads. An "acting" pass can also write, as one person in one role.
+"""
 
 import secrets
 from datetime import date, timedelta
@@ -61,10 +64,11 @@ def issue_acting(
     by_operator: bool = False,
     on_trial: bool = False,
 ) -> NewPass:
-    """Issue a pass that acts as `by`. It is not in the table of acts, so `/v1` has no route to it.
+    """Issue a pass that acts as `by`. This is no registered command, so `/v1` has no route to it.
 
-    `on_trial`: the person was chosen without credentials. NotAllowed: the role is the
-    administrator's, or not held today. Refused: the name is in use, or the day is out of range.
+    `on_trial` means that the person was chosen without credentials. Raises `NotAllowed` if the
+    role is ADMIN or is not held today, and `Refused` if the name is in use or `until` is out of
+    range.
     """
     today = ledger.today()
     secret = PREFIX + secrets.token_hex(32)
@@ -100,7 +104,10 @@ def issue_acting(
 def authenticate_pass(
     ledger: Ledger, secret: str, *, reading: bool, acting: bool
 ) -> Recorded[PassIssued] | None:
-    """Return the valid pass with this secret, if its kind is accepted, and note its use."""
+    """Return the event that issued the valid pass with this secret, or None; record its use.
+
+    `reading` and `acting` say which kinds of pass are accepted.
+    """
     if not _SECRET.fullmatch(secret):
         return None
     today = ledger.today()

@@ -1,9 +1,9 @@
-"""What ends an acting pass before its last day, other than a revocation.
+"""Decide whether a write API key ("acting pass") has lapsed, though not expired or revoked.
 
-The person must have held the role without a break since the pass was issued; getting it again does
-not revive the pass. For a head or deputy, the unit must also have led the cluster on each of those
-days. Unlinking any of the person's accounts ends the pass. One that was issued by a person chosen
-without credentials ends when that choice does.
+The person must have held the role without a break since the pass was issued; getting it
+again does not revive the pass. For a head or deputy, the unit must also have led the cluster
+on each of those days. Unlinking any of the person's accounts ends the pass. A pass issued
+in trial mode, without credentials, ends when that mode does (see `person_choice.py`).
 """
 
 from datetime import date, timedelta

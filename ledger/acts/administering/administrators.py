@@ -1,6 +1,7 @@
-"""The ledger keeps an administrator (người quản trị), since nobody else gives roles and accounts.
+"""Stop the ledger from losing its last administrator (người quản trị).
 
-Every act that can take an administrator's role or account away asks here first.
+Only an administrator can grant roles and link accounts. So every command that can remove an
+administrator's role or account calls `keep_administrator` first.
 """
 
 from collections.abc import Sequence
@@ -31,11 +32,11 @@ class _Term(NamedTuple):
 def keep_administrator(
     desk: Desk, change: Act[Any], field: str, also: Sequence[Act[Any]] = ()
 ) -> dict[str, int]:
-    """Return the versions that a change of somebody's roles or accounts relies on.
+    """Check that a change of roles or accounts leaves an administrator; return the versions read.
 
-    Refused: today or a later day would lose its last administrator, or its last one with an
-    account. Two changes at once cannot both pass, because each relies on the other's stream.
-    `also` are the changes of other people that are recorded with it.
+    Raises `Refused` if today or a later day would lose its last administrator, or its last one
+    with an account. Two concurrent changes cannot both pass, because each expects the version
+    of the other's stream. `also` holds changes to other people in the same transaction.
     """
     journal, today = desk.ledger.journal, desk.ledger.today()
     own_roles = journal.histories([RoleBinding.stream_id(change.stream.partition("/")[2])])
@@ -86,7 +87,7 @@ def _terms(histories: Histories) -> list[_Term]:
 
 
 def _first_lost(before: Sequence[_Term], after: Sequence[_Term], today: date) -> date | None:
-    """Return the first day from today on that some term covers before a change, and none after."""
+    """Return the first date from today on that `before` covers but `after` does not, or None."""
     ends = (term.days.to_day for term in after)
     boundary_days = {
         today,

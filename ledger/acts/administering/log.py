@@ -1,4 +1,8 @@
-"""Acts on the transparency log (nhật ký minh bạch): what is signed, by which key, and when."""
+"""Commands for the transparency log (nhật ký minh bạch): its signing key and its clock.
+
+The application signs a log "entry" for each event with its "app key". These commands sign
+events that have no entry yet, replace or recover the key, and confirm a clock that jumped.
+"""
 
 from collections.abc import Iterator
 
@@ -122,10 +126,10 @@ def confirm_clock(
 
 
 def recover(ledger: Ledger, actor: Actor, reason: str, document: DocumentRef) -> Receipt:
-    """Record the current key as the new one, because the key that signed last is lost.
+    """Record the current key as the new signing key, because the previous one is lost.
 
-    The ledger must be opened with the address of the database's owner. NotAllowed: the person is no
-    administrator. Refused: no key is lost.
+    The ledger must be opened as the database's owner. Raises `NotAllowed` if the actor is not
+    an administrator, and `Refused` if no key is lost.
     """
     on = ledger.today()
     require(ledger, KEY_RECOVER.says, None, KEY_RECOVER.may, actor, on, Scope())

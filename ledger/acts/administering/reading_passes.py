@@ -1,4 +1,4 @@
-"""Acts on reading passes (khóa đọc số liệu): an administrator lets a program read, or stops it."""
+"""Commands that issue and revoke reading passes (khóa đọc số liệu): API keys for reading."""
 
 from ledger.acts.act import Desk, act
 from ledger.acts.rights import ADMIN

@@ -10,7 +10,10 @@ from ledger.ledger import Ledger
 
 
 def shares_reports(ledger: Ledger, *, at_first: bool) -> bool:
-    """Say whether the rows may go to the shared reporting database; `at_first`: before any act."""
+    """Return whether data may be copied to the shared reporting database.
+
+    `at_first` is the default, used until an administrator has agreed or withdrawn.
+    """
     is_agreed = ReportSharing.folded(STREAM, ledger.journal.history(STREAM)).agreed
     return at_first if is_agreed is None else is_agreed
 

@@ -1,4 +1,13 @@
-"""Flag granted awards for review when the facts that they relied on have changed (R-27)."""
+"""Compute award verdicts, and flag granted awards for review when their facts change (R-27).
+
+A "verdict" (`Relied`) says whether a unit is eligible for an award "level". It is computed
+from the unit's "case": its scorecard, conduct, grade and party rating. A grant stores its
+verdict. If a later command changes it, say by cutting the score, a review flag is recorded
+in that command's transaction; the award itself stays granted.
+
+A "lowering" is a demotion from a higher award, found from the cluster's ranking.
+An `Act` is a decision bound to a stream.
+"""
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -39,7 +48,7 @@ from ledger.rulebook.placing import omitted_awards
 from ledger.rulebook.regulation import Regulation
 
 CAUSES = {k: cast("ReviewCause", s.review_cause) for k, s in STREAMS.items() if s.review_cause}
-"""The kinds of streams that bear on verdicts, each with the cause that a flag names."""
+"""Maps each stream type that can affect a verdict to the cause that a review flag records."""
 
 
 def histories_about(desk: ActContext, season: str, unit: str) -> Histories:
@@ -70,9 +79,13 @@ def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:
 
 
 class StepVerdict(NamedTuple):
-    """The verdict on an act's day, that from everything known, and the versions relied on.
+    """The verdicts for one nomination, proposal or decision.
 
-    `cause` is the first fact of a later day that calls for a review.
+    Attributes:
+        then: The verdict as of the command's effective date.
+        now: The verdict from all known events, including later-dated ones.
+        cause: The first later-dated event that calls for a review; None if `now` needs none.
+        relies_on: The versions of the streams that were read.
     """
 
     then: Relied
@@ -91,34 +104,37 @@ def step_verdict(
     read_versions = {**versions(histories), award.stream: award.version}
     higher = level
 
-    def without(events: Sequence[AnyRecorded]) -> Relied:
+    def verdict_without(events: Sequence[AnyRecorded]) -> Relied:
         unit_case = case_without(histories, award, on, events)
         return verdict_to_record(
             unit_case, level, award, desk.ledger.regulations.by_id(unit_case.regulation), higher
         )
 
     later = facts_after(histories, unit, on) if desk.mandate.dated else []
-    day_verdict = without(later)
+    day_verdict = verdict_without(later)
     if _falls_below(level, day_verdict):
         demotion = _lowering(
             desk, award, level, histories, read_versions, rules, on if desk.mandate.dated else None
         )
-        # A nomination counts as the lowered one only below a numbered award of other conditions.
+        # A nomination counts as already lowered only if the higher award has a quota, and
+        # conditions of its own.
         is_plain = (
             demotion and demotion.is_numbered and demotion.higher not in omitted_awards(rules, ())
         )
         if demotion and (is_plain or not nominates):
             higher = demotion.higher
-            day_verdict = without(later)
-    now = without(()) if later else day_verdict
+            day_verdict = verdict_without(later)
+    now = verdict_without(()) if later else day_verdict
     calls_for_review = partial(needs_review, level, day_verdict, rules=rules)
-    causes = (r for n, r in enumerate(later, 1) if calls_for_review(without(later[n:])))
+    # Add the later events back one by one, to find the first that makes a review necessary.
+    causes = (r for n, r in enumerate(later, 1) if calls_for_review(verdict_without(later[n:])))
     return StepVerdict(
         day_verdict, now, next(causes) if calls_for_review(now) else None, read_versions
     )
 
 
 def _falls_below(level: Level, verdict: Relied) -> bool:
+    """Return whether the unit requested and merits `level`, but the verdict downgrades it."""
     return verdict.headline == "DOWNGRADED" and verdict.requested == verdict.merit == level
 
 
@@ -142,7 +158,7 @@ def _lowering(
         if cluster.council == year.council and (award.code(2), None) in members:
             streams = (kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT)
             rivals = desk.ledger.journal.histories([Guidance.stream_id(season), *streams])
-            read_versions |= versions(rivals) | read_versions
+            read_versions |= versions(rivals) | read_versions  # The version read first wins.
             return lowering({**rivals, **own_histories}, cluster, award, level, rules, day)
     return None
 
@@ -163,7 +179,10 @@ def verdict_now(
 def flags_on_late_grants(
     desk: ActContext, acts: Sequence[Act[Any]], verdicts: Mapping[tuple[str, Level], StepVerdict]
 ) -> Iterator[Act[Award]]:
-    """Yield the flags that grants would have, had they been entered before facts of later days."""
+    """Yield a review flag for each backdated grant that a later-dated event already undermines.
+
+    The grant would have got this flag if events had been entered in date order.
+    """
 
     def deciding(nth: int, grant: AnyRecorded, cause: AnyRecorded, now: Relied) -> Act[Award]:
         def flag(award: Award, first: int) -> Event:
@@ -184,10 +203,10 @@ def flags_on_late_grants(
 def flags_after(
     desk: ActContext, acts: Sequence[Act[Any]], grounds: Mapping[str, Collection[str]]
 ) -> tuple[list[Act[Award]], dict[str, int]]:
-    """Return the flags on granted awards whose verdict acts change, and the versions relied on.
+    """Return flags for the granted awards whose verdict `acts` change, and the versions read.
 
-    `grounds` has, by the stream of a unit's awards, those of the acts' streams that bear on it.
-    If an award is decided meanwhile, on the old figures, the act is tried again and flags it.
+    `grounds` maps each award stream to the changed streams that affect it. If an award is
+    decided concurrently on the old data, the version check makes the command retry and flag it.
     """
     awards = desk.states(Award, [*grounds])
     flags, reliance = list[Act[Award]](), {award.stream: award.version for award in awards}
@@ -197,7 +216,7 @@ def flags_after(
     of_acts = desk.ledger.journal.histories([act.stream for act in acts])
     reliance = versions(of_acts) | reliance
     new_events = preview_events(desk, acts)
-    # Lines that a void recomputes have earlier days, but an award is in doubt only from the void.
+    # Points recomputed after a voiding are backdated, but the flag takes the date of the voiding.
     voids = {event.position for event in new_events if isinstance(event.facts, EnteredInError)}
     recomputed_streams = {
         event.stream for event in new_events if getattr(event.facts, "because_of", None) in voids
@@ -226,7 +245,13 @@ def flags_after(
 
 
 class _Step(NamedTuple):
-    """One change of a unit's facts: the index of its event, all events up to its end, its day."""
+    """One change to a unit's facts, within a command.
+
+    Attributes:
+        because: The index, among the command's events, of the event that starts the change.
+        made: The command's events up to the end of the change.
+        on: The change's effective date.
+    """
 
     because: int
     made: Sequence[AnyRecorded]
@@ -293,7 +318,7 @@ def _flags(
 def _as_corrected(
     award: Award, grant: Decision, card: Sequence[AnyRecorded], now: Relied
 ) -> Relied:
-    """Return the verdict of a grant; if its conclusion holds, with a mistyped total put right."""
+    """Return a grant's stored verdict, with any mistyped total fixed if the conclusion holds."""
     stands_at = next(r.stands_at for r in award.past if r.position == grant.position)
     right = corrected_total(grant.verdict.points, stands_at, card)
     if right and now.conclusion == grant.verdict.conclusion:

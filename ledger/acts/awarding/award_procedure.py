@@ -166,17 +166,23 @@ def _record_ballots(
     meeting: Meeting | None,
     document: DocumentRef | None,
 ) -> Receipt:
-    """Record one ballot for each unit, all in one transaction."""
+    """Record one ballot for each unit, all in one transaction.
+
+    `count` is (all members, members present, members who voted in writing).
+    """
     must_be_award(desk, level)
     desk.faults.once((r.unit for r in results), field="results")
     if not results:
         raise Refused("phải nêu đơn vị được bỏ phiếu", under=STANDARD, field="results")
     members, present, _ = count
-    came = [
+    attendance_counts = [
         index for index in (present, len(meeting.present) if meeting else None) if index is not None
     ]
     short_of = share_missed(
-        min(came, default=members), members, desk.scope.rules, council=voters == "COUNCIL"
+        min(attendance_counts, default=members),
+        members,
+        desk.scope.rules,
+        council=voters == "COUNCIL",
     )
 
     def on(index: int, result: CountedVotes) -> Act[Any]:
@@ -288,7 +294,7 @@ def find_standards(
 
 
 def standard_in_words(desk: Desk, standard: str, *path: str | int) -> None:
-    """Refuse a code where a standard is cited as the law has it."""
+    """Add an error if `standard` looks like a code: it must cite the law in words."""
     desk.faults.check(
         not is_code(standard),
         f"không có tiêu chuẩn {standard}; ghi tiêu chuẩn như luật nêu, với tên văn bản và điều",
@@ -369,9 +375,10 @@ def find_file_incomplete(
 
 
 def asked_for(desk: Desk, season: str, papers: Sequence[str | None], *path: str | int) -> Guidance:
-    """Return the annual guidance. Refused: codes of documents that it does not require (B.III.3).
+    """Return the annual guidance, adding an error for each of `papers` that it does not list.
 
-    Until the guidance lists any documents, all are accepted.
+    `papers` holds codes of the documents in an award file (B.III.3). Until the guidance lists
+    any documents, all are accepted.
     """
     guidance = desk.ledger.state(Guidance, season)
     required_items = {item.code: item.name for item in guidance.items}

@@ -181,10 +181,10 @@ def nominate(
 
 
 def _is_made_after(desk: Desk, meeting: Meeting, season: str, level: Level) -> bool:
-    """Return whether a nomination was made after its conference, and not merely typed late.
+    """Return whether a nomination was made after its conference, and not merely entered late.
 
-    Without a day from its author, that is known only if it replaces a nomination of the conference
-    for the same award: one that has ended or has lost its place.
+    If the author gave no date, that is known only if it replaces one of the conference's
+    nominations for the same award: one that has ended or has lost its award slot.
     """
     if desk.by_meeting or not _is_after(meeting, desk.mandate.on):
         return False

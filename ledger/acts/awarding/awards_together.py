@@ -1,6 +1,7 @@
-"""Acts on the awards of several units by one document: all of them are recorded, or none.
+"""Bulk commands that record one document's effect on the awards of several units, atomically.
 
-Each does what the act on one award does, for every line that it names.
+Each "line" of the request names a unit and an award level, and is handled like the
+single-award command in `awards.py` or `award_procedure.py`.
 """
 
 from collections.abc import Callable, Mapping, Sequence

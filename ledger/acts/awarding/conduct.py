@@ -68,7 +68,7 @@ def on_record(desk: Desk, season: str, unit: str, decision: Callable[[Conduct], 
 def _with_open_inspections(
     desk: Desk, season: str, unit: str, inspection: str, receipt: Receipt
 ) -> Receipt:
-    """Add to the receipt of a step on one inspection which others still defer the unit's awards."""
+    """Add a notice to the receipt for each other inspection that still defers the unit's awards."""
     record = desk.ledger.state(Conduct, season, unit)
     notices = []
     for other in record.inspections.values():

@@ -1,4 +1,10 @@
-"""Acts of the council on a unit's conduct record: shortcomings, conditions, attribution."""
+"""Commands that add the council's findings to a unit's conduct record.
+
+A "shortcoming" is a failing that can lower an award. A "replacement" accepts another
+assessment in place of a party rating. A "confirmation" answers conditions that the ledger
+cannot check itself. An "attribution" says which unit a discipline or prosecution counts
+against; see `shared_cases.py`.
+"""
 
 from collections.abc import Sequence
 from typing import Annotated, Any
@@ -294,7 +300,7 @@ def _case_events(desk: Desk, stream: str, code: str) -> Sequence[Event]:
 
 
 def _check_copy(record: Conduct, events: Sequence[Event]) -> Sequence[Event]:
-    """Return the events for another unit's record; Refused when the code is used there already."""
+    """Return `events`, to copy to another unit's record; raise `Refused` if their code is taken."""
     first = events[0] if events else None
     if isinstance(first, DisciplineRecorded | ProsecutionRecorded):
         record.check_new(first.code, EXCLUSION)

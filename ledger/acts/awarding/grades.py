@@ -104,7 +104,7 @@ def _record(
     *,
     is_list: bool,
 ) -> Receipt:
-    """Record the grades; `is_list`: the lines are a list in the act's body."""
+    """Record the grades. With `is_list`, errors point at an item of the request's `lines`."""
     if desk.scope.cluster is None:
         says = f"đơn vị không thuộc cụm, khối nào trong năm thi đua {season}"
         raise Refused(says, under=clause_about("cluster.members"), field="unit")
@@ -120,6 +120,7 @@ def _record(
 
     def deciding(line: GradeLine) -> Callable[[UnitGrade], GradeDecided]:
         unit_grade = grades[line.unit]
+        # If units tie for the last slots of a grade, `too_many` marks giving it to more than fit.
         is_contested = unit_grade.tied_for is not None and line.grade == unit_grade.by_rules.grade
         return lambda state: state.decide(
             line.grade,

@@ -24,10 +24,7 @@ OF_UNIT = "seasons/{season}/units/{unit}/matters"
 
 
 def matter_kind_name(desk: Desk, kind: str) -> str:
-    """Return the name of a kind of matter, from the first regulation that lists it.
-
-    Refused: no regulation lists the kind.
-    """
+    """Return the name that the built-in regulations give a kind of matter; add an error if none."""
     names: dict[str, str] = {
         matter.code: matter.name for rules in map(regulation, SHIPPED) for matter in rules.matters
     }

@@ -1,4 +1,8 @@
-"""Acts on results (thành tích) that no season decides: earlier years, or a ministry's award."""
+"""Commands for results (thành tích) that were decided outside this ledger's seasons.
+
+A result is an award, a grade, a party rating, or the statement that there was no award
+(`NOTHING`). Examples are results from earlier years, and a ministry's award.
+"""
 
 from collections.abc import Iterable, Mapping
 from datetime import date
@@ -47,7 +51,7 @@ class ResultLine(Value):
 
 
 class DecidedInSeason(Refused):
-    """A result that one of the unit's seasons decides itself."""
+    """Raised for a result that must be recorded in one of the unit's seasons instead."""
 
     def __init__(self, season: Season) -> None:
         """Take that season."""
@@ -57,7 +61,7 @@ class DecidedInSeason(Refused):
 
 
 class ResultList:
-    """Judges the lines of one list in turn, each against the ledger and the lines before it."""
+    """Validates a list of results, each against the ledger and the rows before it."""
 
     def __init__(self, ledger: Ledger, on: date) -> None:
         """Take the ledger as it is now, and the day of the act."""
@@ -74,7 +78,7 @@ class ResultList:
         name: str | None,
         paper: DocumentRef | None,
     ) -> ResultRecorded | None:
-        """Return the event of a line; None if the unit has that result already. May be Refused."""
+        """Return the event for one row, or None for a duplicate. Raises `Refused` if invalid."""
         year, regulations = ResultYear.read(year_text), self._ledger.regulations
         for entry in self._seasons.get(unit, ()):
             if entry.year == year:
@@ -102,7 +106,7 @@ def _decides(rules: Regulation, kind: ResultKind, name: str | None) -> bool:
 
 
 def _may_mean(award: str, name: str | None) -> bool:
-    """Return whether a name is an award's without who grants it, or with more of that body's name.
+    """Return whether `name` is `award` with the granting body omitted, or named more fully.
 
     >>> [_may_mean("Giấy khen của UBND xã", n) for n in ("giấy khen", "Giấy khen của UBND xã Mẫu")]
     [True, True]
@@ -177,7 +181,7 @@ def record(
 
 
 def _expect_own(desk: Desk, units: Iterable[str]) -> None:
-    """Check that no unit is in a cluster of another standing body's council. NotAllowed: one is."""
+    """Raise `NotAllowed` if a unit belongs to a council whose secretariat is not the author."""
     ledger, on = desk.ledger, desk.mandate.on
     standing = standing_bodies(ledger, on)
     for unit in dict.fromkeys(units):

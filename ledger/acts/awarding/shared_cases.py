@@ -1,9 +1,10 @@
-"""Shared cases: a discipline or prosecution that is on the records of several units (R-23).
+"""Keep a discipline or prosecution ("case") consistent across several units' records (R-23).
 
-The council attributes a case to another unit, whose record then has it under the same code. Later
-events of the case are recorded on every record that has it, in one act; an error declared on one of
-them counts for all. If a case returns to a record because its attribution was no error after all,
-the record gets the events that it missed in the same act.
+A "record" is a unit's conduct stream. When the council attributes a case to another unit,
+that unit's record gets a copy under the same code. Later events of the case are recorded on
+every record that has it, in one transaction, and voiding one of them voids it everywhere.
+If a voided attribution is restored, the copy gets the events that it missed, in the same
+transaction.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -37,6 +38,7 @@ def records_of(desk: Desk, season: str, unit: str, code: str) -> Records:
             if isinstance(event.facts, ConductAttributed) and event.facts.code == code:
                 units = event.facts.concerns()
                 links.append({stream, *(Conduct.stream_id(season, other) for other in units)})
+    # Follow the attributions transitively: a case can pass from unit to unit.
     linked_streams = {own_stream}
     while (
         new_streams := set[str]().union(*(link for link in links if link & linked_streams))
@@ -69,7 +71,7 @@ def on_case(
 def acts_on_records(
     records: Records, code: str, decision: Callable[[Conduct], Event]
 ) -> list[Act[Conduct]]:
-    """Return a decision's acts: on the first record, and wherever else it can be made."""
+    """Bind `decision` to the first record, and to each other that has the case and accepts it."""
     (own_stream, history), *others = records.items()
     follow = [
         Act(Conduct, stream, decision, caused_by=0)
@@ -208,6 +210,7 @@ def case_meant(desk: Desk, event: AnyRecorded) -> str | None:
 
 
 def _is_counterpart(recorded: AnyRecorded, target: AnyRecorded) -> bool:
+    """Return whether `recorded` must be voided with `target`; see `falls_with`."""
     if isinstance(target.facts, ConductAttributed | EnteredInError):
         first = target.causation or target.position
         return first in {recorded.position, recorded.causation}

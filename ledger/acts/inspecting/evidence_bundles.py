@@ -1,4 +1,8 @@
-"""Acts on evidence bundles (gói chứng cứ): each bundle is recorded before it is created."""
+"""The command that orders an evidence bundle (gói chứng cứ) on a unit's score or a dispute.
+
+The event pins the last version of each stream that the bundle shows. The bundle itself is
+built afterwards, when it is downloaded.
+"""
 
 from typing import Annotated
 

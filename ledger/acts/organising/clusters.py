@@ -1,6 +1,7 @@
-"""Acts on a cluster (cụm, khối thi đua): its founding, members, merger and end.
+"""Commands for a cluster (cụm, khối thi đua), a group of units that compete with each other.
 
-They are the City's, unless the office founds its clusters itself: see `ledger.acts.steps`.
+They establish, rename, merge and dissolve clusters, and change their members. They are the
+City's to submit, unless the office founds its clusters itself: see `ledger.acts.steps`.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -257,9 +258,9 @@ def _joining(
     others: Sequence[Cluster],
     field: str = "unit",
 ) -> tuple[Callable[[Cluster], Decided | Sequence[Decided]], dict[str, int]]:
-    """Return the decision that admits units, and the versions of the units that it relies on.
+    """Return a decision that admits `units`, and the versions of their streams.
 
-    Refused: another cluster has one of them.
+    The decision raises `Refused` if one of `others` already has one of the units.
     """
     joining = desk.states(Unit, [Unit.stream_id(unit) for unit in units])
     _must_exist(joining, from_day, field)
@@ -279,9 +280,10 @@ def admission(
     to_day: date | None,
     document: DocumentRef | None,
 ) -> MemberAdmitted:
-    """Decide a membership, for an act, a season's files or a list of units.
+    """Return the event that admits a unit; shared by commands, season imports and unit lists.
 
-    Refused: the unit does not exist on the first day, or one of the `others` has it meanwhile.
+    Raises `Refused` if the unit does not exist on `from_day`, or belongs to one of `others`
+    during the period.
     """
     _must_exist([unit], from_day, "unit")
     code = unit.code(1)
@@ -293,10 +295,10 @@ def admission(
 
 
 def _must_exist(units: Sequence[Unit], day: date, field: str) -> None:
-    if strange := [unit.code(1) for unit in units if not unit.exists(day)]:
+    if missing_units := [unit.code(1) for unit in units if not unit.exists(day)]:
         says = both(
-            f"ngày {viet_day(day)} không có đơn vị {', '.join(strange)}",
-            f"There is no unit {', '.join(strange)} on {day}.",
+            f"ngày {viet_day(day)} không có đơn vị {', '.join(missing_units)}",
+            f"There is no unit {', '.join(missing_units)} on {day}.",
         )
         raise Refused(says, under=clause_about("cluster.members"), field=field)
 
@@ -339,10 +341,10 @@ def record_with_departures(
     document: DocumentRef | None,
     relies_on: Mapping[str, int] | None = None,
 ) -> Receipt:
-    """Record acts that end units, and let some of these leave their clusters as `leave` does.
+    """Record `acts`, which dissolve units, and take `units` out of their clusters too.
 
-    The author needs the right to `leave` in each of those clusters. A membership that begins after
-    the last day cannot be ended; a notice names it.
+    The author needs the right to `cluster.leave` in each of those clusters. A membership that
+    begins after `to_day` cannot be ended; a notice names it.
     """
     if not units or document is None:  # without a document, the acts themselves refuse
         return desk.record(acts, relies_on=relies_on)

@@ -1,4 +1,8 @@
-"""Acts on who leads a cluster (cụm trưởng, cụm phó): introduction, terms and delegations."""
+"""Commands for a cluster's Head and Deputy (cụm trưởng, cụm phó), which are member units.
+
+The year-end conference "introduces" (proposes) a coming season's leaders, the council
+assigns and ends their terms, and the Head can delegate commands to the Deputy.
+"""
 
 from collections.abc import Sequence
 from typing import Annotated
@@ -30,7 +34,7 @@ from ledger.rulebook.leadership import LeadingRole
 
 CLUSTER = Cluster.stream_template
 _ALSO_CALLED = {"thống nhất kết quả chấm điểm tại họp trừ bị": "cluster.agree-scores"}
-"""Further names by which a delegation may give an act."""
+"""Alternative titles by which a delegation may refer to a command."""
 
 
 def _act_named(text: object) -> object:

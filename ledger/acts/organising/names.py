@@ -61,7 +61,7 @@ class NamedMember(Value):
 
 
 class Naming(NamedTuple):
-    """What an act records besides its own events in order to store names and titles."""
+    """The decisions, database writes and expected versions needed to store names and titles."""
 
     acts: list[Act[NameRegister]]
     writes: list[Write]
@@ -164,9 +164,10 @@ def erase_person(
 
 
 def naming(desk: Desk, council: str, persons: Sequence[NamedMember]) -> Naming:
-    """Return how to store what is new about some persons; errors go to the field `persons`.
+    """Return what to record to store new names and changed titles; errors go to `persons`.
 
-    A code never gets another name here: earlier sessions would then show that other person.
+    An existing code is never given another name here: earlier council sessions would then show
+    a different person.
     """
     if not persons:
         return Naming([], [], {})
@@ -207,10 +208,10 @@ def naming(desk: Desk, council: str, persons: Sequence[NamedMember]) -> Naming:
 
 
 def _load_name(desk: Desk, council: str, person: str) -> tuple[dict[str, int], StoredName | None]:
-    """Return what the store has on a person, and the version that the register had before.
+    """Return the name register's {stream: version}, and the person's stored name or None.
 
-    The version is read first: if anyone changes a name meanwhile, the register changes too and the
-    act is tried again.
+    The version is read first: if anyone changes a name meanwhile, the register changes too and
+    the command is retried.
     """
     stream = REGISTER.format(council=council)
     version = len(desk.ledger.journal.histories([stream])[stream])

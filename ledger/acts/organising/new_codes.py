@@ -1,4 +1,4 @@
-"""Codes that the ledger makes (mã do sổ đặt): of things from their names, of persons at random."""
+"""Generate codes (mã do sổ đặt): from the name for organisations, and at random for people."""
 
 from collections.abc import Iterable
 from secrets import token_hex
@@ -23,7 +23,8 @@ def code_from_name(name: str, taken_codes: Iterable[str] = ()) -> str:
     'TTH-VA-TRUNG-HOC-CO-SO-MAU-DONG'
     """
     words = re.findall("[A-Z0-9]+", fold_marks(name).upper()) or ["MA"]
-    if len(words) == 1:  # sentences show codes as names, and «2026» or «A» may mean something else
+    # Messages display codes as names, so a code such as «2026» or «A» could match ordinary text.
+    if len(words) == 1:
         words.insert(0, "MA")
     shorter = (
         "-".join(filter(None, ("".join(word[0] for word in words[:count]), *words[count:])))

@@ -1,5 +1,8 @@
-"""The act that opens the next season from this one (mở năm sau từ năm nay), all of it or nothing.
+"""The command that opens the next season from the current one (mở năm sau từ năm nay).
 
+It combines several commands ("parts") in one transaction: open the season, move units
+between clusters, rename clusters, assign their leaders, and copy their criteria sets
+("tables"). `ComingSeason` holds the proposed defaults, which the request can override.
 Units, clusters and letterheads belong to no season, so only their changes are recorded.
 """
 
@@ -141,6 +144,7 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
         regulation=regulation or coming.regulation,
     )
     _check_rows(desk, coming, clusters, members)
+    # Dry-run the opening alone; this `Combined` is never recorded.
     with Combined(desk).part() as trial:
         _open(trial, this, coming)
     desk.faults.refuse()  # everything else is judged by the season's days and regulation
@@ -163,6 +167,7 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
     rows = {cluster: proposed_row(coming, cluster) for cluster in coming.clusters}
     for row in (rows | {row.cluster: row for row in clusters}).values():
         opening.carry(row, places.get(row.cluster, ("clusters",)), from_day)
+    # `carry` removes each edited table that it uses, so any left over is an error.
     for index, table in opening.changed.values():
         says = f"năm sau {table.cluster} không chép bộ tiêu chí này, nên không sửa ở đây được"
         desk.faults.check(sound=False, says=says, path=("tables", index))
@@ -172,7 +177,7 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
 
 
 def proposed_row(coming: ComingSeason, cluster: str) -> NextCluster:
-    """Return what a cluster takes over if nobody changes it."""
+    """Return a cluster's default name, leaders and criteria for the next season."""
     proposal = coming.clusters[cluster]
     return NextCluster(
         cluster=cluster,
@@ -186,7 +191,7 @@ def proposed_row(coming: ComingSeason, cluster: str) -> NextCluster:
 def _check_rows(
     desk: Desk, coming: ComingSeason, clusters: Sequence[NextCluster], members: Sequence[NextMember]
 ) -> None:
-    """Add errors for a season that begins too early, and for rows that name what it lacks."""
+    """Add errors for a too early start date, and for repeated or unknown clusters and units."""
     faults, first = desk.faults, viet_day(coming.starts_on)
     faults.check(
         coming.starts_on > coming.this_ends_on,
@@ -220,7 +225,7 @@ _Path = tuple[str | int, ...]
 
 @dataclass
 class _Opening:
-    """The parts of the act after the season itself; `members` has each unit's next cluster."""
+    """Builds the parts that follow the season's opening. `members` maps units to next clusters."""
 
     desk: Desk
     whole: Combined
@@ -296,8 +301,10 @@ class _Opening:
         if not self.desk.faults.check(sets, f"năm nay {source} không có bộ tiêu chí", path=path):
             return
         rules = self.desk.ledger.regulations.by_id(self.coming.regulation)
-        left = [unit for unit, next_cluster in self.members.items() if next_cluster == cluster]
-        members = frozenset(left)
+        units_without_criteria = [
+            unit for unit, next_cluster in self.members.items() if next_cluster == cluster
+        ]
+        members = frozenset(units_without_criteria)
         for old_set in sets:
             table = old_set.sets[old_set.latest]
             units = tuple(unit for unit in table.units if unit in members)
@@ -318,11 +325,17 @@ class _Opening:
             with self._part(cluster, error_path) as part:
                 target = self.coming.code, cluster, group
                 self.notices += carry_over(part, target, old_set, draft).notices
-            left = [unit for unit in left if units and unit not in units]
+            units_without_criteria = [
+                unit for unit in units_without_criteria if units and unit not in units
+            ]
             if any(version == table.version for version, _ in old_set.spared):
                 self._note(cluster, "các trường hợp «không áp dụng» của năm nay không chuyển sang")
-        if left:
-            unit_names = ", ".join(left) if len(left) < len(members) else "các đơn vị"
+        if units_without_criteria:
+            unit_names = (
+                ", ".join(units_without_criteria)
+                if len(units_without_criteria) < len(members)
+                else "các đơn vị"
+            )
             self._note(cluster, f"{unit_names} chưa có bộ tiêu chí của năm sau")
 
     @contextmanager

@@ -1,4 +1,9 @@
-"""Acts on the registers: councils, bodies, units, and party organisations with what they cover."""
+"""Commands that register and change councils, bodies, units and party organisations.
+
+A "unit" is an organisation that is scored, and a "body" is another authority or office. A
+council's "standing body" is its secretariat. A party organisation "covers" a unit if its
+rating counts for that unit.
+"""
 
 from collections.abc import Mapping
 from datetime import date
@@ -434,7 +439,7 @@ def cover_unit(
     certificate: DocumentRef | None = None,
     assumed: tuple[str, ...] | None = None,
 ) -> Receipt:
-    """Record a coverage; `assumed` names the fields that nobody stated."""
+    """Record that a party organisation covers a unit. `assumed` lists the defaulted fields."""
     registered_units(desk, [unit], "unit")
     stream = ORGANISATION_STREAM.format(organisation=organisation)
     states = desk.ledger.states(PartyOrganisation)
@@ -467,7 +472,7 @@ def covered_elsewhere(
     first: date,
     last: date | None,
 ) -> str | None:
-    """Return another organisation that covers a unit on one of some days."""
+    """Return the code of another organisation that covers the unit in the period, or None."""
     covering = (
         code for code, state in organisations.items() if state.coverages.clash(unit, first, last)
     )

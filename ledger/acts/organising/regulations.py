@@ -1,4 +1,9 @@
-"""Acts on regulations (quy định): an office issues its own rules, or takes over another's."""
+"""The command by which an office issues its own regulation (quy định), or imports another's.
+
+A regulation is a TOML file of scoring and award rules. It must be valid, and its example
+cases must give the expected results. "Taking over" means importing another office's file
+unchanged, verified by its SHA-256 `digest`. `SHIPPED` lists the built-in regulations.
+"""
 
 from hashlib import sha256
 from typing import Annotated
@@ -128,7 +133,7 @@ def _check_takeover(
 
 
 def other_digest(file: bytes, digest: str) -> str | None:
-    """Return in Vietnamese that a file is not the one of a digest; None if it is."""
+    """Return a Vietnamese error message if the file's SHA-256 is not `digest`, else None."""
     if sha256(file).hexdigest() == digest:
         return None
     return (
@@ -138,9 +143,10 @@ def other_digest(file: bytes, digest: str) -> str | None:
 
 
 def _in_place_of(rules: Regulation, regulations: dict[str, IssuedRegulation]) -> str | None:
-    """Return what another office's correction replaces here.
+    """Return the ID of the local regulation that an imported revision replaces.
 
-    That is the version which it names, if that was taken over, or the latest one made from it.
+    That is the version that it names, or that version's latest replacement. Return None if the
+    named version was never imported.
     """
     facts = {code: state.issued for code, state in regulations.items() if state.issued}
     latest = rules.replaces
@@ -153,7 +159,7 @@ def _in_place_of(rules: Regulation, regulations: dict[str, IssuedRegulation]) ->
 
 
 def _authors_council(desk: Desk) -> str | None:
-    """Return the council whose standing body issues; add an error if it serves several."""
+    """Return the council whose secretariat is the author, or None; add an error if several."""
     author = desk.mandate.by
     if author.role is not REGISTRY.role:
         return None

@@ -200,7 +200,7 @@ def _check_sides(
     continuing: Sequence[str],
     clause: str | None,
 ) -> None:
-    """Refuse contradictions about which organisations are new, end, or continue."""
+    """Add errors for contradictions about which organisations are new, end, or continue."""
     old = given_by(transfers)
     heirs = taken_by(transfers)
     faults = desk.faults
@@ -240,7 +240,10 @@ def _acts[S: Unit | Body](
     continuing: Sequence[str],
     paper: DocumentRef,
 ) -> tuple[list[Act[S]], dict[str, int]]:
-    """Return the act on each stream concerned, predecessors first, and the versions relied on."""
+    """Return a decision for each organisation, predecessors first, and the expected versions.
+
+    `starts` maps the code of each new organisation to the decision that registers it.
+    """
     given_shares = given_by(transfers)
     taken_over = taken_by(transfers)
     relies_on: dict[str, int] = {}
@@ -260,6 +263,7 @@ def _acts[S: Unit | Body](
                 ]
             registration = new(starts[code])(state)
             first = to_day + ONE_DAY
+            # Apply the registration by hand, so that the new organisation can inherit at once.
             new_state = replace(
                 state, from_day=first, names=Names().borne(registration.name, first)
             )
@@ -288,6 +292,7 @@ def _giving(
     *,
     goes_on: bool,
 ) -> list[Event]:
+    """Return a predecessor's event: divided if it `goes_on`, else dissolved; [] without shares."""
     if shares is None:
         return []
     if goes_on:
