@@ -86,7 +86,7 @@ def postdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
             units=[*dict.fromkeys((main.code, *units))],
             about=[cluster, str(first.stands_at), f"{day:%Y%m%d}"],
             positions=positions,
-            strong=stakes[main.code].is_award and not is_notice,
+            strong=stakes[main.code].decides_award and not is_notice,
             points=points,
             stake=stakes[main.code],
             figures=main.figures(changes),

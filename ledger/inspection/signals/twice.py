@@ -7,6 +7,7 @@ reviewers cite it for the same cut on different days.
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
@@ -87,15 +88,21 @@ def _for_reprimands(unit: UnitRecord) -> Iterator[_Deductions]:
 
 
 def _for_other_documents(unit: UnitRecord) -> Iterator[_Deductions]:
-    equal_cuts = defaultdict[tuple[DocumentRef, Decimal], list[ScoreChange]](list)
+    """Yield the equal cuts that cite one document, still stand, and were made on several days."""
+    documents: dict[str, DocumentRef] = {}
+    cuts_by_day = defaultdict[tuple[str, Decimal], dict[date, ScoreChange]](dict)
     for change in unit.judged_changes:
+        if change.points >= 0 or change.prompted:
+            continue
         for document in vars(change.event.facts).get("documents") or ():
-            if change.points < 0 and not change.prompted:
-                equal_cuts[document, change.points].append(change)
-    for (document, size), cuts in equal_cuts.items():
-        is_repeated = len({cut.on for cut in cuts}) == len(cuts) > 1
-        if is_repeated and unit.lasting(cuts)[1] == size * len(cuts):  # none was taken back
+            documents.setdefault(code := paper_code(document), document)
+            cuts_by_day[code, change.points].setdefault(change.on, change)
+    for (code, size), by_day in cuts_by_day.items():
+        cuts = [*by_day.values()]
+        if cuts[1:]:
+            cuts = [cut for cut in cuts if unit.lasting([cut])[1] == size]
+        if cuts[1:]:
             points = {cut.position: -size for cut in cuts}
-            codes = paper_code(document), str(-size)
             criteria = [cut.criterion for cut in cuts[1:]]
-            yield _Deductions(document, codes, points, criteria, is_reprimand=False)
+            codes = code, str(-size)
+            yield _Deductions(documents[code], codes, points, criteria, is_reprimand=False)

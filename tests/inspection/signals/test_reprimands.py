@@ -149,6 +149,16 @@ def test_another_document_counts_twice_if_it_is_cited_for_the_same_cut_on_anothe
     assert year.strength(twice) == strength
 
 
+def test_a_further_cut_on_one_of_the_days_does_not_hide_the_repetition():
+    year, minutes = Played(A="921", H="700"), {"printed": "Biên bản số 24/BB-CT"}
+    first = year.adjust("A", -9, documents=[minutes])
+    year.adjust("A", -9, documents=[minutes])
+    with_subject = [minutes | {"subject": "Về việc kiểm tra"}]
+    later = year.adjust("A", -9, on=REVIEW_DAY + timedelta(1), documents=with_subject)
+    (signal,) = twice(year.record())
+    assert (signal.positions, signal.strength) == ((first, later), "STRONG")
+
+
 def test_a_deduction_that_was_given_back_is_not_counted_twice():
     year = priced()
     year.deduct("A", 5, 412)
