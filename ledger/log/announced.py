@@ -3,6 +3,8 @@
 A verifier gets the first keys from outside the database. It accepts a later key if the event that
 announces it was signed by a key it trusts. If a key was lost, the new one announced itself; then
 the verifier must get that key from outside too.
+
+A `Reign` is the range of positions during which one key signs.
 """
 
 from collections.abc import Iterator

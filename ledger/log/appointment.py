@@ -39,7 +39,7 @@ _CALLED_MOST = 100
 
 @dataclass(frozen=True, slots=True)
 class Appointment:
-    """What an operator needs to have its logs cosigned. CannotRun names all faults."""
+    """What an operator needs to have its logs cosigned. Raises CannotRun if it is invalid."""
 
     address: str
     key: str
@@ -67,7 +67,7 @@ class Appointment:
 
     @classmethod
     def parse(cls, content: bytes, place: str) -> Self:
-        """Return the appointment in a file that `text` wrote. CannotRun."""
+        """Parse a file that `text` wrote. Raises CannotRun, naming `place`, if it is not one."""
         with suppress(ValueError):
             values = tomllib.loads(content.decode())
             if {k: type(v) for k, v in values.items()} == {f.name: f.type for f in fields(cls)}:
@@ -85,7 +85,7 @@ class Appointment:
         return below(self.address, f"logs/{encoded_key}/{_voucher(self.secret, encoded_key)}")
 
     def expect_answer(self) -> None:
-        """Check that this very witness answers at the address and takes the secret. CannotRun."""
+        """Raise CannotRun unless this witness answers at the address and accepts the secret."""
         try:
             answer = send_request(below(self.address_for(self.key), "key"))
         except NoAnswer as away:
@@ -98,10 +98,10 @@ class Appointment:
             )
 
     def enter(self, view: LogView, origin: str) -> None:
-        """Name the witness in a log's policy, and require it besides the quorum so far.
+        """Add the witness to a log's policy, and require it besides the existing quorum.
 
-        It takes the place of an earlier appointed one. PolicyUnusable; MerkleError: the policy
-        would not be valid.
+        It replaces an earlier appointed witness. Raises PolicyUnusable if the policy cannot be
+        read, and MerkleError if the new one would not be valid.
         """
         policy = policy_of(view)
         before = view.policy_text() or b""
@@ -139,7 +139,7 @@ def appointed_at(view: LogView) -> str | None:
 
 
 def release(view: LogView) -> None:
-    """Undo `Appointment.enter`. CannotRun: the policy was changed by hand to rest on it."""
+    """Undo `Appointment.enter`. Raises CannotRun if hand edits made the policy depend on it."""
     policy = policy_of(view)
     file = policy_file(view.directory)
     replacements = {f"witness {APPOINTED}": "", f"{ABOUT_LINE}{APPOINTED}": ""}

@@ -1,8 +1,9 @@
-"""The first start of a log: create its policy, the signer's state and the local witness's database.
+"""Set up a transparency log at its first start: its policy, signer state and local witness.
 
-The policy is written last, so it shows that everything else exists. If a log has signed something
-and its policy is missing, no new one is created: the old one may have named witnesses of other
-offices.
+The policy is the file that names the log's key and the witnesses that must cosign its
+checkpoints. It is written last, so it shows that everything else exists. If a log has
+signed something and its policy is missing, no new one is created: the old one may have
+named witnesses of other offices.
 """
 
 import fcntl
@@ -47,7 +48,7 @@ def begin(
 ) -> None:
     """Create the files of a log that has signed nothing yet; leave an existing log as it is.
 
-    PolicyUnusable: the log has signed something and has no policy.
+    Raises PolicyUnusable if the log has signed something and has no policy.
     """
     if is_there(policy_file(directory)):
         return

@@ -64,12 +64,14 @@ class Checkers:
     def checked(self, spans: Sequence[Span]) -> Iterator[Checked]:
         """Yield the checked leaves of ranges of positions, in order.
 
-        psycopg.Error: the database failed. BrokenPipeError: a process was killed.
+        Raises psycopg.Error if the database failed, and BrokenPipeError if a process was killed.
         """
         ahead = _AHEAD * self._many
         for index in range(len(spans) + ahead):
             if index < len(spans):
                 _send(_pipe(self._running[index % self._many].stdin), spans[index])
+            # `ahead` is a multiple of the process count, so this is the process that was given the
+            # range `index - ahead`.
             if index >= ahead:
                 yield self._answer(_pipe(self._running[index % self._many].stdout))
 

@@ -1,13 +1,14 @@
-"""Compare a database with what was promised and signed, before anything is written to it.
+"""Check that a database still has the known history, before anything is written to it.
 
-This is the guard's quick form, for every new connection and for the health check: another server
-may have taken over since the start. It reads the end of the promises, three small files and one
-tile, and asks the database once. Nobody remote is asked: whatever a signer or a witness has seen
-was integrated here first.
+This is a quick form of `guard`, for every new connection and the health check, since
+another server may have taken over. It reads the newest promises (the position and leaf hash
+of events confirmed to users, kept in a file), three small files and one tile, and queries
+the database once. Nobody remote is asked: whatever a signer or a witness has seen was
+integrated here first.
 
-Only the newest primary can have lost events; a standby or an older timeline counts as unavailable.
-A deposed primary whose successor cannot be reached does raise the alarm. Its lack of standbys is no
-excuse, because a standby that was promoted by force has none either.
+Only the newest primary can have lost events; a standby or an older timeline counts as
+unavailable. A deposed primary whose successor cannot be reached does raise the alarm. Its
+lack of standbys is no excuse, because a standby that was promoted by force has none either.
 """
 
 from contextlib import suppress
@@ -42,11 +43,12 @@ _SUCCEEDED = "sổ đã mở nhật ký mới nối tiếp: hãy khởi động 
 
 
 def expect_history(connection: Connection[Any], view: LogView, *, at_home: bool) -> None:
-    """Check that a database has the history that this log and its promises know.
+    """Raise PromisesLost, with advice, unless the database has the logged and promised events.
 
-    `at_home`: the directory must also be the log's home. PromisesLost, with what to do. The files
-    are read before the database, because both may be growing. psycopg.OperationalError, and the
-    connection is closed: what lacks events is a standby or a deposed primary.
+    With `at_home`, the directory must also be the log's home (see `home`). The files are read
+    before the database, because both may be growing. If the server that lacks events is a
+    standby or a deposed primary, close the connection and raise psycopg.OperationalError
+    instead.
     """
     first = first_of(view.directory)
     if directories(first)[-1] != view.directory:

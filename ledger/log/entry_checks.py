@@ -4,6 +4,9 @@ The columns must match the canonical state; the state must match the entry's com
 must be canonical and hash to the stored leaf; its `oid` must follow from the stream's key; and the
 application must have signed it. Checks that need other events (positions without gaps, the stream's
 previous entry, time) are in `ledger.log.integrator`.
+
+An entry is the signed record that stands for an event in the log: it holds a salted hash
+(commitment) of the event, and an opaque stream id (`oid`). A leaf is the hash of an entry.
 """
 
 import hmac
@@ -130,7 +133,7 @@ def sound(connection: Connection[TupleRow], first: int, last: int, trust: Trust)
 
 
 def _check_row(row: RecordedRow | None, position: int, trust: Trust) -> CheckedEntry:
-    """Return the leaf of a row. Alarm: something about it is wrong."""
+    """Return the checked entry of a row. Raises Alarm if the row is missing or invalid."""
     if row is None or row.position != position:
         raise Alarm("GAP", f"thiếu sự kiện số {position}", position)
     if row.entry is None or row.leaf is None or row.key is None:
@@ -178,7 +181,7 @@ def _check_by_rebuilding(
 
 
 def _check_by_parsing(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> CheckedEntry:
-    """Return the leaf of an entry after parsing it. Alarm: names what is wrong."""
+    """Parse and check an entry; raise an Alarm that names what is wrong, if anything."""
     position = row.position
     try:
         entry = Entry.parse(data, f"mục {position}")

@@ -100,17 +100,19 @@ class Feeder:
         """Take the policy, the local witness if there is one, and a clock in seconds."""
         self._clock = clock
         self.troubles: dict[str, Trouble] = {}
-        self._doors = [_door(policy, name, local_witness, patience) for name in policy.witnesses]
+        self._doors = [
+            _link_to_witness(policy, name, local_witness, patience) for name in policy.witnesses
+        ]
         if policy.skipped and not policy.satisfied_by(policy.witnesses):
             self.troubles[NONE] = Trouble("POLICY_UNUSABLE", policy.warnings()[-1])
 
     def collect_cosignatures(self, note: Note, read_tile: TileReader) -> tuple[SignatureLine, ...]:
         """Return the cosignatures of a signed checkpoint that are available now.
 
-        Alarm: a witness has cosigned another tree, or a larger one.
+        Raises Alarm if a witness has cosigned another tree, or a larger one.
         """
         now = self._clock()
-        due = [door for door in self._doors if door.is_due(now)]
+        due = [link for link in self._doors if link.is_due(now)]
         lines = _at_once(partial(self._ask_witness, note=note, read_tile=read_tile), due)
         return tuple(line for line in lines if line)
 
@@ -120,15 +122,15 @@ class Feeder:
         `for_time`: to all remote ones too, to learn their time.
         """
         now = self._clock()
-        doors = (door for door in self._doors if door.failures or (for_time and door.elsewhere))
+        links = (link for link in self._doors if link.failures or (for_time and link.elsewhere))
         _at_once(
             partial(self._ask_witness, note=note, read_tile=read_tile),
-            [d for d in doors if d.is_due(now)],
+            [d for d in links if d.is_due(now)],
         )
 
     def other_time(self) -> str | None:
-        """Return how the remote witnesses' time differs: empty if one has ours, None if unknown."""
-        heard = (door.other_time for door in self._doors if door.other_time is not None)
+        """Describe how remote witnesses' clocks differ; "" if one agrees, None if unknown."""
+        heard = (link.other_time for link in self._doors if link.other_time is not None)
         return min(heard, default=None)
 
     def kept(self, origin: str, newest: Note | None = None) -> Mapping[str, Checkpoint]:
@@ -142,8 +144,8 @@ class Feeder:
         newest = newest if newest and newest.text.startswith(f"{origin}\n") else None
         checkpoints = _at_once(partial(self._last, origin=origin, newest=newest), self._doors)
         return {
-            printable(door.name): checkpoint
-            for door, checkpoint in zip(self._doors, checkpoints, strict=True)
+            printable(link.name): checkpoint
+            for link, checkpoint in zip(self._doors, checkpoints, strict=True)
             if checkpoint
         }
 
@@ -183,6 +185,7 @@ class Feeder:
             raise _Unusable(f"đồng hồ ở đó chỉ {their_time}, ở đây chỉ {our_time}")
 
     def _away(self, door: _WitnessLink, reason: str) -> None:
+        """Record that a witness is unavailable, and back off before asking it again."""
         pause = min(2**door.failures, _LONGEST_PAUSE_SECONDS)
         door.failures, door.not_before = door.failures + 1, self._clock() + pause
         self.troubles[door.name] = Trouble(
@@ -202,9 +205,10 @@ def _at_once[T](ask: Callable[[_WitnessLink], T], doors: Sequence[_WitnessLink])
         return list(pool.map(ask, doors))
 
 
-def _door(
+def _link_to_witness(
     policy: Policy, name: str, local_witness: Witness | None, patience: float
 ) -> _WitnessLink:
+    """Return the link to a policy's witness: direct calls if it is local, otherwise HTTP."""
     key, url = policy.witnesses[name], policy.urls.get(name)
     if local_witness is not None and local_witness.key.vkey == key.text():
         return _WitnessLink(
@@ -228,7 +232,11 @@ def _nowhere(_: object) -> WebResponse:
 
 
 def _cosignature(door: _WitnessLink, note: Note, read_tile: TileReader) -> SignatureLine:
-    """Return a witness's cosignature. _Unusable, or Alarm."""
+    """Return a witness's cosignature of a checkpoint.
+
+    Raises _Unusable if the witness is unavailable, and Alarm if it knows another or larger
+    tree.
+    """
     checkpoint = Checkpoint.parse(note.text)
     name = printable(door.name)
     for _ in range(_TRIES):

@@ -4,6 +4,9 @@ It runs at each start and before each command that records. It compares the size
 signer, the witnesses and the published files hold with the tree here, and some of the tree's
 leaves, including the last, with the database. It needs no secret and writes nothing here. A witness
 that has cosigned nothing yet cosigns the published checkpoint that it is shown.
+
+The ledger is «behind» if it lacks such events. A promise is the record, in a file outside
+the database, of an event that was confirmed to a user.
 """
 
 import sqlite3
@@ -57,9 +60,10 @@ class Keepers(NamedTuple):
     witnesses: Callable[[Policy], Feeder]
 
     def known_trees(self) -> dict[str, KnownTree]:
-        """Return what each of them has stored, except those that do not answer.
+        """Return the tree that each party has stored, by name; skip those that do not answer.
 
-        Alarm: the signer's state belongs to another log. PolicyUnusable.
+        Raises Alarm if the signer's state belongs to another log, and PolicyUnusable if the
+        policy is missing or invalid.
         """
         trees = {}
         try:
@@ -89,7 +93,7 @@ class DiskError(OSError):
 
 
 def policy_of(view: LogView) -> Policy:
-    """Return a log's current policy, read from its file. PolicyUnusable."""
+    """Read a log's policy from its file. Raises PolicyUnusable if it is missing or invalid."""
     try:
         policy = view.policy()
     except MerkleError as error:
@@ -100,11 +104,11 @@ def policy_of(view: LogView) -> Policy:
 
 
 def refuse_behind(conninfo: str, keepers: Keepers) -> None:
-    """Refuse to record if the ledger lacks events that others have stored, or differs from them.
+    """Raise LedgerBehind if the ledger lacks events that others have stored, or differs from them.
 
-    LedgerBehind, also for a restored copy that may lack events; CannotRun: the stored checkpoints
-    contradict each other. They are read before the ledger, because the log may be growing
-    meanwhile.
+    A restored copy that may lack events is refused too. Raises CannotRun if the stored
+    checkpoints contradict each other. They are read before the ledger, because the log may be
+    growing meanwhile.
     """
     if copy := restore_mark(first_of(keepers.view.directory)):
         raise LedgerBehind(copy.says())
@@ -173,7 +177,7 @@ def _compare(
     integrated_size: int,
     read_tile: TileReader,
 ) -> None:
-    """Check the stored trees and the integrated one against the database. LedgerBehind."""
+    """Raise LedgerBehind unless the database matches the stored trees and the integrated one."""
     with _judging(conninfo) as connection:
         _expect_recorded(connection, origin)
         head = last_position(connection)

@@ -12,6 +12,8 @@ The row is not in backups, so a restored ledger takes the first directory that s
 The directory may be on NFS. Promises are therefore read and written under `flock`, since `O_APPEND`
 is not atomic there, and the integrator's SQLite file does not use WAL mode. After a host dies, the
 takeover waits for its NFS lease.
+
+A promise is the record, outside the database, of an event that was confirmed to a user.
 """
 
 import os
@@ -73,15 +75,15 @@ class _HomeRow(NamedTuple):
 
 
 def expect_home(connection: Connection[Any], directory: Path) -> None:
-    """Check that a directory is the home, or that there is none yet; write nothing. SecondLog."""
+    """Raise SecondLog if another directory is the home; write nothing."""
     _check_home(connection, directory)
 
 
 def settle_home(connection: Connection[Any], directory: Path, *, holding: bool = False) -> None:
     """Check that a directory is the home, and record it if it is new, moved or newly shared.
 
-    `holding`: the caller has the log's locks. Nothing is recorded over a connection that only
-    reads, or before the ledger is migrated. SecondLog.
+    `holding` says that the caller has the log's locks. Nothing is recorded over a read-only
+    connection, or before the ledger is migrated. Raises SecondLog if the home is elsewhere.
     """
     if _is_up_to_date(_check_home(connection, directory), directory):
         return
@@ -100,7 +102,7 @@ def settle_home(connection: Connection[Any], directory: Path, *, holding: bool =
 
 
 def stay_home(connection: Connection[Any], directory: Path) -> None:
-    """Check, when the running log has connected, that it is still the only one. Alarm."""
+    """Raise Alarm if the running log, having connected, finds that its home is elsewhere."""
     try:
         settle_home(connection, directory, holding=True)
     except SecondLog as second:
@@ -110,7 +112,7 @@ def stay_home(connection: Connection[Any], directory: Path) -> None:
 def move_home(connection: Connection[Any], directory: Path) -> None:
     """Make a directory the home; the former one is refused from now on.
 
-    CannotRun: the log is running in another directory.
+    Raises CannotRun if the log is running in another directory.
     """
     with connection.transaction():
         connection.execute(_ONE_AT_A_TIME)
@@ -123,7 +125,7 @@ def move_home(connection: Connection[Any], directory: Path) -> None:
 
 
 def _check_home(connection: Connection[Any], directory: Path) -> _HomeRow | None:
-    """Return what the database knows of the home. SecondLog: it is another directory."""
+    """Return the home's database row, or None. Raises SecondLog if it is another directory."""
     try:
         row = connection.cursor(row_factory=tuple_row).execute(_SELECT_HOME).fetchone()
     except UndefinedTable:  # the log was upgraded before its ledger

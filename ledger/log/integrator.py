@@ -3,6 +3,10 @@
 It stops with an `Alarm` at the first error and skips nothing. Complete tiles are on disk before the
 integrator's own state refers to them; after a crash between the two writes it writes the same tiles
 again.
+
+An entry is the signed record of an event, and a tile a file of Merkle tree hashes. A
+promise is the position and leaf hash of an event that was confirmed to a user, kept outside
+the database.
 """
 
 import fcntl
@@ -71,7 +75,7 @@ class Elsewhere(Exception):  # noqa: N818 — an answer to the operator
 
 @contextmanager
 def hold_directory(directory: Path) -> Iterator[str]:
-    """Lock the log of a directory. Elsewhere: another process has locked it.
+    """Lock a log's directory, or raise Elsewhere if another process has locked it.
 
     Yields a name for the locked file that no copy has, not even on a cloned disk.
     """
@@ -126,7 +130,7 @@ class Integrator:
         self._lock_file, self._locked = "", False
 
     def __enter__(self) -> Self:
-        """Lock the directory. Elsewhere: another process holds the lock."""
+        """Lock the directory. Raises Elsewhere if another process holds the lock."""
         with ExitStack() as stack:
             self._lock_file = stack.enter_context(hold_directory(self._directory))
             self._growing = stack.enter_context(closing(Growing(growing_file(self._directory))))
@@ -160,10 +164,11 @@ class Integrator:
         return self._tree.over(self._published)
 
     def catch_up(self) -> int:
-        """Integrate all recorded events; return the size of the tree.
+        """Integrate all recorded events, and return the size of the tree.
 
-        Alarm: something is wrong; the events before it are integrated. psycopg.Error and OSError:
-        the database or the disk failed; this can be retried. Elsewhere.
+        Raises Alarm at an invalid event, after integrating those before it. Raises psycopg.Error
+        or OSError, which can be retried, if the database or the disk failed, and Elsewhere if
+        another process has the database lock.
         """
         self._tree.load()  # after a failure, the last write may or may not be on disk
         # Read before the head, as every promised event is recorded already.
@@ -196,7 +201,7 @@ class Integrator:
     def write_partial(self) -> None:
         """Publish the incomplete tiles too, before a checkpoint of this size is signed.
 
-        ProofError: complete tiles are missing.
+        Raises ProofError if complete tiles are missing.
         """
         self._publisher.expect(self.size)
         self._publisher.write(*self._tree.partial())
@@ -248,10 +253,10 @@ class Integrator:
         return connection.execute(_LEFT_BEHIND, (self._lock_file,)).rowcount > 0
 
     def _waiting(self) -> dict[int, bytes]:
-        """Return the promises that are not integrated yet. Alarm: an integrated entry breaks one.
+        """Return the promised leaves that are not integrated yet, by position.
 
         A promise may be written after its entry was integrated, so the last ones are compared
-        again.
+        again. Raises Alarm if an integrated entry differs from its promise.
         """
         size, tiles = self.size, dict[int, bytes]()
         try:
@@ -268,7 +273,7 @@ class Integrator:
         return promises
 
     def _still_there(self, head: int) -> None:
-        """Check that the last integrated entry still exists. Alarm: the ledger was rolled back."""
+        """Raise Alarm if the last integrated entry is gone or changed, as after a rollback."""
         size = self.size
         if head < size:
             raise Alarm(
@@ -295,7 +300,7 @@ class Integrator:
                 yield sound(self._database(), *span, self._trust) if fault else (leaves, None)
 
     def _take(self, batch: Checked, waiting: dict[int, bytes]) -> None:
-        """Integrate a batch of leaves up to the first error. Alarm: that error."""
+        """Integrate a batch of leaves up to the first error, and raise that as an Alarm."""
         leaves, fault = batch
         for position, leaf in enumerate(leaves, self.size + 1):
             if waiting.pop(position, leaf.leaf) != leaf.leaf:

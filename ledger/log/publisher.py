@@ -32,7 +32,8 @@ class Publisher:
     def write(self, tiles: Mapping[Tile, bytes], bundles: Mapping[Bundle, Iterable[bytes]]) -> None:
         """Write tiles and bundles; they are on disk when this returns.
 
-        Alarm: one exists with other content, so the recorded events are not the published ones.
+        Raises Alarm if one exists with other content: the recorded events are not the published
+        ones.
         """
         files = {self.directory / tile_path(*tile): data for tile, data in tiles.items()}
         files |= {
@@ -50,7 +51,7 @@ class Publisher:
     def expect(self, size: int) -> None:
         """Check that the first and the last complete tile of each level exist, and the bundles.
 
-        ProofError: one is missing, and probably others too.
+        Raises ProofError if one is missing; then others probably are too.
         """
         level = 0
         while full := size >> HEIGHT * (level + 1):

@@ -31,11 +31,11 @@ _ENTRIES = "select entry from ledger.entries where position between %s and %s or
 def rebuild(
     directory: Path, conninfo: str, last_signed: Signed, report: Callable[[int, int], None]
 ) -> int:
-    """Rebuild all published tiles; return the number of entries.
+    """Rebuild all published tiles, and return the number of entries.
 
-    `report` is called with how many of how many are done. Alarm: the entries differ from those that
-    were integrated and signed; nothing was replaced. Elsewhere: the log is running and must be
-    stopped first.
+    `report` is called with the counts done and in total. Raises Alarm, replacing nothing, if
+    the entries differ from those that were integrated and signed. Raises Elsewhere if the log
+    is running; it must be stopped first.
     """
     draft = directory / "rebuilt"
     with hold_directory(directory), closing(Growing(growing_file(directory))) as tree:

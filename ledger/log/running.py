@@ -76,7 +76,7 @@ class RunningLog:
         self.troubles: tuple[Trouble, ...] = ()
 
     def round(self) -> None:
-        """Integrate, sign, collect cosignatures and publish. Alarm: the log must stop."""
+        """Integrate, sign, collect cosignatures and publish; an Alarm means the log must stop."""
         troubles: list[Trouble] = []
         try:
             with _as_troubles(troubles):
@@ -95,7 +95,10 @@ class RunningLog:
             self._write_status([*troubles, *self._feeder.troubles.values()])
 
     def refuse_behind(self, conninfo: str) -> None:
-        """Refuse a ledger that lacks signed or witnessed events: LedgerBehind, PolicyUnusable."""
+        """Raise LedgerBehind if the ledger lacks signed or witnessed events.
+
+        Raises PolicyUnusable if the policy is missing or invalid.
+        """
 
         def witnesses(policy: Policy) -> Feeder:
             return Feeder(policy, self._witness, self._clock)
@@ -104,9 +107,10 @@ class RunningLog:
         refuse_behind(conninfo, keepers)
 
     def catch_up(self) -> bool:
-        """Run one round now, and release the log; say whether nothing is in the way.
+        """Run one round and release the log; return whether there were no problems.
 
-        False also if another process runs the log, and after an alarm, which is written down.
+        Also return False if another process runs the log, or after an alarm, which is written
+        down.
         """
         try:
             with self._integrator:

@@ -104,18 +104,19 @@ class Signs(Protocol):
     """A signer of checkpoints, local or remote."""
 
     def last(self) -> Signed:
-        """Return what was signed last. SignerAway, SignerStateLost."""
+        """Return the tree that was signed last. Raises SignerAway or SignerStateLost."""
         ...
 
     def sign(self, request: SignRequest) -> SignatureLine:
-        """Return the log's signature. SignerRefuses, SignerAway, SignerStateLost."""
+        """Return the log's signature. Raises SignerRefuses, SignerAway or SignerStateLost."""
         ...
 
 
 def last_signed(directory: Path, origin: str) -> Signed:
-    """Return what the signer whose state is in a directory has signed last.
+    """Return the tree last signed by the signer whose state is in `directory`.
 
-    SignerStateLost; SignerRefuses: the state belongs to another log.
+    Raises SignerStateLost if the state is missing or unreadable, and SignerRefuses if it
+    belongs to another log.
     """
     file = directory / _STATE
     try:
@@ -148,7 +149,7 @@ class Signer:
     def begin(self, last: Note | None = None) -> None:
         """Create the state: for a new log, or from a checkpoint that the log has signed.
 
-        Refused: a state exists already, or the checkpoint is not from this log.
+        Raises SignerRefuses if a state exists already, or the checkpoint is not from this log.
         """
         if is_there(self._file):
             raise SignerRefuses(f"người ký đã có trạng thái: {self._file}")
@@ -182,7 +183,7 @@ class Signer:
             return sign(request.checkpoint.text(), self._key.signer, self._key.sign)
 
     def _check_request(self, request: SignRequest, last: Signed) -> Signed:
-        """Return the state to store if a request extends the last signed tree. SignerRefuses."""
+        """Return the new state, or raise SignerRefuses unless the request extends `last`."""
         new = request.checkpoint
         if new.origin != self._key.name or new.extensions:
             raise SignerRefuses(f"người ký của {self._key.name} không ký điểm kiểm như vậy")

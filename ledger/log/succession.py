@@ -50,7 +50,7 @@ class OtherLedger(CannotRun):
 
 
 class Keeps(NamedTuple):
-    """The size of a log that somebody has stored, its root if known, and when it was cosigned."""
+    """A log's tree as a party (`who`) stored it: size, root if known, and time of cosigning."""
 
     who: str
     size: int
@@ -79,10 +79,10 @@ def follows_another(origin: str) -> bool:
 
 
 def common_part(origin: str, successions: Iterable[SuccessorBegun]) -> int | None:
-    """Return the last event that a log shares with a ledger; None: it is the ledger's current log.
+    """Return the position of the last event that log `origin` shares with the ledger.
 
-    `successions` are the successor logs that the ledger recorded. The name of a log contains the
-    names of all logs before it.
+    Return None if it is the ledger's current log. `successions` are the successor logs that
+    the ledger recorded. The name of a log contains the names of all logs before it.
     """
     later = [
         event.position
@@ -111,7 +111,7 @@ def earlier(directory: Path) -> list[Path]:
 
 
 def promise_file_of(directory: Path) -> Path:
-    """Return the path of a log's journal of promises; each successor log has its own."""
+    """Return the path of a log's file of events confirmed to users; each log has its own."""
     first = first_of(directory) == directory
     return (directory.parent if first else directory) / "promises"
 
@@ -178,13 +178,15 @@ def behind_of(
     *,
     keyless: bool = False,
 ) -> Behind | None:
-    """Return what a ledger lacks compared with its stored log; None if it lacks nothing.
+    """Return what a ledger lacks compared with its stored log, or None if it lacks nothing.
 
-    OtherLedger: the events that both have differ. Then the ledger was changed, or recorded other
-    events since, and a new log does not solve that. `read_tile` reads the tiles of the log's tree,
-    which has `integrated_size` entries. `copied_at` is the time of the backup from which the ledger
-    was restored. Events may have been recorded after it, so such a copy counts as behind even if
-    nobody is known to have seen any. So does a `keyless` one, which cannot sign its log any more.
+    `read_tile` reads the log's tree, which has `integrated_size` entries. `copied_at` is the
+    time of the backup from which the ledger was restored. Events may have been recorded after
+    it, so such a copy counts as behind even if nobody is known to have seen any. So does a
+    `keyless` one, which cannot sign its log any more.
+
+    Raises OtherLedger if the events that both have differ. Then the ledger was changed, or
+    recorded other events since, and a new log does not solve that.
     """
     head = last_position(connection)
     ahead = [copy for copy in copies if copy.size > head]

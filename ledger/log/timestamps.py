@@ -45,9 +45,9 @@ class Authority:
         self._away: StampAway | None = None
 
     def stamp(self, note: bytes) -> bytes | None:
-        """Return the answer for a note, in DER; None if no timestamp is due yet.
+        """Return the timestamp response for a note, in DER; None if none is due yet.
 
-        StampAway: the authority gives none, or failed a short while ago.
+        Raises StampAway if the authority gives none, or failed a short while ago.
         """
         if self._clock() < self._not_before:
             if self._away:

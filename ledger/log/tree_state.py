@@ -3,6 +3,9 @@
 It is a SQLite file next to the log and not part of the ledger's database, because the database is
 compared with it. One transaction adds a batch of leaves. Only the incomplete tile of each level and
 the incomplete bundle of entries are stored here.
+
+A tile is a file of Merkle tree hashes, and a bundle a file of entries. In the code, `edge`
+is the incomplete tiles by level, and `tail` the incomplete bundle.
 """
 
 import sqlite3
@@ -63,10 +66,7 @@ class Growing:
     """The tree as far as it is integrated."""
 
     def __init__(self, file: Path) -> None:
-        """Open the file; a missing file means an empty tree.
-
-        Alarm: it is corrupt.
-        """
+        """Open the file; a missing one means an empty tree. Raises Alarm if it is corrupt."""
         make_directory(file.parent)
         self._file = file
         self._connection = sqlite3.connect(file, isolation_level=None, check_same_thread=False)
@@ -87,7 +87,7 @@ class Growing:
         self.load()
 
     def load(self) -> None:
-        """Read the state from disk. Alarm: it is corrupt."""
+        """Read the state from disk. Raises Alarm if it is corrupt."""
         with self._alarm_if_corrupt(), self._connection:
             self._connection.execute("begin")  # another process may be integrating
             size, last_time, tail = self._connection.execute(

@@ -36,7 +36,7 @@ _PROOFS_KEPT = 64
 """How many verified checkpoints are cached."""
 
 ABOUT_LINE = "# thidua-witness "
-"""Begins a policy's comment on a witness: its name there, one of the next two, its office."""
+"""Starts a policy comment: a witness's name, INDEPENDENT or SAME_OPERATOR, and its office."""
 INDEPENDENT, SAME_OPERATOR = "doc-lap", "cung-noi-van-hanh"
 
 
@@ -136,9 +136,9 @@ class LogView:
         return "nhật ký minh bạch đã dừng; không đọc được lý do"
 
     def published(self) -> TrustedCheckpoint | None:
-        """Return the newest published checkpoint; None if there is none.
+        """Return the newest published checkpoint, or None if there is none.
 
-        MerkleError: the policy does not accept it.
+        Raises MerkleError if the policy does not accept it.
         """
         return self._open(self.public / "checkpoint")
 
@@ -206,7 +206,7 @@ class LogView:
     def consistency(self, old: int, new: int) -> list[bytes]:
         """Return the proof that the tree of `new` entries extends the tree of `old` entries.
 
-        ProofError: the sizes are not in order, or larger than what is published.
+        Raises ProofError if the sizes are not in order, or larger than what is published.
         """
         size = self.size()
         if not 0 <= old <= new <= size:

@@ -1,7 +1,9 @@
-"""Confirm stored entries by what the database's owner cannot change: the log and the public keys.
+"""Verify stored events against evidence that the database's owner cannot change.
 
-A host may lack either. An entry that neither confirms is refused, but not taken for a forgery. The
-health report says which checks are impossible (ADR 21).
+An entry, the signed record of an event, is vouched for by its leaf hash in the transparency
+log, or by a signature under one of the application's public keys. A host may lack either.
+An entry that neither confirms is refused, but not taken for a forgery. The health report
+says which checks are impossible (ADR 21).
 """
 
 import os
@@ -101,7 +103,7 @@ class Vouching(OutsideEvidence):
         return self._size() > 0
 
     def stream_ends(self, oids: Collection[bytes]) -> Mapping[bytes, tuple[int, int]]:
-        """Return for streams, by their ids in entries, the log's last version and its size.
+        """Return (last logged version, size of the log) by opaque stream id; (0, 0) if unknown.
 
         The result is empty if the integrator's file cannot be read.
         """
@@ -141,6 +143,7 @@ class Vouching(OutsideEvidence):
             reasons["signatures"] = _KEY_MISSING
         has_ends = False
         with suppress(OSError, sqlite3.Error):
+            # Any id will do: this only tests that the integrator's file is readable.
             has_ends = bool(self._read_ends([b""]))
         if not has_ends or self._is_log_outdated:
             reasons["stream_ends"] = _LOG_MISSING

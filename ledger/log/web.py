@@ -1,4 +1,4 @@
-"""HTTP to the parts of the log and to an issuer of identities: one request, one answer."""
+"""A small HTTP client for the log's signer, witnesses and timestamps, and identity providers."""
 
 import socket
 import ssl
@@ -48,10 +48,11 @@ def send_request(
     until: float = inf,
     by_proxy: bool = False,
 ) -> WebResponse:
-    """Send a POST with a body, or a GET without one; return the answer. NoAnswer: none came.
+    """Send a POST with a body, or a GET without one, and return the response.
 
-    No redirect is followed. `seconds` limits each wait, and reading the body ends at the monotonic
-    time `until`. `by_proxy`: use the proxy that the environment names.
+    No redirect is followed. `seconds` limits each wait, and reading the body ends at the
+    monotonic time `until`. `by_proxy` uses the proxy that the environment names. Raises
+    NoAnswer if no response came.
     """
     import httpx2  # noqa: PLC0415 — few commands send a request
 

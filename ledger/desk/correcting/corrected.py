@@ -1,4 +1,8 @@
-"""How pages and the terminal describe corrections in place (đã sửa)."""
+"""Describe corrections (đã sửa) for web pages and the terminal.
+
+A correction in place voids the wrong event with an error declaration (`EnteredInError`),
+records the right one at the same point of the history, and replays the later events.
+"""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -41,17 +45,17 @@ def replacement(ledger: Ledger, declaration_position: int | None) -> AnyRecorded
 
 
 class NetEffect(NamedTuple):
-    """What the events of a correction come to."""
+    """The events of a correction, sorted into changed, dropped and merely replayed ones."""
 
     changed: list[AnyRecorded]
     """The right entries, then what is new because of them, such as flags on awards."""
     dropped: list[AnyRecorded]
     carried: list[AnyRecorded]
-    """The later steps that were decided again."""
+    """The replayed copies of later events."""
 
 
 def net_effect(ledger: Ledger, events: Sequence[AnyRecorded]) -> NetEffect:
-    """Return the net effect of a correction, recorded or rehearsed."""
+    """Return the net effect of a correction, whether recorded or only tried in a dry run."""
     net = NetEffect([], [], [])
     for event in events:
         if not isinstance(event.facts, EnteredInError):

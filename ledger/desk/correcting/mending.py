@@ -1,6 +1,11 @@
-"""«Sửa sai»: which entry a correction is about, and in which role a person may make it.
+"""Find which events a correction («Sửa sai») is about, and in which role a person may make it.
 
-Pages use this to offer a correction to the right people. The act itself decides the rest.
+Pages use this to offer a correction to the right people; the command checks the rest. To
+mend is to correct. An act is the events of one command, and an entry is what a person
+entered as one piece. A declaration (`EnteredInError`) voids an event; voiding the
+declaration restores that event. A body is an organisation. From certain stages on, a
+scorecard is locked against corrections, except by the roles «above the lock»: the council
+and its secretariat.
 """
 
 from itertools import chain
@@ -46,9 +51,9 @@ from ledger.questions.organising.season_streams import season_of
 COMPUTED = frozenset(
     kind.topic for kind in (HearingFileFrozen, LineRecomputed, RecomputationFlagged, NameErased)
 )
-"""The topics of events that nobody mends: they go with their causes, or cannot be undone."""
+"""Topics of events that nobody corrects: they follow their causes, or cannot be undone."""
 _LISTED, _LOOKED_BACK = 25, 2_000
-"""How many acts are listed to be mended, and in how many of the latest events they are sought."""
+"""How many acts `acts_to_mend` returns, and how many of the latest events it searches."""
 
 
 class Author(Protocol):
@@ -83,7 +88,10 @@ def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
 
 
 def meant_by(ledger: Ledger, position: int) -> tuple[EventTold, bool]:
-    """Return the fact that a declaration of error is about, and whether it restores that fact."""
+    """Return the business event behind an error declaration, and whether it is restored.
+
+    A declaration may void another declaration, so each link of the chain flips the outcome.
+    """
 
     def ask() -> tuple[EventTold, bool]:
         recorded, restores = ledger.journal.at(position), True
@@ -109,7 +117,11 @@ def undone_by(ledger: Ledger, position: int) -> str:
 def role_to_mend(
     ledger: Ledger, person: str, stream: str, author: Author | None, *, in_place: bool = False
 ) -> PresentRole | None:
-    """Return the role in which a person corrects an event; `in_place`, its author's comes first."""
+    """Return the role in which a person may correct an event of `stream`, or None.
+
+    It is the author's role or an overriding one. With `in_place` the author's role is
+    preferred, otherwise the overriding one.
+    """
     kind, _, rest = stream.partition("/")
     if kind in FINAL:
         return None
@@ -117,6 +129,7 @@ def role_to_mend(
     today = ledger.today()
     overriding_roles = overriders_by_kind.get(kind, ABOVE_THE_LOCK)
     roles = at_work(ledger, person, today).roles
+    # Cluster leaders change by season, so add the roles held in the stream's season.
     if author and author.role in {Role.HEAD, Role.DEPUTY} and "/" in rest:
         roles = (*roles, *at_work(ledger, person, today, rest.partition("/")[0]).roles)
     author_roles = (r for r in roles if author and (r.body, r.role) == (author.body, author.role))
@@ -127,13 +140,16 @@ def role_to_mend(
 
 
 def may_only_void(ledger: Ledger, person: str, stream: str, author: Author) -> bool:
-    """Return whether an event in a season is another body's, which alone may change its content."""
+    """Return whether a person cannot change an event's content, at most void it.
+
+    In a season, only the organisation that recorded an event may change its content.
+    """
     role = role_to_mend(ledger, person, stream, author, in_place=True)
     return "season" in named_by_stream(stream) and (role is None or role.body != author.body)
 
 
 def role_to_restore(ledger: Ledger, person: str, declaration: int) -> PresentRole | None:
-    """Return the role of a person whose own act a declaration of error has voided."""
+    """Return the person's role that authored the event which `declaration` voids, or None."""
     if (voided_event := taken_away(ledger, ledger.journal.at(declaration))) is None:
         return None
     workplaces = (
@@ -179,13 +195,16 @@ def may_correct_in_place(ledger: Ledger, role: Role, event: AnyRecorded) -> bool
 
 
 def main_event(ledger: Ledger, event: AnyRecorded) -> AnyRecorded:
-    """Return an event, or the first rating of the list that founded its party organisation."""
+    """Return the event, or for a party organisation's event the first rating in the same act.
+
+    Entering a list of ratings can found the organisations that it names.
+    """
     act = ledger.journal.with_its_act(event) if PartyOrganisation.owns(event.stream) else ()
     return next((r for r in act if PartyRating.owns(r.stream)), event)
 
 
 def still_misspelt(ledger: Ledger, correction: AnyRecorded) -> list[Spelling]:
-    """Return the names of party organisations that end with a name as it was misspelt."""
+    """Return the other party organisations' names that end with a just corrected misspelling."""
     if not isinstance(facts := correction.facts, NameCorrected):
         return []
     histories = ledger.journal.below(PartyOrganisation.stream_prefix())
@@ -211,7 +230,7 @@ def body_yet_to_object(ledger: Ledger, position: int) -> str | None:
 
 
 def correcting_role(ledger: Ledger, person: str, position: int, *, along: bool) -> PresentRole:
-    """Return the role in which a person corrects an event, or with `along` takes it back.
+    """Return the role in which a person corrects an event, or with `along` voids it.
 
     Raises NotAllowed if the person has no such role.
     """
@@ -242,7 +261,7 @@ def acts_to_mend(ledger: Ledger, person: str) -> list[list[AnyRecorded]]:
 
 
 def named_entry(ledger: Ledger, position: int, *, whole_act: bool = False) -> AnyRecorded:
-    """Return the event that a correction names; for a `whole_act` act, its main event."""
+    """Return the event at `position`; with `whole_act`, its `main_event`."""
     event = ledger.journal.at(position)
     return main_event(ledger, event) if whole_act else event
 
@@ -250,9 +269,9 @@ def named_entry(ledger: Ledger, position: int, *, whole_act: bool = False) -> An
 def entry_since(
     ledger: Ledger, position: int, seen_at: int, *, whole_act: bool
 ) -> tuple[int, list[AnyRecorded], list[AnyRecorded]]:
-    """Return where an event stands now, and its entry as it was at `seen_at` and as it is.
+    """Return an event's current position, its entry as of `seen_at`, and its entry now.
 
-    Refused: the entry was voided.
+    Raises Refused if the entry was voided.
     """
     journal, original = ledger.journal, ledger.journal.at(position)
     position = (
@@ -273,7 +292,10 @@ def voiding_of(ledger: Ledger, event: AnyRecorded) -> int | None:
 
 
 def correction_at(ledger: Ledger, position: int) -> list[AnyRecorded]:
-    """Return all events of the correction that has one at a position. Unknown: none has."""
+    """Return all events of the correction that includes the event at `position`.
+
+    Raises Unknown if that event is not part of a correction.
+    """
     event = ledger.journal.at(position)
     events = entered_with(event, ledger.journal.with_its_act(event))
     in_place = any(r.corrects and not r.makes_room for r in events)
@@ -283,17 +305,17 @@ def correction_at(ledger: Ledger, position: int) -> list[AnyRecorded]:
 
 
 class ActAround(NamedTuple):
-    """The act of an event that is to be taken back, without its derived events."""
+    """The act that contains an event which is to be voided, without its derived events."""
 
     events: list[AnyRecorded]
     undone: list[AnyRecorded]
-    """The events of a correction that taking the act back would undo."""
+    """The events of an earlier correction that voiding the act would undo."""
     corrected_since: bool
     """Whether one of those has been corrected again."""
 
 
 def act_around(ledger: Ledger, event: AnyRecorded, along: Along) -> ActAround:
-    """Return an event's act, and which corrections go if it is taken back with `along`."""
+    """Return an event's act, and the corrections that voiding with scope `along` would undo."""
     entry = entered_with(event, ledger.journal.with_its_act(event))
     events = [r for r in entry if not isinstance(r.facts, DERIVED)]
     undoes = along == "ACT" and not (event.corrects and event.corrects.replaced)

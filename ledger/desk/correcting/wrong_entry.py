@@ -1,4 +1,10 @@
-"""The wrong entry (lần ghi nhầm) that a form corrects, and what the form keeps of it."""
+"""Support forms that replace a wrong entry (lần ghi nhầm) instead of adding a new one.
+
+An entry is the events that a person entered as one piece. The form names it in its
+`corrects.*` fields. A paper is a cited source document, typed as one line (`printed`) from
+which its number and date are parsed. A correction must not change such derived details
+unless the person changed the line.
+"""
 
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
@@ -54,18 +60,21 @@ class WrongEntry(NamedTuple):
 
     @property
     def is_units_own(self) -> bool:
-        """Return whether it was entered for the unit that it is about, whichever that is."""
+        """Return whether it was entered on behalf of the very unit that it is about."""
         first = self.events[0]
         unit = named_by_stream(first.stream).get("unit")
         return first.represented is Role.MEMBER and first.on_behalf_of == unit
 
     @property
     def has_own_day(self) -> bool:
-        """Return whether its day is not simply that of the meeting which it records."""
+        """Return whether its effective date is other than the date of a meeting it records."""
         return self.events[0].on != getattr(self.events[0].facts, "held_on", None)
 
     def with_paper_details(self, typed_fields: Typed, place: Mapping[str, str]) -> Typed:
-        """Return a form with the details of its papers; an unchanged line gains and loses none."""
+        """Return the fields plus the details parsed from their documents' lines.
+
+        A document whose line is unchanged keeps its hash and gains no detail that it lacked.
+        """
         papers = _papers(tuple(self.events))
         unchanged_papers = {
             name.removesuffix(".printed"): papers[line]
@@ -89,7 +98,10 @@ class WrongEntry(NamedTuple):
         return fields
 
     def with_effective_day(self, act: str, body: BaseModel) -> BaseModel:
-        """Return a body with its paper's day, unless the entry had that paper and named no day."""
+        """Return the request body with a blank effective date taken from its document.
+
+        The date stays blank if the wrong entry was undated and cited a document of that day.
+        """
         paper_date = paper_day(act, body)
         days = {paper.date for paper in _papers(tuple(self.events)).values()}
         stays = paper_date and paper_date.day in days and not self.events[0].dated
@@ -97,7 +109,10 @@ class WrongEntry(NamedTuple):
 
 
 def wrong_entry(ledger: Ledger, fields: Typed) -> WrongEntry | None:
-    """Return what a form corrects, if anything. Refused: that no longer counts."""
+    """Return the entry that a form corrects, or None if the form is no correction.
+
+    Raises Refused if that entry is no longer valid.
+    """
     values = dict(fields)
     if not (position := position_written(values.get(POSITION, ""))):
         return None
@@ -116,7 +131,7 @@ def wrong_entry(ledger: Ledger, fields: Typed) -> WrongEntry | None:
 
 
 def left_as_typed(ledger: Ledger, fields: Typed, new_events: Sequence[AnyRecorded]) -> int:
-    """Return how many other entries of the same act keep a paper or day that a form corrects."""
+    """Count the act's other events that still have a document or date which was just corrected."""
     values = dict(fields)
     replacements = successors(new_events)
     if values.get(WHOLE) or not (position := position_written(values.get(POSITION, ""))):
@@ -137,7 +152,7 @@ def left_as_typed(ledger: Ledger, fields: Typed, new_events: Sequence[AnyRecorde
 
 
 def _papers(value: object) -> dict[str, DocumentRef]:
-    """Return the documents anywhere in a value, by their lines."""
+    """Return the documents nested anywhere in a value, keyed by their printed line."""
     if isinstance(value, DocumentRef):
         return {value.printed: value}
     parts = tuple(vars(value).values()) if isinstance(value, BaseModel) else value

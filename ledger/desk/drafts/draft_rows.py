@@ -1,8 +1,9 @@
-"""The rows of a draft are known by what they are about, such as a criterion or a unit.
+"""Match the rows of a submitted page to those of a stored draft by subject, not by number.
 
-A row's number is only part of its fields' names. Two pages that were opened before and after a
-change of criteria or members may give one number to different rows, so rows are matched before a
-page is saved.
+A row is one item of a list in a form: `lines.3.points` is a field of the row `lines.3.`.
+Its subject is what it is about, such as a criterion or a unit. Two pages that were opened
+before and after a change of criteria or members may give one number to different rows, so
+rows are matched before a page is saved.
 """
 
 from collections import defaultdict
@@ -16,7 +17,7 @@ Subject = tuple[tuple[str, str], ...]
 
 _ROW = re.compile(r"[a-z_]+\.\d{1,18}\.")
 _SUBJECTS = ("unit", "criterion", "about", "organisation", "dispute", "role")
-"""They say what a row is about if its hidden field `_` names them as filled in by the desk."""
+"""Fields that identify a row, if its hidden field `_` lists them as prefilled."""
 _TICKED = {"cards": "unit"}
 """Lists without that hidden field: a row is there while the box with its subject is ticked."""
 

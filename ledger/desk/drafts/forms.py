@@ -1,10 +1,12 @@
-"""Forms (phiếu việc): what people typed for an act that is not recorded yet.
+"""Store forms (phiếu việc): what people typed for a command (an act) not yet recorded.
 
-A form is stored at each step, exactly as it was typed, so that neither an error nor a restart loses
-any of it. The command id under which it is recorded comes from its id and its version: confirming
-twice records once, and a form that was changed after «Back» is another command.
+A form is stored at each step, exactly as it was typed, so that neither an error nor a
+restart loses any of it. Its command id comes from its id and its version: confirming twice
+records once, and a form that was changed after «Back» is another command. Once it is
+recorded, the form only remembers the position of its events.
 
-Once a form is recorded, what was typed is in the ledger, and the form only remembers where.
+A form's place is the codes in the act's URL path, such as season and unit. Its marks
+identify the events that the check page, a preview before confirming, showed.
 """
 
 import json
@@ -22,14 +24,14 @@ from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 
 KEPT_DAYS = 30
-"""So long after its last change a form is removed."""
+"""Days after its last change until a personal form is deleted."""
 SHARED_DAYS = 180
-"""So long after its last change, and after the last day of its season, a shared form is removed."""
+"""Days that a shared form is kept after both its last change and the end of its season."""
 
 OVERRULED = "_overruled"
 """The field that says what was overruled in the file that filled a form. No page can change it."""
 BESIDE_TABLE = "_table"
-"""In the place of a form that only holds files beside an uploaded table, and goes with it."""
+"""A key in `Form.place` of a dummy form that holds an uploaded table's attachments."""
 
 Typed = Sequence[tuple[str, str]]
 """Names of fields and what was typed there, in the order of the form."""
@@ -132,7 +134,7 @@ class Form(NamedTuple):
 
     @classmethod
     def of(cls, row: Sequence[Any]) -> Self:
-        """Return the form in a row."""
+        """Build a form from a database row with the columns `COLUMNS`."""
         id, person, body, role, act, place, fields, *rest = row  # noqa: A001 — the word that fits
         author = (Actor if person else _ErasedAuthor)(person=person, body=body, role=Role(role))
         return cls(id, author, act, place, [(n, v) for n, v in fields], *rest)
@@ -225,9 +227,10 @@ def remember_marks(ledger: Ledger, form: Form, marks: Marks) -> Form | None:
 
 
 def recording(form: Form) -> list[Write]:
-    """Return what the transaction that records a form writes besides: its mark, and its files.
+    """Return the SQL that marks a form as recorded and stores its files, with the events.
 
-    The act is refused as a conflict if the form was changed or recorded since it was read.
+    The command is refused as a conflict if the form was changed or recorded since it was
+    read.
     """
     return [(_MARK_RECORDED, (form.id, form.version, *_author(form)))]
 
@@ -253,9 +256,10 @@ def _digest(fields: Typed) -> str:
 
 
 def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] = ()) -> None:
-    """Remember what a form recorded, if that was not written with it, and remarks for its author.
+    """Mark a form as recorded at `position`, clear its input, and store notices for its author.
 
-    If the service stops before this, sending the form again gets the first result and comes here.
+    A position that was written with the events is kept. If the service stops before this,
+    sending the form again gets the first result and comes here.
     """
     with ledger.glancing() as connection:
         connection.execute(
@@ -267,7 +271,7 @@ def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] =
 
 
 def passing_on(person: str, successor: str, roles: Sequence[tuple[str, Role]]) -> Write:
-    """Return the statement that gives a successor a person's own drafts in roles of bodies."""
+    """Return the SQL that hands a person's unshared drafts in some roles to a successor."""
     return _HAND_OVER, (successor, person, [f"{body}:{role.value}" for body, role in roles])
 
 
@@ -286,5 +290,5 @@ def new_id() -> str:
 
 
 def already_recorded(ledger: Ledger, actor: Actor, command: str) -> tuple[AnyRecorded, ...]:
-    """Return what a person has recorded by sending a form; nothing if it was not sent yet."""
+    """Return the events that a person recorded under a command id; empty if there are none."""
     return ledger.journal.of_command(actor.person, command)

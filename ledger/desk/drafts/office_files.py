@@ -1,11 +1,12 @@
-"""Spreadsheets that offices send (tệp của cơ quan), kept while a form is filled in from them.
+"""Keep spreadsheets that offices send (tệp của cơ quan) while a form is filled in from them.
 
-What somebody says about a file, such as the mark before decimals, counts for this file only. What
-a column means is remembered for the next file of the same office.
+A file's `answers` are what its sender said about it, such as the decimal separator, and
+links to forms. They count for this file only: number formats depend on the program that
+saved it. Its `meanings` say what each column holds, and are remembered for the office's
+next file.
 
-Number formats are not remembered, because they depend on the program that saved the file. Waiting
-files are in no backup. Erasing any name deletes them all, since they may contain it. A file that is
-recorded as a document's copy is kept for good, and cannot be erased.
+Waiting files are in no backup. Erasing any name deletes them all, since they may contain
+it. A file that is recorded as a document's copy is kept for good, and cannot be erased.
 """
 
 import json
@@ -20,7 +21,7 @@ from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 
 KEPT_DAYS = 7
-"""So long after it was sent a file is removed."""
+"""Days after its upload until a file is deleted."""
 TAKEN_BY = "_taken_by"
 """The key, in a file's answers, of the form that records the whole file."""
 FORM = "_form"
@@ -86,16 +87,16 @@ class OfficeFile:
     content: bytes
     answers: Mapping[str, str]
     meanings: Mapping[str, str]
-    """Columns by the plain words of their headings."""
+    """What each column holds, keyed by the plain words of its heading."""
     sent: datetime
 
     def holder(self, act: str) -> Form:
-        """Return the form that holds the signed papers of an act while the file is previewed."""
+        """Return a dummy form that holds signed documents while the file is previewed."""
         return Form(self.id, self.by, act, {BESIDE_TABLE: self.id}, (), 0, self.sent, None)
 
 
 def known_meanings(ledger: Ledger, actor: Actor, act: str) -> dict[str, str]:
-    """Return what an office has said that the headings in its files for an act mean."""
+    """Return what each column heading meant in an office's earlier files for a command."""
     return dict(ledger.rows(_KNOWN_MEANINGS, (actor.body, act)))
 
 
@@ -109,7 +110,7 @@ def keep_file(
     content: bytes,
     answers: Mapping[str, str] = {},
 ) -> str:
-    """Store a file, with what its office said about such columns before; return its id."""
+    """Store a file with its office's remembered column meanings, and return its id."""
     id_ = new_id()
     meanings = known_meanings(ledger, by, act)
     with ledger.glancing() as connection:
@@ -123,7 +124,7 @@ def keep_file(
 
 
 def office_file(ledger: Ledger, id: str, actor: Actor) -> OfficeFile | None:  # noqa: A002
-    """Return a file that somebody sent in a role; None: there is none, or its days are over."""
+    """Return a file that `actor` uploaded in that role, or None if unknown or expired."""
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
         row = connection.execute(_FILE_BY_ID, (id, actor.person)).fetchone()
@@ -140,7 +141,7 @@ def _file_of(row: Sequence[Any]) -> OfficeFile:
 
 
 def files_with(ledger: Ledger, actor: Actor, key: str) -> list[tuple[str, str, str, bool]]:
-    """Return somebody's files with a key: id, name, `answers[key]`, and whether it is recorded."""
+    """Return (id, name, `answers[key]`, is recorded) of the actor's files that have `key`."""
     return ledger.rows(_WITH_KEY, actor.model_dump(mode="json") | {"key": key})
 
 
@@ -167,7 +168,7 @@ def unfinished_file(ledger: Ledger, actor: Actor) -> OfficeFile | None:
 
 
 def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:
-    """Give a file its act and place, with what its office said about such columns before."""
+    """Set a file's command and path codes, and load the column meanings remembered for it."""
     ledger.execute(_SET_ACT, {"id": id_, "act": act, "place": json.dumps(dict(place))})
 
 
@@ -182,12 +183,12 @@ def supposed_in(ledger: Ledger, form: str) -> list[str]:
 
 
 def files_in(ledger: Ledger, form: str, keys: Sequence[str]) -> list[OfficeFile]:
-    """Return the files, whoever sent them, that name a form under one of some keys."""
+    """Return the files of any sender whose `answers` have the form's id under one of `keys`."""
     return [*map(_file_of, ledger.rows(_IN_FORM, ([*keys], form)))]
 
 
 def release_files(ledger: Ledger, form: str) -> None:
-    """Let the files that filled a form wait again, since another takes their place in it."""
+    """Detach the files that filled a form, because another file replaces them."""
     ledger.execute(
         "update desk.office_files set answers = answers - %(key)s::text"
         " where answers ->> %(key)s::text = %(form)s",

@@ -2,6 +2,8 @@
 
 A form remembers the ledger's position at which it was opened. If a second tab corrects the same
 entry, or the head opens the review while a unit still types, the form's page lists those events.
+
+Such events «overtake» the form. A place is the codes in its command's URL path.
 """
 
 from collections.abc import Mapping, Sequence
@@ -66,7 +68,7 @@ def overtaking_changes(ledger: Ledger, form: Form, *, refused: bool = False) -> 
 def changes_since(
     ledger: Ledger, opened_at: int, place: Mapping[str, str], codes: Sequence[str] = ()
 ) -> list[LedgerChange]:
-    """Return the changes after a position on a place and on further `codes`, the latest first."""
+    """Return the changes after `opened_at` that concern `place` or `codes`, the latest first."""
     if opened_at >= ledger.journal.head()[0]:
         return []
     season = place.get("season", "")

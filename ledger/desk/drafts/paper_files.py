@@ -27,7 +27,7 @@ KINDS: Mapping[str, tuple[str, bytes]] = {
     "application/vnd.ms-excel": ("xls", b"\xd0\xcf\x11\xe0"),
     "application/vnd.oasis.opendocument.spreadsheet": ("ods", ZIP),
 }
-"""What may be kept: the ending of its name when it is given out, and how its content begins."""
+"""By accepted media type: the extension for downloads, and the bytes that a file starts with."""
 _BY_ENDING = {ending: kind for kind, (ending, _) in KINDS.items()} | {"jpeg": "image/jpeg"}
 
 
@@ -40,7 +40,7 @@ class SentFile(NamedTuple):
 
     @property
     def sha256(self) -> str:
-        """Return the address by which a document names it."""
+        """Return the content hash by which a document refers to the file."""
         return sha256(self.body).hexdigest()
 
     @property

@@ -1,8 +1,9 @@
-"""A draft follows its criteria when a code comes to mean another one.
+"""Update a draft's criterion codes when the criteria change while it is being typed.
 
-For a self-score that happens when criteria are issued again (ban hành lại), or the unit moves to
-another cluster. A card keeps the criteria under which it was sent, so a draft about a card follows
-only when the card is sent again.
+If criterion 2.1 becomes 2.2, the points typed for it move along, and a remark says so. For
+a self-score this happens when criteria are reissued (ban hành lại), or the unit moves to
+another cluster. A scorecard keeps the criteria under which it was submitted, so a draft
+about a scorecard is updated only when that is submitted again.
 """
 
 from collections.abc import Iterator, Mapping
@@ -33,7 +34,7 @@ _LAST_ISSUE = (
 
 
 def last_issue(ledger: Ledger, act: str, place: Mapping[str, str]) -> int:
-    """Return the position of the last event that a form may have to follow, or 0."""
+    """Return the position of the last event that may have changed a form's criteria, or 0."""
     if "season" not in place or not _names_criteria(act):
         return 0
     season = place["season"]

@@ -1,9 +1,13 @@
-"""Shared forms (phiếu chung): drafts on which several people of one office or cluster work.
+"""Merge edits to shared forms (phiếu chung), drafts on which several people work.
 
-A unit's clerk types the self-score and its leader sends it; the head and the deputy of a cluster
-review together. A save keeps only the fields that its author changed, so people who work in
-different fields lose nothing. If two change the same field, the later one counts, and the form
-shows both. A draft outlives changes of what it is about: see `draft_rows` and `reissues`.
+A unit's clerk types the self-score and its leader sends it; the head and the deputy of a
+cluster review together. A form's owner is the group that shares it: a cluster code, or
+`organisation:role`. An owner has one draft per command (act) and path codes (place).
+
+Saves are numbered, and each stores only the fields that its author changed, so people who
+work in different fields lose nothing. If two change the same field, the later one counts,
+and the form shows both. A draft outlives changes of its subject: see `draft_rows` and
+`reissues`.
 """
 
 import json
@@ -66,10 +70,10 @@ _SET_OPENED = (
     " where id = %s and opened = %s and version = %s and recorded is null"
 )
 _REISSUE = "reissue"
-"""Stands for the page in the saves by which a form followed its criteria."""
+"""The page id of automatic saves that update a form to reissued criteria."""
 _DELETE_FILES = "delete from desk.uploads where form = %s and field ^@ any(%s)"
 _Changes = dict[str, tuple[list[str], list[str] | None]]
-"""By field: what it has now, and what that replaces unseen."""
+"""By field: its new values, and a colleague's values that they overwrite unseen (or None)."""
 _TYPED_TWICE = (
     "select field, typed, over, person, over_person from (select distinct on (field) *"
     " from desk.saves where form = %s order by field, n desc) last"
@@ -78,11 +82,11 @@ _TYPED_TWICE = (
 
 
 class OpenedPage(NamedTuple):
-    """A page in a browser from which a form is saved: what it showed when it was opened.
+    """The browser page from which a form is saved, and what it showed when it was opened.
 
-    `seen` is the number of the last save that it showed, `parts` begin the names of the fields on
-    it; without any, it has the whole form. `form` is the one that it showed, which may have been
-    recorded since.
+    `seen` is the number of the last save that it showed. `parts` are the name prefixes of its
+    fields; empty means the whole form. `form` is the id of the form that it showed, which may
+    have been recorded since.
     """
 
     id: str
@@ -106,7 +110,7 @@ class TypedTwice(NamedTuple):
 
 
 class Presented(NamedTuple):
-    """Who marked a form as ready for another person in the role to send (trình lãnh đạo), when."""
+    """Who marked a form as ready for a colleague to send (trình lãnh đạo), and when."""
 
     person: str
     at: datetime
@@ -120,16 +124,16 @@ def present(ledger: Ledger, form: Form, actor: Actor) -> None:
 
 
 def ready_marks(ledger: Ledger, shared_forms: Sequence[Form]) -> dict[str, Presented]:
-    """Return the latest such mark of each form that has one, by the form's id."""
+    """Return the latest «ready to send» mark of each form that has one, by form id."""
     rows = ledger.rows(_READY_MARKS, ([form.id for form in shared_forms], _MARK))
     return {form: Presented(person, marked_at) for form, person, marked_at in rows}
 
 
 def owner(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> str | None:
-    """Return who shares the form of an act at a place; None: it is its author's own.
+    """Return the key of the group that shares a command's form, or None if it is not shared.
 
-    Those who lead a cluster in a season share what is about it in that season, and the people of
-    one role in a body the rest.
+    A cluster's leaders in a season share the forms about that cluster and season. Other forms
+    are shared by everyone with the same role in the same organisation.
     """
     if act not in ACTS:
         return None
@@ -170,7 +174,7 @@ def is_open_to(ledger: Ledger, form: Form, actor: Actor) -> bool:
 
 
 def opened_by(ledger: Ledger, actor: Actor, id: str) -> Form | None:  # noqa: A002 — the word that fits
-    """Return a form for somebody to go on with in a role; None: they have none of this id."""
+    """Return the form with this id, or None if `actor` may not open it or it does not exist."""
     form = forms.form(ledger, id, actor.person, owners(ledger, actor))
     if form is None or (form.owner and form.recorded is not None):
         return form
@@ -186,7 +190,7 @@ def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> F
 
 
 def _up_to_date(ledger: Ledger, form: Form) -> Form:
-    """Return a form after it has followed what became of its criteria since it began."""
+    """Update a stored form to criteria that changed since it was opened, and return it."""
     issued_at = reissues.last_issue(ledger, form.act, form.place)
     if issued_at <= form.opened:
         return form
@@ -260,10 +264,10 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     begun_with: Callable[[], Typed],
     opened: int = 0,
 ) -> Form:
-    """Store what somebody changed in a shared form, which is begun if there is none.
+    """Store what somebody changed in a shared form, creating the form if there is none.
 
-    `begun_with` gives what a new form has filled in already. `opened` is the position of the ledger
-    that the page showed.
+    `begun_with` returns the prefilled fields of a new form. `opened` is the position of the
+    ledger that the page showed.
     """
     if issued_at := reissues.last_issue(ledger, act, place):
         waiting(ledger, owner, act, place)  # the draft follows the criteria before the page does
@@ -282,7 +286,10 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
 
 
 def stored_name(ledger: Ledger, form: Form, fields: Typed, opened_at: int, name: str) -> str:
-    """Return what a page's field is called in the form that it saved; empty if its row has gone."""
+    """Return a page field's name in the stored form, whose rows may be numbered otherwise.
+
+    Return "" if the field's row was dropped because its criterion is gone.
+    """
     if 0 < opened_at < reissues.last_issue(ledger, form.act, form.place):
         new_fields = reissues.follow_criteria(
             ledger, form.by, form.act, form.place, fields, opened=opened_at
@@ -359,7 +366,7 @@ def _lock_or_begin(
     opened_at: int,
     begun_with: Callable[[], Typed],
 ) -> Form:
-    """Return the form that waits, locked until the transaction ends; begin one if there is none."""
+    """Return the owner's draft, locked until the transaction ends; create it if there is none."""
     key = (owner, act, json.dumps(dict(place)))
     row = connection.execute(f"{_WAITING} for update", key).fetchone()
     if row is None:
@@ -408,6 +415,7 @@ def _changes(connection: Connection[Any], form: Form, fields: Typed, page: Opene
             continue
         if field == OVERRULED and field not in sent_values:
             continue
+        # Three-way merge: the page now, the page when it was opened, and the stored draft.
         on_page = sent_values.get(field, [])
         on_opening = shown_values.get(field, [])
         in_draft = draft_values.get(field, [])

@@ -15,12 +15,12 @@ from ledger.tables.paper_head import paper_head
 from ledger.text.unreadable import UnreadableFile
 
 READING_TURN = ContextVar[Callable[[], AbstractContextManager[None]]]("turn", default=nullcontext)
-"""Waits for a turn of heavy work. Any form may have a Word file, but most are light."""
+"""Gives a context manager that waits for a turn of heavy work, entered to parse a Word file."""
 
 _BUMP_VERSION = (
     "update desk.forms set version = version + 1 where id = %s and recorded is null returning id"
 )
-"""A form with another file is another form to confirm."""
+"""Changing a file raises the form's version, so the form must be confirmed anew."""
 _KEEP = (
     f"with changed as ({_BUMP_VERSION})"  # noqa: S608 — constants
     " insert into desk.uploads (form, field, name, media_type, sha256, body)"
@@ -56,16 +56,16 @@ class Upload(NamedTuple):
 
 
 def keep(ledger: Ledger, form: Form, field: str, name: str, media_type: str, body: bytes) -> bool:
-    """Store a file with a form, in the place of an earlier one in the same field.
+    """Store a file with a form, replacing an earlier one in the same field.
 
-    False: the form was recorded meanwhile, and takes no more files.
+    Return False if the form was recorded meanwhile, and so takes no more files.
     """
     upload = (form.id, field, name, media_type, sha256(body).hexdigest(), body)
     return ledger.execute(_KEEP, upload) == 1
 
 
 def copy_all(ledger: Ledger, holder: Form, form: Form, into: str = "") -> None:
-    """Give a form the files of another one, in the same fields or `into` one."""
+    """Copy the files of `holder` to `form`, into the same fields or all into the field `into`."""
     with ledger.glancing() as connection:
         query = "select field, name, media_type, body from desk.uploads where form = %s"
         files = connection.execute(query, (holder.id,), binary=True).fetchall()

@@ -1,4 +1,8 @@
-"""Adoptions (áp dụng quy định): which regulations the desk offers, and which one it proposes."""
+"""List the regulations that a season can adopt (áp dụng quy định), and propose one.
+
+A season is one round of emulation. It adopts a regulation from a certain day on. A shipped
+regulation comes with the software; an issued one was recorded in this ledger.
+"""
 
 from collections import Counter
 from datetime import date
@@ -11,7 +15,7 @@ from ledger.rulebook.validity import out_of_date
 
 
 def regulations_named(ledger: Ledger, season: str = "") -> dict[str, str]:
-    """Return regulations by title, the latest first; for a season, those that it can adopt."""
+    """Return regulations' labels by id, latest first; with `season`, only those it can adopt."""
     regulations = _adoptable_regulations(ledger, _season(ledger, season).council if season else "")
     replaced_ids = {rules.replaces for rules in regulations}
     titles = Counter(rules.title for rules in regulations)
@@ -46,6 +50,7 @@ def proposed_adoption(ledger: Ledger, season: str, wanted_id: str = "") -> tuple
 
 
 def _adoptable_regulations(ledger: Ledger, council: str) -> list[Regulation]:
+    """Return the adoptable regulations, latest first, except those issued for another council."""
     foreign = {
         state.code(1)
         for state in ledger.regulations.issued_regulations()

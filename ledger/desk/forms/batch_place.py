@@ -1,4 +1,4 @@
-"""The batch (đợt) into which a form of reprimands goes."""
+"""Choose the monthly batch (đợt), such as 2024-11, in which a form's reprimands are recorded."""
 
 from collections.abc import Mapping
 
@@ -14,10 +14,10 @@ from ledger.questions.scoring.reprimands import reprimands
 
 
 def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
-    """Return where a form is recorded: a batch is that of the month which the form names.
+    """Return the form's path codes, with `batch` changed to fit the month that the form names.
 
-    The form was opened for some month's batch before anybody said which month it is about.
-    A corrected batch keeps its code if a later step refers to one of its documents.
+    The form was opened for some month's batch before anybody said which month it is about. A
+    corrected batch keeps its code if a later event refers to one of its documents.
     """
     month = getattr(body, "month", None)
     batch = form.place.get("batch", "")

@@ -1,8 +1,13 @@
-"""Choices (danh sách chọn): what a form offers by name where the act takes a code.
+"""Build the option lists (danh sách chọn) of a form, so that people pick names, not codes.
 
-Each kind of thing that a field can name (see `ledger.kernel.fields.CodeOf`) has its list here.
-Lists hold only what the role may touch, as far as that follows from the role; the act itself
-decides the rest.
+Each kind of thing that a field can name (see `ledger.kernel.fields.CodeOf`) has its list
+here. Lists hold only what the role may touch, as far as that follows from the role; the
+command checks the rest.
+
+The act is the form's command, and the place is the codes in its URL path (season, cluster,
+unit). A unit is a competing organisation, a cluster a group of units, and a body any
+organisation. A card is a unit's scorecard, a line or leaf a scored criterion, and a figure
+its points.
 """
 
 from collections import Counter
@@ -85,7 +90,7 @@ from ledger.rulebook.unitemised import itemises_question, rest_of
 LATEST = 200
 """How many events a list offers at most, the latest first."""
 _QUOTED = 160
-"""So many letters of an event's free text are shown where it is chosen."""
+"""How many characters of an event's free text its label quotes."""
 
 
 class ChoiceGroup(NamedTuple):
@@ -110,15 +115,15 @@ class Choices(KnownPlace):
     """What one role may choose in the form of one act, at the place that the act concerns."""
 
     has = "đang có"
-    """What precedes a line's points; a correction shows those before the wrong entry."""
+    """The words before a criterion's current points; correction forms override them."""
 
     def __init__(self, ledger: Ledger, actor: Actor, action: Action, place: Names) -> None:
         """Take the place as far as it is known: season, cluster, unit and so on, by code."""
         super().__init__(ledger, actor, action, place)
         self._found: dict[tuple[str, ...], tuple[ChoiceGroup, ...]] = {}
-        """What was asked for: each row of a long form offers the same."""
+        """Cached option lists by kinds, since every row of a long form needs the same ones."""
         self._stated: dict[str, Scorecard | None] = {}
-        """By unit, its scorecard if that has a figure for a group; each row of a form asks."""
+        """Cache by unit: its scorecard if that has points for a whole group of criteria."""
 
     def of(self, *kinds: str) -> tuple[ChoiceGroup, ...]:
         """Return what can be chosen, in groups; none if the ledger has nothing of these kinds."""
@@ -138,7 +143,7 @@ class Choices(KnownPlace):
         return self._found[kinds]
 
     def span_all_clusters(self, unit_codes: Collection[str]) -> bool:
-        """Return whether several clusters have cards, and each has one of some units."""
+        """Return whether the units touch every cluster with scorecards, and there are several."""
         homes = {unit: member.clusters[:1] for unit, member in self._members[1].items()}
         scored_clusters = {cluster for unit in self._stages for cluster in homes.get(unit, ())}
         return len(scored_clusters) > 1 and scored_clusters <= {
@@ -146,7 +151,11 @@ class Choices(KnownPlace):
         }
 
     def criteria_for(self, unit: str, *, all_clusters: bool) -> tuple[ChoiceGroup, ...]:
-        """Return the criteria for a row: of its unit's cluster, if the act takes outsiders."""
+        """Return the criteria to offer in a row about `unit`.
+
+        If the command accepts units of other clusters, such a unit gets its own cluster's
+        criteria.
+        """
         _, units = self._members
         home_cluster = units[unit].clusters[:1] if unit in units else ()
         is_here = unit in self._cluster_units or not (home_cluster or all_clusters)
@@ -193,16 +202,17 @@ class Choices(KnownPlace):
     def possible(
         self, groups: Sequence[ChoiceGroup], chosen_units: Container[str] = ()
     ) -> tuple[ChoiceGroup, ...]:
-        """Return groups of units without those whose scorecard is past the act, or not there yet.
+        """Filter out the units whose scorecard is at a stage that refuses the command.
 
-        `chosen_units` always stay. If no unit is left, all stay: the act then says why it refuses.
+        `chosen_units` always stay. If no unit is left, all stay: the command then says why it
+        refuses.
         """
         if not self.season or not self.stages:
             return tuple(groups)
         return _filter_groups(groups, lambda unit: unit in chosen_units or self.takes(unit))
 
     def fitting(self, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
-        """Return a field's choices without those that an act on a register refuses on any day."""
+        """Filter out options that `role.end`, `cluster.admit` or `cluster.merge` always refuse."""
         act, place_cluster = self._action.name, self._place.get("cluster")
         if act == "role.end":
             return _filter_groups(groups, {body for body, _ in self._roles_had}.__contains__)
@@ -236,7 +246,7 @@ class Choices(KnownPlace):
         return [(binding.what.body, binding.what.role.value) for binding in state.bindings]
 
     def open_to_act(self, name: str, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
-        """Return the choices for a part of the act's place without those that its stage refuses."""
+        """Filter the options for the path parameter `name` to those ready for the command."""
         if name == "unit":
             fit = self._units_concerned()
             return (
@@ -248,7 +258,7 @@ class Choices(KnownPlace):
         return _filter_groups(groups, lambda code: takes(ledger, act, {**self._place, name: code}))
 
     def _units_concerned(self) -> Container[str] | None:
-        """Return the units that have what the act goes on with; None if any unit will do."""
+        """Return the units with an award or case for the command to act on; None if any will do."""
         act = self._action.name
         if "unit" not in self._action.parameters:
             return None
@@ -284,7 +294,7 @@ class Choices(KnownPlace):
         return proposed_adoption(self._ledger, self.season, wanted_id)
 
     def result_list(self) -> ResultList:
-        """Return what judges a list of results that is entered today."""
+        """Return the checker for a list of results that is entered today."""
         return ResultList(self._ledger, self._ledger.today())
 
     def _excluded_kinds(self) -> tuple[str, ...]:
@@ -351,7 +361,7 @@ class Choices(KnownPlace):
         return {code: all_names[code] for code in rules.in_order(possible_codes)} or names
 
     def _owed_awards(self) -> set[tuple[str, str | None]]:
-        """Return the units and awards for which a debt leads to the act."""
+        """Return the (unit, award level) pairs with an outstanding duty that this command meets."""
         ledger, action = self._ledger, self._action
         open_debts = (
             debts(ledger.reckoning(), self.season, self.today) if action.offer.as_debtors else ()
@@ -364,9 +374,9 @@ class Choices(KnownPlace):
         }
 
     def events(self, *topics: str) -> Names:
-        """Return the events that can be named, told in words; the latest comes first.
+        """Return labels of the latest valid events of some topics, by position, latest first.
 
-        What their authors wrote is quoted. Where they can be about several units, each is named.
+        A label quotes the author's reason, and names the unit unless the form is about one unit.
         """
         units = {} if self._place.get("unit") else self.names("unit")
         cluster = self._place.get("cluster")
@@ -392,7 +402,7 @@ class Choices(KnownPlace):
         }
 
     def facts_against(self) -> tuple[ChoiceGroup, ...]:
-        """Return by unit what a disagreement on eligibility can be about; the own unit's first."""
+        """Return by unit the events that an eligibility dispute can contest; own unit first."""
         reckoning = self._ledger.reckoning()
         units = self.names("unit")
         own_unit = self._place.get("on_behalf_of", self._by.body).partition(":")[0]
@@ -418,7 +428,7 @@ class Choices(KnownPlace):
         return tuple(ChoiceGroup(units[unit], facts) for unit, facts in labels.items() if facts)
 
     def led(self, text: str) -> str:
-        """Return a text with the leaders called as in the cluster or block of the place."""
+        """Return the text with leaders' titles adapted to the place: a cluster or a block."""
         return leaders_called(text, self.cluster_kind)
 
     def group_events(self, events: Names) -> tuple[ChoiceGroup, ...]:
@@ -484,7 +494,7 @@ class Choices(KnownPlace):
         return names_over_time(self._ledger, None, None)
 
     def _prefixes(self, topics: Sequence[str]) -> Iterable[str]:
-        """Yield where events of these topics can be: as near to the place as its codes say."""
+        """Yield the narrowest stream prefixes under which the place's events of `topics` are."""
         season = self.season
         for kind in dict.fromkeys(topic.partition(".")[0] for topic in topics):
             if kind == "cluster":
@@ -545,10 +555,11 @@ class Choices(KnownPlace):
 
     @cached_property
     def _reach(self) -> Of:
-        """Return what the act's right for this role must belong to."""
+        """Return the scope of the role's right to the command, such as `unit` or `ledger`."""
         return next((r.of for r in self.rights if r.role is self._by.role), "ledger")
 
     def _only_own(self, names: Names, own: Sequence[str]) -> Names:
+        """Return the names whose codes are in `own`; all of them if `own` is empty."""
         return {code: name for code, name in names.items() if not own or code in own}
 
     def _units(self) -> list[ChoiceGroup]:
@@ -641,7 +652,10 @@ class Choices(KnownPlace):
         return bodies
 
     def _entries(self) -> Names:
-        """Return the acts that were entered for the body or override it, unless it has objected."""
+        """Return the entries made for the actor's organisation, and overrides of it, by position.
+
+        Those to which it has already objected are left out.
+        """
         acts = entered_for(self._ledger, self._by.body)
         unopposed_events = self._ledger.journal.chosen(
             [a.event.position for a in acts if not a.objected]
@@ -708,7 +722,7 @@ class Choices(KnownPlace):
         return {**names, **{code: VIET_DUTY[code].capitalize() for code in sorted(UNDATED)}}
 
     def _streams(self, kind: str) -> Names:
-        """Return things with a stream of their own: those of the role's cluster, if it has one."""
+        """Return labels of the disputes, complaints, meetings or batches that the role may pick."""
         prefix = STREAMS[kind].format(season=self.season)
         labels = self._stream_labels(prefix, self._describe_event)
         if kind == "meeting":
@@ -747,7 +761,7 @@ class Choices(KnownPlace):
 
     @property
     def _meetings_since(self) -> Iterable[str]:
-        """Return the meetings that the act can name: no session before the matter it hears."""
+        """Return the meetings that the command can name, without sessions before its dispute."""
         if self._action.offer.meetings != IN_SESSION or "dispute" not in self._place:
             return self._meetings
         first_day = arose_on(
@@ -801,7 +815,7 @@ class Choices(KnownPlace):
 
     @cached_property
     def statable(self) -> Names:
-        """Return the groups and the total, if the act takes a figure for them."""
+        """Return the criteria groups and the total, if the command accepts points for them."""
         body = self._action.body
         rows = filter(None, (row_model(field.annotation) for field in body.model_fields.values()))
         sets_points = any("itemises" in model.model_fields for model in (body, *rows))
@@ -816,7 +830,10 @@ class Choices(KnownPlace):
         return {code: name for code, name in names.items() if code not in self.leaves}
 
     def itemising(self, unit: str, code: str) -> str:
-        """Return what must be asked before a unit's line is changed; empty if nothing must."""
+        """Return the question whether a change is already in its group's points, or "".
+
+        It is needed where points were stated for a whole group without a breakdown by criterion.
+        """
         code = (self.disputed_code if self.act == "dispute.settle" else code) or ""
         if unit and unit not in self._stated:
             self._stated[unit] = self.card_with_groups(unit) if self.card_of(unit).groups else None
@@ -831,9 +848,10 @@ class Choices(KnownPlace):
         return before_name(code, ". ") + line.name
 
     def new_code(self, act: str, today: date | None = None, *, nth: int = 0) -> str:
-        """Return a free code for what an act creates, such as TT-02 after TT-01; `nth` in a list.
+        """Return a free code for something new, such as TT-02 after TT-01.
 
-        The act is named, or the part of its path or the list in its body that has the code.
+        `act` is the name of a command, or of the path parameter or list field that holds the
+        code. `nth` skips that many free codes, for the rows of a list.
         """
         if act == "batch" and today:
             return self.free_batch(f"{today.year}-{today.month:02d}")
@@ -869,7 +887,7 @@ class Choices(KnownPlace):
         )
 
     def _used_codes(self, kind: str) -> Iterable[str]:
-        """Return the codes that things of a kind have, also those declared errors."""
+        """Yield the codes already used for a kind of thing, including voided ones."""
         if kind in WITHIN_UNIT:
             template, _ = WITHIN_UNIT[kind]
             stream = template.format(season=self.season, unit=self._place.get("unit", ""))
@@ -919,7 +937,7 @@ class Choices(KnownPlace):
 def _filter_groups(
     groups: Sequence[ChoiceGroup], keep: Callable[[str], bool]
 ) -> tuple[ChoiceGroup, ...]:
-    """Return groups with only some codes; if none is left, all are: the act then says why not."""
+    """Keep only the options that pass `keep`; if none does, keep all, so the command says why."""
     reduced_groups = (
         ChoiceGroup(group.heading, {c: n for c, n in group.names.items() if keep(c)})
         for group in groups
@@ -931,7 +949,7 @@ _NUMBERED_PARTS = {
     "documents": ("VB", ""), "dossier_items": ("GT", ""), "meeting": ("HOP", "meeting"),
     "group": ("NHOM", "group"),
 }  # fmt: skip
-"""How a proposed code begins in a part of a path or in a list, and what has such codes."""
+"""By path parameter or list field: the prefix of a new code, and the kind of thing it names."""
 _OF_UNITS = ("scorecard", "conduct", "award", "matter", "evidence", "inquiry")
 """Kinds of streams with one for each unit in each season."""
 _SCORERS = {

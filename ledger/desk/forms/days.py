@@ -1,4 +1,9 @@
-"""How a form shows and asks for the day of its act; the rule is in `ledger.acts.default_day`."""
+"""Show, ask for and default the effective date (the field `on`) in a command's form.
+
+A blank date usually means the date of the paper, the source document that the form cites,
+or else today. A paper is typed as one line, from which its number and date are parsed. The
+rule itself is in `ledger.acts.default_day`.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -22,7 +27,7 @@ DAY = "on"
 
 
 def with_paper_day(act: str, body: BaseModel) -> BaseModel:
-    """Return a body whose blank day is that of its paper, or a later day on which that was sent."""
+    """Return the request with a blank date set to its document's date, or later sending date."""
     values = dict(body)
     if values[DAY] or (paper_date := paper_day(act, body)) is None:
         return body
@@ -30,9 +35,10 @@ def with_paper_day(act: str, body: BaseModel) -> BaseModel:
 
 
 def without_days_derived(act: str, form_fields: Typed) -> Typed:
-    """Return a recorded act's fields without the details, days and month that its papers give.
+    """Return a recorded command's fields without the values that derive from its documents.
 
-    They then follow a line that is mended, as they followed it when it was first typed.
+    If a document's line is then corrected, its details, the dates and the month are derived
+    anew.
     """
     values = dict(form_fields)
     line_details = {
@@ -46,6 +52,7 @@ def without_days_derived(act: str, form_fields: Typed) -> Typed:
     }
     days = [day for name in recorded_papers(act) if (day := values.get(f"{name}.date"))]
     if act == "reprimand.forward":
+        # Dates are typed as DD/MM/YYYY: reversed parts sort by time and give the month YYYY-MM.
         batch = [v for n, v in form_fields if n.endswith(".document.date")]
         if "sent_on" not in values:  # no paper states it
             days += sorted(batch, key=lambda day: day.split("/")[::-1], reverse=True)
@@ -73,9 +80,10 @@ def _is_same_detail(in_field: str, from_line: str) -> bool:
 
 
 def batches_of(act: str, values: Mapping[str, Any]) -> dict[str, Any]:
-    """Return what a form of reprimands leaves open.
+    """Return the values that a `reprimand.forward` form leaves to be derived; {} for others.
 
-    Without a month each goes into its own. Without a day of sending, that is marked as assumed.
+    Without a month, each reprimand goes into the batch of its own month. A missing sending
+    date is marked as assumed.
     """
     if act != "reprimand.forward":
         return {}
@@ -96,7 +104,7 @@ def batches_of(act: str, values: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def overdue(ledger: Ledger, form: Form) -> date | None:
-    """Return the first due day that has passed of the duties which a form may meet."""
+    """Return the earliest missed deadline among the duties that a form may fulfil, or None."""
     try:
         (work,) = boards(ledger, form.place["season"], [form.by], before_ledger=True)
     except KeyError, Unknown:
@@ -124,7 +132,7 @@ def is_dated_by_paper(act: str, fields: Sequence[FormField]) -> bool:
 def with_day_explained(
     fields: Sequence[FormField], act: str, due: date | None = None
 ) -> list[FormField]:
-    """Return fields in which the day says what a blank means, and asks once `due` has passed."""
+    """Return the fields with a hint on what a blank date means, or that `due` has passed."""
     has_paper = act == "reprimand.forward" or is_dated_by_paper(act, fields)
     if due:
         hint = f"Hạn {viet_day(due)} đã qua. Việc này làm ngày nào?"
@@ -142,7 +150,7 @@ def with_day_explained(
 
 
 class DaySaid(NamedTuple):
-    """The day of a checked form, where it came from, and a due day that a blank day misses."""
+    """A form's effective date, its origin in words, and the deadline missed if it is blank."""
 
     day: date
     origin: str

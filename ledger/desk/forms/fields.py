@@ -1,7 +1,10 @@
-"""Fields of a form, drawn from the model of an act's body, with their words, values and errors.
+"""Build the fields of a form from the pydantic model of a command's request body.
 
-A field's name is its path in the body, such as `lines.0.points`, so what was typed, what the ledger
-refuses and what the page shows meet at the same name.
+A field's name is its path in the body, such as `lines.0.points`, so typed values,
+validation errors (faults) and the page all use the same name. To draw a field is to build
+its `FormField`. A fold is a collapsed section of the page, a paper a cited source document,
+and the standing body the council's secretariat, which can enter commands for other
+organisations.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -53,9 +56,9 @@ _SELDOM = frozenset(
      "disputed", "organisation", "relies_on", "voters_from", "ended_on", "from_version", "ballot",
      "organisation_name", "cited_numbers", "other_matter", "adds_units"}
 )  # fmt: skip
-"""Fields of an act or a document that are rarely filled in; they stand in a fold."""
+"""Fields that are rarely filled in, and so are shown in a collapsed section."""
 SEEN = "seen"
-"""The field for the figure that somebody saw. People never type it: the desk knows it."""
+"""The hidden field with the points that the author saw, for optimistic concurrency."""
 OWN_ADDRESS = "secret_sha256"
 """The field for the hash of a secret that the desk makes, and shows to its author only."""
 _LEFT_OUT = frozenset({"sha256", SEEN, "corrects", "late", "keep_agreed"})
@@ -65,7 +68,7 @@ _OF_CLERKS = ("represented", "source")
 _ABOUT_CODES = re.compile(r"(Mã|Số của) [^.]*\.\s*")
 """Sentences of hints that describe codes: where something is chosen by name, they would mislead."""
 _RADIOS = 6
-"""Up to so many choices are shown side by side; more are in a list that opens."""
+"""The most options shown as radio buttons; more become a drop-down list."""
 _PRINTED = "Loại, số và ngày"
 """What a document is called within its own field."""
 _BEHALF = "Nơi đã làm việc này."
@@ -73,20 +76,20 @@ _BEHALF_OR_OWN = f"{_BEHALF} Để trống nếu là chính cơ quan anh/chị."
 _MONTH = "month"
 """A batch of reprimands takes it from its papers, so a form does not require it."""
 _OF_EVERY_ACT = {"on": "Ngày của việc", "on_behalf_of": "Ghi thay cho"}
-"""What forms call these fields, as check pages and lists of events do."""
+"""Labels of the fields that all commands have, the same as on check pages and event lists."""
 _LIKE = "Ví dụ: Quyết định số 77/QĐ-UBND ngày 05/12/2024"
 _CODE_LABELS = {"Mã": "Tên", "Mã văn bản": "Văn bản", "Mã nơi xếp loại": "Nơi xếp loại trong sổ"}
-"""What fields are called in which a code is chosen by name."""
+"""Replacement labels for fields in which a code is picked by name."""
 _ABOUT_RATER = frozenset({"rated_by_body", "evaluator"})
 """What a rating can say about the party body beside its name."""
 _ITEMISES = "itemises"
 _YES_NO = {"1": "Có", "0": "Không"}
 _SHORTER = {"area": "line", "radio": "select"}
-"""How a line of a table asks for what takes more room elsewhere."""
+"""The compact widget that replaces a larger one in a table row."""
 _ABOUT = (".organisation", ".criterion", ".cluster")
-"""What a line of a table is about: its name begins the line."""
+"""Name endings of the fields that identify a table row and give it its title."""
 _FOLLOWING_THE_ROW = frozenset({"covers"})
-"""What follows from that where nothing else is said."""
+"""Fields left out of a titled row, because by default they follow from its subject."""
 
 
 def draw_fields(
@@ -96,9 +99,10 @@ def draw_fields(
     choices: Choices | None = None,
     only: Collection[str] = (),
 ) -> tuple[FormField, ...]:
-    """Return the fields of a model, as far as they were filled in, with what can be chosen.
+    """Return the form fields of a model, with their typed values, errors and options.
 
-    `only`: those of these names, by default all.
+    `within` is the name prefix of a nested model. `only` limits the result to some field
+    names.
     """
     drawing = _Drawing(form_input, choices)
 
@@ -114,6 +118,8 @@ def draw_fields(
         for name, field in model.model_fields.items()
         if is_asked_for(name, field)
     )
+    # Only the form that raises a dispute has `claimed`. Unless it is about a score, it asks for
+    # the kind of dispute.
     asks_kind = "claimed" in model.model_fields and form_input.value("kind") != "SCORE"
     # That form gives the disputed fact other choices.
     active_fields = [f for f in fields if not f.is_idle or (asks_kind and f.name == "disputed")]
@@ -225,7 +231,7 @@ class _Drawing:
         return self._single(bare, field, groups, attributes)
 
     def _groups(self, name: str, field: FieldInfo) -> tuple[ChoiceGroup, ...] | None:
-        """Return what can be chosen in a field; None if it is typed."""
+        """Return a field's options, or None if it takes free input."""
         if names := names_of(field.annotation):
             never = {code for mark in marks_of(field, NeverChosen) for code in mark.codes}
             names = self._choices.codes(field.annotation) if self._choices else names
@@ -330,7 +336,7 @@ class _Drawing:
         value: str,
         attributes: dict[str, Any],
     ) -> FormField | None:
-        """Return a field that is filled in like no other, if this is one."""
+        """Return the field if it needs a special widget, such as an upload; otherwise None."""
         name = attributes["name"]
         if KEPT_FILE in marks_of(field, type(KEPT_FILE)):
             return self._upload(attributes)
@@ -357,7 +363,10 @@ class _Drawing:
         return None
 
     def _itemises(self, value: str, attributes: dict[str, Any]) -> FormField:
-        """Ask whether a change is in a figure stated above it, but only where there is one."""
+        """Return the field that asks whether a change is already in its group's points.
+
+        It is hidden unless there is something to ask, or it has an error.
+        """
         row, choices = attributes["name"].removesuffix(_ITEMISES), self._choices
         unit = self._filled.value(f"{row}unit") or (choices.one_unit if choices else "")
         asks = choices.itemising(unit, self._filled.value(f"{row}criterion")) if choices else ""
@@ -370,6 +379,7 @@ class _Drawing:
 
     def _proposed_code(self, name: str) -> str:
         """Return a code for a new thing in a row, such as VB-02; empty outside of rows."""
+        # The padding lets a name with fewer than three parts unpack.
         *_, rows, number, _last = ["", "", *name.split(".")]
         if not number.isdecimal() or self._choices is None:
             return ""
@@ -442,6 +452,7 @@ class _Drawing:
         return FormField(kind=kind, groups=groups, values=values, **attributes)
 
     def _row(self, item: type[BaseModel], prefix: str, number: int) -> FormRow:
+        """Return one row of a list; if its subject is prefilled, a compact row with a title."""
         fields = self.model(item, prefix)
         marker = f"{prefix}{GIVEN}"
         preset = self._filled.value(marker)
@@ -534,13 +545,14 @@ class _Drawing:
 
 
 def _named_in(field: FieldInfo) -> tuple[str, ...]:
+    """Return the event topics or the kinds of things that a field refers to."""
     if topics := next(marks_of(field, Topics), None):
         return topics.begin
     return code.kinds if (code := names_something(field)) else ()
 
 
 def _short(field: FormField) -> FormField:
-    """Return a field as a line of a table has it."""
+    """Return the compact version of a field, for a table row."""
     return replace(
         field,
         hint="",
@@ -559,7 +571,7 @@ def _is_item(name: str, list_name: str) -> bool:
 
 
 def _kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — any annotation
-    """Return how a single value is typed."""
+    """Return the kind of input widget for a single value."""
     last = name.rpartition(".")[2]
     if bare is bool:
         return "check"
@@ -575,7 +587,7 @@ def _kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — an
 
 
 def variants(hint: Any) -> tuple[type[BaseModel], ...]:  # noqa: ANN401 — any annotation
-    """Return the models of which a field takes one; none if it does not take one of several."""
+    """Return the models in a union annotation; empty if it is not a union of several."""
     if get_origin(hint) is Annotated:
         return variants(get_args(hint)[0])
     if get_origin(hint) not in {Union, UnionType}:
@@ -589,7 +601,7 @@ def variants(hint: Any) -> tuple[type[BaseModel], ...]:  # noqa: ANN401 — any 
 
 
 def wrong_fields(fields: Sequence[FormField], row: str = "") -> Iterator[tuple[str, FormField]]:
-    """Yield the fields with errors, each after the title of the row that it is in."""
+    """Yield (title of the enclosing row, field) for each field that has errors."""
     for field in fields:
         if field.faults:
             yield row, field

@@ -1,4 +1,8 @@
-"""What was typed into a form, as the body of an act or another record."""
+"""Convert between a form's flat text fields and the JSON request body of a command.
+
+For example, the field `lines.0.points` becomes `body["lines"][0]["points"]`, and the day
+05/12/2024 becomes 2024-12-05. Validation errors (faults) are mapped back to field names.
+"""
 
 from collections.abc import Iterable, Iterator
 from datetime import date
@@ -45,7 +49,7 @@ def body_of(model: type[BaseModel], form_input: Filled, prefix: str = "") -> dic
 
 
 def as_typed(record: BaseModel) -> list[tuple[str, str]]:
-    """Return a record of texts as somebody would type it."""
+    """Return a flat model of strings as (field name, text) pairs, without empty values."""
     return [
         (name, text)
         for name, value in record
@@ -148,7 +152,11 @@ def typed_from(value: object, name: str) -> Iterator[tuple[str, str]]:
 def typed_fields(
     model: type[BaseModel], known_values: Known, begins: str = ""
 ) -> Iterator[tuple[str, str]]:
-    """Yield the fields of a request as read back; a sheet's line is titled by its criterion."""
+    """Yield the form fields for known values of a request, to prefill its form.
+
+    A self-scored row is marked as having its unit and criterion prefilled, which gives it a
+    title.
+    """
     if issubclass(model, SelfScored):
         yield begins + GIVEN, "unit criterion"
     for name, value in typed_into(model, known_values).items():

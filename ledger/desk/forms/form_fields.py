@@ -1,4 +1,8 @@
-"""The fields of a form, and what was typed into them by a person or from a file."""
+"""The view models of a form: its fields and rows, and the input typed or read from a file.
+
+A row is one record of a list, such as `lines.3.`. A fold is a collapsed section of the
+page, and faults are validation messages. «nếu có» (if any) is the label of optional fields.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -10,12 +14,12 @@ from ledger.desk.forms.choices import ChoiceGroup
 from ledger.kernel import patterns as re
 
 SCORED = (".points", ".measured", ".key")
-"""What a line of a table of criteria is for: no «nếu có» stands there on every line."""
+"""Name endings of the fields that hold a row's score; tables do not label them as optional."""
 _IN_A_CELL = frozenset({"select", "line", "area", "points", "count", "day", "month", "event"})
 _COLUMNS = range(1, 7)
-"""How many such fields make a row a line of a table."""
+"""How many fields of the kinds `_IN_A_CELL` a row may have to be shown as a table line."""
 _MANY_ROWS, _ROWS_IN_A_FOLD = 20, 3
-"""The fewest rows of a list that is folded by unit, and of a unit in it on average."""
+"""A list is folded by unit from this many rows, and this many rows per unit on average."""
 GIVEN = "_"
 """Ends the name of a row's hidden field: which of its fields the desk filled in, not the person."""
 
@@ -80,7 +84,7 @@ class FormField:
 
     @property
     def folds(self) -> Mapping[str, Sequence[FormRow]]:
-        """Return the sound rows of a long list by unit, which then stand in a fold for each unit.
+        """Return the error-free rows of a long list by unit, for one collapsed section each.
 
         It is empty where all rows are shown one below the other.
         """
@@ -99,7 +103,7 @@ class FormField:
 
     @property
     def is_idle(self) -> bool:
-        """Return whether nothing can be chosen in it, and nothing has to be."""
+        """Return whether it is an optional, unfilled list without options, and so can be hidden."""
         lacks_choices = self.kind in {"select", "checks", "ordered"} and not self.choices
         return lacks_choices and not (self.required or self.filled)
 

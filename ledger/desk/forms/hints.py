@@ -8,9 +8,9 @@ from ledger.kernel import patterns as re
 
 _CLAUSE_ENDS = re.compile(r"[.;](?: |$)|, (?=ghi |nếu )")
 _EMPTY = frozenset({"của", "việc", "này", "các", "những", "từng", "là", "mã", "tóm", "tắt"})
-"""Words that tell nothing."""
+"""Filler words, ignored when a hint is compared with its label."""
 _CHOICE = frozenset({"hay", "hoặc", "nếu", "khi"})
-"""Words by which even a short clause tells something."""
+"""Words for «or», «if» and «when»: a clause that adds one of them is kept."""
 
 
 def beyond_label(hint: str, label: str) -> str:

@@ -13,7 +13,7 @@ from ledger.ledger import Ledger
 LATEST = 40
 """How many are offered, the latest first."""
 _LOOKED_BACK = 2_000
-"""In how many of the latest events that name a file they are looked for."""
+"""How many of the latest events that cite a file are searched."""
 _NAMING_FILES = (
     'select notification_id from ledger.events where position(\'"file":"\'::bytea in state) > 0'
     " order by notification_id desc limit %s"

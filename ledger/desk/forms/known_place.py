@@ -1,7 +1,12 @@
-"""What the ledger already knows about a form's place: its season, cluster, unit, meeting.
+"""Look up what the ledger knows about a form's subject, so that nobody retypes it.
 
-The place is the set of codes in the act's path. Forms are prefilled from it, so that nobody types
-what was recorded. The lists to choose from are in `ledger.desk.forms.choices`.
+The act is the form's command, and the place is the codes in its URL path: season, cluster,
+unit, meeting. A unit is a competing organisation, a cluster a group of units, a body any
+organisation. The standing body, the council's secretariat, can «enter» an act on behalf of
+another body, from that body's paper (source document).
+
+A card is a unit's scorecard, a leaf or line a scored criterion, a figure its points, and an
+issue a version of a criteria set. The option lists are in `ledger.desk.forms.choices`.
 """
 
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -74,7 +79,7 @@ STREAMS: Mapping[str, str] = {
     "meeting": Meeting.stream_prefix("{season}"),
     "batch": ReprimandBatch.stream_prefix("{season}"),
 }
-"""Things with a stream of their own, which is told by its first event."""
+"""Stream prefixes of the things that have a stream each, and are labelled by its first event."""
 _BEGIN: tuple[type, ...] = (
     *BEGINNINGS,
     MeetingArranged,
@@ -83,7 +88,7 @@ _BEGIN: tuple[type, ...] = (
     ReprimandBatchForwarded,
 )
 _NUMBERED = frozenset({"conduct", "matter", "complaint", "dispute", "reprimand", "guidance"})
-"""Acts on what happens in a season, by the first part of their names."""
+"""Name prefixes of the commands whose new things get their codes automatically."""
 
 
 def _all(_: AnyRecorded) -> bool:
@@ -149,14 +154,17 @@ class KnownPlace:
 
     @cached_property
     def entered(self) -> Names:
-        """Return for whom the role can enter the act, unless it has a right of its own to that."""
+        """Return the organisations for which the role can enter the command as a clerk.
+
+        Empty if the role's own right to the command already covers acting for others.
+        """
         if any(right.behalf for right in self.rights if right.role is self._by.role):
             return {}
         return representable_bodies(self._ledger, self._by, self._action.name, self._place)
 
     @property
     def only_enters(self) -> bool:
-        """Return whether the act is never the role's own at the place."""
+        """Return whether the role can submit the command here only on behalf of others."""
         is_own = any(right.role is self._by.role for right in self.rights)
         return bool(self.entered) and (not is_own or self._is_of_cluster_meeting)
 
@@ -168,14 +176,14 @@ class KnownPlace:
 
     @property
     def file_needed(self) -> bool:
-        """Return whether that paper needs its signed copy, for whomever the act is entered."""
+        """Return whether the document in `paper_needed` must come with its signed file."""
         row = TABLE[self._action.name]
         roles = {right.role for right in entered_rights(row, self.rights)}
         return self.only_enters and (row.entering == "FILE" or roles == {Role.COUNCIL})
 
     @property
     def _own_paper(self) -> str | None:
-        """Return the field for the act's own paper; the code of a paper that it cites is none."""
+        """Return the field for the command's own document, or None; a mere code does not count."""
         fields = self._action.body.model_fields
         return next(
             (n for n in OWN_PAPERS if n in fields and fields[n].annotation is not str), None
@@ -183,9 +191,10 @@ class KnownPlace:
 
     @cached_property
     def likely_entry(self) -> Names:
-        """Return by field for whom and from which paper the act is entered, if the ledger can tell.
+        """Return default values for on whose behalf, and from which document, a clerk enters.
 
-        A head goes before a deputy, and the paper is that of the body's step before.
+        A cluster's head is preferred to its deputy. The document is that of the organisation's
+        previous step. Empty if the ledger cannot tell.
         """
         if not self.only_enters or not (self._is_heads or len(self.entered) == 1):
             return {}
@@ -358,9 +367,10 @@ class KnownPlace:
         }
 
     def _stream_labels(self, prefix: str, describe: Callable[[AnyRecorded], str]) -> Names:
-        """Return the streams below a prefix by their last code, told by their first event.
+        """Return a label for each stream below `prefix`, keyed by the last part of its id.
 
-        One is left out if its beginning was an error, though something else of it stands.
+        The label describes the stream's opening event. A stream whose opening event was voided is
+        left out, even if it has other valid events.
         """
         labels = {}
         for stream, history in self._ledger.journal.below(prefix).items():
@@ -424,7 +434,7 @@ class KnownPlace:
 
     @property
     def numbers_itself(self) -> bool:
-        """Return whether what the act begins gets its code from the desk, and no person chooses it.
+        """Return whether the code of what the command creates is assigned automatically.
 
         Codes in the registers stay for years and are on documents, so people choose those.
         """
@@ -444,7 +454,7 @@ class KnownPlace:
 
     @property
     def quotas(self) -> list[tuple[str, str, str]]:
-        """Return each cluster and each level of award, with the number of the present guidance."""
+        """Return (cluster, award level, quota in the current guidance or "") for all pairs."""
         present = self.guidance.quotas
         return [
             (cluster, level, str(present.get((cluster, level), "")))
@@ -582,7 +592,7 @@ class KnownPlace:
 
     @property
     def _is_heads(self) -> bool:
-        """Return whether cluster heads submit it; others then do so for their own meetings only."""
+        """Return whether cluster heads have a right to submit the command."""
         return any(right.role is Role.HEAD for right in self.rights)
 
     @property
@@ -639,6 +649,7 @@ class KnownPlace:
         return [s for s in sets if s.latest and (unit is None or s.covers(unit))]
 
     def _has_had(self, cluster: str, unit: str, counts: _Counts) -> bool:
+        """Return whether any event of the cluster that passes `counts` names the unit."""
         history = filter(counts, self._histories(Cluster.stream_id(cluster))[0])
         return any(getattr(r.facts, "unit", None) == unit for r in history)
 
@@ -648,7 +659,7 @@ class KnownPlace:
         return [self._read[stream] for stream in streams]
 
     def _sent_under(self, *units: str, counts: _Counts = _all) -> list[tuple[CriteriaSet, int]]:
-        """Return the sets and issues under which units sent their cards last, each once."""
+        """Return the distinct (criteria set, version) pairs of the units' last self-scores."""
         last = []
         for card in self._histories(*(Scorecard.stream_id(self.season, unit) for unit in units)):
             submissions = [
@@ -661,7 +672,10 @@ class KnownPlace:
         return [(CriteriaSet.folded(s, self._histories(s)[0]), n) for s, n in issues]
 
     def _issues(self, unit: str, counts: _Counts = _all) -> list[tuple[CriteriaSet, int]]:
-        """Return the sets and their issues whose codes the act means, for a unit or for none."""
+        """Return the (criteria set, version) pairs that the command's criterion codes refer to.
+
+        For a command on a submitted scorecard they are that scorecard's, otherwise the latest.
+        """
         sent_issues = self._sent_under(unit, counts=counts) if unit and self._is_on_cards else []
         return sent_issues or [
             (table, table.latest) for table in self._sets_of(unit or None, counts)
@@ -669,6 +683,7 @@ class KnownPlace:
 
     @property
     def _is_on_cards(self) -> bool:
+        """Return whether the command uses a scorecard's own criteria, rather than the latest."""
         return not (self._action.offer.latest_criteria or self._action.name.startswith("criteria."))
 
     @property
@@ -724,13 +739,13 @@ class KnownPlace:
         return leaves | self._total_leaves(*filter(None, units))
 
     def _total_leaves(self, *units: str) -> dict[str, Leaf]:
-        """Return the line of those of some cards that have only a total; empty if none has."""
+        """Return the one criterion of the first unit that is scored by a total only, or {}."""
         cards = map(self.card_of, units if self._is_on_cards else ())
         return next((total_leaves(card.scale) for card in cards if card.is_total_only), {})
 
     @cached_property
     def other_meanings(self) -> Mapping[str, Mapping[str, Sequence[str]]]:
-        """Return, by code, what it is called on cards that differ from `leaves`, and on whose."""
+        """Return {code: {name: units}} where units' criteria are named otherwise than `leaves`."""
         meanings: dict[str, dict[str, list[str]]] = {}
         units = () if self._scored_unit or not self._is_on_cards else self._cluster_units
         if len(self._sent_under(*units)) > 1:
@@ -788,7 +803,10 @@ class KnownPlace:
         return [paper for paper in of_season if not wanted_units or paper.unit in wanted_units]
 
     def still_named(self, code: str) -> list[str]:
-        """Return the units against which a paper of the place's batch stands; by default, any."""
+        """Return the units that the batch's document `code` still reprimands.
+
+        If the batch has no such document, all its documents count.
+        """
         batch = self._ledger.state(ReprimandBatch, self.season, self._place.get("batch", ""))
         codes = [code] if code in batch.documents else batch.documents
         return [*dict.fromkeys(unit for paper in codes for unit in batch.still_named(paper))]
@@ -834,7 +852,7 @@ class KnownPlace:
         }
 
     def sent_by(self, unit: str) -> Mapping[str, Decimal]:
-        """Return what a unit gave itself last, by the present codes; empty before that."""
+        """Return a unit's last self-scored points by current criterion code; empty if none."""
         card = self.card_of(unit)
         points = card.figures(Layer.SELF) if card.own else {}
         return {new: points[old] for new, old in self.sent_as(unit).items() if old in points}
@@ -875,7 +893,7 @@ class KnownPlace:
         return card.figures(Layer.COUNCIL) if card.leaves else {}
 
     def sent_as(self, unit: str) -> dict[str, str]:
-        """Return the code under which a unit sent each criterion last, if it has the same name."""
+        """Map current criterion codes to those in the unit's last self-score, if named alike."""
         new_titles = self.titles(unit)
         return {
             new: old

@@ -1,7 +1,8 @@
-"""Names of the lines on a sheet: the same on every page, in the order of the table.
+"""Give each line of a score sheet a row number that is the same on every page.
 
-People who share a sheet may have different rows open. So a line's number follows from what the line
-is about, and a line that was typed before keeps the number that it has.
+People who share a sheet may have different rows open. So a line's number is computed from
+the two codes that say what it is about, and sorts in the order of the table. A line that
+was typed before keeps its number.
 """
 
 from collections.abc import Mapping, Sequence
@@ -9,14 +10,14 @@ from hashlib import sha256
 from itertools import count
 
 _EACH = 10**9
-"""So many numbers belong to one place in the order."""
+"""The size of the range of row numbers for each item of the order; a hash picks one in it."""
 
 
 class LineNames:
     """How the names of each line's fields begin, such as `lines.7.`."""
 
     def __init__(self, existing: Mapping[tuple[str, str], str], order: Sequence[str]) -> None:
-        """Take the lines typed before, by what each is about, and the order of the second."""
+        """Take existing lines' prefixes by (first, second) code, and the order of `second`."""
         self._known = existing
         self._taken = frozenset(existing.values())  # also by lines that followed their criterion
         self._order = {code: n for n, code in enumerate(order)}

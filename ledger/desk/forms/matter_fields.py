@@ -1,4 +1,8 @@
-"""The form that raises a disagreement: it asks what that is about, and shows that kind's fields."""
+"""Lay out the form that raises a dispute: it asks for the kind, then shows that kind's fields.
+
+The matter is what the dispute is about, such as a score, a nomination or a recorded event
+(a fact). An objection to a score has a shorter form of its own.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -15,7 +19,7 @@ _BY_KIND = "by_kind"
 """Marks a form that hides the fields of other kinds; what was typed into those is dropped."""
 _OF_KINDS = ("level", "disputed", "unit", "criterion", "claimed", "instead", "role")
 _OBJECTION = ("claimed", "reason", "documents", "on_behalf_of", "source", "on")
-"""What a unit says against a score."""
+"""The main fields of an objection to a score, in order."""
 _OF_OBJECTION = {"claimed": "Điểm đề nghị", "documents": "Minh chứng"}
 _ASKED = {
     "unit": (
@@ -33,7 +37,7 @@ _ASKED = {
 }
 _RADIOS = 8
 _UNRECORDED = "NONE"
-"""The choice of no recorded fact. A blank would let the act take the only one."""
+"""The option «not in the ledger». A blank would let the command pick the only candidate event."""
 
 
 def as_objection(fields: Sequence[FormField]) -> tuple[FormField, ...]:
@@ -105,7 +109,7 @@ def by_kind(fields: Sequence[FormField], choices: Choices) -> tuple[FormField, .
 
 
 def _facts(field: FormField, choices: Choices) -> FormField:
-    """Return the choice of a fact among those that stand against the cluster's units."""
+    """Return the field that picks the disputed event, among those against the cluster's units."""
     groups = choices.facts_against()
     if field.value and not any(field.value in group.names for group in groups):
         groups = (ChoiceGroup("Đã chọn", choices.event(field.value)), *groups)
@@ -117,7 +121,10 @@ def _facts(field: FormField, choices: Choices) -> FormField:
 
 
 def with_matter(ledger: Ledger, fields: Typed, body: str) -> Typed:
-    """Return what such a form says: the fields of its kind, and the unit that a blank means."""
+    """Return a dispute form's input without other kinds' fields, and with a blank unit filled in.
+
+    `body` is the author's organisation. Any other form is returned unchanged.
+    """
     values = dict(fields)
     if not (values.get(_BY_KIND) and (kind := KINDS.get(values.get("kind", "")))):
         return fields

@@ -1,4 +1,8 @@
-"""What can be done next (việc tiếp theo): who has work, what waits, and which act meets it."""
+"""Work out what can be done next (việc tiếp theo), by whom, and with which command (act).
+
+A turn is a piece of work that waits for a role. A duty is an item of a cluster's yearly
+calendar. A clerk enters commands on behalf of another organisation (body).
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -30,9 +34,10 @@ _OFFICES = (
 
 
 def open_turns(ledger: Ledger, season: str, actor: Actor, clerk: Actor | None = None) -> list[Turn]:
-    """Return what waits for a role, as far as it can do that now, or a clerk can enter it.
+    """Return the work waiting for a role that it can do now, or that `clerk` can enter for it.
 
-    Until its season is closed, a debt stays all the same, and leads to its page.
+    An outstanding obligation (`debt`) stays listed, without a command, until its season is
+    closed.
     """
     waiting = []
     common_place = {"season": season, "on_behalf_of": clerk and actor.body}
@@ -48,9 +53,10 @@ def open_turns(ledger: Ledger, season: str, actor: Actor, clerk: Actor | None = 
 def duty_step(
     ledger: Ledger, season: str, cluster: str | None, duty: str, act: str | None
 ) -> tuple[str | None, dict[str, str]]:
-    """Return the act that can meet a duty now, and what the duty says of its form.
+    """Return the command that can fulfil a duty now, and the values to prefill in its form.
 
-    `act` is the usual one. None if its form would have no meeting to choose.
+    `act` is the usual command. The command is None if its form would have no meeting to
+    choose.
     """
     code, _, part = duty.partition("/")[0].partition("_")
     if act == "year.adopt-document":

@@ -1,4 +1,8 @@
-"""Matters (việc) on which an act is still usual: which ones forms list, and which drafts wait."""
+"""Decide whether a command (act) still makes sense for a case, to filter options and drafts.
+
+A matter (việc) is a case with its own life cycle, such as a dispute or a meeting. A place
+is the codes in a command's URL path, which identify the matter.
+"""
 
 from collections.abc import Mapping
 

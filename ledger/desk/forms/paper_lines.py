@@ -60,7 +60,7 @@ def details_read(fields: Typed) -> dict[str, str]:
 
 
 def _read_lines(fields: Typed) -> Iterator[tuple[str, str, dict[str, str]]]:
-    """Yield how the fields of each document begin, its line, and the details nobody typed."""
+    """Yield each document's field prefix, its line, and the parsed details that nobody typed."""
     filled_names = {name for name, value in fields if value.strip()}
     for name, line in fields:
         if name.endswith(".printed"):

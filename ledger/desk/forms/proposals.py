@@ -1,4 +1,9 @@
-"""Proposals (điền sẵn): what the desk fills into a new form, because the ledger knows it."""
+"""Prefill a new form (điền sẵn) from its URL and from what the ledger already knows.
+
+For example, a self-score form gets a row for each of the unit's criteria, with the points
+that it sent last. Values are (field name, text) pairs, as if typed. A row's hidden field
+`GIVEN` lists its prefilled fields; a row with nothing else filled in counts as empty.
+"""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -34,7 +39,7 @@ from ledger.tables.cells import typed_day
 
 Typed = list[tuple[str, str]]
 Asked = Mapping[str, str]
-"""The fields that the address of a form names."""
+"""The field values given in a form's URL."""
 
 
 def propose_fields(action: Action, choices: Choices, url_fields: Mapping[str, str]) -> Typed:
@@ -100,7 +105,7 @@ def _first_day(url_fields: Asked, today: date) -> Iterator[tuple[str, str]]:
 
 
 def _known_values(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
-    """Yield who inspects, and until when files are taken, as far as the ledger knows."""
+    """Yield defaults for single fields: organisation, meeting, addressees, award and deadline."""
     if "body" in fields and names_something(fields["body"]) is None and choices.own_name:
         yield "body", choices.own_name
     yield from _of_meeting(fields, choices)
@@ -131,7 +136,7 @@ def _of_meeting(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[t
 def _session(
     fields: Mapping[str, FieldInfo], last: Meeting, *, of_council: bool
 ) -> Iterator[tuple[str, str]]:
-    """Yield the members of the council's last session, or how many there were and came."""
+    """Yield the members of the council's last session, or its attendance counts."""
     if names_something(fields["members"]):
         yield from (("members", member) for member in last.members if of_council)
         return
@@ -145,7 +150,7 @@ def _session(
 def without_what_stands(
     fields: Sequence[FormField], besides: Mapping[str, str], choices: Choices
 ) -> tuple[FormField, ...]:
-    """Return the fields of a form without those that its heading says, or that do not apply."""
+    """Drop the fields that do not apply, and hide those in `besides`, which the heading shows."""
     leaf = choices.leaves.get(besides.get("criterion", ""))
     needless = {"by_month"}  # a blank month says it
     if leaf is not None and leaf.rule is None:
@@ -225,9 +230,10 @@ def _as_sent(
 
 
 def _of_table(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
-    """Yield what a criteria set says besides its rows, as the last table has it.
+    """Yield a criteria set's settings other than its rows, copied from the last table.
 
-    An office's own regulation, not last year's table, says where the bonus is.
+    An office's own regulation, not last year's table, says whether the bonus is inside the
+    scale.
     """
     if "bonus_inside" not in fields:
         return
@@ -284,7 +290,7 @@ def _scores(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, s
 
 
 def _file_items(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
-    """Yield a row for each document of a file, as the present guidance has them."""
+    """Yield a row for each document that the current guidance requires in an award dossier."""
     for index, paper in enumerate(choices.guidance.items):
         yield f"{name}.{index}.code", paper.code
         yield f"{name}.{index}.name", paper.name
@@ -332,7 +338,7 @@ _LISTS: Mapping[type[BaseModel], Callable[[str, Choices, Asked], Iterator[tuple[
     RatedUnit: _ratings_of_units,
     ScoredLine: _scores,
 }
-"""Lists of which the ledger knows what they will be about, by the kind of their rows."""
+"""By the model of a list's rows: the function that prefills that list."""
 
 
 def _with_decimal_comma(figure: Decimal) -> str:

@@ -1,6 +1,8 @@
-"""For whom the standing body can enter an act at a place (ghi thay), and from which paper.
+"""Find on whose behalf the council's secretariat can enter a command (ghi thay).
 
-A form names the body by its code; where it can act in several roles, as `BODY:ROLE`.
+The secretariat (the standing body) types in what another organisation (body) did, from that
+organisation's paper, a source document. A form names the organisation by its code; where it
+can act in several roles, as `BODY:ROLE`. A place is the codes in the command's URL path.
 """
 
 from collections.abc import Iterator, Mapping
@@ -68,10 +70,11 @@ def _bodies(ledger: Ledger, right: Right, scope: Scope) -> Iterator[str]:
 
 
 def last_source(ledger: Ledger, actor: Actor, body: str, act: Action) -> DocumentRef | None:
-    """Return the paper from which somebody has just entered a step that has no paper of its own.
+    """Return the source document of the actor's last entry for `body`, if it likely applies again.
 
-    One set of minutes usually stands for several steps of a review. Points that change after the
-    review was completed are on another paper. A member's letter on a disagreement is only that.
+    One set of minutes usually covers several steps of a review. Return None if that entry is
+    over 12 hours old, cited its own document, was a member's letter on a dispute, or
+    completed the review while `act` changes points.
     """
     [(position,)] = ledger.rows(_LAST, (body, actor.person))
     if position is None:

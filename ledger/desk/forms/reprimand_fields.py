@@ -1,6 +1,10 @@
-"""What forms ask about reprimands: an amount, whose points a step moves, and for which units.
+"""Build the form fields that link a change of points to the reprimands that cause it.
 
-The fields offer the papers of the unit concerned, and stay out of sight if it has none.
+A paper here is a reprimand: a document that criticises or reminds a unit. Applying it
+deducts points from a criterion (a line), and it then «holds» those points. When it is
+withdrawn, a reversal gives them back. A form that lowers or raises points therefore asks
+which reprimand the change is for. The fields offer the unit's reprimands, and are hidden if
+it has none.
 """
 
 from collections.abc import Container, Iterator, Mapping, Sequence
@@ -75,9 +79,10 @@ def whose_points(
     with_unit: bool = False,
     likely: Container[ReprimandTold] = (),
 ) -> Iterator[FormField]:
-    """Yield a box and an amount for each paper whose points a decision can take or give back.
+    """Yield a checkbox and an amount for each reprimand whose points can be deducted or returned.
 
-    The decision sets `criterion`; else `lines` asks for it. The `likely` papers are ticked.
+    `criterion` is the one that the decision changes; without it, the field `lines` asks for
+    it. The `likely` reprimands are ticked. `begins` is the prefix of the field names.
     """
     for index, paper in enumerate(_movable(papers)):
         row = f"{begins}reprimands.{index}."
@@ -116,7 +121,7 @@ def whose_points(
 
 
 def asked_together(parts: Sequence[FormField], begins: str = "") -> tuple[FormField, ...]:
-    """Return some fields under the one question that they answer; nothing if there are none."""
+    """Group fields under the question «which reprimand changes the points?»; () if no fields."""
     asks = FormField(f"{begins}reprimands", "record", _ASKS, parts=tuple(parts), sometimes=True)
     return (asks,) if parts else ()
 
@@ -124,7 +129,7 @@ def asked_together(parts: Sequence[FormField], begins: str = "") -> tuple[FormFi
 def of_raise(
     fields: Mapping[str, FormField], papers: Sequence[ReprimandTold], criterion: str = ""
 ) -> Iterator[FormField]:
-    """Yield the other answers for a raise: a paper that was withdrawn, or none of them."""
+    """Yield the other explanations for raising points: a withdrawn reprimand, or no reprimand."""
     holding = [p for p in papers if _holds(p, criterion)]
     if field := fields.get("withdrawals"):
         withdrawn_labels = {
@@ -141,7 +146,7 @@ def of_raise(
 
 
 def ticked_in_vain(form_input: Filled) -> dict[str, list[str]]:
-    """Return a fault for each paper that is ticked, without an amount, beside a kept figure."""
+    """Return an error for each reprimand ticked without an amount, for unchanged points."""
     says = "điểm không đổi; hãy bỏ dấu văn bản này, hoặc ghi số điểm đã trừ theo nó"
     rows = (f"reprimands.{n}." for n in form_input.rows("reprimands"))
     return {
@@ -158,9 +163,11 @@ def has_ticks(form_input: Filled) -> bool:
 
 
 def with_whole_cuts(body: BaseModel, choices: Choices) -> BaseModel:
-    """Return a decision in which the lone applied paper of a cut line takes the whole cut.
+    """Return the request with a blank reprimand amount set to its criterion's whole deduction.
 
-    The act takes more points for an applied paper only if their amount is stated.
+    This applies if the reprimand already holds points there and is the only one cited for
+    that criterion. The command deducts more for an applied reprimand only if the amount is
+    stated.
     """
     values = dict(body)
     lines = values.get("effects") or values.get("lines") or ()
@@ -207,7 +214,7 @@ def with_whole_cuts(body: BaseModel, choices: Choices) -> BaseModel:
 def _by_amount(
     fields: Sequence[FormField], form_input: Filled, choices: Choices
 ) -> Iterator[FormField]:
-    """Ask for the amount. The line's points show only if a table or an address has given them."""
+    """Yield the fields so that they ask for an amount; `points` shows only if it is prefilled."""
     for field in sorted(fields, key=lambda field: field.name not in _FIRST):
         if field.name == "amount":
             hint = field.hint.partition(" Bắt buộc")[0]
@@ -233,7 +240,7 @@ def _by_amount(
 
 
 def _of_unit(batches: Sequence[ChoiceGroup], choices: Choices) -> Iterator[ChoiceGroup]:
-    """Yield of some batches the papers that name the unit, each with its kind, day and state."""
+    """Yield the batches reduced to the unit's reprimands, labelled with kind, day and state."""
     papers = [p for p in choices.reprimands_of(choices.one_unit) if p.season == choices.season]
     for batch in batches if choices.one_unit else ():
         in_batch = [p for p in papers if batch.heading.partition(" ")[2] == batch_named(p.batch)]
@@ -248,7 +255,7 @@ def _label_with_state(paper: ReprimandTold) -> str:
 
 
 def _for_units(fields: Sequence[FormField], choices: Choices) -> Iterator[FormField]:
-    """Offer the units against which the chosen paper stands, if there is a choice."""
+    """Yield a withdrawal's fields; ask for units only if the reprimand names several."""
     code = next((field.value for field in fields if field.name == "code"), "")
     for field in sorted(fields, key=lambda field: field.name not in {"code", "units"}):
         if field.name != "units":
@@ -261,7 +268,7 @@ def _for_units(fields: Sequence[FormField], choices: Choices) -> Iterator[FormFi
 def _fit_paper_fields(
     fields: Sequence[FormField], begins: str, form_input: Filled, choices: Choices
 ) -> tuple[FormField, ...]:
-    """Return the fields of a form or row; one that can raise a line asks whose points return."""
+    """Return a form's or row's fields; if it can raise points, ask which reprimand that is for."""
     by_name = {field.name.removeprefix(begins): field for field in fields}
     if "for_other" not in by_name:
         return tuple(fields)
@@ -337,7 +344,7 @@ def _by_number(field: FormField, papers: Sequence[ReprimandTold], line: str) -> 
 
 
 def _movable(papers: Sequence[ReprimandTold]) -> list[ReprimandTold]:
-    """Return the papers that stand, and are yet to be applied or hold points."""
+    """Return the reprimands in force that are not applied yet, or still hold deducted points."""
     return [p for p in papers if p.state == "UNAPPLIED" or (p.state == "APPLIED" and p.points_most)]
 
 
@@ -352,7 +359,7 @@ def _awaiting_reversal(papers: Sequence[ReprimandTold]) -> dict[str, ReprimandTo
 
 
 def _to_return(paper: ReprimandTold) -> list[LineCost]:
-    """Return the lines that a withdrawn paper still owes, in the order in which it owes them."""
+    """Return the deductions still to be given back for a withdrawn reprimand, in order."""
     return [line for code in paper.owed for line in paper.lines if line.criterion == code]
 
 

@@ -21,12 +21,12 @@ stand the only rows to fill, as in `fill:lines@3,7:outcome:GRANTED`.
 """
 
 APART = 1024
-"""How far apart the rows of a list are numbered into which others are put."""
+"""The gap between row numbers in a list that allows inserting rows between others."""
 _ROOM = 2
 
 
 def with_rows(fields: Typed, do: str) -> Typed:
-    """Return what was typed, with the row more or less that a button asks for.
+    """Return the fields after the button `do` has added, dropped or filled rows.
 
     >>> with_rows([("lines.0.a", "1"), ("lines.1.a", "2")], "drop:lines.0")
     [('lines.1.a', '2')]

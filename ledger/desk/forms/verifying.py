@@ -35,7 +35,10 @@ def cards_to_verify(ledger: Ledger, form: Form) -> list[ScorecardTold]:
 
 
 def without_tariff_line(ledger: Ledger, form: Form, choices: Choices) -> Iterator[tuple[str, int]]:
-    """Yield the units whose deduction has no line to go on, with the position of their criteria."""
+    """Yield the units whose deduction names no criterion and whose scorecard has no penalty one.
+
+    Each comes with the position of the event that issued the unit's criteria.
+    """
     form_input = Filled(form.typed)
     for number in (
         form_input.rows("lines") if form.act == VERIFY and line_name(choices.rules) else ()

@@ -1,4 +1,9 @@
-"""Citations (viện dẫn): the clause that «Điều 7 khoản 2» means, and a letter split into clauses."""
+"""Turn citations (viện dẫn) into clause ids, and split a pasted legal text into clauses.
+
+Vietnamese legal texts are divided into articles (Điều), paragraphs (khoản) and points
+(điểm), or else into parts (Phần) and sections (Mục). «Điều 7 khoản 2» has the id `7.2`. A
+letter is such a text, pasted from Word or PDF, so its lines may break in mid-sentence.
+"""
 
 import unicodedata
 from collections import Counter
@@ -108,6 +113,7 @@ def split_letter(text: str) -> PastedLetter:
     articles = _articles(lines)
     splitter = _Splitter(_levels(lines, has_articles=bool(articles)), PastedLetter([], [], []))
     annex = _annex(lines, articles)
+    # Indexes of clauses at which the rules proper may begin, after the issuing decision.
     firsts: list[int] = []
     for index, line in enumerate(lines):
         if index == annex:
@@ -150,6 +156,7 @@ def _articles(lines: Sequence[str]) -> dict[int, re.Match[str]]:
             if not is_bare or mark["text"][:1].isupper():
                 marks.append((index, mark, is_bare or _is_open(before)))
         before = before if line.isdecimal() else line  # the number of a page
+    # A doubtful heading may be a reference in a sentence; it counts only if its number fits.
     numbers = [int(re.sub(r"\D", "", mark["n"])) for _, mark, _ in marks]
     articles, last = {}, 0
     for (index, mark, doubtful), number, next_number in zip(
@@ -209,7 +216,7 @@ def _follows(number: str, last: str | None) -> bool:
 
 
 class _Splitter:
-    """Takes a letter line by line."""
+    """A parser that sorts a text's lines, one by one, into clauses, legal bases and the rest."""
 
     def __init__(self, levels: _Levels, letter: PastedLetter) -> None:
         self.letter = letter
@@ -221,7 +228,7 @@ class _Splitter:
         self._in_basis = False
 
     def take(self, line: str, article: re.Match[str] | None, *, before_article: bool) -> None:
-        """File a line; `article` is its mark if it begins one."""
+        """Process a line; `article` is its heading's match if it begins an article."""
         new_clause = (0, article) if article else self._clause_start(line)
         if new_clause:
             self._begin(*new_clause)
@@ -237,6 +244,7 @@ class _Splitter:
                 clause_lines[-1] += f" {line}"
             else:
                 clause_lines.append(line)
+        # «./.» marks the end of an official text.
         if line.endswith("./."):
             self._open = {}
         if not line.isdecimal():
@@ -286,6 +294,7 @@ class _Splitter:
         return not _ENDED.search(line) and (before_article or not title or title.isupper())
 
     def _outside(self, line: str) -> None:
+        """Add a line that is in no clause to the legal bases («Căn cứ …») or to `left_out`."""
         bases = self.letter.legal_bases
         if line.lstrip("- ").startswith("Căn cứ") and not self.letter.clauses:
             bases.append(line.lstrip("- "))

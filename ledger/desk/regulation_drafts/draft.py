@@ -1,11 +1,13 @@
-"""A draft of a regulation: what was typed into its form, as the desk keeps it.
+"""Hold a regulation that is being edited as flat form fields, and load it from a TOML file.
 
-    awards.on, awards.clause     whether a topic applies, and its citation
+    awards.on, awards.clause     whether a topic (form section) applies, and its citation
     awards.order                 the numbers of its rows, which never change
-    awards.7.places              an entry; a topic without rows has the single row 0
+    awards.7.places              an entry (field); a topic without rows has the single row 0
     awards.7.rest                what the file had and no entry asks for
 
-An entry that names an award, a grade or a condition holds the name of its row, such as `awards.7`.
+An entry that names an award, a grade or a condition holds the name of its row, such as
+`awards.7`. A case is a worked example that tests the rules. A borrowed draft is copied from
+an example or a shipped regulation.
 """
 
 import tomllib
@@ -45,7 +47,7 @@ LEFT_OUT = "clauses.left_out"
 """The lines of that text which went into no clause."""
 MOST_CLAUSES = 2_000
 KEEP = RuleEntry("keep", "Giữ trường hợp này: nó đúng với văn bản của cơ quan", "check")
-"""What a case that came with an example needs before it goes into the file."""
+"""The checkbox that must be ticked before a borrowed test case is written to the file."""
 _LISTS = {
     "awards": (AWARDS,),
     "awards or nothing": (AWARDS,),
@@ -73,10 +75,11 @@ class Draft:
 
     @classmethod
     def of(cls, text: str, regulations: Mapping[str, str], *, borrowed: bool = False) -> Self:
-        """Return the draft of a file whose rules are sound.
+        """Return the draft of a valid regulation file.
 
-        Of a `borrowed` one, an example or a shipped one, only the rules that the form shows are
-        taken: no paper, names of bodies, citations, wording or codes. Its cases wait to be kept.
+        From a `borrowed` file, only the rules that the form shows are taken: no issuing document,
+        organisation names, citations, wording or codes. Its test cases count only once `KEEP` is
+        ticked.
         """
         return cls._of_tables(
             _tables_of(text, regulations, is_borrowed=borrowed), regulations, is_borrowed=borrowed
@@ -84,7 +87,7 @@ class Draft:
 
     @classmethod
     def blank(cls, regulations: Mapping[str, str]) -> Self:
-        """Return a draft without rules; each box is as a file that says nothing means it."""
+        """Return a draft without rules; checkboxes have the file format's defaults."""
         return cls._of_tables({}, regulations, is_borrowed=True)
 
     @classmethod
@@ -157,6 +160,7 @@ class Draft:
                 self.set(f"{name}.name")
 
     def _forget_origin(self, topic: FormTopic, row: str) -> None:
+        """Clear a borrowed row's office-specific values, and mark a test case as borrowed."""
         if topic.marked_by:
             self.set(f"{row}.borrowed", "1")
         if NAME in topic.entries:
@@ -165,7 +169,11 @@ class Draft:
             self.set(f"{row}.{entry}")
 
     def _settle_topics(self) -> None:
-        """Let citations by topic follow their rules, and add no topic that the file lacks."""
+        """Adjust citations by subject, so that the draft writes the same ones as the file had.
+
+        One that equals its rule's citation is cleared, to follow that rule. A subject that the
+        file lacks is listed in `unnamed`, so that it is not added.
+        """
         for subject, citation in self.implied_topics().items():
             fields = (f"{t}.0.{ABOUT}.{subject.replace('.', ':')}" for t in TOPICS)
             field = next(filter(self.value, fields), None)
@@ -293,7 +301,7 @@ class Draft:
                     yield from (f"{row}.{entry.name}" for entry in self.entries(topic, row))
 
     def press(self, button: str) -> str:
-        """Add, remove or move the row that a button names; return the place to look at."""
+        """Add, remove or move the row that a button names; return the row or topic to show."""
         verb, _, name = button.partition(":")
         topic_name, _, number = name.partition(".")
         topic = TOPICS.get(topic_name)
@@ -357,7 +365,7 @@ def _tables_of(text: str, regulations: Mapping[str, str], *, is_borrowed: bool) 
 
 
 def _take_clauses(tables: Table) -> dict[str, str]:
-    """Move topics and rules by hand from the clauses into tables; return citations by id."""
+    """Move the clauses' `about` and `by_hand` keys into own tables; return citations by id."""
     clauses = tables.get("clauses", [])
     citations: dict[str, str] = {}
     tables[ABOUT], tables[BY_HAND.table] = {}, []

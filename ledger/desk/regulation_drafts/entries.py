@@ -1,4 +1,8 @@
-"""Entries: the fields of the regulation form, and how each is typed and stands in the file."""
+"""Convert each field of the regulation form between typed text and its value in the file.
+
+An entry (`RuleEntry`) describes one field. A row is a table of the regulation's TOML file,
+and a place is a dotted path in it, such as `at_most.share`.
+"""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -91,7 +95,7 @@ class RuleEntry:
         return next(codes, "/".join(map(str, [value, *others])))
 
     def put_into(self, row: Table, texts: Sequence[str]) -> None:
-        """Write what was typed into a row of the file. Invalid: it is missing or unreadable."""
+        """Parse typed text into a row of the file. Raises Invalid if missing or unreadable."""
         texts = [line.strip() for line in texts if line.strip()]
         if self.beside and value_at(row, path_of(self.beside)) is None:
             return

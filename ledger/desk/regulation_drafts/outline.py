@@ -1,6 +1,11 @@
 """The outline of the regulation form: its pages, their topics, and every label and hint.
 
 A field that the file format gains needs one `RuleEntry` here. Until then a draft keeps it unseen.
+
+A topic (`FormTopic`) is a section of the form that edits one TOML table, or a list of them.
+An entry is one field. A case is a worked example that tests the rules. The «topics» of
+`about` are something else: the subjects in `ledger/kernel/topics.toml` that a clause can be
+cited for.
 """
 
 from collections.abc import Mapping
@@ -72,6 +77,7 @@ def _rule(
     about: Any = "",  # noqa: ANN401
     **options: Any,  # noqa: ANN401
 ) -> FormTopic:
+    """Return a form topic for the file's table `table`; by default optional, with a citation."""
     by_code = about if isinstance(about, dict) else {"": about}
     name = options.pop("name", table)
     return FormTopic(name=name, table=table, title=title, entries=entries, about=by_code, **options)
@@ -107,7 +113,7 @@ NAME = RuleEntry("name", "Tên gọi trong văn bản", hint="Chỉ ghi nếu g�
 """The name of a row whose first entry is a choice; left empty, it is the name of that choice."""
 
 _UNLESS = {"1": None, "": False}
-"""A box for what holds unless the file denies it."""
+"""`means` of a checkbox for a rule that is on by default: only unticking it writes a value."""
 _THRESHOLDS = (
     RuleEntry("threshold", "Mốc điểm", "points", "Từ số điểm này trở lên."),
     RuleEntry("threshold_percent", "Hoặc mốc theo %", "points", "% của tổng điểm.", seldom=True),
@@ -444,6 +450,7 @@ _OTHER_CLAUSES = tuple(
 
 
 def _cases(marked_by: str, title: str, *entries: RuleEntry) -> FormTopic:
+    """Return the topic for one kind of test case, recognised in the file by the key `marked_by`."""
     says = RuleEntry("says", "Nói bằng lời", "line", required=True)
     return _plain(
         f"cases_{marked_by}", title, says, *entries, table="cases", row="trường hợp",

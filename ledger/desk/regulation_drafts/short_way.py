@@ -1,7 +1,8 @@
-"""Short ways to a regulation under the office's names: from nothing, or from an example's rules.
+"""Start a regulation draft quickly: blank, or from an example, with the office's names.
 
-They ask for a few steps only, and then lead to the review. Until the clerk names a rule's clause,
-it cites the office's paper as a whole.
+Such drafts ask for a few steps (form pages) only, and then lead to the review. Until the
+clerk names a rule's clause, the rule cites the office's paper, the issuing document, as a
+whole.
 """
 
 from collections.abc import Mapping, Sequence
@@ -33,9 +34,10 @@ _FOR_WHOM = {_WARD: "phường, xã", _DEPARTMENTS: "sở, ngành, tỉnh", _SCH
 
 
 def examples_for_office(ledger: Ledger) -> list[tuple[str, Regulation]]:
-    """Return the examples with whom each is for, the likeliest first.
+    """Return (kind of office, example regulation) pairs, the likeliest first.
 
-    Only a ledger that began with its first page knows the office's names, so others get none.
+    Only a ledger that was set up through its first web page knows the office's names, so
+    others get none.
     """
     if not started_by_page(ledger):
         return []
@@ -122,7 +124,7 @@ def following(draft: Draft, step: Step) -> Step | None:
 
 
 def settle(draft: Draft, step: Step) -> None:
-    """On leaving a step of a blank draft, let its topics apply as far as they were filled in."""
+    """On leaving a page of a blank draft, switch topics off or on by what was filled in."""
     for topic in step.topics if draft.value(BLANK) else ():
         rows = draft.filled_rows(topic)
         if topic.name in _EMPTY_ROWS and not rows:

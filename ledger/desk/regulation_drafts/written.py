@@ -1,4 +1,8 @@
-"""Write a draft as a regulation's file, have it checked, and put each fault at its field."""
+"""Generate a regulation's TOML file from a draft, validate it, and map errors to fields.
+
+A topic is a section of the form, a fault an error message, and a case a worked example that
+tests the rules. The letter is the regulation's pasted wording, split into clauses.
+"""
 
 from collections.abc import Mapping
 from functools import cached_property
@@ -26,7 +30,7 @@ from ledger.regulation_files.check import CheckedRegulation, check
 from ledger.regulation_files.writing import to_toml
 
 UPLOADED = "uploaded"
-"""The field for an uploaded file: what its draft made of it at first, and the file itself."""
+"""The field with two values: the text first generated from an upload, and the upload itself."""
 TAKEN = "taken"
 """The field for the ids that were ever issued, also those declared errors."""
 _ID_LENGTH = 35
@@ -36,7 +40,7 @@ _FOR_FILES = (
     (r"(?:: season| như scale) = .*", ""),
     (r"\b[A-Z][A-Z0-9_-]{2,} \(([^)]+)\)", r"\1"),
 )
-"""What the check says to somebody who edits a file, and what a clerk reads instead."""
+"""Regex replacements that reword the file validator's messages for a clerk."""
 
 
 class WrittenDraft:
@@ -189,7 +193,7 @@ class WrittenDraft:
         return [self._codes.get(text, text) for text in texts]
 
     def _identify(self) -> None:
-        """Give it an id that the ledger does not have, and complete what is said of its paper."""
+        """Give the regulation an unused id, and complete the details of its issuing document."""
         tables, draft = self.tables, self._draft
         paper = tables.setdefault("paper", {})
         day = paper.get("date") or ("year" not in paper and tables.get("valid_from"))
@@ -231,7 +235,7 @@ class WrittenDraft:
         return {self._draft.rest(row).get("id", "") for row in self._draft.rows(LETTER)}
 
     def _write_clauses(self) -> None:
-        """Put topics and rules by hand on their clauses, and give each clause an id."""
+        """Set the `about` and `by_hand` keys on the cited clauses, and give each clause an id."""
         draft, tables = self._draft, self.tables
         omitted_topics = draft.values("unnamed")
         citations = {
@@ -256,6 +260,7 @@ class WrittenDraft:
         for clause in tables.get("clauses", ()):
             if "id" not in clause:
                 self._give_id(clause)
+        # Re-insert these keys, so that they come last in the file.
         for last in ("clauses", "cases"):
             tables[last] = tables.pop(last, None) or None
 

@@ -1,4 +1,8 @@
-"""Letterheads (thể thức văn bản): what an office typed for its papers, every version of it."""
+"""Store every version of an office's letterhead (thể thức văn bản) for generated documents.
+
+An office here is the organisation, council or cluster in whose name a document (paper) is
+issued.
+"""
 
 from datetime import datetime
 from typing import NamedTuple
@@ -42,9 +46,9 @@ def letterhead(ledger: Ledger, office: str, version: int | None = None) -> Store
 
 
 def save(ledger: Ledger, office: str, settings: OfficeSettings, by: Actor) -> StoredLetterhead:
-    """Store a new version of a letterhead, unless it says the same as the last one.
+    """Store a new version of a letterhead, unless it equals the last one.
 
-    NotAllowed: the office is not the author's.
+    Raises NotAllowed if the author may not issue the office's documents.
     """
     expect_own(ledger, office, by)
     while (last := letterhead(ledger, office)).settings != settings:
@@ -56,9 +60,10 @@ def save(ledger: Ledger, office: str, settings: OfficeSettings, by: Actor) -> St
 
 
 def offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
-    """Return in whose names somebody may issue papers today.
+    """Return the codes of the offices in whose names `actor` may issue documents today.
 
-    The standing body also prepares those of the body that its council works for.
+    The council's secretariat also prepares those of the organisation that its council works
+    for, and of clusters without a head.
     """
     if actor.role in {Role.MEMBER, Role.COUNCIL, Role.DISTRICT}:
         return (actor.body,)
@@ -77,7 +82,7 @@ def offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
 
 
 def expect_own(ledger: Ledger, office: str, actor: Actor) -> None:
-    """Check that an office's papers are somebody's to issue today. NotAllowed: they are not."""
+    """Raise NotAllowed unless `actor` may issue the office's documents today."""
     if not acts_as(ledger, actor, ledger.today()):
         raise NotAllowed(f"người này không giữ vai trò {actor.role.viet} của {actor.body}")
     if office not in offices(ledger, actor):

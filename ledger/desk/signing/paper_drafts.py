@@ -1,14 +1,14 @@
-"""A paper before the act that cites it (dự thảo theo phiếu), drawn from that act's body.
+"""Draft a document for signing (dự thảo theo phiếu) before the command that will cite it.
 
-The act is rehearsed with a stand-in for its paper, and the paper is drawn from the ledger as it
-would be then. So a paper needs no code of its own for this.
+The command (act) is rehearsed, that is, dry-run, with a placeholder for its document
+(paper). The document is then drawn, that is, generated, from the ledger as it would be, so
+it needs no code of its own for this. A command that would be refused gets no draft. The dry
+run is not a rolled-back transaction, because that would hold the append lock while
+generating.
 
-No draft is drawn for a command that would be refused. The rehearsal is not a transaction that is
-rolled back, because that would hold the append lock while the document is drawn.
-
-The request may hold erasable text, so only a SHA-256 of the draft's parts is kept. The check page
-uses it to warn if the document would now read differently. A document that was issued before its
-command can therefore not be drawn again; its file is kept instead.
+The request may hold erasable text, so only a SHA-256 of the draft's parts is kept. The
+check page uses it to warn if the document would now read differently. A document that was
+issued before its command can therefore not be generated again; its file is kept instead.
 """
 
 from collections.abc import Mapping, Sequence
@@ -40,7 +40,7 @@ STAND_IN = DocumentRef(printed="Dự thảo chưa ký", file=_NO_FILE)
 
 _OF_PROPOSER = {"COUNCIL": PaperKind.AWARD_PROPOSAL, "DISTRICT": PaperKind.UPWARD_PROPOSAL}
 _REPORT = "BC"
-"""A report's act only sends it. Drawn after that, it would tell of its own sending."""
+"""The symbol of reports. They are generated without the command's events, which only send them."""
 
 _NOTE = (
     "update desk.forms set drafted = case when id = %(id)s then %(digest)s end,"
@@ -61,7 +61,7 @@ class Drafted(NamedTuple):
 
 
 def paper_field(act: str) -> str | None:
-    """Return the field in which an act cites a paper that the ledger draws; None: it has none.
+    """Return the field in which a command cites a generated document, or None.
 
     >>> paper_field("cluster.hold-preparatory"), paper_field("scorecard.adjust")
     ('minutes', None)
@@ -72,7 +72,10 @@ def paper_field(act: str) -> str | None:
 
 
 def citing(kind: PaperKind) -> type[BaseModel]:
-    """Return the model of the body of the act that cites a paper. Refused: no act does."""
+    """Return the request model of the command that cites a kind of document.
+
+    Raises Refused if no command does.
+    """
     if kind.trait.act is None:
         raise Refused(f"{kind.trait.viet} không soạn theo nội dung của việc nào", field="act")
     return ACTIONS[kind.trait.act].body
@@ -90,7 +93,10 @@ def rehearse_draft(
 def drafted_as(
     ledger: Ledger, season: str, paper_request: WantedPaper, body: BaseModel, actor: Actor
 ) -> Sequence[AnyRecorded]:
-    """Return the events to draw a paper with. Refused: the act's body gives another paper."""
+    """Dry-run the command that cites a document, and return the events to generate it with.
+
+    Raises Refused if the request `body` belongs to another document.
+    """
     trait = paper_request.kind.trait
     action = ACTIONS[str(trait.act)]
     codes = {"season": season, trait.about: paper_request.about}
@@ -110,6 +116,10 @@ def _cited_by(
     body: BaseModel,
     events: Sequence[AnyRecorded],
 ) -> Drafted:
+    """Return which document a command cites, given its dry-run events.
+
+    Raises Refused if there is nothing to draft.
+    """
     if not events:
         raise Refused("điều này đã có trong sổ, nên không còn gì để soạn dự thảo")
     season = ledger.state(Season, place["season"])
@@ -134,7 +144,7 @@ def _cited_by(
 
 
 def remember(ledger: Ledger, form: Form, draft: Drafted) -> None:
-    """Note on a form what its draft says, as somebody takes that away to have it signed."""
+    """Store a digest of a draft on its form, when somebody takes the draft to be signed."""
     today = ledger.today()
     _note(ledger, form, draft, digest_of(ledger, form.place["season"], *draft, on=today), today)
 
@@ -142,10 +152,10 @@ def remember(ledger: Ledger, form: Form, draft: Drafted) -> None:
 def changed_since(
     ledger: Ledger, form: Form, body: BaseModel | None, events: Sequence[AnyRecorded]
 ) -> date | None:
-    """Return the day of the last draft of a form's paper, if its events would give another now.
+    """Return the day of the last draft of a form's document if it would now differ, else None.
 
-    People often begin a new form when the signed paper is back. That one takes over the note of
-    the draft, so the note ends with the form that is recorded.
+    People often begin a new form when the signed document is back. That form takes over the
+    stored digest, so the digest ends with the form that is recorded.
     """
     if body is None or not events or paper_field(form.act) is None:
         return None

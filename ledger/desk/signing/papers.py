@@ -1,8 +1,10 @@
-"""Issued papers (văn bản đã lập để ký): kept as they were, with what they were made with.
+"""Issue generated documents for signing (văn bản đã lập để ký), and keep their signed copies.
 
-Issuing a document records no event: the business fact is the command that cites it. The signed copy
-is stored as a second file, because signing changes the bytes. Erasing a person's name removes it
-from letterheads and later drafts, but not from documents that were already issued.
+A paper is such a document; to draw it is to generate it from the ledger. It is kept as
+issued, with its inputs. Issuing records no event: the business fact is the command (act)
+that cites it. The signed copy is stored as a second file, because signing changes the
+bytes. Erasing a person's name removes it from letterheads and later drafts, but not from
+issued documents.
 """
 
 from collections.abc import Collection, Sequence
@@ -113,7 +115,7 @@ def drawing(
     coming: Sequence[AnyRecorded] = (),
     reader: str | None = None,
 ) -> Drawing:
-    """Return what draws the papers of a season, with the present letterheads.
+    """Return the generator of a season's documents, with the current letterheads.
 
     The council's members are named only for a `reader` who may see their names (ADR 14).
     """
@@ -140,11 +142,12 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
     coming: Sequence[AnyRecorded] = (),
     command: tuple[str, bytes] | None = None,
 ) -> IssuedPaper:
-    """Make a paper to be signed, and keep it as it is; number and day may stay open.
+    """Generate and store a document to be signed; its number and date may stay blank.
 
-    `coming` are the rehearsed events of the act that will cite it. The same id again gets the same
-    paper. `command` is a program's key with its request, which are remembered as those of an act.
-    NotAllowed: another office issues it. Refused: the number, the id or the key is taken.
+    `coming` are the dry-run events of the command that will cite it. The same id again
+    returns the same document. `command` is an API client's idempotency key and request,
+    remembered like those of any command. Raises NotAllowed if another office issues it, and
+    Refused if the number, the id or the key is taken.
     """
     digest = digest_of(ledger, season, wanted, coming) if coming else None
     if existing := issued_before(ledger, id, season, wanted, typed):
@@ -196,7 +199,10 @@ def issued_before(
     paper_request: WantedPaper,
     particulars: Particulars,
 ) -> IssuedPaper | None:
-    """Return the paper that has an id already. Refused: it is another one."""
+    """Return the document already issued under `id`, or None.
+
+    Raises Refused if that id was used for a different document.
+    """
     if id is None:
         return None
     try:
@@ -226,7 +232,7 @@ def signed_papers(ledger: Ledger, offices: Sequence[str]) -> tuple[IssuedPaper, 
 
 
 def issued_paper(ledger: Ledger, id: str) -> IssuedPaper:  # noqa: A002 — the word that fits
-    """Return an issued paper. Unknown: there is none of this id."""
+    """Return an issued document. Raises Unknown if there is none with this id."""
     row = ledger.row(_PAPER_BY_ID, (id,))
     if row is None:
         raise Unknown("không có văn bản này: có thể đã được bỏ trước khi ký")
@@ -240,11 +246,12 @@ def keep_signed(
     actor: Actor,
     additions: Particulars = NOTHING_TYPED,
 ) -> IssuedPaper:
-    """Remember the signed file of a paper, which must be kept already.
+    """Attach a signed file, which must be stored already, to an issued document.
 
-    `additions` has the number and the day that were left open until it was signed; what it lacks is
-    read from the file. NotAllowed: another office issued the paper. Refused: there is no such file,
-    it is not signed, it belongs to another paper, or the number is taken.
+    `additions` has the number and date that were left blank until signing; what it lacks is
+    read from the file. Raises NotAllowed if another office issued the document. Raises
+    Refused if the file is missing, is the unsigned one or belongs to another document, or the
+    number is taken.
     """
     expect_own(ledger, paper.office, actor)
     if file == paper.sha256:
@@ -297,9 +304,10 @@ def _with_file(ledger: Ledger, paper: IssuedPaper, document: DocumentRef, file: 
 
 
 def _with_number_and_day(paper: IssuedPaper, additions: Particulars) -> DocumentRef:
-    """Return a paper's name with the number and the day that it lacked. Refused: it has others.
+    """Return a document's reference with the number and date that it lacked when issued.
 
-    What was added after signing can be added again, since it may have been mistyped.
+    They can be added again, since they may have been mistyped. Raises Refused if they differ
+    from those that it was issued with.
     """
     document, faults = paper.document, Faults()
     if additions.number and document.symbol:  # people copy the whole line from the signed paper
@@ -327,9 +335,9 @@ def _with_number_and_day(paper: IssuedPaper, additions: Particulars) -> Document
 
 
 def withdraw(ledger: Ledger, paper: IssuedPaper, by: Actor) -> None:
-    """Forget a paper that was not signed, so that its number can be used again.
+    """Delete an unsigned document, so that its number can be used again.
 
-    NotAllowed: another office issued the paper. Refused: it was signed.
+    Raises NotAllowed if another office issued it, and Refused if it was signed.
     """
     expect_own(ledger, paper.office, by)
     if paper.signed:
@@ -338,9 +346,10 @@ def withdraw(ledger: Ledger, paper: IssuedPaper, by: Actor) -> None:
 
 
 def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
-    """Return the receipt of an act, with a notice for each signed paper that it rested on too late.
+    """Add a notice to a command's receipt for each cited signed document that is out of date.
 
-    Such a paper already said something else than the ledger before the act was recorded.
+    Such a document already differed from the ledger before the command was recorded, or was
+    drafted for the command and no longer matches it.
     """
     files = files_named(body)
     before = receipt.events[0].position - 1 if receipt.events else None
@@ -396,7 +405,7 @@ def digest_of(
 
 
 def outdated_among(ledger: Ledger, files: Collection[str], *, as_of: Moment = None) -> list[str]:
-    """Return the names of the papers signed in some files that would say something else by then."""
+    """Return the names of the documents signed in `files` that are out of date at `as_of`."""
     papers = _signed_in(ledger, files)
     return [paper.document.printed for paper in papers if is_outdated(ledger, paper, as_of=as_of)]
 

@@ -1,4 +1,8 @@
-"""The administrator's list of certificates (chứng thư tin cậy): shown, confirmed and removed."""
+"""Manage the trusted certificates (chứng thư tin cậy) by which signed documents are verified.
+
+An item is a root certificate, an issuer's certificate, or a certificate revocation list
+(«list»). The administrator can show, confirm and remove them.
+"""
 
 from datetime import UTC, datetime
 from typing import NamedTuple
@@ -43,7 +47,7 @@ def trust_lines(ledger: Ledger) -> list[TrustLine]:
 
 
 def confirm_root(ledger: Ledger, fingerprint: str, typed_fingerprint: str, person: str) -> None:
-    """Trust a stored root. Refused: what was typed is not its fingerprint."""
+    """Trust a stored root certificate. Raises Refused if the typed fingerprint does not match."""
     for item, _, _ in ledger.certificates.stored_items():
         if (item.kind, item.fingerprint) == ("ROOT", fingerprint) and item.has_fingerprint(
             typed_fingerprint
@@ -57,7 +61,11 @@ def confirm_root(ledger: Ledger, fingerprint: str, typed_fingerprint: str, perso
 
 
 def remove_item(ledger: Ledger, fingerprint: str) -> None:
-    """Remove a certificate or a list. Refused: the folder would bring it back."""
+    """Remove a certificate or revocation list.
+
+    Raises Refused if it is still in the server's certificate folder, which would bring it
+    back.
+    """
     if any(
         trust_item.fingerprint == fingerprint
         for trust_item in items_of_folder(ledger.certificates.folder)[0]
