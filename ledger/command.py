@@ -20,7 +20,7 @@ ONLY_LINUX = (
 
 _WRONG_USAGE = 2
 _NEW_OBJECTS = 200_000
-"""Garbage is collected after so many: a command goes on to load modules, which all stay."""
+"""The garbage collector's threshold; high, as most new objects are modules that stay loaded."""
 
 
 def main() -> None:

@@ -1,4 +1,10 @@
-"""The ledger's main class: the journal, and read access to the read models."""
+"""The `Ledger` class, through which commands and queries reach the journal and read models.
+
+The journal is the event store. A cut is a point in time: a last position and, optionally, a last
+effective date (`valid_on`). A reckoning is a read-only, memoising view of the events up to a cut.
+Previews and corrections run on a copy of the ledger whose journal shows other events than the
+stored ones (see `over`); they bypass the shared caches.
+"""
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
@@ -75,8 +81,8 @@ class Ledger:
     ) -> None:
         """Take the open recorder, the clock, and the reader of the transparency log.
 
-        `named` finds the ledger's name, which is that of its first log. `certificates` is a
-        folder of what the signatures of papers are checked against.
+        `named` returns the ledger's name, which is that of its first log. `certificates` is a
+        folder of the certificates against which signed documents are checked.
         """
         self.journal = Journal(recorder)
         self.regulations = Regulations(self.journal, recorder.history)
@@ -133,9 +139,10 @@ class Ledger:
                 connection.execute("rollback")  # nothing was written; it may have failed
 
     def glancing(self, *, unchanging: bool = False) -> AbstractContextManager[Connection[Any]]:
-        """Lend a connection on which each statement is consistent only by itself.
+        """Lend an autocommit connection, on which each statement sees its own snapshot.
 
-        `unchanging`: what it reads outdates no cached answer, as a file that is found by its hash.
+        Set `unchanging` to read data that can never invalidate a cached result, such as a file that
+        is looked up by its hash.
         """
         return self._recorder.reading(() if unchanging else None)
 
@@ -159,9 +166,10 @@ class Ledger:
             return connection.execute(statement, values).rowcount
 
     def cut(self, as_of: int | date | None, valid_on: date | None = None) -> tuple[Cut, AsOf]:
-        """Return the point in time that was asked for: a position, an instant, or now.
+        """Resolve `as_of` (a position, an instant, the end of a day, or None for now).
 
-        A day means its end. Refused: it is after the last recorded event.
+        Raises Refused if it is a position after the last event, or a time in the future. Today's
+        date means now.
         """
         as_of = _moment(as_of)
         if isinstance(as_of, int):
@@ -181,7 +189,10 @@ class Ledger:
         return self._cut_at(self.journal.position_at(as_of), valid_on)
 
     def day_asked(self, as_of: int | date | None, valid_on: date | None) -> date:
-        """Return the day up to which days are counted. A position names none, so it is today."""
+        """Return a query's reference day: `valid_on`, else the day of `as_of`, else today.
+
+        The day of `as_of` is capped at today. A position has no day, so it gives today.
+        """
         if valid_on is None and isinstance(instant := _moment(as_of), datetime):
             return min(instant.astimezone(VIETNAM).date(), self.today())
         return valid_on or self.today()
@@ -202,7 +213,10 @@ class Ledger:
         *,
         whole: bool = False,
     ) -> tuple[dict[str, tuple[AnyRecorded, ...]], Cut, AsOf]:
-        """Return the events of streams up to a point in time, and it. Refused like `cut`."""
+        """Return each stream's events up to `as_of`, and the resolved point in time.
+
+        Raises Refused as `cut` does. `whole` includes the erasable fields.
+        """
         position = self.cut(as_of)[0].position if isinstance(as_of, date) else as_of
         head, recorded_at, events = self._recorder.select_at(streams, position, whole=whole)
         if position is not None and not 0 <= position <= head:
@@ -215,7 +229,7 @@ class Ledger:
         return {s: tuple(h) for s, h in histories.items()}, cut, AsOf(cut.position, recorded_at)
 
     def remembered[T](self, key: Hashable, ask: Callable[[], T], at: int | None = None) -> T:
-        """Return `Kept.cached`, but ask anew in a rehearsal or a correction."""
+        """Run the query `ask` through the cache, which previews and corrections bypass."""
         return self.kept.cached_result(key, ask, at=at) if type(self.journal) is Journal else ask()
 
     def state[S: State](self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
@@ -258,10 +272,10 @@ class Ledger:
         return None
 
     def of_kinds(self, cut: Cut, *kinds: type[State]) -> list[AnyRecorded]:
-        """Return the events of some kinds, stream by stream.
+        """Return the events of some aggregate types up to `cut`, stream by stream.
 
-        One reading serves all earlier cuts, as in `issued`. In a request it also serves later
-        ones, until these kinds get an event.
+        The events are cached and reused for all earlier cuts. Within a request they are also reused
+        for later cuts, until one of these types gets a new event.
         """
         prefixes = [kind.stream_prefix() for kind in kinds]
         note(map(all_under, prefixes))
@@ -285,10 +299,11 @@ class Ledger:
     def keep_file(
         self, body: bytes, media_type: str, *, by: Actor, command: str, content: bytes = b""
     ) -> document_files.StoredFile:
-        """Store a document's file by its content, with a command id that no act may use too.
+        """Store a document's file under its SHA-256, using up the command id `command`.
 
-        The same id with the same content gets its first result. Refused: the id was used for other
-        content; nothing was stored. `content` replaces the file in the command's fingerprint.
+        Repeating the id with the same content returns the first result. Raises Refused, and stores
+        nothing, if the id was used for other content. `content` replaces the file in the command's
+        fingerprint.
         """
         address = sha256(body).hexdigest()
         request = {"file": address, "media_type": media_type, "by": by.model_dump(mode="json")}
@@ -306,7 +321,7 @@ class Ledger:
             return document_files.stored_file(connection, address)
 
     def file(self, address: str) -> tuple[str, bytes]:
-        """Return a stored file's media type and content. Unknown: none has this SHA-256."""
+        """Return a stored file's media type and content by its SHA-256, or raise Unknown."""
         with self._recorder.connection(["ledger.files"]) as connection:
             stored_file = document_files.file_content(connection, address)
         if stored_file is None:
@@ -315,13 +330,16 @@ class Ledger:
         return stored_file
 
     def expecting(self, files: Iterable[str]) -> Self:
-        """Return the ledger for an act that stores these files itself, so that it may name them."""
+        """Return a copy that treats these files as stored, for the command that stores them."""
         twin = copy(self)
         twin._expected |= frozenset(files)  # noqa: SLF001 — it is our own
         return twin
 
     def at_given_times(self, time: Callable[[], datetime]) -> Ledger:
-        """Return the owner's ledger for loading the demo, which gives the times."""
+        """Return a ledger that timestamps events with `time()`; the demo's loader uses it.
+
+        Only the database's owner can record through it.
+        """
         return Ledger(self._recorder.at_given_times(time), self.today, self.log, named=self._named)
 
     def setting_back(self) -> Ledger:
@@ -380,7 +398,10 @@ def _beyond_end(position: int, head: int) -> Refused:
 
 
 def _moment(as_of: int | date | None) -> int | datetime | None:
-    """Return `as_of` with a day as its last instant. Invalid: a stray year, or no offset."""
+    """Return `as_of`, converting a date to its last instant.
+
+    Raises Invalid if a date's year is out of range, or if a time has no UTC offset.
+    """
     if isinstance(as_of, datetime):
         if as_of.utcoffset() is None:
             raise Invalid(

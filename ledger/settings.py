@@ -23,7 +23,7 @@ _CLONE = Path(__file__).resolve().parent.parent
 # PostgreSQL refuses to run as root, and other accounts can rarely enter root's home directory.
 _ROOTS_PLACE = Path("/var/lib/thidua")
 FIRST_START = "first-start"
-"""The file in a data directory whose office's ledger waits for its first administrator."""
+"""The marker file of a data directory whose ledger still awaits its first administrator."""
 
 
 def default_data_directory() -> Path:
@@ -341,7 +341,10 @@ class Settings(BaseSettings):
 
     @property
     def shares_at_first(self) -> bool | None:
-        """Whether rows go to the shared database before any act on that; None: there is none."""
+        """Whether rows go to the shared reporting database until an administrator decides.
+
+        None if no such database is configured.
+        """
         return not self.reports_consent if self.reports and self.reports_url else None
 
     def without_secrets(self, text: str) -> str:
@@ -363,7 +366,7 @@ class Settings(BaseSettings):
         yield from filter(None, (self.smtp_password,))
         reports = (self.reports_url, self.reports_owner_url)
         for address in filter(None, (self.database_url, self.app_url, *reports)):
-            # Who forgets the scheme has written the password all the same.
+            # An address without its scheme still contains the password.
             yield address.split("://", 1)[-1].rpartition("@")[0].partition(":")[2]
             yield from _WRITTEN_OUT.findall(address)
 

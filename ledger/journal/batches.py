@@ -1,7 +1,11 @@
-"""Keep a projection of the library in batches: one transaction for many events (ADR 47).
+"""Run an `eventsourcing` projection in batches: one transaction for many events (ADR 47).
 
 Each batch is written under an advisory lock, together with the position that it reaches. So any
 number of runners may be started or killed, and every event takes effect once.
+
+The view is the database that the projection writes to. It may follow several ledgers, each under
+its name (`log`). Its bookmark for a ledger is the last position processed, with a hash (`mark`)
+that reveals whether a restore has since given that position to another event.
 """
 
 import os
@@ -62,7 +66,7 @@ class Batch(NamedTuple):
 
 
 class BatchView(PostgresTrackingRecorder):
-    """The library's tracking recorder; its table also says which history was tracked."""
+    """The library's tracking recorder, which also stores the mark of each tracked position."""
 
     def __init__(
         self, datastore: PostgresDatastore, *, tracking_table_name: str = "tracking"
@@ -97,17 +101,17 @@ class BatchView(PostgresTrackingRecorder):
                 cursor.execute(statement)
 
     def bookmark(self, cursor: Cursor[DictRow], log: str) -> Bookmark:
-        """Return how far a ledger is tracked."""
+        """Return the last processed position of the ledger named `log`, with its mark."""
         row = cursor.execute(_TRACKED.format(self._table), (log,)).fetchone()
         return Bookmark(row["notification_id"], row["mark"]) if row else Bookmark()
 
     def elected(self, cursor: Cursor[DictRow], log: str, *, wait: bool = False) -> bool:
-        """Take the right to write a ledger's rows until the transaction ends; False: it is held."""
+        """Lock a ledger's rows for this transaction; return False if another has the lock."""
         key = f"{self._table.as_string()} {log}"
         return cursor.execute(_LOCK if wait else _TRY_LOCK, (key,)).rowcount > 0
 
     def track(self, cursor: Cursor[DictRow], log: str, reached: Bookmark) -> None:
-        """Store a position. The library's IntegrityError: it is not after the stored one."""
+        """Store a bookmark. Raises IntegrityError unless it is after the stored one."""
         self._insert_tracking(cursor, Tracking(log, reached.position))
         cursor.execute(_MARK.format(self._table), (reached.mark, log))
 
@@ -162,10 +166,11 @@ class BatchRunner:
         every: float = POLL_SECONDS,
         failed: Callable[[Exception], None] | None = None,
     ) -> None:
-        """Take the ledger, the projection, and how many positions a batch has at most.
+        """Create a runner whose batches span at most `size` positions.
 
-        The thread looks for new events `every` so many seconds. `failed` is told when it meets
-        another error than last time. It tries the same batch again; no event is ever skipped.
+        The thread polls for new events at intervals of `every` seconds. After an error it tries the
+        same batch again; no event is ever skipped. `failed` is called with each error that differs
+        from the previous one.
         """
         if size < 1:
             raise ValueError(f"a batch has at least one position, not {size}")
@@ -239,7 +244,10 @@ class BatchRunner:
                 wait = 0.0 if step and step[0] < step[1] else self._every
 
     def _step(self) -> tuple[int, int] | None:
-        """Process one batch; return its last position and the journal's, or None if not elected."""
+        """Process one batch, and return the position reached and the journal's head.
+
+        Return None if another runner holds the lock.
+        """
         view, application = self.projection.view, self.application
         log, recorder = application.name, application.recorder
         read_page = partial(page_after, recorder.datastore, recorder.checked)

@@ -1,7 +1,8 @@
-"""Sign entries for all events that were recorded before the ledger had entries.
+"""Add signed log entries to an old ledger whose events were recorded before signing existed.
 
-This happens in one transaction that holds the append lock, so no event is recorded meanwhile. After
-a crash nothing has changed.
+An entry is the signed record that commits to one event (see `entries.py`). All are written in one
+transaction that holds the append lock, so no event is recorded meanwhile. After a crash nothing has
+changed.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -29,7 +30,10 @@ class NothingOlder(Exception):
 
 
 Sealing = Callable[[Older, int, datetime], tuple[Sequence[AnyRecorded], Sequence[Stored]]]
-"""Takes which events got entries, the position and the time; returns the event that records it."""
+"""Builds the event that announces the signing, as envelopes and as rows to store.
+
+Its arguments are a summary of the new entries, and the event's position and recording time.
+"""
 
 
 def begin_entries(
@@ -37,7 +41,7 @@ def begin_entries(
 ) -> Sequence[AnyRecorded]:
     """Sign an entry for every event, and record one more event about it on a new stream.
 
-    NothingOlder: the ledger is empty, or its events have entries already.
+    Raises NothingOlder if the ledger is empty, or its events have entries already.
     """
     entries = recorder.entries
     entries.ready()

@@ -64,4 +64,4 @@ def no_float(number: str) -> NoReturn:
 _read = Decoder(float_hook=no_float).decode
 _write = Encoder(order="sorted").encode
 _DEEPEST = 200
-"""JSON may be nested this deep in any case."""
+"""A nesting depth that is always accepted; JSON with fewer brackets needs no depth check."""

@@ -1,11 +1,12 @@
-"""Whether the database's clock may date events (ADR 60).
+"""Stop recording while the database's clock, which timestamps events, may be wrong (ADR 60).
 
-It is compared with the last event, the service's clock, the monotonic clock and the witnesses.
-What only one process can see is noted in `desk.clocks`, so that all others refuse too.
+It is compared with the last event, the service's clock, the monotonic clock and the witnesses
+(outside parties that cosign the log). A mismatch is called a doubt. A doubt that only one process
+can see is stored in `desk.clocks`, so that all others refuse too.
 
 A doubt about the last event ends when the clock is right or the operator sets the journal's time
 back. Any other doubt ends when the clocks agree again or the administrator confirms. Only a machine
-that has not rebooted can see that its own jump was undone. While a doubt is noted, drafts are not
+that has not rebooted can see that its own jump was undone. While a doubt is stored, drafts are not
 deleted for their age.
 """
 
@@ -45,7 +46,7 @@ _NOTE = (
     f"insert into desk.clocks select %s, %s::float8, %s, %s::float8 where {UNCONFIRMED}"
     " on conflict (seen_by) do "
 )
-"""Never to be committed with an act, which would then not wait for the standbys either."""
+"""Stores a doubt without waiting for standbys. Never commit it with events: nor would they wait."""
 _OVER = "update desk.clocks set doubt = null where seen_by = %s"
 _REPLACE = "update set (anchor, doubt, jumped) = (excluded.anchor, excluded.doubt, excluded.jumped)"
 _SETTLE = (
@@ -86,12 +87,12 @@ class Clocks(NamedTuple):
 
     @classmethod
     def at(cls, now: datetime, last: datetime) -> Clocks:
-        """Add this machine's clocks to what the database has just said."""
+        """Combine the two times just read from the database with this machine's clocks."""
         return cls(now, last, datetime.now(UTC), now.timestamp() - _running())
 
     @classmethod
     def of(cls, connection: Connection[Any]) -> Clocks:
-        """Read them all."""
+        """Read the database's clock, the last event's time and this machine's clocks."""
         (row,) = connection.cursor(row_factory=tuple_row).execute(_CLOCKS)
         return cls.at(*row)
 
@@ -101,7 +102,10 @@ class Clocks(NamedTuple):
         return self.last - self.now > LEEWAY
 
     def are_apart(self, minutes: int = 0) -> bool:
-        """Return whether the service's clock is not so many minutes ahead of the database's."""
+        """Return whether the service's and the database's clocks differ by over `LEEWAY`.
+
+        `minutes` is an accepted offset by which the service's clock is ahead.
+        """
         return abs(self.service - self.now - timedelta(minutes=minutes)) > LEEWAY
 
     def has_jumped(self, anchor: float | None) -> bool:
@@ -135,7 +139,7 @@ class ClockWatch:
         return True
 
     def expect_right(self, connection: Connection[Any]) -> None:
-        """Raise ClockWrong if anything speaks against the clock; note a jump for all others."""
+        """Raise ClockWrong if the clock is in doubt; store a jump for other processes to see."""
         clocks = Clocks.of(connection)
         doubts = self._doubts(connection, clocks)
         clocks.refuse_behind()
@@ -147,7 +151,7 @@ class ClockWatch:
         self._anchor = clocks.anchor
 
     def _doubts(self, connection: Connection[Any], clocks: Clocks) -> list[str]:
-        """Bring this machine's note up to date, and return the doubts of all."""
+        """Store or clear this machine's doubt, and return the messages of all stored doubts."""
         notes = {
             machine: note
             for machine, *note in connection.cursor(row_factory=tuple_row).execute(_NOTED)
@@ -172,7 +176,10 @@ class ClockWatch:
 
 
 def note_witnesses(connection: Connection[Any], doubt: str | None) -> None:
-    """Note that the witnesses have another time; None: they agree, which ends every doubt."""
+    """Store the doubt that the witnesses' time differs from ours.
+
+    None means that they agree. If they had disagreed before, that ends every doubt.
+    """
     if doubt:
         connection.execute(_NOTE + "nothing", (_WITNESS, None, doubt, None))
     elif connection.execute("select from desk.clocks where seen_by = %s", (_WITNESS,)).rowcount:

@@ -1,5 +1,9 @@
 """Signed entries (mục ký), written in the same transaction as their events.
 
+An entry commits to one event's bytes. Its hash, the leaf, goes into the transparency log and into
+the stream's next entry, so each stream is a hash chain. A stream's random key hides its id in the
+entries. A promise is a line in a file outside the database that says an event was confirmed.
+
 An entry is signed while holding the append lock, when position, time and stored bytes are final. It
 also needs the stream's key and the leaf of the stream's last entry, which are read in the same
 round trip as the lock.
@@ -68,24 +72,24 @@ class SignedEntries:
         recovers: bool = False,
         former: bool = False,
     ) -> None:
-        """Take the function that returns the key, and the journal of promises.
+        """Store the function that returns the signing key, and the promise file.
 
-        The function is called before the first act; the key's name identifies the ledger. `keyring`
-        holds the prepared next key and the earlier public keys. `recovers`: a key that the ledger
-        does not know may announce itself. `former`: a ledger restored to a point before its key was
-        changed may be signed with the old key.
+        `key` is called before the first command; the key's name identifies the ledger. `keyring`
+        holds the prepared next key and the earlier public keys. With `recovers`, a key that the
+        ledger does not know may announce itself. With `former`, a ledger restored to a point before
+        its key was changed may be signed with the old key.
         """
         self._given = key
         self.promises = promises
         self._keyring, self._recovers, self._former = keyring, recovers, former
         self._signer: KnownSigner | None = None
         self._held: dict[str, AppKey] = {}
-        """By id, the keys that the ledger let sign: their files may be lost since."""
+        """The keys that the ledger has accepted, by id, kept in case their files are lost."""
 
     def ready(self) -> None:
         """Check, before a transaction begins, that entries can be signed and promised.
 
-        Raises KeyUnusable or PromisesBroken: nothing may be recorded.
+        Raises KeyUnusable or PromisesBroken if they cannot; then nothing may be recorded.
         """
         self.key  # noqa: B018 — raises if there is no key
         if self.promises:
@@ -131,8 +135,9 @@ class SignedEntries:
     def know(self, connection: Connection[Any], *, again: bool = False) -> AppKey:
         """Return the key that the ledger accepts; read the journal if it is not known yet.
 
-        `again`: read the journal in any case. KeyUnknown: the accepted key is not available here.
-        PromisesLost: the connection is new, and its database lacks what was promised or signed.
+        With `again`, read the journal in any case. Raises KeyUnknown if the accepted key is not
+        available here, and PromisesLost if the connection is new and its database lacks events that
+        were promised or signed.
         """
         if self.promises:
             self.promises.compare(connection)
@@ -163,7 +168,10 @@ class SignedEntries:
         self._signer = KnownSigner(self._given(), version=0, only=position)
 
     def _expect_known(self, version: int, rows: Sequence[Stored]) -> AppKey:
-        """Return the key, checked again under the lock. KeysMoved: read the journal again."""
+        """Return the signing key; raise KeysMoved if it must be looked up again.
+
+        `version` is the version of the log's stream, as read under the append lock.
+        """
         current = self._signer
         if current and current.version == _UNKNOWN and rows[0].topic == AppKeyRecovered.topic:
             return current.key
@@ -226,7 +234,7 @@ class SignedEntries:
         return Made(self.chained(links, rows, app_key), new_keys)
 
     def older(self, pages: Iterable[Sequence[Stored]]) -> Iterator[Made]:
-        """Yield the entries of all events from the first on, in pages."""
+        """Sign an old ledger's events from the first on, and yield the entries page by page."""
         links: dict[str, ChainEnd] = {}
         for rows in pages:
             streams = dict.fromkeys(row.stream for row in rows if row.stream not in links)
@@ -237,7 +245,10 @@ class SignedEntries:
     def chained(
         self, links: dict[str, ChainEnd], rows: Iterable[Stored], app_key: AppKey | None = None
     ) -> list[tuple[int, bytes, bytes]]:
-        """Return the entries of events as rows, in order; `links` is updated with each."""
+        """Sign an entry for each event, and return (position, entry, leaf) rows in order.
+
+        `links` maps each stream to the end of its chain, and is updated in place.
+        """
         oids: dict[str, bytes] = {}
         app_key = app_key or self.key
         signer_id, origin, sign = app_key.k.encode(), app_key.origin, app_key.sign

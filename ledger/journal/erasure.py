@@ -77,7 +77,7 @@ class Erased(NamedTuple):
 def reapply(owner: str, warn: Callable[[str], object] = lambda _: None) -> Erased:
     """Apply every recorded order again, then rewrite the tables' files, locking each in turn.
 
-    A rewrite keeps the rows that an older transaction can see; `warn` is told if there is one.
+    A rewrite keeps the rows that an older transaction can see; `warn` is called if there is one.
     """
     tables = ", ".join(REWRITTEN)
     with connect(owner) as connection:

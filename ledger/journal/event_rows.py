@@ -70,9 +70,11 @@ def last_position(connection: Connection[Any]) -> int:
 
 @cache
 def up_to(*, whole: bool, few: int) -> str:
-    """Return the statement for a few streams or, with 0, for a list of streams.
+    """Return SQL that selects the events of some streams up to a position.
 
-    With single parameters the server plans it once; with a list it plans it each time.
+    `few` is the number of streams passed as single parameters, or 0 if they are passed as a
+    list. The server plans the first form once, and the second each time. `whole` adds the
+    erasable fields.
     """
     return _UP_TO.format(
         beginning=BEGINNING,

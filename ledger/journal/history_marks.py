@@ -1,7 +1,8 @@
-"""Marks by which a reader finds out whether what it has read is still this ledger's history.
+"""Let a reader detect that the events it has read were replaced, as after a restore.
 
 After a restore the positions beyond the backup are given to other events, so a position alone does
-not tell. The hash of the signed entry does: it covers the event's time and a random salt.
+not identify an event. Its mark, the hash of its signed entry, does: it covers the event's time and
+a random salt.
 """
 
 from collections.abc import Callable
@@ -14,15 +15,15 @@ from psycopg.rows import tuple_row
 
 
 class OfThisHistory[T]:
-    """A cache by name of what recorded events say; it is empty again when the history changes."""
+    """A cache of values derived from events, which is emptied when the history is replaced."""
 
     def __init__(self, history: Callable[[], int]) -> None:
-        """Take what returns the number of the present history."""
+        """Take a function that returns a counter, which changes when history is replaced."""
         self._history = history
         self._kept: tuple[int, dict[str, T]] = history(), {}
 
     def now(self) -> dict[str, T]:
-        """Return the cache. Take it before reading, so that nothing older gets into a new one."""
+        """Return the cache. Call this before reading, so stale data never enters a new cache."""
         cache, history = self._kept, self._history()
         if cache[0] != history:
             self._kept = cache = history, {}

@@ -42,11 +42,11 @@ class Bookmark(NamedTuple):
 
     position: int = 0
     mark: bytes | None = None
-    """What `mark_at` gave for that position; None if it is not known."""
+    """The hash that identifies the event at that position (`mark_at`); None if it is not known."""
 
 
 class NotificationPage(NamedTuple):
-    """The wanted events among some positions, the last of those positions, and the journal's."""
+    """One page: its matching events, a bookmark at its end, and the journal's head."""
 
     notifications: list[Notification]
     end: Bookmark
@@ -54,9 +54,10 @@ class NotificationPage(NamedTuple):
 
 
 def stored_topics(topics: Sequence[str]) -> list[str] | None:
-    """Return the topics under which events of these may be stored; None for no filter.
+    """Return the stored topics to select for `topics`, including old ones; None means all.
 
-    ValueError: no event is read with one of them, so its reader would wait for ever.
+    Raises ValueError if no event is ever read with one of `topics`, because its reader would
+    wait for ever.
     """
     if unknown := [topic for topic in topics if topic not in TOPICS or topic in UPCASTERS]:
         raise ValueError(f"no event is read with the topic {', '.join(unknown)}")
@@ -70,10 +71,10 @@ def page_after(
     topics: Sequence[str] = (),
     size: int = PAGE,
 ) -> NotificationPage:
-    """Return the events of some topics, or all, among the next positions.
+    """Return the events with these topics (none means all) in the next `size` positions.
 
-    HistoryChanged: the bookmark is not of this journal's history. Damaged: one of the wanted
-    events was changed, or any event of the page was deleted.
+    Raises HistoryChanged if the bookmarked event is no longer in the journal. Raises Damaged if
+    a matching event was changed, or any event of the page was deleted.
     """
     topic_filter = stored_topics(topics)
     with datastore.get_connection() as connection:  # one server, and so one history
@@ -147,7 +148,7 @@ class JournalSubscription(Subscription[PostgresApplicationRecorder]):
         self._stopping.set()
 
     def __next__(self) -> Notification:
-        """Return the next event. HistoryChanged: the last one is no longer in the journal."""
+        """Return the next event. Raises HistoryChanged if the previous one was replaced."""
         while not self._stopping.is_set():
             if self._unread:
                 return self._unread.popleft()

@@ -214,7 +214,7 @@ class Overlay(Journal):
     def _merge_visible(
         self, from_base: Sequence[AnyRecorded], is_wanted: Callable[[AnyRecorded], bool]
     ) -> list[AnyRecorded]:
-        """Like `_merged`, but without the events that the overlay's histories leave out."""
+        """Like `_merge`, but without the events that the overlay's histories leave out."""
         changed_streams = {
             event.stream for event in from_base if self._select or event.stream in self.rewritten
         }

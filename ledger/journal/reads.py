@@ -20,7 +20,7 @@ from psycopg import Cursor
 ANY = "*"
 """The events of all streams."""
 UNNAMED = "connection.unnamed"
-"""Stands for the table of a connection whose borrower did not say what it reads."""
+"""The name noted when a caller does not say what it reads; its result is then not cached."""
 READS: ContextVar[set[str] | None] = ContextVar("reads", default=None)
 _TABLE = re.compile(r"\b(?:ledger|reading|desk|reports)\.\w+")
 

@@ -25,15 +25,16 @@ from ledger.kernel.refusals import LedgerError
 Histories = dict[str, tuple[AnyRecorded, ...]]
 _Call = tuple[Callable[..., Any], tuple[Hashable, ...]]
 _Form = Literal["list", "events", "whole events"]
-"""What was read under a name. The id of a stream with an empty code is also a prefix."""
+"""What is cached under a name; the name alone is ambiguous, as a stream's id may be a prefix."""
 MOST_EVENTS, MOST_RESULTS = 60_000, 6_000
-"""A memory with more is replaced by an empty one. A season of 600 units fits."""
+"""A `ReckonedMemory` above these sizes is replaced by an empty one. A season of 600 units fits."""
 
 
 class _Result(NamedTuple):
-    """A value that holds at a position, with the streams, prefixes and calls that it came from.
+    """A value that is valid at position `at`, with the streams, prefixes and calls it read.
 
-    `mark` stands for the value in the `calls` of others, so that they keep no outdated one alive.
+    `mark` is a token that changes with the value. Dependent results store it in their `calls`
+    instead of the value, so that they do not keep an outdated value in memory.
     """
 
     at: int
@@ -55,13 +56,16 @@ class ReckonedMemory:
 
     @property
     def is_full(self) -> bool:
-        """Whether it holds more than it may."""
+        """Whether the cache has exceeded `MOST_EVENTS` or `MOST_RESULTS`."""
         size = self.events + len(self.stored) + len(self.changes)
         return size > MOST_EVENTS or len(self.results) > MOST_RESULTS
 
 
 class Reckoning:
-    """The journal at a point in time, for one thread. Of `regulations` use `by_id` and `of`."""
+    """A read-only view of the journal at a point in time (`cut`), for use by one thread.
+
+    Of the methods of `regulations`, use only `by_id` and `of`.
+    """
 
     def __init__(
         self,
@@ -71,9 +75,10 @@ class Reckoning:
         memory: ReckonedMemory | None = None,
         expect_complete: Callable[[], None] = lambda: None,
     ) -> None:
-        """Take a memory that knows the changes up to the cut; without one, nothing is shared.
+        """Create a view; `memory` is the shared cache, and must know all changes up to `cut`.
 
-        Rankings and verdicts call `expect_complete`, which raises Damaged if events were deleted.
+        Without `memory`, nothing is shared. Rankings and eligibility checks call `expect_complete`,
+        which raises Damaged if events were deleted.
         """
         self.expect_complete = expect_complete
         self.regulations, self.valid_on = regulations, cut.valid_on
@@ -110,11 +115,11 @@ class Reckoning:
         return other
 
     def at(self, position: int) -> Reckoning:
-        """Return the events up to an earlier position; streams that began later are empty.
+        """Return a view as of an earlier position; streams that began later are empty.
 
-        A reckoned function may call it: no later event changes what is read there.
+        A `@reckoned` function may call this, because no later event changes what it reads there.
         """
-        if position > self.cut.position:  # that of a supposed event
+        if position > self.cut.position:  # the position of an event added by `supposing`
             return self
         other = self.supposing()
         other._until = position  # noqa: SLF001 — of this class
@@ -135,9 +140,9 @@ class Reckoning:
     def histories(
         self, streams: Sequence[str], *, whole: bool = False, undated: bool = False
     ) -> Histories:
-        """Return the events of streams, with their erasable parts if `whole`.
+        """Return the events of each stream, with their erasable fields if `whole`.
 
-        `undated`: also those that take effect after `valid_on`.
+        With `undated`, also return those that take effect after `valid_on`.
         """
         undated_cut = Cut(self.cut.position)
         by_stream = self._read(
@@ -183,7 +188,7 @@ class Reckoning:
         return [*recorded, *sorted(coming, key=lambda r: r.position)]
 
     def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:
-        """Return in order, with erasable parts, the events of the act that recorded one."""
+        """Return the events of the same command as `recorded`, in order, with erasable fields."""
         if recorded.position <= self.cut.position:
             act = self._journal.with_its_act(recorded)
             return [r for r in act if r.position <= self.cut.position]
@@ -196,7 +201,7 @@ class Reckoning:
         form: _Form,
         load: Callable[[Sequence[str]], dict[str, tuple[T, ...]]],
     ) -> dict[str, tuple[T, ...]]:
-        """Return what the journal has under some names; only what has changed is loaded."""
+        """Return the data for each stream or prefix, calling `load` only for stale entries."""
         self._names.update(names)
         note(names)
         memory, position = self._memory, self.cut.position
@@ -230,7 +235,7 @@ class Reckoning:
         return result.value
 
     def _report_reads(self, result: _Result, reads: set[str]) -> None:
-        """Add all that a result came from to the reads of a cached answer."""
+        """Add a result's direct and indirect dependencies to the query cache's `reads`."""
         results, seen_calls = [result], set[_Call]()
         while results:
             reads.update((result := results.pop()).names)
@@ -251,6 +256,7 @@ class Reckoning:
             )
         else:
             result = self._run(call)
+            # An equal tuple keeps its old mark, so the results that depend on it stay valid.
             if previous and type(result.value) is tuple and result.value == previous.value:
                 result = result._replace(value=previous.value, mark=previous.mark)
         if self._is_shareable(result) and (previous is None or previous.at <= position):
@@ -259,7 +265,11 @@ class Reckoning:
         return result
 
     def _is_shareable(self, result: _Result) -> bool:
-        """Return whether a result is what the recorded events give, so that others may have it."""
+        """Return whether a result may enter the shared cache.
+
+        It may not if `supposing` or `at` could have made it differ from the result for the recorded
+        events.
+        """
         if self._until is None:
             return not self._supposed
         dependencies = ((self._results.get(call, _NOTHING), mark) for call, mark in result.calls)
@@ -306,11 +316,12 @@ _NOTHING = _Result(-1, (), ())
 def reckoned[**P, T](
     function: Callable[Concatenate[Reckoning, P], T],
 ) -> Callable[Concatenate[Reckoning, P], T]:
-    """Cache a function of a reckoning and of hashable, positional arguments.
+    """Memoise a function whose arguments are a reckoning and hashable, positional values.
 
-    It reads nothing else: no clock, read model or ledger, nor the position of the cut. Threads
-    share its result, so nobody changes that, and it does not hold the reckoning. A plain tuple that
-    equals the last one counts as unchanged, so the functions that asked for it do not run again.
+    The function must read nothing else: no clock, read model or ledger, nor the position of the
+    cut. Threads share its result, so that must not be mutated or refer to the reckoning. A
+    plain tuple that equals the previous result counts as unchanged, so its callers do not run
+    again.
     """
 
     @wraps(function)

@@ -1,4 +1,9 @@
-"""The regulations that a ledger knows: those shipped with the program, and those issued in it."""
+"""Look up regulations, the rule sets under which an emulation season is scored and awarded.
+
+A regulation is either shipped with the program, or issued by an office as an event in its ledger. A
+season adopts one from a given day. Something that belongs to no season, such as founding a cluster,
+uses the regulation that its council currently works under (see `nearest`).
+"""
 
 from collections.abc import Callable
 from copy import copy
@@ -23,6 +28,7 @@ from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, from_text, 
 from ledger.rulebook.validity import Ended, ending, status_on
 
 _OF_COMMUNES = "sau-2025-07"
+"""The shipped regulation to fall back on if every council is at commune level."""
 
 
 class Adoptable(NamedTuple):
@@ -32,12 +38,12 @@ class Adoptable(NamedTuple):
     ended: Ended | None
     relies_on: dict[str, int]
     title: str | None = None
-    """What an issued one is called."""
+    """The title of an issued regulation; None for a shipped one."""
 
     def adopted_by(
         self, season: Season, from_day: date, document: DocumentRef | None = None
     ) -> RegulationAdopted:
-        """Return a season's decision to adopt it."""
+        """Return the event by which `season` adopts this regulation from `from_day`."""
         return season.adopt(
             self.rules.id,
             digest=self.rules.digest,
@@ -50,6 +56,7 @@ class Adoptable(NamedTuple):
 
 
 def _standing(histories: Histories) -> list[IssuedRegulation]:
+    """Return the issued regulations that were not voided, the earliest first."""
     states = [IssuedRegulation.folded(stream, past) for stream, past in histories.items()]
     return sorted((s for s in states if s.issued), key=lambda s: s.past[0].position)
 
@@ -58,18 +65,18 @@ class Regulations:
     """The one look-up of regulations: by id, by season and day, or for what has no season."""
 
     def __init__(self, journal: Journal, history: Callable[[], int] = lambda: 0) -> None:
-        """Take the journal in which regulations are issued, and the number of its history."""
+        """Take the journal, and a counter that changes when its history is replaced."""
         self._journal = self._known = journal
-        self._read = OfThisHistory[Regulation](history)  # in which an id keeps its text for ever
+        self._read = OfThisHistory[Regulation](history)  # an id's text is fixed in one history
 
     def knowing(self, past: Journal) -> Self:
-        """Return a look-up that tells from another journal what applies outside seasons."""
+        """Return a copy whose `nearest` reads from `past` instead of the current journal."""
         other = copy(self)
         other._known = past  # noqa: SLF001 — of this class
         return other
 
     def by_id(self, id: str | None) -> Regulation:  # noqa: A002 — the word that fits
-        """Return a regulation; the default one for None. Unknown: none has this id."""
+        """Return a regulation, or the default one for None. Raises Unknown for an unknown id."""
         if id is None or id in SHIPPED:
             return regulation(id or DEFAULT)
         cache = self._read.now()
@@ -83,7 +90,7 @@ class Regulations:
         return cache[id]
 
     def title(self, id: str) -> str:  # noqa: A002 — the word that fits
-        """Return a regulation's title, with what tells it from those of that title it replaces."""
+        """Return a regulation's title, made distinct if it replaces one with the same title."""
         versions = [rules := self.by_id(id)]
         while (old := versions[-1].replaces) and self.by_id(old).title == rules.title:
             versions.append(self.by_id(old))
@@ -95,7 +102,7 @@ class Regulations:
         return f"{rules.title} (bản sửa lần {len(versions) - 1})"
 
     def text(self, id: str) -> str:  # noqa: A002 — the word that fits
-        """Return the file whose SHA-256 is a regulation's digest. Unknown: none has this id."""
+        """Return a regulation's source text, whose SHA-256 is its digest. Raises Unknown."""
         if id in SHIPPED:
             return files("ledger.rulebook").joinpath(f"{SHIPPED[id]}.toml").read_bytes().decode()
         return self._issue(id).text
@@ -114,9 +121,9 @@ class Regulations:
         return facts
 
     def to_adopt(self, id: str, council: str | None) -> Adoptable:  # noqa: A002 — likewise
-        """Return a regulation for a council's season.
+        """Return the regulation `id`, with the data that a council's season needs to adopt it.
 
-        Unknown: none has this id, it was declared an error, or it is another council's.
+        Raises Unknown if none has this id, if it was voided, or if it is another council's.
         """
         rules = self.by_id(id)
         if rules.is_shipped:
@@ -141,7 +148,10 @@ class Regulations:
         return self.successors(self._journal.below(REGULATIONS, until=cut), council).get(rules.id)
 
     def successors(self, histories: Histories, council: str | None) -> dict[str, Regulation]:
-        """Return by id what replaces issued regulations for a council, given all their streams."""
+        """Map the id of each replaced issued regulation to its replacement for a council.
+
+        `histories` holds the streams of all issued regulations.
+        """
         successors = {}
         for state in _standing(histories):
             old_id = state.issued.replaces if state.issued else None
@@ -150,7 +160,7 @@ class Regulations:
         return successors
 
     def status(self, rules: Regulation, season: Season, day: date, cut: Cut | None = None) -> str:
-        """Return the status of a season's regulation on the season's day nearest to a day."""
+        """Describe in Vietnamese a regulation's status on `day`, clamped to the season."""
         return status_on(rules, season.within(day), self.successor(rules, season.council, cut))
 
     def adopting(self, id: str) -> list[Season]:  # noqa: A002 — the word that fits

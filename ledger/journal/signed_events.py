@@ -67,7 +67,11 @@ def erasures(connection: Connection[Any], positions: Collection[int]) -> dict[in
 
 
 class WrongEnd(NamedTuple):
-    """A stream whose end is recorded wrongly by the event about an evidence bundle."""
+    """A stream whose last event is misstated in an evidence bundle's event.
+
+    `position` is that of the bundle's event, `recorded` the version that it states, and
+    `version` the stream's real one at that time.
+    """
 
     position: int
     stream: str

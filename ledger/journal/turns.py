@@ -22,10 +22,10 @@ _END = "select pg_advisory_unlock(727, hashtext(%s))"
 
 
 class Turns:
-    """The turns of one process; those of other processes on the same database wait too."""
+    """Takes the per-stream advisory locks, which also hold back other processes."""
 
     def __init__(self, connection: Callable[[], AbstractContextManager[Connection[Any]]]) -> None:
-        """Take what lends a connection, which is kept while a turn lasts."""
+        """Take a function that lends a connection, which is held as long as the lock."""
         self._connection = connection
         self._here = threading.local()
         self._crowded: dict[str, float] = {}
@@ -42,10 +42,9 @@ class Turns:
 
     @contextmanager
     def take_turn(self, stream: str | None) -> Iterator[None]:
-        """Within the block, whoever else takes this stream's turn waits; None: nobody does.
+        """Hold a stream's advisory lock within the block; with None, lock nothing.
 
-        A thread has one turn at a time, so that no two can wait for each other: within a turn,
-        another one changes nothing.
+        To avoid deadlocks, a thread holds one such lock at a time: a nested call locks nothing.
         """
         if stream is None or getattr(self._here, "turn", False):
             yield

@@ -58,7 +58,7 @@ class Writers:
 
     @contextmanager
     def admit(self) -> Iterator[None]:
-        """Hold a slot within the block, unless this thread has one. Busy: none came free."""
+        """Hold a writer's slot within the block (re-entrant). Raises Busy if none comes free."""
         if getattr(self._thread, "has_slot", False):
             yield
             return

@@ -212,7 +212,7 @@ class AssessmentRequest(Value):
             "Danh hiệu, hình thức khen thưởng được đề nghị; bỏ trống nếu chỉ hỏi xếp loại.",
             "CITY_FLAG",
         ),
-    ] = Field(default_factory=str, validate_default=True)  # left out is told apart from null
+    ] = Field(default_factory=str, validate_default=True)  # "" means omitted, as opposed to null
     party_rating: Annotated[
         PartyLevel | None,
         Called("Xếp loại tổ chức đảng", "Mức xếp loại trong năm; bỏ trống nếu chưa có."),
@@ -393,8 +393,8 @@ def assess_input(content: bytes, *, name: str = "-", under: Regulation | None = 
     """Return the results for a file: JSON for one object, JSON Lines for several, in order.
 
     A file is JSON Lines if its name ends in .jsonl or .ndjson, or if it has several values. An
-    object written on one line gets a result on one line. FaultyInput: the input has errors, and all
-    are reported; nothing was assessed.
+    object written on one line gets a result on one line. Raises FaultyInput, which lists all
+    errors, if the input has any; then nothing is assessed.
 
     >>> print(assess_input(b'{"points": "900.00", "requested": "CITY_FLAG"}')[:62])
     {"headline":"PENDING","award":null,"merit":"CITY_FLAG","reques

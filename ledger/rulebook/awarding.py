@@ -1,7 +1,11 @@
-"""Awarding (trình tự khen thưởng): which steps towards an award contradict the rules.
+"""Find where the steps towards a unit's award (trình tự khen thưởng) broke the rules.
+
+The usual steps are nomination by the unit's cluster, an award file (dossier), a check of the legal
+standards, publication, the council's ballot, the proposal and the grant. For example, a flag that
+was proposed without a recorded ballot gives NO_BALLOT.
 
 Decisions made outside the ledger are recorded even if they break the rules (R-26). The function
-`contradictions` names each broken rule with its clause. It never prevents an act.
+`contradictions` names each broken rule with its clause. It never prevents a command.
 """
 
 from collections.abc import Collection, Iterable
@@ -47,18 +51,21 @@ STEP_NAMES: dict[str, str] = {
     "NO_BALLOT": phrase("Hội đồng bỏ phiếu"),
     "NOT_PROPOSED": phrase("trình khen"),
 }
-"""The steps that an office may take without entering them, by the code of their absence."""
+"""Maps the code for a missing step to its name, for steps that an office may leave unrecorded."""
 
 
 class AwardCase(NamedTuple):
-    """How one award of one unit stands; `granted` is a grant that is not cancelled.
+    """The progress of one unit towards one award (`level`).
 
-    `against_rules` are the positions of acts whose verdict spoke against them; None of a fact means
-    that nothing was recorded of it. `asks_for_file`: the annual guidance names documents or a
-    deadline. `over`: by how many units its cluster is over the quota of this award. `lowered`: the
-    unit was nominated for a higher award and lowered to this one (B.III.1.2-3); `proposed_higher`:
-    and was proposed for that higher one. `was_nominated`: its proposal or grant followed a
-    nomination, which still counts for it though the unit is now nominated for another award.
+    `granted` is true for a grant that is not cancelled. `against_rules` holds the positions of
+    commands that went against the eligibility verdict. A fact is None if nothing was recorded
+    about it. `asks_for_file` is true if the annual guidance names documents or a deadline.
+    `over` is the number of units by which the cluster exceeds this award's quota.
+
+    `lowered` means that the unit was nominated for a higher award and downgraded to this one
+    (B.III.1.2-3), and `proposed_higher` that it was also proposed for that higher one.
+    `was_nominated` means that its proposal or grant followed a nomination, which still counts
+    although the unit is now nominated for another award.
     """
 
     level: str
@@ -76,7 +83,7 @@ class AwardCase(NamedTuple):
     lowered: bool = False
     proposed_higher: bool = False
     void: tuple[int, ...] = ()
-    """Which events that those verdicts rested on were declared entered in error since."""
+    """The positions of events that those verdicts depended on, and that were voided since."""
     proposed_too: frozenset[str] = frozenset()
     granted_too: frozenset[str] = frozenset()
     """The awards of the same year that the unit is proposed for, and those that it was granted."""
@@ -89,7 +96,7 @@ class AwardCase(NamedTuple):
 
 
 class Contradiction(NamedTuple):
-    """What does not fit, under which clause; `says` carries its English."""
+    """A broken rule, its clause, and a Vietnamese message (`says`) with its translation."""
 
     code: ContradictionCode
     clause: str | None
@@ -121,7 +128,7 @@ def steps_asked(rules: Regulation, level: str) -> tuple[Step, ...]:
 
 
 def void_grounds(positions: Iterable[int]) -> str:
-    """Return the clause that grounds of a verdict are void; empty when there are none.
+    """Return a message suffix that names a verdict's voided events; empty if there are none.
 
     >>> void_grounds([12])
     '; căn cứ ở sự kiện số 12 đã được tuyên bố ghi nhầm, nay không còn'
@@ -185,7 +192,7 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
 
 
 def _clause_to_cite(clause: str | None, award_clause: str | None, rules: Regulation) -> str | None:
-    """Return the clause on this very topic, or else the award's own, which states its steps."""
+    """Return the regulation's clause on exactly this topic, or else the award's own clause."""
     if award_clause and isinstance(clause, ClauseAbout) and clause is not DOSSIER:
         return rules.cite(clause) if rules.asks_for(clause.topic) else award_clause
     return rules.cite(clause)
@@ -238,7 +245,7 @@ def _check_steps(case: AwardCase, award: AwardRule) -> list[Contradiction]:
 def _check_needed_titles(
     case: AwardCase, award: AwardRule, rules: Regulation
 ) -> list[Contradiction]:
-    """Find that a title is lacking which the award needs; grades are part of the verdict."""
+    """Report required titles that the unit lacks; required grades are left to the verdict."""
     held_awards = case.granted_too if case.granted else case.granted_too | case.proposed_too
     lacking = [rules.award_name(c) for c in award.needs if rules.award(c) and c not in held_awards]
     if not lacking:

@@ -1,8 +1,9 @@
-"""Dated bindings (gắn theo thời gian): what somebody was, with the first and the last day.
+"""Facts that hold for a period of days, such as a unit's membership of a cluster.
 
-Memberships, roles, leaderships, coverages and standing bodies are all such bindings. Both days are
-included. A binding without a last day continues until an act ends it. If it was never true, it is
-not ended but declared entered in error.
+Such a fact is called a binding (gắn theo thời gian): a subject (`what`) with a first and a last
+day, both included. Roles, leadership terms, coverages and standing bodies are bindings too. A
+binding without a last day continues until a command ends it. If it was never true, it is not ended
+but declared entered in error. `Names` tracks in a similar way how something was renamed.
 """
 
 from collections.abc import Hashable, Iterator
@@ -127,9 +128,10 @@ class Names:
     def must_move(
         self, name: str, from_day: date, *, under: str | None, named_at: int | None = None
     ) -> None:
-        """Refuse a new name that is the old one, or that begins before it.
+        """Raise Refused if a new name equals the current one, or does not begin after it.
 
-        `named_at` is the event that gave the old one: where that is misspelt, it is corrected.
+        `named_at` is the position of the event that gave the current name; the message suggests
+        correcting that event if the name is misspelt. `under` is the clause to cite.
         """
         faults = Faults(under)
         faults.check(name != self.last, f"đang mang tên {name}, không có gì để đổi", field="name")

@@ -1,6 +1,8 @@
-"""A case (hồ sơ xét): the known facts that decide which awards a unit can be proposed for.
+"""The input of an eligibility check: the facts about one unit, called its case (hồ sơ xét).
 
-Each fact names its events. The verdict on the facts is in `eligibility`.
+The facts are its points, the rating of its Party organisation, and whatever counts against it, such
+as inspections or disciplined staff. Each fact holds the positions of its events. `eligibility`
+derives from them which awards the unit can be proposed for.
 """
 
 from decimal import Decimal
@@ -17,7 +19,7 @@ from ledger.rulebook.regulation import (
 )
 
 Positions = tuple[int, ...]
-"""Places in the journal of the events a fact rests on; empty when there is no ledger."""
+"""The journal positions of the events that establish a fact; empty when there is no ledger."""
 
 
 class Shortcoming(NamedTuple):
@@ -36,7 +38,7 @@ class DeferralException(NamedTuple):
 
 
 class Inspection(NamedTuple):
-    """An inspection, or a conclusion to be carried out; the exception is to this very ground."""
+    """An inspection of the unit, with any approved exception to the deferral it causes."""
 
     signs_of_violation: bool
     status: InspectionStatus
@@ -84,7 +86,7 @@ class Confirmation(NamedTuple):
 
 
 class Beyond(NamedTuple):
-    """A grade that only `number` units get; the unit is not among them, or is `tied`."""
+    """The unit misses a grade's quota of `number` units, or is `tied` for the last slot."""
 
     grade: str
     number: int
@@ -92,18 +94,19 @@ class Beyond(NamedTuple):
 
 
 class Facts(NamedTuple):
-    """What is known of a unit's case.
+    """Everything known about a unit that affects its eligibility for the `requested` award.
 
-    `points` is the total with bonus and penalty, None while it is not known or incomplete;
-    `points_provisional` while it is not the council's. `party_rating` is None while there is none;
-    `rated_by` is None if only the level is known.
+    `points` is the total with bonus and penalty, or None while unknown or incomplete. It is
+    `points_provisional` until the council has determined it. `party_rating` is None while there
+    is none; `rated_by` is None if only the level is known.
 
-    `scale` is the card's, None for the regulation's own. `zero`: a criterion has no points;
-    None if the card has only a total.
-    `confirmed` are the answers on conditions; one without an answer is an open question if
-    `must_confirm`, and otherwise does not apply. `grade` is the decided one, None while the rules
-    alone give it. `holds` names titles that were granted, `lacks` those that were refused or for
-    which the cluster has no place.
+    `scale` is the scorecard's, or None for the regulation's own. `zero` says whether a
+    criterion scored zero, and is None if the scorecard has only a total.
+
+    `confirmed` holds a person's answers on conditions. An unanswered condition is a missing
+    fact if `must_confirm`, and otherwise does not apply. `grade` is the decided grade, or None
+    if it is only computed. `holds` names the titles that were granted, and `lacks` those that
+    were refused or for which the cluster has no slot.
     """
 
     requested: str

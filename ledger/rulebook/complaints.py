@@ -1,11 +1,14 @@
-"""Clocks of a complaint (khiếu nại) under Luật Khiếu nại 2011; a missed one is a finding only.
+"""Compute the legal deadlines of a complaint (khiếu nại) under Luật Khiếu nại 2011.
+
+A deadline is called a clock; missing one is reported, and blocks nothing. An instance is the first
+complaint or the second (the appeal), and its course is what happened in it.
 
 The day something happens on is not counted (Bộ luật Dân sự 2015 Đ.147); a clock whose last day is a
 day off ends with the next working day (Đ.148.5). All days are effective dates.
 
-Our readings: complexity counts where it was declared, with its reason, no later than the ordinary
-last day of the settlement. A second complaint has no clock of its own here, nor has sending the
-second decision: no text of theirs was read.
+Our interpretation: a complaint counts as complex if that was declared, with a reason, no later than
+the ordinary last day for settling it. There is no clock here for filing the second complaint or for
+sending the second decision, because the legal text on those was not consulted.
 """
 
 from collections.abc import Iterator, Sequence
@@ -109,9 +112,9 @@ class Course:
 class Clock(NamedTuple):
     """A deadline: its start, length and due date, and its state on a day.
 
-    `counted` are days, working days where `working`. `ends` is the day that the count ends on,
-    `due` the last day in time. `days_late` is in calendar days. `certain`: the official schedule of
-    days off was compared for every year it spans.
+    `counted` is its length in days, or in working days if `working`. `ends` is the day that the
+    count ends on, and `due` the last day in time. `days_late` is in calendar days. `certain` is
+    true if the official schedule of days off was checked for every year that it spans.
     """
 
     kind: ClockKind

@@ -1,7 +1,8 @@
-"""The basis of a regulation: an official document, or a construction (bản dựng) if none was found.
+"""Describe where a regulation comes from: an official document, or our own reconstruction.
 
-Verdicts under a construction always say so. Each clause and each table of parameters of a
-constructed regulation names its source here, or says that there is none.
+Where no official document was found, the project drafted the regulation itself; that is called a
+construction (bản dựng). Verdicts under a construction always say so. Each of its clauses and tables
+of parameters names its source here, or says that there is none.
 """
 
 from collections.abc import Mapping

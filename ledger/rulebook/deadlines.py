@@ -45,7 +45,7 @@ class Timeliness(NamedTuple):
 
 
 _CLOSING: frozenset[Duty] = frozenset({"PARTY_CUTOFF", "YEAREND"})
-"""What closes a year: due at the end of a season that ends before the day the clause names."""
+"""The year-end duties. If a season ends before their usual date, they are due at its end."""
 
 
 def due_in_season(
@@ -103,7 +103,7 @@ def _in_year(deadline: Deadline, starts: date) -> Due:
 
 
 def yearly_day(day: date, first: date, last: date) -> date | None:
-    """Return the day of a season for a day that was set in an earlier year; None: there is none.
+    """Map a date set in an earlier year to the same day in the season, or None if it has none.
 
     Rules of a cluster that are kept from year to year name a day of the year they were written in.
 
@@ -139,7 +139,10 @@ def due_before(lead: Lead, *, conference: date, regulation: Regulation) -> Due |
 
 
 def reprimand_window(month: date, regulation: Regulation) -> Due | None:
-    """Return the days on which the batch of a month is passed on, any day of it given (C.3-2)."""
+    """Return the window for sending a month's batch of reprimands, or None (C.3-2).
+
+    `month` is any day of that month.
+    """
     if not regulation.windows:
         return None
     window = regulation.windows[0]
@@ -148,10 +151,10 @@ def reprimand_window(month: date, regulation: Regulation) -> Due | None:
 
 
 def in_batch_of(month: str, issued_on: date, regulation: Regulation) -> bool:
-    """Return whether a document is due in the batch of a month, such as 2024-11 (C.3-2).
+    """Return whether a reprimand belongs in the batch of a month, such as 2024-11 (C.3-2).
 
-    It is of that month, or too late for the batch before: issued once that could be sent. Where no
-    days are set for batches, any batch may bring any document.
+    It does if it was issued in that month, or after the previous month's window for sending had
+    opened. If the regulation sets no window, any batch may contain any document.
     """
     first = date.fromisoformat(f"{month}-01")
     previous_window = reprimand_window(_month_after(first, -1), regulation)

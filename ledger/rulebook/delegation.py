@@ -48,7 +48,10 @@ class Delegations:
         return Delegations(self.rows.cut(matches[0], to_day)) if matches else self
 
     def running(self, position: int, to_day: date) -> Delegated:
-        """Return the one granted at a position, if it runs on beyond a day."""
+        """Return the delegation granted at `position`, if it continues after `to_day`.
+
+        Raises Refused if it does not.
+        """
         for row in self.rows:
             if row.what.position == position and self.rows.running(row.what, to_day):
                 return row.what
@@ -63,7 +66,7 @@ class Delegations:
 def in_writing(
     scope: str | None, from_day: date, to_day: date | None, document: DocumentRef | None
 ) -> tuple[str, date, DocumentRef]:
-    """Return what a delegation must say, or refuse one that lacks scope, period or document."""
+    """Return a delegation's scope, last day and document; raise Refused if one is missing."""
     faults = Faults(DELEGATION)
     stated_scope = faults.require(scope, "ủy quyền phải nêu phạm vi công việc", field="scope")
     last = faults.require(to_day, "ủy quyền phải có thời hạn", field="to_day")

@@ -1,9 +1,12 @@
-"""Formulas (cách tính điểm): from what a unit achieved to the points of a criterion (B.I).
+"""Compute a criterion's points from what a unit achieved (cách tính điểm, B.I).
 
-A criteria set may say of a leaf how its points follow from a measured value, a key or a count.
-Arithmetic is exact, in fractions; the points are rounded half up to two places once, and the exact
-value is kept beside them as a fraction in text, `"125/3"`. Which formula a leaf has is the set's
-choice; the formula against the cluster's leader is one found in use elsewhere, not the guidance's.
+A leaf is a criterion without sub-criteria. A criteria set may give a leaf a rule, by which its
+points follow from a measured value, a lookup key or a count. In the formulas, A is the achieved
+value and T the target: with a maximum of 70 points, A = 90 and T = 100 give 63.
+
+Arithmetic is exact, in fractions. The points are rounded half up to two places once, and the exact
+value is kept beside them as text, `"125/3"`. The formula that compares a unit with its cluster's
+leader was found in use elsewhere, and is not from the official guidance.
 """
 
 from collections import Counter
@@ -216,7 +219,7 @@ class Computed(Value):
 
 
 class Measured(NamedTuple):
-    """Whose line is computed: the unit, its measured value, key or count, and the other units."""
+    """A formula's input: the unit, its entered value, key or count, and the others' results."""
 
     unit: str
     entered: str | None
@@ -275,7 +278,7 @@ def against_leader(most: Fraction, ratio: Fraction, leading: Fraction) -> Fracti
 
 
 def compute_points(rule: Rule, span: tuple[Decimal, Decimal], measurement: Measured) -> Computed:
-    """Return the points that a rule gives within a leaf's span. Refused: nothing can be computed.
+    """Compute points within `span` (lowest, highest). Raises Refused if the input is unusable.
 
     >>> pf = PassFail(kind="pass_fail")
     >>> compute_points(pf, (Decimal(0), Decimal("15.00")), Measured("PX01", "PASS")).unrounded
@@ -393,7 +396,7 @@ def _points_for_key(worth: dict[str, Fraction], raw: str | None) -> Fraction:
 
 
 def rule_problems(code: str, kind: str, most: Decimal, rule: Rule) -> Iterator[str]:
-    """Yield in words all that keeps a leaf of a type from having a rule (B.I)."""
+    """Yield in Vietnamese each reason why `rule` is invalid for a leaf of type `kind` (B.I)."""
     label = f"tiêu chí {code}"
     if rule.kind != kind and not (rule.kind == "graded" and kind in {"bonus", "penalty"}):
         yield f"{label} loại «{KINDS[kind]}» không dùng cách tính «{KINDS[rule.kind]}»"

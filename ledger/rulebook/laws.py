@@ -19,9 +19,9 @@ _DAY = re.compile(r"\d+[/.-]\d+[/.-]\d{4}|thang \d+ nam \d{4}")
 
 
 def full_citation(basis: str, day: date) -> str | None:
-    """Return how a paper of a day cites a legal basis; None if that says more, or is not known.
+    """Expand a law's short name; None if the law is unknown or `basis` says more than its name.
 
-    A name without number or year means the law that is in force on that day.
+    A name without number or year means the law that is in force on `day`.
 
     >>> full_citation("Căn cứ Luật số 06/2022/QH15;", date(2026, 1, 1))
     'Luật Thi đua, khen thưởng ngày 15 tháng 6 năm 2022'

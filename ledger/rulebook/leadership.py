@@ -1,9 +1,10 @@
-"""Leadership (cụm, khối trưởng; cụm, khối phó): which unit leads a cluster, when, for which season.
+"""Track which units lead a cluster as Head and Deputy (cụm, khối trưởng, phó), and when.
 
 A.I.2: «Nhiệm kỳ hoạt động của Cụm, khối trưởng, Cụm, khối phó là 01 năm.» Under A.II.3.3.b next
-year's are introduced while this year's still have to finish their file. Our reading (R-31): a term
-belongs to a season; terms of one season never overlap, terms of two may; a term that merely ran out
-keeps its season's matters, a term that was ended keeps nothing.
+year's leaders are introduced while this year's still have to finish their paperwork. So in our
+interpretation (R-31) a term belongs to a season. Terms of one season never overlap, but terms of
+two seasons may. A unit whose term merely expired still handles that season's business; one whose
+term was ended early does not.
 """
 
 from collections.abc import Collection
@@ -62,11 +63,11 @@ class Leadership:
     def holder(
         self, role: Leads, on: date, season: str | None, roster: Collection[str]
     ) -> str | None:
-        """Return the unit that leads on a day; with a season, that leads that season's matters.
+        """Return the unit that holds `role` on a day, for `season` if given; None if vacant.
 
-        Without a season the latest term that covers the day counts. With one, a term for
-        that season also counts after it ran out, unless it was ended or another followed (R-31). A
-        term that runs is its unit's only while the unit is a member: it may have left before.
+        Without a season, the latest term that covers the day counts. With one, a term for that
+        season also counts after it expired, unless it was ended or another followed (R-31). A
+        current term counts only if its unit is in `roster`, the cluster's members.
         """
         begun_terms = [
             term for term in self.terms if term.what.role == role and term.from_day <= on

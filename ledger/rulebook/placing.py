@@ -1,12 +1,14 @@
-"""Placing (xét theo thứ hạng): the grades and awards that the rules give the units of a cluster.
+"""Rank the units of a cluster, and allocate the limited grades and awards among them.
 
-Grades are cut to their limits first. Then each award is filled from the top, among the units that
-qualify and hold no higher one; titles beside the ladder are filled on their own. A unit that is
-lowered falls from the award that its place gave it, and the next one moves up. A unit that waits
-for a fact keeps its place meanwhile. The result is advice: people nominate and decide.
+In names here, a "place" is one slot of an award, a "number" is its quota, and "inside" lists the
+units that get a slot. Awards form a ladder, highest first; a title is held in addition to them.
 
-An award at the office's discretion (Giấy khen) is filled like any other once it has a number.
-Without one, it lists only the units that are lowered or capped to it.
+Grade quotas apply first. Then each award is filled in rank order from the units that qualify and
+hold no higher one; titles are filled separately. A downgraded ("lowered") unit falls from the award
+that its rank earned, and the next unit moves up. A unit with a missing fact keeps its slot
+meanwhile. An award at the office's discretion (Giấy khen) is filled like any other if it has a
+quota; otherwise it lists only the units downgraded or capped to it. The result is advice: people
+nominate and decide.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -25,10 +27,11 @@ from ledger.rulebook.regulation import AwardRule, Regulation, ShareLimit
 
 
 class Entrant(NamedTuple):
-    """A member of a cluster. `votes`: its share of the ballot on each award, where there was one.
+    """A unit of the cluster, with its facts and the data used to break ties.
 
-    `ranks_by` is the figure that it is ranked by, where that is not its points. `criteria` has
-    its points on the criteria that break ties.
+    `women` of `people` is its share of female staff. `votes` maps each award that had a ballot
+    to the unit's share of the votes. `ranks_by` replaces its points for ranking, if set.
+    `criteria` has its points on the tie-breaking criteria.
     """
 
     unit: str
@@ -41,17 +44,20 @@ class Entrant(NamedTuple):
 
 
 class AwardPlaces(NamedTuple):
-    """Who gets one award. `number` is None without a limit, or while `unnumbered`.
+    """The allocation of one award's slots.
 
-    `inside` is in order, and lacks the `contending` ones of the `tied` while the tie is open.
-    `moved_up` names, for each unit that is inside only because others are not, those others.
-    `unnumbered`: it goes by place, and nobody has said how many there are. `settled`: no open tie
-    and no missing number, here or at a higher award, can change who is inside. `order` is
-    the council's order of the tied units, where that broke the tie. `unasked` are the further
-    places that nobody asked for; `number` is without them. `on_request`: it has no number, and
-    is filled only with the units that are up for it. `used_by` have a higher place, and were
-    granted this award of the office as well: each uses up one of `number`, and is not `inside`.
-    `rounded_away`: `number` is 0 only because a share of this cluster is less than one unit.
+    - `number`: the quota; None if there is no limit, or while `unnumbered`.
+    - `inside`: the units with a slot, in order, without those still `contending`.
+    - `tied`, `contending`: the units tied for the last slot, and those that may yet get one.
+    - `moved_up`: for each unit that has a slot only because others do not, those others.
+    - `unnumbered`: the award goes by rank, but nobody has set its quota.
+    - `settled`: no open tie or missing quota, here or at a higher award, can change `inside`.
+    - `order`: the council's order of the tied units, if that broke the tie.
+    - `unasked`: how many further slots nobody requested; `number` excludes them.
+    - `on_request`: the award has no quota, and is filled only with units put forward for it.
+    - `used_by`: units that have a higher slot and were also granted this award of the office.
+      Each uses up one of `number`, and is not `inside`.
+    - `rounded_away`: `number` is 0 only because this cluster's share is less than one unit.
     """
 
     number: int | None
@@ -71,18 +77,22 @@ class AwardPlaces(NamedTuple):
 
     @property
     def limit(self) -> int | None:
-        """The number that a step can exceed. A share may be meant of all clusters together."""
+        """The quota to check commands against; None if it is unset or `rounded_away`.
+
+        A share that rounds to zero may be meant of all clusters together.
+        """
         return None if self.rounded_away else self.number
 
 
 @dataclass(frozen=True)
 class Placing:
-    """Ranks, grades and awards of a cluster; a unit without points has no rank.
+    """The ranks, grades and awards of a cluster; a unit without points has no rank.
 
-    `grades` are those of the rules, whatever was decided. `grounds` are what the awards went by.
-    `lowered` names the award that a lowered unit's place gave it. `in_per_cent`: the cards have
-    different scales, and were compared in per cent. `may_grow`: unasked places can still be used.
-    `has_places`: the regulation or a quota paper gives places; otherwise `awards` only lists the
+    `grades` are the computed ones, whatever was decided. `grounds` holds each unit's
+    eligibility findings. `lowered` maps a downgraded unit to the award that its rank had
+    earned. `in_per_cent` means that the scorecards have different scales and were compared as
+    percentages. `may_grow` means that unrequested slots can still be used. `has_places` means
+    that the regulation or a quota document allots slots; otherwise `awards` only lists the
     highest award for which each unit qualifies.
     """
 
@@ -96,15 +106,15 @@ class Placing:
     has_places: bool = False
 
     def gives(self, unit: str) -> tuple[str, ...]:
-        """Return a unit's place: at most one award of the ladder, and any titles."""
+        """Return the awards in which a unit has a slot: at most one of the ladder, and titles."""
         return tuple(code for code, places in self.awards.items() if unit in places.inside)
 
     def may_give(self, unit: str) -> tuple[str, ...]:
-        """Return the awards that wait for an open tie of a unit."""
+        """Return the awards that a unit may still get, depending on an open tie."""
         return tuple(code for code, places in self.awards.items() if unit in places.contending)
 
     def granted(self, code: str) -> list[str]:
-        """Return the units that were granted an award, whatever their places."""
+        """Return the units that were granted an award, whether or not they have a slot."""
         return [unit for unit in self.holders if code in self.grounds[unit].facts.holds]
 
     @cached_property
@@ -145,7 +155,7 @@ def points_may_change(facts: Facts) -> bool:
 
 
 def has_places(rules: Regulation, quotas: Collection[str] = ()) -> bool:
-    """Return whether a regulation or a quota paper gives any award by place or in a set number."""
+    """Return whether any award goes by rank or has a quota; `quotas` names those given one."""
     return any(a.by_place or a.is_limited or a.code in quotas for a in rules.awards)
 
 
@@ -157,10 +167,11 @@ def depends_on_cluster(rules: Regulation) -> bool:
 
 
 def omitted_awards(rules: Regulation, quotas: Collection[str]) -> frozenset[str]:
-    """Return the awards of the ladder that no paper offers a cluster.
+    """Return the awards of the ladder that are not on offer to a cluster.
 
-    Its quota paper omits them, and the regulation has no number. Without such a paper, they are
-    those with the same conditions as the next lower award.
+    These have a quota neither in the regulation nor in the cluster's quota document, whose award
+    codes are `quotas`. If that names no award of the ladder, they are only those with the same
+    conditions as the next lower award.
 
     >>> from ledger.rulebook.regulation import regulation
     >>> sorted(omitted_awards(regulation(), ["CITY_FLAG"])), *omitted_awards(regulation(), [])
@@ -176,7 +187,10 @@ def omitted_awards(rules: Regulation, quotas: Collection[str]) -> frozenset[str]
 
 
 def awards_on_request(rules: Regulation, quotas: Collection[str]) -> frozenset[str]:
-    """Return the omitted awards, and those without a number that stand above one with a number."""
+    """Return the awards that are filled only with the units put forward for them.
+
+    These are the `omitted_awards`, and those without a quota that rank above one with a quota.
+    """
     ladder = _by_rank(rules, quotas)
     limited_ranks = [
         rank for rank, award in enumerate(ladder) if award.is_limited or award.code in quotas
@@ -200,13 +214,14 @@ def open_awards(rules: Regulation, quotas: Collection[str] = ()) -> list[AwardRu
 
 
 def _by_rank(rules: Regulation, quotas: Collection[str]) -> list[AwardRule]:
+    """Return the `open_awards` without the titles, highest first."""
     return [award for award in open_awards(rules, quotas) if not award.beside]
 
 
 def comparable(
     figures: Mapping[str, tuple[Decimal | None, Decimal | None]],
 ) -> tuple[dict[str, Decimal], bool]:
-    """Return what units are compared by, from their points and scales, and whether it is per cent.
+    """Turn (points, scale) pairs into ranking scores, and say whether these are percentages.
 
     >>> comparable({"A": (Decimal(108), Decimal(120)), "B": (Decimal(108), Decimal(150))})
     ({'A': Decimal('90'), 'B': Decimal('72')}, True)
@@ -222,7 +237,7 @@ def comparable(
 
 
 def ranks_of(figures: Mapping[str, Decimal]) -> dict[str, int]:
-    """Return the ranks of units, the first first; equal figures share a rank.
+    """Return each unit's rank, best first; equal scores share a rank.
 
     >>> ranks_of({"A": Decimal(8), "B": Decimal(9), "C": Decimal(9)})
     {'B': 1, 'C': 1, 'A': 3}
@@ -240,12 +255,12 @@ def fill_places(
     ceilings: Mapping[str, int] | None = None,
     requests: Mapping[str, Collection[str]] | None = None,
 ) -> Placing:
-    """Return the grades and awards of a cluster.
+    """Compute the ranks, grades and award slots of a cluster.
 
-    `quotas` are the numbers of the annual guidance, which override the regulation's `places`.
-    `council_orders` is the council's order of tied units, by award. `ceilings` lower the numbers
-    that are set; an award that needs a title, or is a share of it, goes by the title's full number.
-    `requests` has the units that are up for each of the `awards_on_request`.
+    `quotas` come from the annual guidance, and override the regulation's `places`.
+    `council_orders` maps an award to the council's order of tied units. `ceilings` reduce
+    existing quotas; an award that needs a title, or is a share of it, still uses the title's
+    full quota. `requests` lists the units put forward for each of the `awards_on_request`.
     """
     cluster = _Cluster(entrants, rules, quotas or {}, council_orders or {})
     grades = cluster.limit_grades() if rules.grades else {}
@@ -254,6 +269,7 @@ def fill_places(
     for title in (a for a in rules.awards if a.beside and a.code in cluster.ceilings):
         awards |= cluster.fill([title], {})
     ladder = [award for award in rules.awards if not award.beside]
+    # Fill the ladder ignoring downgrades, find where each downgraded unit falls, then fill again.
     on_merit = cluster.fill(ladder, {})
     discretionary_award = next(
         (award.code for award in cluster.by_rank if award.at_discretion), None
@@ -286,7 +302,7 @@ def places_among(
     order: Sequence[str],
     rules: Regulation,
 ) -> Places:
-    """Return who fits into a number of places of an award, qualified or not; all without one."""
+    """Return who gets `number` slots of an award, ignoring eligibility; all if it is None."""
     candidates = _Cluster(entrants, rules, {}, {}).candidates([e.unit for e in entrants], code)
     return contest(candidates, len(entrants) if number is None else number, order, rules)[0]
 
@@ -358,15 +374,15 @@ class _Cluster:
     def fill(
         self, awards: Sequence[AwardRule], falls_to: Mapping[str, str | None]
     ) -> dict[str, AwardPlaces]:
-        """Return who gets each of these awards, of which a unit gets at most one.
+        """Allocate the slots of `awards`, highest first, giving each unit at most one.
 
-        `falls_to` has the highest award that is left to each lowered unit.
+        `falls_to` maps each downgraded unit to the highest award that it can still get.
         """
         slots_by_award: dict[str, AwardPlaces] = {}
         placed_units: set[str] = set()
         seats_given, is_settled = 0, True
         open_tie: tuple[str, ...] = ()
-        losers = 0
+        losers = 0  # how many units of the open tie will miss out and still need a lower slot
         for award in awards:
             units = [
                 unit
@@ -390,7 +406,7 @@ class _Cluster:
             tied_at = min((self.ranks[unit] for unit in waiting), default=0)
             ahead = sum(self.ranks[unit] < tied_at for unit in units) if waiting else 0
             equal = [unit for unit in units if self.ranks[unit] == tied_at and unit not in open_tie]
-            # They tie with those.
+            # If too few slots are left, other units of the same rank join the open tie.
             if 0 < free_seats - ahead < min(losers, len(waiting)) + len(equal):
                 waiting, open_tie = (*waiting, *equal), (*open_tie, *equal)
                 losers += len(equal)
@@ -422,6 +438,7 @@ class _Cluster:
                 unasked=(quota or 0) - (number or 0), on_request=on_request, used_by=used_by,
                 rounded_away=self._is_rounded_away(award),
             )  # fmt: skip
+        # An award that goes by rank but has no quota leaves itself and all lower ones unfilled.
         for award in awards[len(slots_by_award) :]:
             number = self._number(award, seats_given)
             lacks_number = number is None and award.by_place
@@ -444,10 +461,11 @@ class _Cluster:
     def _holders_with_higher_slot(
         self, award: AwardRule, number: int, higher: Mapping[str, AwardPlaces]
     ) -> Iterator[str]:
-        """Yield the holders of the office's award who also have a higher place.
+        """Yield the units that were granted the office's own `award` and have a higher slot.
 
-        One whose higher place was granted to others is left out: it holds this award instead.
-        If more were granted than its number, none is yielded: the excess is no single unit's.
+        Each uses up one slot of `award`. A unit whose higher slot was granted to others is skipped,
+        because it holds this award instead. If the grants exceed `number`, nothing is yielded,
+        because the excess cannot be attributed to a particular unit.
         """
         holds = {unit: entrant.facts.holds for unit, entrant in self.entrants.items()}
         if sum(award.code in codes for codes in holds.values()) > number:
@@ -478,9 +496,9 @@ class _Cluster:
         return grounds.admits(award.code)
 
     def _number(self, award: AwardRule, higher: int) -> int | None:
-        """Return how many units may get an award; None: no number is set."""
+        """Return an award's quota, or None; `higher` counts the slots of higher awards."""
         numbers = [self.quotas.get(award.code, award.places)]
-        # A quota paper confirms what a share of less than one unit leaves open.
+        # An explicit quota overrides a share that would round down to no unit.
         if award.at_most and not (award.code in self.quotas and self._is_tiny(award.at_most)):
             numbers.append(self._allowed_number(award.at_most, higher))
         return min((number for number in numbers if number is not None), default=None)
@@ -495,13 +513,13 @@ class _Cluster:
         return base > 0 and not share_of(limit, base)
 
     def _allowed_number(self, limit: ShareLimit, higher: int) -> int:
-        """Return the number that a share allows."""
+        """Return the quota that a share gives, less `higher` if the share includes those."""
         return max(
             share_of(limit, self._share_base(limit)) - (higher if limit.with_higher else 0), 0
         )
 
     def _share_base(self, limit: ShareLimit) -> int:
-        """Return of how many units a share is; a share of a grade is of that grade and above."""
+        """Return the number of units that a share is taken of; a grade includes better ones."""
         ranks = self.rules.grade_rank
         units: Collection[str] = self.entrants
         if limit.of in ranks:
@@ -518,7 +536,7 @@ class _Cluster:
         return count
 
     def candidates(self, units: Sequence[str], code: str) -> list[Candidate]:
-        """Return what some units contest an award or a grade with."""
+        """Return the units with their scores and tie-breaking data for an award or grade."""
         entrants = (self.entrants[unit] for unit in units)
         return [
             Candidate(
@@ -533,4 +551,5 @@ class _Cluster:
         ]
 
     def _suppose(self, unit: str, **facts: Any) -> None:  # noqa: ANN401 — any fields of Facts
+        """Re-evaluate a unit's eligibility with some of its facts replaced."""
         self.grounds[unit] = UnitGrounds(self.grounds[unit].facts._replace(**facts), self.rules)

@@ -51,6 +51,7 @@ def quorum(*, present: int, members: int, regulation: Regulation, council: bool 
     if not 0 <= present <= members:
         raise ValueError(f"{present} present of {members} members")
     numerator, denominator = share_needed(regulation, council=council)
+    # The double negation rounds the division up.
     return Quorum(members, present, -(-members * numerator // denominator))
 
 
@@ -66,7 +67,10 @@ def share_needed(regulation: Regulation, *, council: bool = False) -> tuple[int,
 def share_missed(
     present: int, members: int, rules: Regulation, *, council: bool
 ) -> tuple[int, int] | None:
-    """Return the share that had to come, if fewer did. Who votes in writing has not come."""
+    """Return the required share if attendance fell short, else None.
+
+    A member who votes in writing does not count as present.
+    """
     numerator, denominator = share_needed(rules, council=council)
     return (numerator, denominator) if present * denominator < members * numerator else None
 

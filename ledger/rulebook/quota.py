@@ -131,7 +131,11 @@ def places(
 def contest(
     candidates: Sequence[Candidate], quota: int, decided: Sequence[str], rules: Regulation | None
 ) -> tuple[Places, tuple[str, ...]]:
-    """Return who is within a quota, and the tied units that may still get a place."""
+    """Fill a quota by points, and break a tie for the last slot with the `tie_steps`.
+
+    Return the allocation, and the tied units that may still get a slot if the tie stays open.
+    `decided` is the council's order of tied units.
+    """
     ranking = sorted(candidates, key=lambda c: (c.points is None, -(c.points or 0), c.unit))
     if quota <= 0 or len(ranking) <= quota or ranking[quota - 1].points != ranking[quota].points:
         return Places(tuple(c.unit for c in ranking[: max(quota, 0)])), ()
@@ -158,7 +162,7 @@ def contest(
 def _merit(
     candidate: Candidate, step: TieStep, council_order: Sequence[str]
 ) -> Fraction | int | None:
-    """Return what a step orders by, the greater first; None: the step has not been taken."""
+    """Return a unit's value in a tie-breaking step (higher wins); None if it is not known."""
     if step.criterion:
         points = candidate.criteria.get(step.criterion)
         return None if points is None else Fraction(points)

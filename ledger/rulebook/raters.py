@@ -1,8 +1,9 @@
-"""Raters (cấp đánh giá, xếp loại): whose rating of a party organisation meets a flag's condition.
+"""Decide whether a Party rating was issued by an organisation whose ratings count for a flag.
 
-A flag needs the rating «được Quận ủy hoặc Đảng ủy cơ quan trực thuộc Quận ủy quản lý đánh giá»
-(B.III.1.2-2). A rating by anybody else, such as the party committee of a ward, still excludes where
-it must (B.III.1.2-5+1), but cannot carry a flag.
+A flag is a high award. It needs the rating «được Quận ủy hoặc Đảng ủy cơ quan trực thuộc Quận ủy
+quản lý đánh giá» (B.III.1.2-2): by the district's Party committee, or by an agency's committee
+directly under it that manages the rated organisation. A bad rating by anybody else, such as a
+ward's committee, still excludes the unit (B.III.1.2-5+1), but a good one does not qualify it.
 """
 
 from typing import Annotated, Literal
@@ -35,7 +36,7 @@ Evaluator = Annotated[
 ]
 
 PERMITTED: frozenset[Rater] = frozenset({"DISTRICT_PARTY_COMMITTEE", "AGENCY_PARTY_COMMITTEE"})
-"""Whose rating may carry a flag (B.III.1.2-2)."""
+"""The raters whose rating can qualify a unit for a flag (B.III.1.2-2)."""
 
 
 def rater(*, committee: bool, under_committee: bool, manages: bool) -> Rater:

@@ -1,9 +1,13 @@
-"""Regulation (quy định): the guidance as data, with its verbatim clauses and their parameters.
+"""The model of a regulation (quy định): its verbatim clauses and the parameters of its rules.
 
-Each parameter names its clause, and the readings (`R-nn`) by which the ledger fills what the clause
-leaves open. So the text of the document and our interpretation stay separate. The formulas are in
-the other modules of this package and take a regulation as an argument. A season records the id and
-the digest of its regulation.
+Each parameter names its clause, and the readings (`R-nn`, our interpretations) that fill what the
+clause leaves open. The other modules of this package apply the rules. A season records the id and
+digest of its regulation, which is either shipped with the program or issued by an office.
+
+Awards form a ladder, highest first, and a rung is one level of it. To lower a unit is to downgrade
+its award; a ceiling is the best award or grade still allowed; `places` is a quota. A ground is a
+reason against a unit, and a matter is an undecided investigation or complaint. A construction is
+a regulation that this project drafted because no official document was found.
 """
 
 import tomllib
@@ -585,10 +589,10 @@ class Regulation(Value):
         return self.id in SHIPPED
 
     def cite(self, clause: str | None) -> str | None:
-        """Return this regulation's clause for what `clause_about` gave; None where it is silent.
+        """Resolve a topic from `clause_about`, or a clause id, to this regulation's clause id.
 
-        A clause about `score` stands for every topic under it that has none of its own, and the
-        clause of a tariff for reprimands stands for reprimands.
+        Return None if it has no such clause. A clause about `score` covers every subtopic that has
+        no clause of its own, and the clause of a tariff for reprimands covers reprimand batches.
         """
         if clause is None or self.is_shipped:
             return clause and str(clause)
@@ -603,7 +607,7 @@ class Regulation(Value):
         return clause if clause in self._clauses else None
 
     def cite_for(self, award: str | None, clause: str | None) -> str | None:
-        """Return what `cite` does, but an award's own clause in place of another award's."""
+        """Like `cite`, but cite the clause of `award` if the result is another award's."""
         clause_id = self.cite(clause)
         award_rule = self.award(award or "")
         is_on_awards = isinstance(clause, ClauseAbout) and clause.topic.startswith("award.")
@@ -645,7 +649,10 @@ class Regulation(Value):
         return self.name_of("CHAIR" if grantor == "DISTRICT" and "CHAIR" in self.names else grantor)
 
     def asks_for(self, topic: str) -> bool:
-        """Return whether a clause names this very topic; only then is it anybody's duty."""
+        """Return whether a clause covers exactly this topic, which makes it a duty.
+
+        Shipped regulations cover every topic.
+        """
         return self.is_shipped or topic in self._clause_by_topic
 
     @cached_property
@@ -706,7 +713,7 @@ class Regulation(Value):
         return frozenset(award.code for award in self.awards if award.beside)
 
     def award_name(self, code: str) -> str:
-        """Return an award's name in a sentence; the code of another office's award."""
+        """Return an award's name for use in a sentence, or its code if the name is unknown."""
         award = None if self.is_shipped else self.award(code)
         return award.name if award else AWARDS.get(code, code)
 
@@ -745,7 +752,7 @@ class Regulation(Value):
 
     @cached_property
     def closing_party(self) -> Mapping[str, PartyRung]:
-        """The party ratings that close more than the awards' own `party_least` does."""
+        """The party ratings that exclude or cap a unit beyond the awards' `party_least`."""
 
         def closes(level: PartyRung) -> bool:
             if level.excludes or level.ceiling is None or level.ceiling not in self.rank:
@@ -790,7 +797,7 @@ class Regulation(Value):
         return f"Hướng dẫn năm {self.paper.year} của {self.paper.issuer}"
 
     def known_beside(self, other: Regulation) -> str:
-        """Return what it is called in a sentence that also names another, maybe of its title."""
+        """Return `known_as`, made distinct from that of `other` if the two are the same."""
         if self.known_as != other.known_as or not (self.paper and other.paper):
             return self.known_as
         if self.paper.number_and_day != other.paper.number_and_day:
@@ -817,7 +824,7 @@ SHIPPED: Mapping[str, str] = {
 
 @cache
 def regulation(id: str = DEFAULT) -> Regulation:  # noqa: A002 — the word that fits
-    """Return a shipped regulation. Unknown: there is none of that id.
+    """Return a shipped regulation. Raises Unknown if none has that id.
 
     >>> regulation("ha-dong-2024").clause("B.III.1.2-5+1").label
     '+'
@@ -857,9 +864,10 @@ def from_text(text: str) -> Regulation:
 
 @cache
 def coverage(id: str = DEFAULT) -> Coverage:  # noqa: A002 — the word that fits
-    """Return how the program carries out a shipped regulation. Unknown: there is none.
+    """Return how the program implements a shipped regulation's clauses, or raise Unknown.
 
-    A construction's clauses are carried out as those it follows, but for what its own file says.
+    A construction inherits the coverage of the regulation that it follows, except where its own
+    file overrides it.
     """
     rules = regulation(id)
     raw = files(__package__).joinpath(f"{SHIPPED[id]}_coverage.toml").read_text(encoding="utf-8")

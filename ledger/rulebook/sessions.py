@@ -1,11 +1,13 @@
-"""Sessions (kỳ họp): whom a unit sends to a meeting of its cluster, and what the meeting covers.
+"""Check whom a unit must send to a meeting (kỳ họp) of its cluster, and what it must cover.
 
-The guidance asks for leaders and the emulation section at the signing and the year-end conference
-(A.II.3.1.c-2, A.II.3.3.c-2), at the mid-year conference for the section of every unit and leaders
-of the Head and of the host only (A.II.3.2.c-2), at the preparatory meeting for the section of every
-member, the Head itself being there (B.II.4). Who stays away, or sends others, is a finding.
-Another regulation asks for these only by a clause on that very topic; without a regulation, the
-functions answer for the guidance.
+A unit sends its leaders, its emulation staff (the section), or both. The official guidance asks for
+both at the signing and year-end conferences (A.II.3.1.c-2, A.II.3.3.c-2). At the mid-year
+conference it asks for every unit's section, and the leaders of the cluster's Head and of the host
+(A.II.3.2.c-2). At the preparatory meeting it asks for every member's section, the Head itself being
+there (B.II.4). An absence is reported as a finding.
+
+Another regulation requires these only if it has a clause on that very topic. If no regulation is
+passed, the functions follow the guidance.
 """
 
 from collections.abc import Iterable

@@ -1,7 +1,9 @@
-"""Steps (các bước): which parts of a season exist under a regulation, and what they are called.
+"""Work out which steps (các bước) of a season a regulation has, and what they are called.
 
-Without a cluster head (`review = false`) the standing body does the head's work. Its review is then
-a step that a card may go through, and need not.
+A scorecard's points pass through up to four layers: the unit's self-score, the cluster head's
+review, the cluster's agreement, and the council's decision. If there is no cluster head (`review =
+false`), the council's secretariat (the standing body) does the head's work, and its review is
+optional.
 """
 
 from collections.abc import Mapping
@@ -66,7 +68,10 @@ def layer_names(scoring: ScoringSteps) -> dict[str, str]:
 
 
 def with_last_layer(names: Mapping[str, str], rules: Regulation) -> dict[str, str]:
-    """Return names of layers; in an office's own regulation the last is the standing body's too."""
+    """Return layer names; an office's own regulation calls the council's layer "final points".
+
+    There the secretariat can set that layer too.
+    """
     overrides = {} if rules.is_shipped else {"COUNCIL": "Điểm sau cùng"}
     return {code: overrides.get(code, name) for code, name in names.items()}
 
@@ -79,7 +84,7 @@ def first_points(scoring: ScoringSteps) -> str:
 def layers_under(scoring: ScoringSteps, *, has_review: bool = True) -> dict[str, str]:
     """Return the names of the layers of figures that exist, by code.
 
-    `has_review`: the review changed something; if not, a review that need not be is left out.
+    `has_review` says whether the review changed anything. If not, an optional review is left out.
 
     >>> list(layers_under(ScoringSteps(review=False, agreed=False), has_review=False).values())
     ['Tự chấm', 'Hội đồng']

@@ -34,10 +34,11 @@ def reprimand_price(rules: Regulation, kind: str) -> Decimal:
 def for_discipline(
     rules: Regulation, form: DisciplineForm, *, leader: bool, chief: bool = False
 ) -> Tariff | None:
-    """Return the tariff for one discipline; `chief`: of the unit's chief or a deputy.
+    """Return the tariff for one disciplinary measure, or None.
 
-    A form without a row follows the next lighter one that has a row, and a row without a form
-    stands for every form. If rows for several circles of people apply, the dearest counts.
+    `chief` means that the person is the unit's chief or a deputy. A form of discipline without
+    a row uses that of the next lighter form, and a row without a form covers every form. If
+    rows for several categories of staff apply, the largest deduction counts.
     """
     counts = {"ANYONE": True, "LEADERS": leader or chief, "CHIEFS": chief}
     rows = [r for r in rules.tariffs if r.on == "DISCIPLINE" and _WEIGHT[r.form] <= _WEIGHT[form]]

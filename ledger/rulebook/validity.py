@@ -56,7 +56,7 @@ class OutOfDate(NamedTuple):
 
 
 def replacement(instead: str | None) -> str:
-    """Return in Vietnamese what serves instead; one that rests on no document is not said to apply.
+    """Describe in Vietnamese the replacing regulation; an unofficial one is only a reference.
 
     >>> replacement("sau-2025-07")
     'chưa có văn bản thay thế; sổ cái chỉ có bản dựng tham khảo sau-2025-07'

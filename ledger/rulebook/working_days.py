@@ -48,7 +48,7 @@ def works(day: date) -> bool:
 
 
 def certain(first: date, last: date) -> bool:
-    """Return whether the official schedule from one day to another was compared, and is known."""
+    """Return whether the days off in a period were all checked against official schedules."""
     schedules = [years().get(year) for year in range(first.year, last.year + 1)]
     return all(
         year is not None and not any(first <= day <= last for day in year.open)

@@ -1,7 +1,7 @@
-"""A ledger's certificates (chứng thư), and its cache of reports on PDFs; neither is an event.
+"""Store the certificates (chứng thư) used to check signed PDFs, and cache the checks' reports.
 
 Certificates change without an event. A cached result that depends on them must therefore have
-`Certificates.version()` in its key or source.
+`Certificates.version()` in its key or source. Files are identified by their SHA-256.
 """
 
 from collections.abc import Iterable
@@ -21,6 +21,7 @@ from ledger.proofs.paper_signatures.report import REPORT_VERSION, PdfReport
 from ledger.proofs.paper_signatures.trust import TrustItem, items_of_folder, trust_store
 
 _ANY_TRUST = str(REPORT_VERSION)
+"""The cache version of a report on an unsigned PDF, which no certificate affects."""
 _VERSION = (
     "select encode(sha256(coalesce(string_agg(sha256 || confirmed, '' order by sha256), '')"
     "::bytea), 'hex') from desk.certificates"
@@ -46,14 +47,14 @@ _CACHE = (
     " do update set trust = excluded.trust, report = excluded.report"
 )
 _READS = (ANY,)
-"""Certificates change without an event. An answer that must follow them at once names `version`."""
+"""Invalidates cached queries at any event. To notice a change sooner, they must use `version`."""
 _AT_ONCE = 25
 _READING = BoundedSemaphore(2)
-"""So many reading processes run at a time, for all ledgers of this process."""
+"""Limits the PDF-reading subprocesses that run at once, across all ledgers of this process."""
 
 
 class StoredTrustItem(NamedTuple):
-    """An item with who added or confirmed it, and when; nobody if it came from the folder."""
+    """A certificate or list, with who added or confirmed it (None: the folder), and when."""
 
     item: TrustItem
     person: str | None
@@ -103,7 +104,7 @@ class Certificates:
                 self._copied = state
 
     def reports(self, files: Iterable[str]) -> dict[str, PdfReport]:
-        """Return the reports on those of some files that are PDFs, stored or waiting in a form."""
+        """Return a report for each of `files` that is a PDF, stored or uploaded to a form."""
         if not (files := [*files]):
             return {}
         version = self.version()
@@ -129,7 +130,7 @@ class Certificates:
             self.reports(file for (file,) in files[first : first + _AT_ONCE])
 
     def pdf(self, file: str) -> bytes:
-        """Return a file that is stored or waits in a form; nothing if there is none."""
+        """Return the content of a stored or uploaded file; empty if there is none."""
         with self._recorder.reading(()) as connection:
             query = f"select body from {_PDFS} where sha256 = %s limit 1"
             row = connection.execute(query, (file,), binary=True).fetchone()

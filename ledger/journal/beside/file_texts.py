@@ -1,4 +1,7 @@
-"""Read the words in kept files. Files come from anybody, so another process with limits does it."""
+"""Extract the text of stored files: Office documents, PDFs and plain text.
+
+The files are untrusted, so this module runs itself as a subprocess with limited memory and time.
+"""
 
 import json
 import re
@@ -22,9 +25,10 @@ _SIGNATURE = re.compile(rb"/Contents\s*<((?:[0-9a-fA-F]{2})+)>")
 
 
 def texts_of(files: Iterable[bytes]) -> Generator[tuple[str, bool]]:
-    """Yield the text of each file, and whether that is all it says.
+    """Yield each file's text, and whether it is complete (not so for scans or pictures).
 
-    A file that exceeds a limit has no text, and is the last one.
+    A file that exceeds the time or memory limit has no text. If it ends the subprocess, the
+    remaining files are not read.
     """
     with subprocess.Popen(  # noqa: S603 — runs this program's own interpreter
         [sys.executable, "-I", __file__],
@@ -60,6 +64,7 @@ def _text(file: bytes) -> tuple[str, bool]:
 
 
 def _serve() -> None:
+    """Run the subprocess: read length-prefixed files, and print a line of JSON for each."""
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     resource.setrlimit(resource.RLIMIT_AS, (_MEMORY, _MEMORY))
     while size := sys.stdin.buffer.readline():

@@ -119,7 +119,7 @@ _IN_CONDUCT = (
 
 
 def persons_in_conduct(connection: Connection[Any]) -> frozenset[str]:
-    """Return the persons whom disciplines and criminal cases refer to."""
+    """Return the references of all persons named in disciplinary or criminal cases."""
     return frozenset(person for (person,) in connection.execute(_IN_CONDUCT) if person)
 
 

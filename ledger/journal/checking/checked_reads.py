@@ -1,5 +1,8 @@
 """Turn stored rows into events, and refuse those that are not what was signed (ADR 21).
 
+An entry is the signed record that commits to one event, and its leaf is its hash in the
+transparency log. The verdict is the file that remembers failed checks (`verdict.py`).
+
 The database's owner can change any row. So each event is compared with its signed entry when a
 process first reads it, and each stream that is loaded must be complete. The entry itself is trusted
 only if something outside the database confirms it: the log, or a public key.
@@ -43,7 +46,7 @@ from ledger.proofs.signing.entry import (
 )
 
 CACHED_EVENTS = 16_384
-"""For all ledgers of a process together. There is room for a season of 600 units."""
+"""The size of the cache of checked events, shared by all ledgers. A season of 600 units fits."""
 BATCH_EVENTS = 400
 """In bulk reading, the ends of streams are looked up once for about this many events."""
 
@@ -88,10 +91,10 @@ class Damaged(Exception):
     """
 
     def __init__(self, says: str, subject: str = "", position: int | None = None) -> None:
-        """Take the message, the name under which the loss can be accepted, and the event.
+        """Store the message, the name of what is damaged, and the event's position if known.
 
-        That name is a stream, a missing position, `text/` and a position, `deleted/` and a stream,
-        or a file's SHA-256.
+        The operator accepts a loss by that name, `subject`. It is a stream, a missing position,
+        `text/` and a position, `deleted/` and a stream, or a file's SHA-256.
         """
         super().__init__(says)
         self.subject, self.position = subject, position
@@ -110,7 +113,10 @@ Histories = Iterator[tuple[str, list[AnyRecorded]]]
 
 
 class OutsideEvidence:
-    """What is known of a ledger outside its database: here, nothing. See `log/vouching.py`."""
+    """Evidence about a ledger from outside its database, such as the log and public keys.
+
+    This base class has none and accepts every entry. See `log/vouching.py` for the real one.
+    """
 
     def vouches(self, _connection: Connection[Any], _position: int, _entry: bytes) -> bool | None:
         """Return whether the entry at a position is genuine; None if that cannot be checked."""
@@ -125,7 +131,7 @@ class OutsideEvidence:
         return False
 
     def stream_ends(self, _oids: Collection[bytes]) -> Mapping[bytes, tuple[int, int]]:
-        """Return for streams, by their ids in entries, the log's last version and its size."""
+        """Map each stream's opaque id to its last version in the log, and the log's size."""
         return {}
 
     def is_current(self, _connection: Connection[Any]) -> bool:
@@ -162,7 +168,7 @@ class CheckedReads:
         # An event that is genuine in one ledger is a forgery in another.
         self._slot = partial(_cache_slot, object())
         self._accepted: dict[str, bytes] = {}
-        """By stream, the entry that was accepted last. It has the stream's id in the log."""
+        """Maps a stream to its last accepted entry, which holds the stream's opaque id."""
 
     def events(self, connection: Connection[Any], rows: Sequence[Row]) -> list[AnyRecorded]:
         """Return the events of rows. Rows that this process has not read yet cost one query."""
@@ -204,10 +210,10 @@ class CheckedReads:
         return events
 
     def check(self, connection: Connection[Any], rows: Sequence[Row]) -> list[AnyRecorded]:
-        """Return the events of rows that end with salt and entry, without using the cache.
+        """Verify and decode rows that end with salt and entry, without using the cache.
 
-        The newest comes first in the check, because a genuine entry confirms the one that it links
-        to. So a stream costs at most one signature.
+        Rows are checked newest first, because a genuine entry confirms the one that it links to. So
+        a stream costs at most one signature check.
         """
         trusted_leaves: set[bytes] = set()
         events = []
@@ -459,9 +465,10 @@ class CheckedReads:
     def _find_truncations(
         self, connection: Connection[Any], versions: Mapping[str, int]
     ) -> list[Damaged]:
-        """Return the damage of streams that end at these versions, although the log has more.
+        """Return the damage of streams whose last events are in the log but were deleted.
 
-        A stream that was read up to a point in time goes on, so its next event is looked for.
+        `versions` maps each stream to the last version read. A stream may have been read only up to
+        a point in time, so its next event is looked for in the database.
         """
         entries = self._accepted
         streams = {place_in_stream(entries[s])[0]: s for s in versions if s in entries}
@@ -503,7 +510,7 @@ class CheckedReads:
 
 
 def beside(events: Iterable[AnyRecorded]) -> set[int]:
-    """Return the positions next to some events: an act that lacks an event has a gap there."""
+    """Return the positions adjacent to `events`, where a deletion would leave a gap."""
     positions = {event.position for event in events}
     return {position + step for position in positions for step in (-1, 1)} - positions
 
@@ -531,7 +538,10 @@ def _stream_label(stream: str) -> str:
 def sound_histories(
     load: Callable[[list[str]], Mapping[str, Sequence[AnyRecorded]]], streams: Sequence[str]
 ) -> tuple[Mapping[str, Sequence[AnyRecorded]], dict[str, Damaged]]:
-    """Return the histories of streams; a damaged one is empty, and its damage is returned."""
+    """Load streams, and return their histories and the damage found, both by stream.
+
+    A damaged stream gets an empty history, so that the others can still be used.
+    """
     damages: dict[str, Damaged] = {}
     while True:
         try:

@@ -18,9 +18,9 @@ _LISTED = 10
 def damaged_events(
     checked_reads: CheckedReads, connection: Connection[Any], streams: Sequence[str] | None = None
 ) -> list[Damaged]:
-    """Return the damaged ones of `streams` (None: of all), and all missing events.
+    """Return the damage in `streams` (None means all), and in any deleted events.
 
-    The connection is in a transaction.
+    The connection must be in a transaction.
     """
     damages: list[Damaged] = []
     condition, params = (
@@ -68,7 +68,7 @@ def all_damage(checked_reads: CheckedReads, connection: Connection[Any]) -> list
 
 
 def in_one_message(damages: list[Damaged]) -> str:
-    """Return the first damages and the number of the others."""
+    """Return a message that lists the first few damages and counts the others."""
     says, others = (
         [mark_untranslated(message_of(d)) for d in damages[:_LISTED]],
         len(damages) - _LISTED,

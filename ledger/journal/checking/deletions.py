@@ -1,9 +1,9 @@
-"""Notice deleted events, which a ranking or a verdict would silently go without (ADR 21).
+"""Detect deleted events, which would silently distort a ranking or an eligibility check.
 
 A stream that was deleted whole looks like one that never began; only the gap in the positions shows
-it. Finding gaps means counting all events, which is too slow for each request. So they are counted
-once, and again when PostgreSQL's statistics show that rows were deleted. A superuser can keep a
-deletion out of the statistics, so whatever is stored or signed asks for a new count.
+it (ADR 21). Finding gaps means counting all events, which is too slow for each request. So they are
+counted once, and again when PostgreSQL's statistics show that rows were deleted. A superuser can
+keep a deletion out of the statistics, so callers that store or sign a result ask for a new count.
 """
 
 from ledger.journal.checking.checked_reads import Damaged
@@ -18,7 +18,7 @@ DELETION_MARK = (
 
 
 class Deletions:
-    """What one process knows of the events that one ledger lacks."""
+    """Caches, in one process, the result of searching one ledger for deleted events."""
 
     def __init__(self, recorder: LedgerRecorder) -> None:
         """Begin without a count."""
@@ -44,7 +44,8 @@ class Deletions:
     def expect_none(self, recount_for: object = None) -> None:
         """Raise Damaged if an event is missing whose loss was not accepted.
 
-        `recount_for` is the command or document that needs a new count; one serves all its parts.
+        `recount_for` is the command or document that needs a new count. Further calls with the same
+        object reuse that count.
         """
         state, damages = self._counted or (None, [])
         is_new_purpose = recount_for is not None and recount_for is not self._purpose

@@ -38,7 +38,7 @@ class KeysMoved(Exception):
 
 
 class KnownSigner(NamedTuple):
-    """The key that signs, and how long it is known to be the right one."""
+    """The current signing key, with the data that shows when to look it up again."""
 
     key: AppKey
     version: int
@@ -55,7 +55,7 @@ class NextKey(NamedTuple):
     k: str | None
     """The key's id; None if no event has an entry."""
     only: int | None = None
-    """The next position, if no event was recorded since key changes are recorded as acts."""
+    """The next position, if no event is newer than the release that began to record key changes."""
     retired: Collection[str] = frozenset()
 
 
@@ -101,7 +101,7 @@ def signers(connection: Connection[Any]) -> set[str]:
 
 
 def refuses_new(connection: Connection[Any], stored_key_ids: Collection[str]) -> str | None:
-    """Return the id of the key that a new key cannot replace; None if any key may sign now.
+    """Return the id of the key that must sign instead of a new one; None if any key may.
 
     `stored_key_ids` identify the public keys set aside when a key was replaced by hand.
     """

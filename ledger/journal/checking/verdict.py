@@ -1,8 +1,9 @@
 """Remember that a ledger failed a check, until a later full verification passes (ADR 21).
 
-The verdict is a file beside the journal of promises, because whoever forged an event could also
-delete a verdict in the database. The file only grows, one JSON object a line, so it is its own
-history. The current verdict is a fold of its lines.
+The verdict is the current set of integrity failures and of losses that the operator has accepted.
+It is a file beside the promise file (the list of confirmed events), because whoever forged an event
+could also delete a verdict in the database. The file only grows, one JSON object a line, so it is
+its own history. The current verdict is a fold of its lines.
 
 A passed verification clears only the failures from before it began. A missing key, a wrong clock, a
 rollback, `--policy` and `--pin` give no verdict.

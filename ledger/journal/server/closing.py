@@ -17,7 +17,7 @@ _BARRED = (
     "insert on ledger.commands for each statement",
     "insert on ledger.files for each statement",
 )
-"""Every act takes positions or stores a file. Migrations of a later release can still run."""
+"""The writes to block. Every command needs one of them; later migrations can still run."""
 _SAYS = (
     "sổ này đã chuyển sang nơi khác, ở đây chỉ còn xem được; hãy hỏi người quản trị hệ thống địa "
     "chỉ mới"
@@ -33,7 +33,7 @@ end
 
 
 def close(owner: str) -> bool:
-    """Close a ledger to new events. False: it was closed already.
+    """Close a ledger to new events. Return False if it was closed already.
 
     This waits for running transactions, so everything that was confirmed to a user is in the
     database.
@@ -53,7 +53,7 @@ def close(owner: str) -> bool:
 
 
 def reopen(owner: str) -> bool:
-    """Let a closed ledger accept events again. False: it was not closed."""
+    """Let a closed ledger accept events again. Return False if it was not closed."""
     with connect(owner) as connection:
         if not is_closed(connection):
             return False
@@ -62,7 +62,7 @@ def reopen(owner: str) -> bool:
 
 
 def refusal(error: psycopg.errors.ObjectNotInPrerequisiteState) -> Exception:
-    """Return the answer for an act that the trigger refused, and other errors unchanged."""
+    """Convert the closing trigger's error to Refused; return any other error unchanged."""
     return Refused(_SAYS) if error.diag.message_primary == _SAYS else error
 
 

@@ -110,11 +110,11 @@ def connect(
 ) -> WatchedConnection:
     """Return an open connection with the session settings that the ledger needs.
 
-    `session` are further settings of PostgreSQL. `parameters` are libpq's and override those of the
-    address. `patience` is the `connect_timeout` of an address that has none; whoever passes either
-    also gives up sooner on a server that freezes later.
+    `session` holds further PostgreSQL settings. `parameters` are libpq's and override those of
+    the address. `patience` is the `connect_timeout` for an address that has none. Passing
+    either timeout also shortens the wait for a server that freezes later.
 
-    psycopg.OperationalError: the server does not answer, or refuses the login.
+    Raises psycopg.OperationalError if the server does not answer, or refuses the login.
     """
     is_hurried = patience or "connect_timeout" in parameters
     if patience and "connect_timeout" not in conninfo_to_dict(conninfo):
@@ -126,6 +126,7 @@ def connect(
         # Outside a transaction, because a rollback would undo the settings.
         (row,) = connection.execute(_settings_statement(connection, session), prepare=False)
         pid, synchronous, connection.server = row[:3]
+        # Set up the probes that tell a frozen server or session from a slow one; see `pulse.py`.
         same_host, start_time = _place(connection), connection.server.split()[0]
         probe: dict[str, Any] = {**parameters, **same_host, "connect_timeout": _SHORTEST_TIMEOUT}
         patient = probe | {"connect_timeout": int(max(login, LONG_SILENT_SECONDS))}
@@ -196,10 +197,11 @@ def only_reads(connection: Connection[Any]) -> bool:
 
 
 def expect_primary(connection: Connection[Any]) -> None:
-    """Check, before events that a server lacks are called lost, that it is the one to have them.
+    """Check that the server is the current primary, before reporting its events as lost.
 
-    psycopg.OperationalError, and the connection is closed: it is a standby, or another host of the
-    address was promoted after it. Each host that does not answer costs its `connect_timeout`.
+    Closes the connection and raises psycopg.OperationalError if it is a standby, or if another
+    host of the address was promoted after it. Each host that does not answer costs its
+    `connect_timeout`.
     """
     if not (timeline := _timeline(connection)):
         connection.close()
@@ -234,8 +236,8 @@ class AddressCheck(NamedTuple):
 def look(conninfo: str) -> AddressCheck:
     """Return the server's version and encoding, before anything is set or written there.
 
-    MendFirst, in Vietnamese: the address leads to a connection pooler that gives each transaction
-    another session, but settings, locks and prepared statements belong to one session.
+    Raises MendFirst if the address leads to a connection pooler that gives each transaction
+    another session, because settings, locks and prepared statements belong to one session.
     """
     with _open_connection(conninfo, {}) as first:
         check = AddressCheck(
@@ -310,7 +312,11 @@ def _host_list(address: Mapping[str, Any]) -> tuple[object, ...]:
 
 
 def _try_first(address: Mapping[str, Any], host: dict[str, str], *, detour: bool) -> None:
-    """Prefer a host; for good only if the address asks for the primary, whatever its order."""
+    """Make later connections to an address try `host` first.
+
+    This is permanent if the address asks for the primary, because the order of hosts then does
+    not affect the result. Otherwise it happens only with `detour`, for `DETOUR_SECONDS`.
+    """
     if address.get("target_session_attrs") in {"read-write", "primary"}:
         _FIRST[_host_list(address)] = host, float("inf")
     elif detour:
@@ -318,10 +324,11 @@ def _try_first(address: Mapping[str, Any], host: dict[str, str], *, detour: bool
 
 
 def _answers(conninfo: str, parameters: dict[str, Any], start_time: str | None) -> bool:
-    """Return whether the server that started at that time answers, if only by refusing the login.
+    """Return whether the server is alive; a refused login counts as a sign of life.
 
-    A floating address may lead to another one by now. A pooler (None) is not asked which, since it
-    may have no free session. The budget is passed over: waiting statements may have used it up.
+    `start_time` identifies the server, since a floating address may lead to another one by now.
+    It is None behind a pooler, which may have no free session for that query. The connection
+    budget is bypassed, because waiting statements may have used it up.
     """
     try:
         with _open_connection(conninfo, parameters) as other:
@@ -341,7 +348,7 @@ def _waits_for_client(conninfo: str, parameters: dict[str, Any], pid: int) -> bo
 
 
 def _settings_statement(connection: Connection[TupleRow], session: Mapping[str, str]) -> str:
-    """Return the statement that applies the settings of a session, and tells which it is."""
+    """Return SQL that applies a session's settings, and identifies the session and server."""
     version, options = connection.info.server_version, connection.info.options.lower()
     timeouts = {n: "0" for n, since in _TIMEOUTS.items() if version >= since and n not in options}
     settings = {n: v for n, v in _SETTINGS.items() if n != "search_path" or n not in options}

@@ -44,7 +44,7 @@ class ConnectionBudget:
             self._pools.add(pool)
 
     def within[C: Connection[Any]](self, connect: Callable[[], C]) -> C:
-        """Return a new connection once there is room. psycopg.OperationalError: there is none."""
+        """Call `connect` once there is room; raise psycopg.OperationalError after waiting."""
         if (most := self.most) is None:
             return connect()
         deadline = time.monotonic() + WAIT_SECONDS

@@ -95,7 +95,7 @@ def embedded(
 
     `programs` is the folder of PostgreSQL's programs if they do not come from the wheel. `settings`
     and `fsync` apply if this call starts the server; a running server keeps its own.
-    ServerUnavailable: the server could not be started; the message, in Vietnamese, says why.
+    Raises ServerUnavailable, with the reason in Vietnamese, if the server cannot be started.
     """
     server = Server(data_directory, programs=programs, fsync=fsync, settings=settings or {})
     with server:
@@ -103,7 +103,7 @@ def embedded(
 
 
 def running_at(data_directory: Path) -> str | None:
-    """Return the owner's connection string if the server runs; it is neither started nor asked."""
+    """Return the owner's connection string, or None if the server's process is not running."""
     if not (running := Postmaster.of(data_directory.absolute() / "postgres")):
         return None
     forget_libpq_variables()

@@ -43,8 +43,8 @@ def service_login(owner: str, data: Path) -> Service:
     """Return the service's login; if none is known, use a role made for this database.
 
     An existing role of the database is preferred: the one whose password is stored, or one that
-    needs none. PasswordUnknown, RoleMissing: says what an administrator must do first.
-    psycopg.OperationalError: the server accepts no logins at the moment, so the password is
+    needs none. Raises PasswordUnknown or RoleMissing if an administrator must act first, and
+    psycopg.OperationalError if the server accepts no logins now, so that the password is
     untested.
     """
     if login := stored_login(data):
@@ -82,9 +82,9 @@ def service_login(owner: str, data: Path) -> Service:
 def renew_password(owner: str, data: Path) -> list[str]:
     """Give the service's role a new password; return the other databases that use the role.
 
-    A running service continues: its open connections stay open, and for new ones it reads the new
-    password from the file. RoleMissing: the owner may not change it; says who must run which
-    statement.
+    A running service continues: its open connections stay open, and for new ones it reads the
+    new password from the file. Raises RoleMissing, which says who must run which statement, if
+    the owner may not change the password.
     """
     with connect(owner, autocommit=True) as connection:
         connection.execute("select pg_advisory_lock(%s)", (_LOCK,))

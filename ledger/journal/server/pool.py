@@ -63,7 +63,7 @@ class Pool:
         self._closed = self._away = False
         self.standbys = Standbys(WAIT_SECONDS)
         self.history = 0
-        """Rises whenever positions may have come to mean other events, as on another server."""
+        """A counter that rises when positions may now hold other events, as after a failover."""
         self._server: str | None = None
         BUDGET.include(self)
 
@@ -91,7 +91,7 @@ class Pool:
     def getconn(self) -> Connection[Any]:
         """Return a working connection, which must be given back.
 
-        psycopg.OperationalError: all are in use, or the server does not answer.
+        Raises psycopg.OperationalError if all are in use, or the server does not answer.
         """
         deadline = time.monotonic() + self._patience
         try:

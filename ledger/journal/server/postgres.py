@@ -55,11 +55,12 @@ def no_connection(name: str, error: psycopg.Error) -> ServerUnavailable:
 def database(
     address: str | None, data_directory: Path, *, programs: Path | None = None
 ) -> Iterator[str]:
-    """Yield the owner's connection string: the configured address, or that of the embedded server.
+    """Yield the owner's connection string: the configured address, or the embedded server's.
 
-    A configured address is tried once, so that a wrong one is reported at the start and not by a
-    request. ServerUnavailable: the server does not answer. MendFirst: it is too old, not in UTF-8,
-    behind a pooler that does not keep sessions, or the role does not own the database.
+    A configured address is tried once, so that a wrong one is reported at the start and not by
+    a request. Raises ServerUnavailable if the server does not answer. Raises MendFirst if it is
+    too old, not in UTF-8 or behind a pooler that does not keep sessions, or if the role does
+    not own the database.
     """
     if address is None:
         with embedded(data_directory, programs=programs) as conninfo:

@@ -16,7 +16,10 @@ ASK_SECONDS = 2.0
 
 
 class Pulse:
-    """What all connections of a process to one server know of it; times are monotonic."""
+    """The signs of life of one server, shared by a process's connections to it.
+
+    `heard` is when it last answered a probe. All times are monotonic.
+    """
 
     def __init__(self) -> None:
         """Begin without any sign."""
@@ -26,7 +29,7 @@ class Pulse:
         self._asking = Thread()
 
     def ask(self, answers: Callable[[], bool]) -> None:
-        """Ask in a thread, so that a statement's own answer is not kept waiting; one at a time."""
+        """Run the probe `answers` in a background thread, unless one is running or just ran."""
 
         def listen() -> None:
             if answers():

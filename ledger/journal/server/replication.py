@@ -1,10 +1,10 @@
-"""Synchronous replication: vouch for nothing that the standbys lack, and wait for them briefly.
+"""Confirm data to users only once the synchronous standbys have it, and limit that wait.
 
 PostgreSQL commits first and waits for its standbys afterwards. If that wait is cancelled, the
 session is ended or the server restarts, everybody sees rows that a failover would lose; after a
 cancel the client even gets success, with a warning. No timeout of the server limits the wait.
 
-So code that vouches for rows that it only read, such as the answer to a repeated command, first
+So code that confirms rows that it only read, such as the result of a repeated command, first
 commits an empty message to the write-ahead log. Without `synchronous_standby_names` nothing is
 written. `synchronous_commit = off` is raised to `on`; with `local`, nothing waits.
 """
@@ -68,7 +68,7 @@ _NOT_REPLICATED = (
 
 
 class Standbys:
-    """What some connections to one database have found out about its standbys."""
+    """Remembers, for connections to one database, whether its standbys failed to confirm."""
 
     def __init__(self, patience: float) -> None:
         """Take how many seconds a commit may wait for them."""
@@ -78,10 +78,10 @@ class Standbys:
         self._asking = threading.Lock()
 
     def expect(self, wait: Callable[[], None]) -> None:
-        """Return at once unless the last wait failed; then `wait` again, one thread at a time.
+        """If the last wait for the standbys failed, call `wait` again, one thread at a time.
 
-        NotReplicated: they are still absent. A wait ends the moment they return, so the threads
-        behind one that goes on need not wait for its end.
+        Raises NotReplicated if they are still absent. A wait ends the moment they return, so a
+        thread that finds another one still waiting gives up almost at once.
         """
         if not self.absent:
             return
@@ -160,7 +160,11 @@ class WatchedConnection(Connection[TupleRow]):
         return NotReplicated()
 
     def _with_time_limits[T](self, steps: Generator[Any, Any, T]) -> Generator[Any, Any, T]:
-        """Pass on the driver's steps. It wakes ten times a second while the server is silent."""
+        """Relay the driver's I/O steps, and enforce the time limits while no reply comes.
+
+        The driver wakes this generator ten times a second. Depending on how long the silence has
+        lasted, it probes the server, cancels a wait for the standbys, or closes the socket.
+        """
         since, not_before, silent, woke, checked_at, stuck = None, 0.0, 0.0, 0.0, 0.0, False
         try:
             wait_for = next(steps)
@@ -194,7 +198,7 @@ class WatchedConnection(Connection[TupleRow]):
             return answer
 
     def _is_stuck(self) -> bool:
-        """Return whether session and client wait for each other; then only an answer shows life."""
+        """Return whether this client awaits a reply while its session awaits the client."""
         asking = self.pgconn.transaction_status == TransactionStatus.ACTIVE
         return asking and self.stuck is not None and self.stuck()
 
@@ -237,9 +241,9 @@ def waits_limited(seconds: float = SERVING_SECONDS) -> Iterator[None]:
 def wait_replicated(connection: Connection[Any], *, briefly: bool = False) -> None:
     """Wait until all that a connection has seen is replicated as the server's settings ask.
 
-    Call it after reading, on the same connection: another one may lead to another server. Without
-    synchronous standbys it writes nothing. NotReplicated: they did not confirm in time, or
-    `briefly` in a second.
+    Call it after reading, on the same connection: another one may lead to another server.
+    Without synchronous standbys it writes nothing. Raises NotReplicated if they do not confirm
+    in time, which with `briefly` means within a second.
     """
     idle = connection.info.transaction_status == TransactionStatus.IDLE
     if not (isinstance(connection, WatchedConnection) and connection.autocommit and idle):

@@ -61,7 +61,7 @@ def exists(connection: Connection[Any], role: str) -> bool:
 def make_role(connection: Connection[Any], role: str, password: str | None) -> None:
     """Create a role unless the server has it; an existing one keeps its password.
 
-    RoleMissing: the owner may not create it.
+    Raises RoleMissing if the owner may not create it.
     """
     if exists(connection, role):
         return
@@ -75,7 +75,7 @@ def make_role(connection: Connection[Any], role: str, password: str | None) -> N
 
 
 def set_password(connection: Connection[Any], role: str, password: str) -> None:
-    """Change the password of a role. RoleMissing: the owner may not do that."""
+    """Change the password of a role. Raises RoleMissing if the owner may not do that."""
     statement = SQL("alter role {}").format(Identifier(role))
     try:
         connection.execute(statement + _password_clause(connection, role, password))
